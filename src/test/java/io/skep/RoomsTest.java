@@ -201,7 +201,7 @@ final class RoomsTest {
     assertThat(using(Pattern.compile(".*\\.(DockerMapper|SpecJson)\\.tree\\(.*"), type -> true))
         .as("these render, compare or merge")
         .containsOnly(
-            "api.access.AskedChanges",
+            "api.access.ChangeDescriptions",
             "api.access.ServiceRequests",
             "api.access.VolumeRequests",
             "api.exec.TaskProxy",
@@ -241,7 +241,7 @@ final class RoomsTest {
             "node.StoredFormat",
             "state.SwarmView",
             "state.UpgradeStatus",
-            "state.WayBack");
+            "state.DowngradeCheck");
   }
 
   /** All others ask the task for its outcome. This reads sources, as constants are inlined. */
@@ -309,7 +309,7 @@ final class RoomsTest {
             // Other rules for numbers, times or unknown fields
             "agent.docker.EngineApi",
             "api.json.DockerMapper",
-            "api.whatif.WhatIfWork",
+            "api.whatif.WhatIfRun",
             "audit.history.EventJson",
             "model.json.SpecJson",
             "model.limit.Size",
@@ -374,7 +374,7 @@ final class RoomsTest {
         .as("this node's start, and its own log, membership and connections")
         .containsOnly(
             "daemon.CarrierWatchdog",
-            "daemon.ContextMark",
+            "daemon.NoContextsMarker",
             "daemon.RepeatedMessages",
             "daemon.manager.LeaderAnnouncer",
             "daemon.manager.ManagerSystem",
@@ -388,7 +388,7 @@ final class RoomsTest {
             "daemon.rehearsal.WarmupRunner",
             "daemon.socket.LocalEngine",
             "daemon.swarm.AddressReport",
-            "daemon.swarm.JoinCheck",
+            "daemon.swarm.JoinNetworkCheck",
             "daemon.swarm.NodeAddress",
             "daemon.swarm.LeaderRequests",
             "daemon.swarm.PendingJoin",
@@ -403,7 +403,7 @@ final class RoomsTest {
     assertThat(using(Pattern.compile("io\\.skep\\.model\\.Principal\\.system\\(.*"), in("api.*")))
         .as("these name a connection between nodes, and write no event in that name")
         .containsOnly(
-            "api.forwarding.ForwardedRequest", "api.http.ForwardedApi", "api.usage.UsageQuestions");
+            "api.forwarding.ForwardedRequest", "api.http.ForwardedApi", "api.usage.UsageQueries");
   }
 
   private static boolean isPure(JavaClass type) {

@@ -118,7 +118,7 @@ final class ProjectHost implements AutoCloseable {
         .filter(
             task ->
                 task.at("/Status/State").asText().equals("running")
-                    || task.at("/Status/Err").asText().equals(TaskStatus.CHECK_FAILS))
+                    || task.at("/Status/Err").asText().equals(TaskStatus.HEALTH_CHECK_FAILS))
         .map(task -> task.at("/Status/ContainerStatus/ContainerID").asText())
         .toList();
   }

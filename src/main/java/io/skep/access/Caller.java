@@ -14,7 +14,7 @@ public record Caller(Principal principal, Role role) {
     /** Presented no certificate. */
     UNAUTHENTICATED,
     /** Has a certificate, but its node was removed from the swarm or is unknown. */
-    STRANGER,
+    UNKNOWN_NODE,
     WORKER,
     MANAGER,
     /** A client of the Docker API. */

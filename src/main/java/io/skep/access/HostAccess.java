@@ -37,7 +37,7 @@ final class HostAccess {
   private static final Pattern FILE_OPTION = Pattern.compile(".*-(tls-(ca-cert|cert|key)|capath)");
 
   /** A path, or the address of a Unix socket. */
-  private static final Pattern PLACE_ON_HOST = Pattern.compile("(?is)\\s*(/|unix\\w*:|file:).*");
+  private static final Pattern HOST_PATH = Pattern.compile("(?is)\\s*(/|unix\\w*:|file:).*");
 
   /** The options of log drivers that name the destination of the output. */
   private static final Pattern TARGET_OPTION =
@@ -46,51 +46,51 @@ final class HostAccess {
   private HostAccess() {}
 
   /** Whether defining a task with this spec gives access to its host. */
-  static boolean isGivenBy(TaskSpec task, List<NetworkSpec> networks) {
-    return isGivenInside(task, networks) || usesFilesOfHost(task.logDriver());
+  static boolean isGrantedBy(TaskSpec task, List<NetworkSpec> networks) {
+    return isGrantedInContainer(task, networks) || usesHostFiles(task.logDriver());
   }
 
   /** Whether entering the task's container, as with exec, gives access to its host. */
-  static boolean isGivenInside(TaskSpec task, List<NetworkSpec> networks) {
+  static boolean isGrantedInContainer(TaskSpec task, List<NetworkSpec> networks) {
     return task.pluginSpec() != null
         || task.networkAttachmentSpec() != null
-        || DeviceLabel.isAsked(task)
+        || DeviceLabel.isRequested(task)
         || ContainerOption.of(task).entrySet().stream()
-            .anyMatch(option -> option.getKey().reachesOut(option.getValue()))
-        || (task.containerSpec() != null && isGivenBy(task.containerSpec()))
+            .anyMatch(option -> option.getKey().breaksIsolation(option.getValue()))
+        || (task.containerSpec() != null && isGrantedBy(task.containerSpec()))
         || networks.stream().anyMatch(network -> "host".equals(network.driver()));
   }
 
   /** Whether the network affects host interfaces or ports, as all but plain overlays do. */
-  static boolean isGivenBy(NetworkSpec network) {
-    return !network.spans() || network.ingress() || network.predefined();
+  static boolean isGrantedBy(NetworkSpec network) {
+    return !network.spansSwarm() || network.ingress() || network.predefined();
   }
 
   /**
    * Whether the volume has driver options or mount flags, which the driver applies as root and
    * which can name any share it reaches, or is a block volume, which is a host device.
    */
-  static boolean isGivenBy(VolumeSpec volume) {
+  static boolean isGrantedBy(VolumeSpec volume) {
     AccessMode.MountVolume mount = volume.mode().mountVolume();
     return !volume.driverOpts().isEmpty() || mount == null || !mount.mountFlags().isEmpty();
   }
 
-  private static boolean isGivenBy(ContainerSpec container) {
+  private static boolean isGrantedBy(ContainerSpec container) {
     return (container.mounts() != null
-            && container.mounts().stream().anyMatch(HostAccess::isOfHost))
+            && container.mounts().stream().anyMatch(HostAccess::exposesHost))
         || hasAny(container.capabilityAdd())
         || container.oomScoreAdj() < 0
-        || (container.privileges() != null && loosens(container.privileges()));
+        || (container.privileges() != null && weakensIsolation(container.privileges()));
   }
 
   /** Whether the mount can expose the host. Driver options can name any directory or device. */
-  private static boolean isOfHost(Mount mount) {
+  private static boolean exposesHost(Mount mount) {
     VolumeOptions volume = mount.volumeOptions();
     return !CONFINED_MOUNTS.contains(Objects.requireNonNullElse(mount.type(), "bind"))
         || (volume != null && !options(volume.driverConfig()).isEmpty());
   }
 
-  private static boolean loosens(Privileges privileges) {
+  private static boolean weakensIsolation(Privileges privileges) {
     SeccompOptions seccomp = privileges.seccomp();
     AppArmorOptions appArmor = privileges.appArmor();
     return privileges.selinuxContext() != null
@@ -103,13 +103,13 @@ final class HostAccess {
    * Whether a log option names a host file or socket. The engine runs log drivers as root, so they
    * can write the container's output to any socket and authenticate with any key file.
    */
-  private static boolean usesFilesOfHost(@Nullable LogDriver driver) {
+  private static boolean usesHostFiles(@Nullable LogDriver driver) {
     return options(driver).entrySet().stream()
         .anyMatch(
             option ->
                 FILE_OPTION.matcher(option.getKey()).matches()
                     || (TARGET_OPTION.matcher(option.getKey()).matches()
-                        && PLACE_ON_HOST.matcher(option.getValue()).matches()));
+                        && HOST_PATH.matcher(option.getValue()).matches()));
   }
 
   private static Map<String, String> options(@Nullable LogDriver driver) {

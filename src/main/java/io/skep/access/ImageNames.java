@@ -19,16 +19,16 @@ public final class ImageNames {
    *
    * @param old the service's current spec; null for a new service
    */
-  public static List<Action> toUse(String repository, @Nullable ServiceSpec old) {
+  public static List<Action> actionsToUse(String repository, @Nullable ServiceSpec old) {
     return old != null
             && PinnedImage.of(old.image())
                 .filter(it -> it.repository().equals(repository))
                 .isPresent()
         ? List.of()
-        : List.of(new Action(Verb.USE, Kind.IMAGE, Map.of(VolumeNames.LABEL, repository)));
+        : List.of(new Action(Verb.USE, Kind.IMAGE, Map.of(VolumeNames.NAME_LABEL, repository)));
   }
 
-  static boolean fits(String name, String pattern) {
+  static boolean matchesWildcard(String name, String pattern) {
     return pattern.endsWith("*") && name.startsWith(pattern.substring(0, pattern.length() - 1));
   }
 }

@@ -38,7 +38,10 @@ public record Rule(
       }
     }
     return new Rule(
-        text, some("verb", parts[0], Verb.values()), some("kind", parts[1], Kind.values()), labels);
+        text,
+        parseNames("verb", parts[0], Verb.values()),
+        parseNames("kind", parts[1], Kind.values()),
+        labels);
   }
 
   /** Parses a stored rule. An invalid one matches nothing, because event replay must not fail. */
@@ -51,7 +54,7 @@ public record Rule(
     }
   }
 
-  private static <T> Set<T> some(String what, String names, T[] all) {
+  private static <T> Set<T> parseNames(String partName, String names, T[] all) {
     if (names.equals("*")) {
       return Set.of(all);
     }
@@ -65,35 +68,35 @@ public record Rule(
                         () ->
                             new IllegalArgumentException(
                                 "%s: %s (expected: * or some of %s)"
-                                    .formatted(what, name, Arrays.toString(all)))))
+                                    .formatted(partName, name, Arrays.toString(all)))))
         .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Whether this rule applies to all objects that the action may concern. */
   public boolean covers(Action action) {
-    return touches(action) && (action.labels() != null || labels.isEmpty());
+    return overlaps(action) && (action.labels() != null || labels.isEmpty());
   }
 
   /** Whether this rule applies to at least one object that the action may concern. */
-  public boolean touches(Action action) {
-    Map<String, String> given = action.labels();
+  public boolean overlaps(Action action) {
+    Map<String, String> objectLabels = action.labels();
     return verbs.contains(action.verb())
         && kinds.contains(action.kind())
-        && (given == null || matches(action.kind(), given));
+        && (objectLabels == null || matchesLabels(action.kind(), objectLabels));
   }
 
-  private boolean matches(Kind kind, Map<String, String> given) {
+  private boolean matchesLabels(Kind kind, Map<String, String> objectLabels) {
     return labels.entrySet().stream()
         .allMatch(
-            wanted -> {
-              String value = given.get(wanted.getKey());
-              return wanted.getValue().equals(value)
+            required -> {
+              String value = objectLabels.get(required.getKey());
+              return required.getValue().equals(value)
                   || (kind == Kind.IMAGE
                       && value != null
-                      && ImageNames.fits(value, wanted.getValue()))
+                      && ImageNames.matchesWildcard(value, required.getValue()))
                   || (kind == Kind.VOLUME
                       && value != null
-                      && VolumeNames.fits(value, wanted.getValue()));
+                      && VolumeNames.matchesWildcard(value, required.getValue()));
             });
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Topic(Kind kind, @Nullable Map<String, String> labels, @Nullable String owner) {
   /** An event that is visible only to clients that may read the whole history. */
-  public static final Topic ANYTHING = new Topic(Kind.HISTORY, null, null);
+  public static final Topic RESTRICTED = new Topic(Kind.HISTORY, null, null);
 
   /** Returns the topic of an event about an object that had these labels. */
   public static Topic of(Kind kind, @Nullable Map<String, String> labels) {

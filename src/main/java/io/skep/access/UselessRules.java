@@ -7,39 +7,39 @@ import java.util.Set;
 
 /** Detects access rules that can never match a request, so that nobody relies on one. */
 public final class UselessRules {
-  private static final Set<Verb> CHANGES =
+  private static final Set<Verb> MUTATING_VERBS =
       EnumSet.of(Verb.CREATE, Verb.UPDATE, Verb.DELETE, Verb.USE, Verb.EXEC, Verb.PRIVILEGED);
 
   private UselessRules() {}
 
   /** Returns why a role's rule allows nothing; empty if it allows something. */
-  public static Optional<String> ofRole(Rule rule) {
-    return rule.actions().anyMatch(action -> occurs(action, rule.labels()))
+  public static Optional<String> checkRoleRule(Rule rule) {
+    return rule.actions().anyMatch(action -> canOccur(action, rule.labels()))
         ? Optional.empty()
-        : flaw(rule, expected(rule));
+        : problem(rule, expectedForm(rule));
   }
 
   /** Returns why a protection rule (which demands approval for changes) can never match, if so. */
-  public static Optional<String> ofProtection(Rule rule) {
+  public static Optional<String> checkProtectionRule(Rule rule) {
     // Ignores the labels, because such a rule also applies to requests for unknown objects.
     return rule.actions()
             .anyMatch(
                 action ->
                     action.kind().isShared()
-                        && CHANGES.contains(action.verb())
-                        && occurs(action, Map.of()))
+                        && MUTATING_VERBS.contains(action.verb())
+                        && canOccur(action, Map.of()))
         ? Optional.empty()
-        : flaw(rule, "a change of the swarm or its objects, such as update,delete:service");
+        : problem(rule, "a change of the swarm or its objects, such as update,delete:service");
   }
 
-  private static Optional<String> flaw(Rule rule, String expected) {
+  private static Optional<String> problem(Rule rule, String expected) {
     return Optional.of("rule: %s can never match (expected: %s)".formatted(rule.text(), expected));
   }
 
-  private static String expected(Rule rule) {
+  private static String expectedForm(Rule rule) {
     Kind kind = rule.kinds().stream().sorted().findFirst().orElseThrow();
-    if (rule.actions().noneMatch(action -> occurs(action, Map.of()))) {
-      return "for " + kind + ", some of the verbs " + verbs(kind);
+    if (rule.actions().noneMatch(action -> canOccur(action, Map.of()))) {
+      return "for " + kind + ", some of the verbs " + applicableVerbs(kind);
     }
     return switch (kind) {
       case VOLUME -> "no labels, or use:volume:name=NAME, where NAME may end with *";
@@ -50,9 +50,9 @@ public final class UselessRules {
     };
   }
 
-  private static boolean occurs(Action action, Map<String, String> labels) {
+  private static boolean canOccur(Action action, Map<String, String> labels) {
     Verb verb = action.verb();
-    if (!verbs(action.kind()).contains(verb)) {
+    if (!applicableVerbs(action.kind()).contains(verb)) {
       return false;
     }
     return labels.isEmpty()
@@ -63,13 +63,13 @@ public final class UselessRules {
           case VOLUME, IMAGE ->
               verb == Verb.USE
                   && labels.size() == 1
-                  && VolumeNames.isPattern(labels.getOrDefault(VolumeNames.LABEL, ""));
+                  && VolumeNames.isPattern(labels.getOrDefault(VolumeNames.NAME_LABEL, ""));
           case SWARM, ACCESS, CONTAINER, HOST -> false;
         };
   }
 
   /** Returns the verbs that requests can need for objects of this kind. */
-  private static Set<Verb> verbs(Kind kind) {
+  private static Set<Verb> applicableVerbs(Kind kind) {
     return switch (kind) {
       case SERVICE -> allBut(Verb.USE);
       case NODE -> allBut(Verb.LOGS, Verb.CREATE, Verb.USE, Verb.EXEC);

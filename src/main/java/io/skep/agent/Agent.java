@@ -1,8 +1,8 @@
 package io.skep.agent;
 
 import io.skep.agent.AgentEvent.Tick;
-import io.skep.agent.TaskMessage.Word;
-import io.skep.agent.data.NodeData;
+import io.skep.agent.TaskMessage.Signal;
+import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.move.VolumeMoves;
@@ -12,9 +12,9 @@ import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AgentMessage;
-import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
-import io.skep.protocol.AgentMessage.Dispatched;
+import io.skep.protocol.AgentMessage.DispatcherChanged;
+import io.skep.protocol.AgentMessage.RegisterAgain;
 import io.skep.protocol.AgentMessage.ReportsStored;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The actor that runs a node's tasks for the leader. It has one {@link TaskController} per task,
  * reports task states until the managers have stored them, and sends heartbeats. On {@link
- * Dispatched} it registers with the dispatcher, the leader's side of the session. While no manager
- * responds, the tasks keep running. Assignments that are out of order or of an older Raft term are
- * ignored.
+ * DispatcherChanged} it registers with the dispatcher, the leader's side of the session. While no
+ * manager responds, the tasks keep running. Assignments that are out of order or of an older Raft
+ * term are ignored.
  */
 public final class Agent extends AbstractBehavior<AgentMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
@@ -57,29 +57,30 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   /** The daemon stops for a restart: notify the managers, so that they keep its tasks. */
   public record Stop(ActorRef<Done> replyTo) implements AgentMessage {}
 
-  private enum Sample implements AgentMessage {
+  private enum SampleUsage implements AgentMessage {
     DUE
   }
 
-  private static final String UNREADABLE = "cannot read a stored task, its file was renamed: {}";
+  private static final String UNREADABLE_LOG_FORMAT =
+      "cannot read a stored task, its file was renamed: {}";
 
   /** Assignments are requested again every this many describe intervals, in case one was lost. */
-  private static final int REFRESH = 6;
+  private static final int REFRESH_MULTIPLIER = 6;
 
   private final NodeId node;
   private final AgentSettings settings;
   private final EngineCalls calls;
   private final InstantSource clock;
   private final ActorRef<EngineMonitor.Command> monitor;
-  private final DispatcherSession managers;
+  private final DispatcherSession session;
   private final TaskControllers tasks;
   private final AssignmentFence fence;
   private final ContainerNetworks networks;
   private final UsageSampler usage;
   private final ProcessWatch processes;
   private final NodeVolumes volumes;
-  private final LeaderQuestions questions;
-  private final List<ActorRef<Done>> leaving = new ArrayList<>();
+  private final LeaderRequestRouter queries;
+  private final List<ActorRef<Done>> leaveRequesters = new ArrayList<>();
   private final OwnConditions conditions;
   private final LastDescription description;
 
@@ -97,7 +98,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       NodeTransfers transfers,
       @Nullable VolumeMoves moves,
       HostCheck hostCheck,
-      Path migration,
+      Path migrationDir,
       ActorRef<EngineMonitor.Command> monitor) {
     super(context);
     this.conditions = new OwnConditions(context, calls, hostCheck);
@@ -106,14 +107,14 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.usage = usage;
     this.networks = networks;
     this.processes = ProcessWatch.start(calls, clock, networks, context.getSelf());
-    networks.listen(state -> context.getSelf().tell(new AgentEvent.NetworksInLine(state)));
+    networks.setListener(state -> context.getSelf().tell(new AgentEvent.NetworksApplied(state)));
     this.node = node;
     this.settings = settings;
     this.calls = calls;
     this.clock = clock;
     this.tasks = new TaskControllers(context, steps, monitor);
-    this.questions =
-        new LeaderQuestions(
+    this.queries =
+        new LeaderRequestRouter(
             node,
             context.getSelf(),
             calls,
@@ -125,12 +126,13 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
             usage,
             hostCheck,
             networks,
-            migration);
+            migrationDir);
     this.fence = new AssignmentFence(context, calls, store);
     this.monitor = monitor;
     // Random, so that batch numbers differ from those before a restart of the daemon.
-    long anywhere = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
-    this.managers = new DispatcherSession(node, context.getSelf(), settings.batch(), anywhere);
+    long batchOffset = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
+    this.session =
+        new DispatcherSession(node, context.getSelf(), settings.maxBatchSize(), batchOffset);
   }
 
   /**
@@ -139,8 +141,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
    * @param networks is not closed by the agent
    * @param api null if the engine cannot mount files of this host
    * @param moves null if no local volume can be moved to or from this node
-   * @param folder where the agent stores its tasks, used by nothing else; created if missing
-   * @param migration where {@code skep migrate} keeps its data for a rollback to Docker Swarm
+   * @param storeDir where the agent stores its tasks, used by nothing else; created if missing
+   * @param migrationDir where {@code skep migrate} keeps its data for a rollback to Docker Swarm
    */
   public static Behavior<AgentMessage> create(
       NodeId node,
@@ -153,15 +155,16 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       NodeTransfers transfers,
       @Nullable VolumeMoves moves,
       HostCheck hostCheck,
-      Path folder,
-      Path migration,
+      Path storeDir,
+      Path migrationDir,
       InstantSource clock) {
-    TaskStore store = new TaskStore(folder);
+    TaskStore store = new TaskStore(storeDir);
     return Behaviors.setup(
         context -> {
-          EngineCalls calls = new EngineCalls(settings.calls(), settings.longCalls());
-          MemoryFolder memory = MemoryFolder.find(node.value());
-          TaskSockets sockets = new TaskSockets(MemoryFolder.find(node.value() + ".sockets"), api);
+          EngineCalls calls = new EngineCalls(settings.maxCalls(), settings.maxLongCalls());
+          TmpfsDirectory memory = TmpfsDirectory.find(node.value());
+          TaskSockets sockets =
+              new TaskSockets(TmpfsDirectory.find(node.value() + ".sockets"), api);
           TaskSteps steps =
               new TaskSteps(
                   node,
@@ -173,7 +176,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
                   memory,
                   sockets,
                   volumes,
-                  moves == null ? new NodeData(engine, folder) : moves.data(),
+                  moves == null ? new ExpectedVolumeStore(engine, storeDir) : moves.data(),
                   settings);
           ActorRef<EngineMonitor.Command> monitor =
               context.spawn(
@@ -181,90 +184,110 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
                   "engine");
           Agent agent =
               new Agent(
-                  context, node, settings, calls, clock, steps, store, networks, usage, volumes,
-                  transfers, moves, hostCheck, migration, monitor);
-          return StoreLoading.then(steps.load(), agent::start, calls::close);
+                  context,
+                  node,
+                  settings,
+                  calls,
+                  clock,
+                  steps,
+                  store,
+                  networks,
+                  usage,
+                  volumes,
+                  transfers,
+                  moves,
+                  hostCheck,
+                  migrationDir,
+                  monitor);
+          return StoreLoading.create(steps.load(), agent::start, calls::close);
         });
   }
 
   private Behavior<AgentMessage> start(
       TaskStore.Contents contents, TimerScheduler<AgentMessage> timers) {
-    begin(contents);
-    timers.startTimerWithFixedDelay(Tick.HEARTBEAT, settings.heartbeat());
+    restore(contents);
+    timers.startTimerWithFixedDelay(Tick.HEARTBEAT, settings.heartbeatInterval());
     timers.startTimerWithFixedDelay(
-        Tick.CHECK_HOST, Tick.CHECK_HOST, settings.heartbeat(), OwnConditions.CHECK_INTERVAL);
-    timers.startTimerWithFixedDelay(Tick.RESEND, settings.resend());
-    timers.startTimerWithFixedDelay(Tick.REFRESH, settings.describe().multipliedBy(REFRESH));
+        Tick.CHECK_HOST,
+        Tick.CHECK_HOST,
+        settings.heartbeatInterval(),
+        OwnConditions.CHECK_INTERVAL);
+    timers.startTimerWithFixedDelay(Tick.RESEND, settings.resendInterval());
+    timers.startTimerWithFixedDelay(
+        Tick.REFRESH_ASSIGNMENTS, settings.describeInterval().multipliedBy(REFRESH_MULTIPLIER));
     if (usage.settings().enabled()) {
-      timers.startSingleTimer(Sample.DUE, usage.untilNext());
+      timers.startSingleTimer(SampleUsage.DUE, usage.untilNext());
     }
     return this;
   }
 
-  private void begin(TaskStore.Contents contents) {
-    fence.begin(contents);
-    description.begin(contents);
-    contents.unreadable().forEach(file -> LOG.error(UNREADABLE, file));
-    managers.begin(contents);
+  private void restore(TaskStore.Contents contents) {
+    fence.restore(contents);
+    description.restore(contents);
+    contents.unreadable().forEach(file -> LOG.error(UNREADABLE_LOG_FORMAT, file));
+    session.restore(contents);
     for (StoredTask task : contents.tasks()) {
       tasks.restore(task);
       processes.restore(task);
-      usage.assigned(task.task());
-      usage.reported(task.task().id(), task.status(), false);
+      usage.onAssigned(task.task());
+      usage.onStatus(task.task().id(), task.status(), false);
     }
   }
 
   @Override
   public Receive<AgentMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Dispatched.class, it -> connect(it.dispatcher()))
-        .onMessage(Again.class, this::onAgain)
-        .onMessage(AgentMessage.Paced.class, it -> onPaced(it.pace()))
+        .onMessage(DispatcherChanged.class, it -> connect(it.dispatcher()))
+        .onMessage(RegisterAgain.class, this::onRegisterAgain)
+        .onMessage(AgentMessage.PaceChanged.class, it -> onPaced(it.pace()))
         .onMessage(AgentEvent.DispatcherGone.class, this::onDispatcherGone)
-        .onMessage(Assignments.class, order -> onOrders(fence.take(order)))
-        .onMessage(AgentEvent.TermKept.class, kept -> onOrders(fence.kept(kept)))
+        .onMessage(Assignments.class, assignments -> applyAll(fence.receive(assignments)))
+        .onMessage(AgentEvent.TermStored.class, written -> applyAll(fence.onTermStored(written)))
         .onMessage(AgentMessage.Networks.class, this::onNetworks)
-        .onMessage(AgentEvent.NetworksInLine.class, it -> did(() -> managers.inLine(it.state())))
-        .onMessage(AgentMessage.Ask.class, it -> did(() -> questions.answer(it)))
-        .onMessage(ReportsStored.class, this::onStored)
+        .onMessage(
+            AgentEvent.NetworksApplied.class, it -> run(() -> session.networksApplied(it.state())))
+        .onMessage(AgentMessage.Ask.class, it -> run(() -> queries.handle(it)))
+        .onMessage(ReportsStored.class, this::onReportsStored)
         .onMessage(AgentEvent.TaskReported.class, this::onReported)
-        .onMessage(ProcessWatch.Found.class, it -> did(() -> managers.report(it.report())))
-        .onMessage(Sample.class, due -> onSample())
-        .onMessage(AgentEvent.TaskGone.class, this::onTaskGone)
-        .onMessage(AgentEvent.ControllerDied.class, it -> did(() -> tasks.replace(it)))
-        .onMessage(AgentEvent.Reloaded.class, this::onReloaded)
+        .onMessage(ProcessWatch.ProcessReport.class, it -> run(() -> session.report(it.report())))
+        .onMessage(SampleUsage.class, due -> onSampleUsage())
+        .onMessage(AgentEvent.TaskRemoved.class, this::onTaskGone)
+        .onMessage(AgentEvent.ControllerDied.class, it -> run(() -> tasks.restartController(it)))
+        .onMessage(AgentEvent.TaskReloaded.class, this::onReloaded)
         .onMessage(Leave.class, this::onLeave)
         .onMessage(Stop.class, this::onStop)
-        .onMessage(AgentEvent.Alone.class, alone -> left())
-        .onMessage(AgentEvent.Described.class, this::onDescribed)
-        .onMessage(AgentEvent.EngineSeen.class, this::onEngine)
+        .onMessage(AgentEvent.LeaveCleanup.class, done -> onLeft())
+        .onMessage(AgentEvent.DescriptionChanged.class, this::onDescribed)
+        .onMessage(AgentEvent.EngineConnection.class, this::onEngineConnection)
         .onMessage(AgentEvent.EngineCondition.class, this::onEngineCondition)
         .onMessage(AgentEvent.HostChecked.class, this::onHostChecked)
-        .onMessage(AgentEvent.Happened.class, it -> did(() -> tasks.happened(it.task(), it.word())))
         .onMessage(
-            AgentEvent.Listed.class,
-            it -> did(() -> tasks.listed(it.containers(), managers.isRegistered())))
+            AgentEvent.ContainerChanged.class,
+            it -> run(() -> tasks.onContainerEvent(it.task(), it.signal())))
+        .onMessage(
+            AgentEvent.ContainersListed.class,
+            it -> run(() -> tasks.onContainersListed(it.containers(), session.isRegistered())))
         .onMessage(Tick.class, this::onTick)
-        .onSignal(PostStop.class, signal -> closed())
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
-  private Behavior<AgentMessage> closed() {
-    questions.transfers().close();
+  private Behavior<AgentMessage> onPostStop() {
+    queries.transfers().close();
     calls.close();
     return Behaviors.same();
   }
 
   private Behavior<AgentMessage> connect(ActorRef<DispatcherMessage> dispatcher) {
-    ActorRef<DispatcherMessage> before = managers.dispatcher();
-    if (before != null) {
-      getContext().unwatch(before);
+    ActorRef<DispatcherMessage> previous = session.dispatcher();
+    if (previous != null) {
+      getContext().unwatch(previous);
     }
     getContext().watchWith(dispatcher, new AgentEvent.DispatcherGone(dispatcher));
     fence.reset();
-    conditions.leaderChecked(fence.condition());
-    managers.connect(dispatcher);
-    networks.session(false);
+    conditions.setLeaderCondition(fence.condition());
+    session.connect(dispatcher);
+    networks.setLeaderConnected(false);
     conditions.checkHost(); // The last session may have ended because the host's address changed.
     return this;
   }
@@ -273,100 +296,105 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onPaced(Frame.Pace pace) {
     return Behaviors.withTimers(
         timers -> {
-          pace.repeat(timers, Tick.HEARTBEAT, settings.heartbeat());
-          pace.repeat(timers, Tick.RESEND, settings.resend());
-          pace.repeat(timers, Tick.REFRESH, settings.describe().multipliedBy(REFRESH));
+          pace.startTimer(timers, Tick.HEARTBEAT, settings.heartbeatInterval());
+          pace.startTimer(timers, Tick.RESEND, settings.resendInterval());
+          pace.startTimer(
+              timers,
+              Tick.REFRESH_ASSIGNMENTS,
+              settings.describeInterval().multipliedBy(REFRESH_MULTIPLIER));
           return onTick(Tick.HEARTBEAT);
         });
   }
 
-  private Behavior<AgentMessage> onAgain(Again again) {
-    return managers.isTo(again.dispatcher()) ? connect(again.dispatcher()) : this;
+  private Behavior<AgentMessage> onRegisterAgain(RegisterAgain again) {
+    return session.isConnectedTo(again.dispatcher()) ? connect(again.dispatcher()) : this;
   }
 
   private Behavior<AgentMessage> onDispatcherGone(AgentEvent.DispatcherGone message) {
-    if (managers.isTo(message.dispatcher())) {
-      managers.connect(null);
-      networks.session(false);
+    if (session.isConnectedTo(message.dispatcher())) {
+      session.connect(null);
+      networks.setLeaderConnected(false);
       LOG.info("lost the manager; the tasks keep running");
     }
     return this;
   }
 
   private Behavior<AgentMessage> onNetworks(AgentMessage.Networks message) {
-    fence.take(message.update());
-    return onOrders(List.of());
+    fence.receive(message.update());
+    return applyAll(List.of());
   }
 
-  private Behavior<AgentMessage> onOrders(List<Assignments> orders) {
+  private Behavior<AgentMessage> applyAll(List<Assignments> accepted) {
     fence.releaseNetworks().forEach(networks::update);
-    conditions.leaderChecked(fence.condition());
-    orders.forEach(this::onOrder);
+    conditions.setLeaderCondition(fence.condition());
+    accepted.forEach(this::apply);
     return this;
   }
 
-  private void onOrder(Assignments order) {
-    if (!managers.accepts(order)) {
+  private void apply(Assignments assignments) {
+    if (!session.accept(assignments)) {
       LOG.info(
-          "ignored outdated assignments: term {}, number {}", order.term(), order.generation());
+          "ignored outdated assignments: term {}, number {}",
+          assignments.term(),
+          assignments.generation());
       return;
     }
-    order.tasks().forEach(this::assign);
-    order.dropped().forEach(id -> tasks.tell(id, Word.DROP));
-    tasks.releaseNetworks();
-    if (!order.tasks().isEmpty()) {
-      monitor.tell(new EngineMonitor.Busy());
+    assignments.tasks().forEach(this::assign);
+    assignments.dropped().forEach(id -> tasks.tell(id, Signal.DELETE));
+    tasks.pruneNetworks();
+    if (!assignments.tasks().isEmpty()) {
+      monitor.tell(new EngineMonitor.CheckSoon());
     }
-    if (order.complete()) {
-      networks.session(true);
-      Set<TaskId> all = new HashSet<>();
-      order.tasks().forEach(task -> all.add(task.id()));
-      tasks.tellAll(id -> !all.contains(id), Word.DROP);
-      monitor.tell(new EngineMonitor.Sweep());
+    if (assignments.complete()) {
+      networks.setLeaderConnected(true);
+      Set<TaskId> assignedIds = new HashSet<>();
+      assignments.tasks().forEach(task -> assignedIds.add(task.id()));
+      tasks.tellAll(id -> !assignedIds.contains(id), Signal.DELETE);
+      monitor.tell(new EngineMonitor.ListContainers());
     }
   }
 
   private void assign(AssignedTask task) {
     if (task.nodeId().equals(node)) {
       tasks.assign(task);
-      usage.assigned(task);
-      processes.assigned(task);
+      usage.onAssigned(task);
+      processes.onAssigned(task);
     } else {
       LOG.warn("ignored task {}, which is for node {}", task.id(), task.nodeId());
     }
   }
 
-  private Behavior<AgentMessage> onReloaded(AgentEvent.Reloaded message) {
-    tasks.reloaded(message);
-    return leftIfEmpty();
+  private Behavior<AgentMessage> onReloaded(AgentEvent.TaskReloaded message) {
+    tasks.onReloaded(message);
+    return finishLeavingIfEmpty();
   }
 
-  private Behavior<AgentMessage> onTaskGone(AgentEvent.TaskGone message) {
+  private Behavior<AgentMessage> onTaskGone(AgentEvent.TaskRemoved message) {
     tasks.forget(message.task());
     usage.forget(message.task());
     processes.forget(message.task());
-    return leftIfEmpty();
+    return finishLeavingIfEmpty();
   }
 
   private Behavior<AgentMessage> onLeave(Leave message) {
-    leaving.add(message.replyTo());
-    managers.leave();
-    tasks.tellAll(id -> true, Word.DROP);
-    return leftIfEmpty();
+    leaveRequesters.add(message.replyTo());
+    session.startLeaving();
+    tasks.tellAll(id -> true, Signal.DELETE);
+    return finishLeavingIfEmpty();
   }
 
   private Behavior<AgentMessage> onStop(Stop message) {
-    managers.stopping();
+    session.notifyStopping();
     message.replyTo().tell(Done.getInstance());
     return Behaviors.stopped();
   }
 
-  private Behavior<AgentMessage> leftIfEmpty() {
-    if (leaving.isEmpty() || !tasks.isEmpty()) {
+  private Behavior<AgentMessage> finishLeavingIfEmpty() {
+    if (leaveRequesters.isEmpty() || !tasks.isEmpty()) {
       return this;
     }
     CompletableFuture<Done> unmounted =
-        calls.free(
+        calls.runUnbounded(
             () -> {
               volumes.leave();
               return Done.getInstance();
@@ -374,73 +402,74 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     getContext()
         .pipeToSelf(
             CompletableFuture.allOf(tasks.leaveNetworks(), unmounted),
-            (gone, why) -> AgentEvent.Alone.ALONE);
+            (result, error) -> AgentEvent.LeaveCleanup.DONE);
     return this;
   }
 
-  private Behavior<AgentMessage> left() {
-    managers.left();
-    leaving.forEach(who -> who.tell(Done.getInstance()));
+  private Behavior<AgentMessage> onLeft() {
+    session.finishLeaving();
+    leaveRequesters.forEach(requester -> requester.tell(Done.getInstance()));
     return Behaviors.stopped();
   }
 
   private Behavior<AgentMessage> onReported(AgentEvent.TaskReported message) {
-    usage.reported(message.report().id(), message.report().status(), true);
-    processes.reported(message.report().id(), message.report().status());
+    usage.onStatus(message.report().id(), message.report().status(), true);
+    processes.onReported(message.report().id(), message.report().status());
     return Behaviors.withTimers(
         timers -> {
-          if (!message.passing()) {
-            timers.cancel(Tick.RELEASE);
-            return did(() -> managers.report(message.report()));
+          if (!message.isTransient()) {
+            timers.cancel(Tick.FLUSH_REPORTS);
+            return run(() -> session.report(message.report()));
           }
-          if (!timers.isTimerActive(Tick.RELEASE)) {
-            timers.startSingleTimer(Tick.RELEASE, TaskReport.HOLD);
+          if (!timers.isTimerActive(Tick.FLUSH_REPORTS)) {
+            timers.startSingleTimer(Tick.FLUSH_REPORTS, TaskReport.MAX_DELAY);
           }
-          return did(() -> managers.hold(message.report()));
+          return run(() -> session.hold(message.report()));
         });
   }
 
-  private Behavior<AgentMessage> onSample() {
+  private Behavior<AgentMessage> onSampleUsage() {
     var _ =
         calls.runLong(
-            settings.call(),
+            settings.callTimeout(),
             () -> {
               usage.sample();
               return Done.getInstance();
             });
     return Behaviors.withTimers(
-        timers -> did(() -> timers.startSingleTimer(Sample.DUE, usage.untilNext())));
+        timers -> run(() -> timers.startSingleTimer(SampleUsage.DUE, usage.untilNext())));
   }
 
-  private Behavior<AgentMessage> onStored(ReportsStored message) {
-    managers.stored(message.batch()).forEach(tasks::reported);
+  private Behavior<AgentMessage> onReportsStored(ReportsStored message) {
+    session.acknowledge(message.batch()).forEach(tasks::onReportStored);
     return this;
   }
 
-  private Behavior<AgentMessage> did(Runnable what) {
-    what.run();
+  private Behavior<AgentMessage> run(Runnable action) {
+    action.run();
     return this;
   }
 
-  private Behavior<AgentMessage> onDescribed(AgentEvent.Described message) {
-    return did(() -> managers.describe(description.keep(message.description())));
+  private Behavior<AgentMessage> onDescribed(AgentEvent.DescriptionChanged message) {
+    return run(() -> session.updateDescription(description.save(message.description())));
   }
 
-  private Behavior<AgentMessage> onEngine(AgentEvent.EngineSeen message) {
-    tasks.tellAll(id -> message.there(), Word.LOOK);
+  private Behavior<AgentMessage> onEngineConnection(AgentEvent.EngineConnection message) {
+    tasks.tellAll(id -> message.connected(), Signal.INSPECT);
     return this;
   }
 
   private Behavior<AgentMessage> onEngineCondition(AgentEvent.EngineCondition message) {
-    boolean begins = !conditions.lacksEngine();
-    conditions.engineChecked(message.condition());
-    if (conditions.lacksEngine() && processes.hasRunningContainer()) {
-      description.take().ifPresent(managers::describe);
+    boolean isFirstFailure = !conditions.isEngineDown();
+    conditions.setEngineCondition(message.condition());
+    if (conditions.isEngineDown() && processes.hasRunningContainer()) {
+      description.takeFallback().ifPresent(session::updateDescription);
     }
     return Behaviors.withTimers(
         timers -> {
-          if (begins) {
-            timers.startSingleTimer(Tick.ENGINE_GRACE, settings.engineGrace().minus(message.age()));
+          if (isFirstFailure) {
+            timers.startSingleTimer(
+                Tick.ENGINE_GRACE_EXPIRED, settings.engineGrace().minus(message.age()));
           }
           return onTick(Tick.HEARTBEAT);
         });
@@ -448,7 +477,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   /** Reports problems immediately, because the next heartbeat may be far off in a large swarm. */
   private Behavior<AgentMessage> onHostChecked(AgentEvent.HostChecked message) {
-    conditions.hostChecked(message.conditions());
+    conditions.setHostConditions(message.conditions());
     return conditions.all().isEmpty() ? this : onTick(Tick.HEARTBEAT);
   }
 
@@ -462,15 +491,15 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private Behavior<AgentMessage> onTick(Tick tick) {
     switch (tick) {
-      case HEARTBEAT -> managers.heartbeat(clock.instant(), conditions.all(), isAlive());
+      case HEARTBEAT -> session.heartbeat(clock.instant(), conditions.all(), isAlive());
       case CHECK_HOST -> {
         conditions.checkHost();
-        fence.keepPosition();
+        fence.storePosition();
       }
-      case ENGINE_GRACE -> conditions.endEngineGrace();
-      case RELEASE -> managers.release();
-      case RESEND -> managers.repeat();
-      case REFRESH -> managers.refresh();
+      case ENGINE_GRACE_EXPIRED -> conditions.endEngineGrace();
+      case FLUSH_REPORTS -> session.flushReports();
+      case RESEND -> session.resend();
+      case REFRESH_ASSIGNMENTS -> session.refresh();
     }
     return this;
   }

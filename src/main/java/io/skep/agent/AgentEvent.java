@@ -16,33 +16,33 @@ import org.jspecify.annotations.Nullable;
 /** Messages that an agent receives from its own components. */
 sealed interface AgentEvent extends AgentMessage {
   /** A task's new state is stored locally. The report of a transient state may be delayed. */
-  record TaskReported(TaskReport report, boolean passing) implements AgentEvent {}
+  record TaskReported(TaskReport report, boolean isTransient) implements AgentEvent {}
 
   /** A task that the managers deleted has been removed from the node, with its container. */
-  record TaskGone(TaskId task) implements AgentEvent {}
+  record TaskRemoved(TaskId task) implements AgentEvent {}
 
   record ControllerDied(TaskId task, ActorRef<TaskMessage> controller) implements AgentEvent {}
 
   /** The stored state of a task whose controller failed; empty if it is not in the store. */
-  record Reloaded(TaskId task, Optional<StoredTask> stored) implements AgentEvent {}
+  record TaskReloaded(TaskId task, Optional<StoredTask> stored) implements AgentEvent {}
 
-  record Loaded(TaskStore.Contents contents) implements AgentEvent {}
+  record StoreLoaded(TaskStore.Contents contents) implements AgentEvent {}
 
-  record Unloadable(Throwable why) implements AgentEvent {}
+  record StoreLoadFailed(Throwable error) implements AgentEvent {}
 
   /** The write of the leader's Raft term has finished; {@code error} is set if it failed. */
-  record TermKept(long term, @Nullable Throwable why) implements AgentEvent {}
+  record TermStored(long term, @Nullable Throwable error) implements AgentEvent {}
 
   /** The network state that the leader sent has been applied to the kernel. */
-  record NetworksInLine(ContainerNetworks.InLine state) implements AgentEvent {}
+  record NetworksApplied(ContainerNetworks.AppliedState state) implements AgentEvent {}
 
   /** The actor that stands for the session with the leader has terminated. */
   record DispatcherGone(ActorRef<DispatcherMessage> dispatcher) implements AgentEvent {}
 
-  record Described(NodeDescription description) implements AgentEvent {}
+  record DescriptionChanged(NodeDescription description) implements AgentEvent {}
 
   /** The engine became reachable or unreachable. Containers may have changed in between. */
-  record EngineSeen(boolean there) implements AgentEvent {}
+  record EngineConnection(boolean connected) implements AgentEvent {}
 
   /** The engine stopped responding {@code age} ago, or has recovered if the condition is empty. */
   record EngineCondition(Optional<NodeCondition> condition, Duration age) implements AgentEvent {}
@@ -51,23 +51,23 @@ sealed interface AgentEvent extends AgentMessage {
   record HostChecked(List<NodeCondition> conditions) implements AgentEvent {}
 
   /** Something happened to the task's container; {@code signal} is passed to its controller. */
-  record Happened(TaskId task, TaskMessage.Word word) implements AgentEvent {}
+  record ContainerChanged(TaskId task, TaskMessage.Signal signal) implements AgentEvent {}
 
   /** All containers on the engine that belong to tasks of this node. */
-  record Listed(List<ContainerSummary> containers) implements AgentEvent {}
+  record ContainersListed(List<ContainerSummary> containers) implements AgentEvent {}
 
   /** The last step of leaving the swarm is done: volumes are unmounted and networks removed. */
-  enum Alone implements AgentEvent {
-    ALONE
+  enum LeaveCleanup implements AgentEvent {
+    DONE
   }
 
   /** Timers of the agent. */
   enum Tick implements AgentEvent {
     HEARTBEAT,
     CHECK_HOST,
-    ENGINE_GRACE,
+    ENGINE_GRACE_EXPIRED,
     RESEND,
-    RELEASE,
-    REFRESH
+    FLUSH_REPORTS,
+    REFRESH_ASSIGNMENTS
   }
 }

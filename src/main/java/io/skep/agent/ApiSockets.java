@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Lets the agent serve the daemon's API on Unix sockets, each mounted into one task. */
 public interface ApiSockets {
   /** Returns the current paths of the engine's and the daemon's sockets on this host. */
-  HostSockets host();
+  HostSockets hostSockets();
 
   /** Blocks until the API is being served, so that the daemon's own sockets can be mounted. */
   void awaitServing() throws InterruptedException;

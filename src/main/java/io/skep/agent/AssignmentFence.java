@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
  * has been written to disk, and those of older terms are rejected. So a deposed leader is not
  * obeyed even after this node restarts. If the write fails, the assignments are still released, and
  * the store retries it. Assignments from a leader that has lost events are rejected too; see {@link
- * ObeyedLog}. Not thread-safe; used by the agent's actor only.
+ * AcceptedLogPosition}. Not thread-safe; used by the agent's actor only.
  */
 final class AssignmentFence {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentFence.class);
 
   private static final NodeCondition LEADER_BEHIND =
-      NodeCondition.Type.LEADER_BEHIND.because(
+      NodeCondition.Type.LEADER_BEHIND.withMessage(
           "The leader lacks changes that this node has carried out, as after a manager was put back"
               + " to a snapshot or a copy. The node leaves its containers as they are and takes no"
               + " orders. To go on from the leader's older state, which stops the tasks that it"
@@ -33,18 +33,18 @@ final class AssignmentFence {
   private final ActorContext<AgentMessage> context;
   private final EngineCalls calls;
   private final TaskStore store;
-  private final List<Assignments> held = new ArrayList<>();
-  private final List<NetworkUpdate> heldNetworks = new ArrayList<>();
+  private final List<Assignments> pending = new ArrayList<>();
+  private final List<NetworkUpdate> pendingNetworks = new ArrayList<>();
 
   /** The highest accepted term. It applies immediately, even while it is still being written. */
   private long term;
 
   private long writtenTerm;
-  private long refused = -1;
+  private long lastRejectedTerm = -1;
   private boolean writing;
-  private ObeyedLog obeyed = ObeyedLog.NONE;
-  private ObeyedLog stored = ObeyedLog.NONE;
-  private boolean opensSession = true;
+  private AcceptedLogPosition position = AcceptedLogPosition.NONE;
+  private AcceptedLogPosition storedPosition = AcceptedLogPosition.NONE;
+  private boolean isFirstOfSession = true;
   private boolean hasOlderLeader;
 
   AssignmentFence(ActorContext<AgentMessage> context, EngineCalls calls, TaskStore store) {
@@ -53,59 +53,61 @@ final class AssignmentFence {
     this.store = store;
   }
 
-  void begin(TaskStore.Contents contents) {
+  void restore(TaskStore.Contents contents) {
     term = contents.term();
     writtenTerm = term;
-    obeyed = contents.obeyed();
-    stored = obeyed;
+    position = contents.logPosition();
+    storedPosition = position;
   }
 
   /** Returns the condition to report while this node rejects its leader; otherwise empty. */
   Optional<NodeCondition> condition() {
-    return obeyed.isLost() || hasOlderLeader ? Optional.of(LEADER_BEHIND) : Optional.empty();
+    return position.leaderLostEvents() || hasOlderLeader
+        ? Optional.of(LEADER_BEHIND)
+        : Optional.empty();
   }
 
   /** Stores the leader's log position if it has changed. A stale value only weakens the check. */
-  void keepPosition() {
-    if (!obeyed.equals(stored)) {
-      ObeyedLog now = obeyed;
-      stored = now;
+  void storePosition() {
+    if (!position.equals(storedPosition)) {
+      AcceptedLogPosition current = position;
+      storedPosition = current;
       var _ =
-          calls.free(
+          calls.runUnbounded(
               () -> {
-                store.writeObeyed(now);
-                return now;
+                store.writeLogPosition(current);
+                return current;
               });
     }
   }
 
   /** Receives assignments, and returns those that may be applied now. */
-  List<Assignments> take(Assignments order) {
-    if (order.term() < term) {
-      hasOlderLeader = opensSession;
-      if (order.term() != refused) {
-        refused = order.term();
+  List<Assignments> receive(Assignments assignments) {
+    if (assignments.term() < term) {
+      hasOlderLeader = isFirstOfSession;
+      if (assignments.term() != lastRejectedTerm) {
+        lastRejectedTerm = assignments.term();
         LOG.warn(
             "an order of term {} is not carried out: this node has obeyed term {}",
-            order.term(),
+            assignments.term(),
             term);
       }
       return List.of();
     }
-    obeyed = obeyed.after(order.term(), order.position(), opensSession);
-    opensSession = false;
+    position = position.advance(assignments.term(), assignments.position(), isFirstOfSession);
+    isFirstOfSession = false;
     hasOlderLeader = false;
-    if (obeyed.isLost()) {
-      keepPosition();
+    if (position.leaderLostEvents()) {
+      storePosition();
       return List.of();
     }
-    term = order.term();
-    return afterItsTerm(order);
+    term = assignments.term();
+    return releaseOrHold(assignments);
   }
 
   /** Queues a network update until {@link #releaseNetworks}. */
-  void take(NetworkUpdate update) {
-    heldNetworks.add(update);
+  void receive(NetworkUpdate update) {
+    pendingNetworks.add(update);
   }
 
   /**
@@ -114,53 +116,53 @@ final class AssignmentFence {
    * would disconnect the containers that this leader does not know.
    */
   List<NetworkUpdate> releaseNetworks() {
-    boolean isRefused = hasOlderLeader || (obeyed.isLost() && !opensSession);
-    if (opensSession && !isRefused) {
+    boolean isRejected = hasOlderLeader || (position.leaderLostEvents() && !isFirstOfSession);
+    if (isFirstOfSession && !isRejected) {
       return List.of();
     }
-    List<NetworkUpdate> released = isRefused ? List.of() : List.copyOf(heldNetworks);
-    heldNetworks.clear();
+    List<NetworkUpdate> released = isRejected ? List.of() : List.copyOf(pendingNetworks);
+    pendingNetworks.clear();
     return released;
   }
 
-  private List<Assignments> afterItsTerm(Assignments order) {
-    if (order.term() < term) {
+  private List<Assignments> releaseOrHold(Assignments assignments) {
+    if (assignments.term() < term) {
       return List.of();
     }
-    if (order.term() == writtenTerm) {
-      return List.of(order);
+    if (assignments.term() == writtenTerm) {
+      return List.of(assignments);
     }
-    held.add(order);
-    keep(order.term());
+    pending.add(assignments);
+    storeTerm(assignments.term());
     return List.of();
   }
 
-  private void keep(long next) {
+  private void storeTerm(long newTerm) {
     if (!writing) {
       writing = true;
       context.pipeToSelf(
-          calls.free(
+          calls.runUnbounded(
               () -> {
-                store.writeTerm(next);
-                return next;
+                store.writeTerm(newTerm);
+                return newTerm;
               }),
-          (done, why) -> new AgentEvent.TermKept(next, why));
+          (done, error) -> new AgentEvent.TermStored(newTerm, error));
     }
   }
 
   /** Handles the completed write of a term, and returns the assignments that waited for it. */
-  List<Assignments> kept(AgentEvent.TermKept message) {
+  List<Assignments> onTermStored(AgentEvent.TermStored message) {
     writing = false;
     writtenTerm = message.term();
-    List<Assignments> all = List.copyOf(held);
-    held.clear();
-    return all.stream().flatMap(order -> afterItsTerm(order).stream()).toList();
+    List<Assignments> all = List.copyOf(pending);
+    pending.clear();
+    return all.stream().flatMap(assignments -> releaseOrHold(assignments).stream()).toList();
   }
 
   /** Starts a new session with a leader, and discards the waiting assignments. */
   void reset() {
-    opensSession = true;
+    isFirstOfSession = true;
     hasOlderLeader = false;
-    held.clear();
+    pending.clear();
   }
 }

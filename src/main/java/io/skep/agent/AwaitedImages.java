@@ -19,18 +19,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * waiting task and has the image sent. Thread-safe.
  */
 final class AwaitedImages {
-  private static final int LONGEST_ERROR = 1000;
+  private static final int MAX_ERROR_LENGTH = 1000;
 
   private final Engine engine;
   private final EngineCalls calls;
-  private final Duration limit;
+  private final Duration timeout;
   private final Map<PinnedImage, CompletableFuture<Optional<String>>> awaited =
       new ConcurrentHashMap<>();
 
-  AwaitedImages(Engine engine, EngineCalls calls, Duration limit) {
+  AwaitedImages(Engine engine, EngineCalls calls, Duration timeout) {
     this.engine = engine;
     this.calls = calls;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   /** Completes with empty when the image is on this node, or with the reason why it cannot come. */
@@ -41,46 +41,47 @@ final class AwaitedImages {
     return answer(new AgentQuestion.KeepImage(image, "")).thenCompose(_ -> arrival);
   }
 
-  CompletableFuture<AgentAnswer> answer(AgentQuestion.KeepImage order) {
-    PinnedImage image = order.image();
+  CompletableFuture<AgentAnswer> answer(AgentQuestion.KeepImage request) {
+    PinnedImage image = request.image();
     return calls.run(
-        limit,
+        timeout,
         () -> {
-          boolean isHere =
+          boolean isPresent =
               engine.hasImage(image.reference())
-                  || engine.exchange().filter(it -> it.keep(image)).isPresent();
-          if (isHere || !order.failure().isEmpty()) {
+                  || engine.imageExchange().filter(it -> it.pin(image)).isPresent();
+          if (isPresent || !request.failure().isEmpty()) {
             Optional.ofNullable(awaited.remove(image))
-                .ifPresent(it -> it.complete(Optional.of(order.failure()).filter(_ -> !isHere)));
+                .ifPresent(
+                    it -> it.complete(Optional.of(request.failure()).filter(_ -> !isPresent)));
           }
-          return new AgentAnswer.Pulled(isHere);
+          return new AgentAnswer.Pulled(isPresent);
         });
   }
 
-  CompletableFuture<AgentAnswer> answer(AgentQuestion.FindImages question) {
+  CompletableFuture<AgentAnswer> answer(AgentQuestion.FindImages request) {
     return calls.runLong(
-        limit,
+        timeout,
         () ->
             engine
-                .exchange()
+                .imageExchange()
                 .<AgentAnswer>map(
                     images ->
                         new AgentAnswer.Images(
-                            question.names().stream()
+                            request.names().stream()
                                 .flatMap(name -> images.find(name).stream())
                                 .toList()))
                 .orElse(new AgentAnswer.Unable("its engine keeps no images")));
   }
 
-  CompletableFuture<AgentAnswer> answer(AgentQuestion.AskRegistry question) {
-    RegistryAuth auth = question.auth();
+  CompletableFuture<AgentAnswer> answer(AgentQuestion.AskRegistry request) {
+    RegistryAuth auth = request.auth();
     return calls.runLong(
-        limit,
+        timeout,
         () ->
             new AgentAnswer.RegistrySaid(
                 engine
-                    .askRegistry(question.image(), auth == null ? null : auth.encoded())
-                    .map(error -> PlainText.shortened(error, LONGEST_ERROR))
+                    .checkRegistryAccess(request.image(), auth == null ? null : auth.encoded())
+                    .map(error -> PlainText.shortened(error, MAX_ERROR_LENGTH))
                     .orElse("")));
   }
 }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * "plain container" is one that belongs to no task. Thread-safe.
  */
 public interface ContainerNetworks extends AutoCloseable {
-  /** The {@link #trouble} of a node that has found another Skep daemon on its host. */
+  /** The {@link #unavailableReason} of a node that has found another Skep daemon on its host. */
   String OTHER_DAEMON = "another Skep daemon carries the networks of this host";
 
   /**
@@ -27,20 +27,20 @@ public interface ContainerNetworks extends AutoCloseable {
    * @param version the version of the applied {@link NetworkUpdate}
    * @param repairs descriptions of the settings that another program changed and Skep restored
    */
-  record InLine(long version, List<String> repairs) {
-    public InLine {
+  record AppliedState(long version, List<String> repairs) {
+    public AppliedState {
       repairs = List.copyOf(repairs);
     }
   }
 
   /** Sets the listener that is notified of each applied version and of repairs. */
-  void listen(Consumer<InLine> listener);
+  void setListener(Consumer<AppliedState> listener);
 
   /**
    * Reports plain containers to the managers. The methods get the container's key and the network's
    * ID, must not block, and are called repeatedly until the managers have the change.
    */
-  interface PlainContainers {
+  interface ContainerReporter {
     /** The container was removed, so its address is free. */
     void removed(String container, String network);
 
@@ -48,13 +48,13 @@ public interface ContainerNetworks extends AutoCloseable {
     void changed(String container, String network, ObservedContainer observed);
   }
 
-  void reportTo(PlainContainers managers);
+  void setReporter(ContainerReporter reporter);
 
   /** Sets the tasks' processes by task ID, for answering other nodes' probes. May block. */
-  default void watch(Map<String, ContainerProcesses.Seen> processes) {}
+  default void setTaskProcesses(Map<String, ContainerProcesses.ContainerProcess> processes) {}
 
   /** Sets whether a leader is connected. Without one, the node probes the tasks of other hosts. */
-  default void session(boolean open) {}
+  default void setLeaderConnected(boolean connected) {}
 
   /** Applies an update from the managers. Updates must arrive in the order they were sent. */
   void update(NetworkUpdate update);
@@ -66,7 +66,7 @@ public interface ContainerNetworks extends AutoCloseable {
    * @throws io.skep.agent.engine.EngineException (unavailable) on timeout
    */
   default void prepare() {
-    settle();
+    awaitApplied();
   }
 
   /**
@@ -75,13 +75,13 @@ public interface ContainerNetworks extends AutoCloseable {
    *
    * @throws io.skep.agent.engine.EngineException (unavailable) on timeout
    */
-  void settle();
+  void awaitApplied();
 
   /**
-   * Like {@link #settle()}, for a plain container that was just given an address. The response with
-   * the address may arrive before the managers' update about its network.
+   * Like {@link #awaitApplied()}, for a plain container that was just given an address. The
+   * response with the address may arrive before the managers' update about its network.
    */
-  void settle(OverlayAttachment attachment);
+  void awaitApplied(OverlayAttachment attachment);
 
   /** Prepares for the start of any container, so that its first DNS queries resolve correctly. */
   void beforeStart(String container);
@@ -97,22 +97,22 @@ public interface ContainerNetworks extends AutoCloseable {
    * @param task the ID of the container's task
    * @param pid the container's main process
    */
-  void drain(String task, long pid, Duration limit);
+  void drain(String task, long pid, Duration timeout);
 
   /**
    * Waits, up to the timeout, until the clients of a task that was reported as unhealthy have
    * switched to the other tasks of its service, if there are any.
    */
-  void withdraw(String task, Duration limit);
+  void awaitFailover(String task, Duration timeout);
 
   /** Answers a manager's diagnostic query; may take a few seconds. */
   AgentAnswer answer(AgentQuestion question) throws InterruptedException;
 
   /** Returns why this node cannot provide swarm networks at all; empty if it can. */
-  Optional<String> trouble();
+  Optional<String> unavailableReason();
 
   /** Returns why the last attempt to apply the networks failed; empty if it succeeded. */
-  default Optional<String> failure() {
+  default Optional<String> lastFailure() {
     return Optional.empty();
   }
 
@@ -122,7 +122,7 @@ public interface ContainerNetworks extends AutoCloseable {
   }
 
   /** Returns why this node cannot provide this particular network; empty if it can. */
-  Optional<String> obstacle(OverlayNetwork network);
+  Optional<String> unsupportedReason(OverlayNetwork network);
 
   /** Returns the node's base64 WireGuard public key; empty if it cannot join encrypted networks. */
   Optional<String> tunnelKey();
@@ -133,7 +133,7 @@ public interface ContainerNetworks extends AutoCloseable {
   }
 
   /** Returns how many settings were restored since startup after another program changed them. */
-  long repairs();
+  long repairCount();
 
   /** Removes everything from the kernel, because the node leaves the swarm. */
   void leave();
@@ -143,7 +143,7 @@ public interface ContainerNetworks extends AutoCloseable {
   void close();
 
   /** Returns a no-op implementation, which reports the reason to users unless that is empty. */
-  static ContainerNetworks none(String trouble) {
-    return new NoContainerNetworks(trouble);
+  static ContainerNetworks none(String reason) {
+    return new NoContainerNetworks(reason);
   }
 }

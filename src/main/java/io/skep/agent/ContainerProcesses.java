@@ -22,25 +22,25 @@ import java.util.stream.Stream;
  */
 public final class ContainerProcesses {
   /** How often all processes are scanned for ended containers that may have been started again. */
-  private static final long SEARCH = Duration.ofSeconds(3).toNanos();
+  private static final long SCAN_INTERVAL_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** The index of the start time in {@code /proc/PID/stat}, counted from the state field. */
-  private static final int START_TIME = 19;
+  private static final int START_TIME_FIELD = 19;
 
   /** A container's process; PID 0 if it has ended. The start time tells reused PIDs apart. */
-  public record Seen(String container, long pid, long started) {
+  public record ContainerProcess(String container, long pid, long startTicks) {
     /** Whether the container had a process at the last check. */
-    public boolean runs() {
+    public boolean isRunning() {
       return pid != 0;
     }
 
-    Seen ended() {
-      return new Seen(container, 0, 0);
+    ContainerProcess asEnded() {
+      return new ContainerProcess(container, 0, 0);
     }
   }
 
   private final Path proc;
-  private long searched = System.nanoTime() - SEARCH;
+  private long lastScanNanos = System.nanoTime() - SCAN_INTERVAL_NANOS;
 
   public ContainerProcesses() {
     this(Path.of("/proc"));
@@ -51,11 +51,11 @@ public final class ContainerProcesses {
   }
 
   /** Returns the process with this PID if it is in the container's cgroup. */
-  public Optional<Seen> find(String container, long pid) {
+  public Optional<ContainerProcess> find(String container, long pid) {
     try {
       return container.isEmpty() || !read(pid, "cgroup").contains(container)
           ? Optional.empty()
-          : Optional.of(new Seen(container, pid, started(pid)));
+          : Optional.of(new ContainerProcess(container, pid, readStartTicks(pid)));
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -66,42 +66,45 @@ public final class ContainerProcesses {
    * has no process, because after {@code docker restart} it runs with a new one. Returns the map
    * unchanged if {@code /proc} cannot be read.
    */
-  public <K> Map<K, Seen> refresh(Map<K, Seen> before) {
+  public <K> Map<K, ContainerProcess> refresh(Map<K, ContainerProcess> previous) {
     long now = System.nanoTime();
-    boolean due = now - searched >= SEARCH;
-    Map<K, Seen> missing = new HashMap<>(before);
-    missing.values().removeIf(seen -> seen.runs() ? !isGone(seen) : !due);
+    boolean isScanDue = now - lastScanNanos >= SCAN_INTERVAL_NANOS;
+    Map<K, ContainerProcess> missing = new HashMap<>(previous);
+    missing.values().removeIf(process -> process.isRunning() ? !isGone(process) : !isScanDue);
     if (missing.isEmpty()) {
-      return before;
+      return previous;
     }
-    searched = now;
-    Map<K, Seen> after = new HashMap<>(before);
+    lastScanNanos = now;
+    Map<K, ContainerProcess> updated = new HashMap<>(previous);
     try {
-      Map<String, Seen> found = search(missing.values());
+      Map<String, ContainerProcess> found = scan(missing.values());
       missing.forEach(
-          (key, seen) -> after.put(key, found.getOrDefault(seen.container(), seen.ended())));
+          (key, process) ->
+              updated.put(key, found.getOrDefault(process.container(), process.asEnded())));
     } catch (IOException | UncheckedIOException e) {
-      return before;
+      return previous;
     }
-    return Map.copyOf(after);
+    return Map.copyOf(updated);
   }
 
-  private boolean isGone(Seen seen) {
+  private boolean isGone(ContainerProcess process) {
     try {
-      return started(seen.pid()) != seen.started();
+      return readStartTicks(process.pid()) != process.startTicks();
     } catch (IOException e) {
       return e instanceof NoSuchFileException;
     }
   }
 
-  private Map<String, Seen> search(Collection<Seen> wanted) throws IOException {
-    Map<String, Seen> found = new HashMap<>();
+  private Map<String, ContainerProcess> scan(Collection<ContainerProcess> containers)
+      throws IOException {
+    Map<String, ContainerProcess> found = new HashMap<>();
     for (long pid : pids()) {
       try {
-        String groups = read(pid, "cgroup");
-        for (Seen each : wanted) {
-          if (groups.contains(each.container()) && !found.containsKey(each.container())) {
-            found.put(each.container(), new Seen(each.container(), pid, started(pid)));
+        String cgroups = read(pid, "cgroup");
+        for (ContainerProcess each : containers) {
+          if (cgroups.contains(each.container()) && !found.containsKey(each.container())) {
+            found.put(
+                each.container(), new ContainerProcess(each.container(), pid, readStartTicks(pid)));
           }
         }
       } catch (IOException e) {
@@ -124,11 +127,11 @@ public final class ContainerProcesses {
   }
 
   /** Parses after the last ')', because the program name before it may contain any character. */
-  private long started(long pid) throws IOException {
+  private long readStartTicks(long pid) throws IOException {
     String stat = read(pid, "stat");
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
     try {
-      return Long.parseLong(fields.length > START_TIME ? fields[START_TIME] : "");
+      return Long.parseLong(fields.length > START_TIME_FIELD ? fields[START_TIME_FIELD] : "");
     } catch (NumberFormatException e) {
       throw new IOException("no start time in the status of process " + pid, e);
     }

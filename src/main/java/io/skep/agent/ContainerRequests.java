@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /** Builds the request with which the engine creates a task's container. Blocks. */
 record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets) {
   /** Expands the spec's templates, and creates the API socket, secrets and configs to mount. */
-  ContainerRequest of(AssignedTask task) {
+  ContainerRequest build(AssignedTask task) {
     ContainerSpec expanded =
-        new KeptImage(engine, task).applied(TaskTemplates.spec(task, TaskWork.spec(task)));
+        new TaskImage(engine, task).applyTo(TaskTemplates.expandSpec(task, TaskWork.spec(task)));
     List<Mount> mounts =
         new SlotVolumes(engine)
-            .named(
+            .withVolumeNames(
                 task,
                 sockets.mounts(task, expanded).stream()
                     .map(it -> ProjectLabels.addTo(it, task))
@@ -28,9 +28,9 @@ record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets)
     requireMountable(TaskWork.spec(task), mounts);
     return ContainerRequest.of(
             task,
-            expanded.expanded(expanded.hostname(), expanded.env(), mounts),
+            expanded.withExpandedTemplates(expanded.hostname(), expanded.env(), mounts),
             files.write(task, expanded, engine::confinement))
-        .with(new SharedContainers(engine).resolved(task));
+        .withOptions(new SharedContainers(engine).resolvedOptions(task));
   }
 
   /**
@@ -38,16 +38,16 @@ record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets)
    * that is copied between nodes) passes if the spec names it without a template, because the
    * managers have then checked the permission.
    */
-  private void requireMountable(ContainerSpec asked, @Nullable List<Mount> mounts) {
-    List<Mount> literal = Objects.requireNonNullElse(asked.mounts(), List.of());
+  private void requireMountable(ContainerSpec spec, @Nullable List<Mount> mounts) {
+    List<Mount> unexpanded = Objects.requireNonNullElse(spec.mounts(), List.of());
     for (Mount mount : Objects.requireNonNullElse(mounts, List.<Mount>of())) {
       String source = String.valueOf(mount.source());
-      boolean isJudged =
+      boolean isAuthorized =
           PinnedImage.isTag(ImageName.familiar(source))
-              && literal.stream().anyMatch(it -> it.isImage() && source.equals(it.source()));
-      if (mount.isImage() && !isJudged) {
+              && unexpanded.stream().anyMatch(it -> it.isImage() && source.equals(it.source()));
+      if (mount.isImage() && !isAuthorized) {
         var _ =
-            engine.runnable(
+            engine.runnableImage(
                 PinnedImage.of(source).isPresent() ? source.replaceFirst("@.*", "") : source);
       }
     }

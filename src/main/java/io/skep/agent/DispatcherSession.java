@@ -28,60 +28,60 @@ final class DispatcherSession {
   private long generation;
   private boolean registered;
   private boolean leaving;
-  private List<TaskId> lacking = List.of();
+  private List<TaskId> tasksMissingPayloads = List.of();
 
   /** Creates a session whose report batches are numbered from {@code lastBatch + 1}. */
-  DispatcherSession(NodeId node, ActorRef<AgentMessage> self, int most, long before) {
+  DispatcherSession(NodeId node, ActorRef<AgentMessage> self, int maxBatchSize, long lastBatch) {
     this.node = node;
     this.self = self;
-    this.reports = new ReportQueue(most, before);
+    this.reports = new ReportQueue(maxBatchSize, lastBatch);
   }
 
   /** Restores the unsent reports, and the tasks whose secrets and configs must be sent again. */
-  void begin(TaskStore.Contents contents) {
+  void restore(TaskStore.Contents contents) {
     contents.tasks().forEach(stored -> stored.unreported().forEach(this::report));
-    lacking = contents.lacking();
+    tasksMissingPayloads = contents.tasksMissingPayloads();
   }
 
   /** Switches to another dispatcher, or to none. Each one numbers its assignments afresh. */
-  void connect(@Nullable ActorRef<DispatcherMessage> to) {
-    dispatcher = to;
+  void connect(@Nullable ActorRef<DispatcherMessage> target) {
+    dispatcher = target;
     registered = false;
     generation = 0;
     register();
   }
 
   /** Starts leaving the swarm: the tasks are being stopped, and new assignments are ignored. */
-  void leave() {
+  void startLeaving() {
     leaving = true;
-    sayLeaving();
+    notifyIfLeaving();
   }
 
-  private void sayLeaving() {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    if (to != null && leaving) {
-      to.tell(new DispatcherMessage.Leaving(node));
+  private void notifyIfLeaving() {
+    ActorRef<DispatcherMessage> target = dispatcher;
+    if (target != null && leaving) {
+      target.tell(new DispatcherMessage.Leaving(node));
     }
   }
 
   /** Completes leaving the swarm, after all tasks of the node have been removed. */
-  void left() {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    if (to != null) {
-      to.tell(new DispatcherMessage.Leave(node));
+  void finishLeaving() {
+    ActorRef<DispatcherMessage> target = dispatcher;
+    if (target != null) {
+      target.tell(new DispatcherMessage.Leave(node));
     }
     connect(null);
   }
 
   /** Tells the dispatcher that the daemon stops for a restart. */
-  void stopping() {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    if (to != null && !leaving) {
-      to.tell(new DispatcherMessage.Stopping(node));
+  void notifyStopping() {
+    ActorRef<DispatcherMessage> target = dispatcher;
+    if (target != null && !leaving) {
+      target.tell(new DispatcherMessage.Stopping(node));
     }
   }
 
-  boolean isTo(ActorRef<DispatcherMessage> other) {
+  boolean isConnectedTo(ActorRef<DispatcherMessage> other) {
     return other.equals(dispatcher);
   }
 
@@ -94,54 +94,57 @@ final class DispatcherSession {
     return registered;
   }
 
-  void describe(NodeDescription what) {
+  void updateDescription(NodeDescription current) {
     boolean first = description == null;
-    description = what;
-    ActorRef<DispatcherMessage> to = dispatcher;
+    description = current;
+    ActorRef<DispatcherMessage> target = dispatcher;
     if (first) {
       register();
-    } else if (to != null) {
-      to.tell(new DispatcherMessage.Describe(node, what));
+    } else if (target != null) {
+      target.tell(new DispatcherMessage.Describe(node, current));
     }
   }
 
   private void register() {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    NodeDescription what = description;
-    if (to != null && what != null) {
-      to.tell(new DispatcherMessage.Register(node, what, lacking, self));
-      sayLeaving();
+    ActorRef<DispatcherMessage> target = dispatcher;
+    NodeDescription current = description;
+    if (target != null && current != null) {
+      target.tell(new DispatcherMessage.Register(node, current, tasksMissingPayloads, self));
+      notifyIfLeaving();
     }
   }
 
   /** Records the assignments' term and number; returns false if outdated or the node is leaving. */
-  boolean accepts(Assignments order) {
-    boolean outOfTurn =
-        order.term() < term
-            || (order.term() == term && order.generation() <= generation && generation > 0);
-    if (outOfTurn) {
+  boolean accept(Assignments assignments) {
+    boolean isOutdated =
+        assignments.term() < term
+            || (assignments.term() == term
+                && assignments.generation() <= generation
+                && generation > 0);
+    if (isOutdated) {
       return false;
     }
-    boolean gap = !order.complete() && order.generation() != generation + 1;
-    term = order.term();
-    generation = order.generation();
+    boolean gap = !assignments.complete() && assignments.generation() != generation + 1;
+    term = assignments.term();
+    generation = assignments.generation();
     if (gap) {
       // Some assignments were lost on the way: register again to get all of them.
       register();
     }
-    if (order.complete()) {
+    if (assignments.complete()) {
       registered = true;
-      lacking = List.of();
-      send();
+      tasksMissingPayloads = List.of();
+      sendReports();
     }
     return !leaving;
   }
 
   /** Tells the managers that their network state has been applied on this node. */
-  void inLine(ContainerNetworks.InLine state) {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    if (to != null) {
-      to.tell(new DispatcherMessage.NetworksApplied(node, state.version(), state.repairs(), self));
+  void networksApplied(ContainerNetworks.AppliedState state) {
+    ActorRef<DispatcherMessage> target = dispatcher;
+    if (target != null) {
+      target.tell(
+          new DispatcherMessage.NetworksApplied(node, state.version(), state.repairs(), self));
     }
   }
 
@@ -149,42 +152,44 @@ final class DispatcherSession {
    * Sends a heartbeat with this node's clock and conditions (problems such as a full disk). A node
    * that is not registered, or should count as down, sends only the conditions.
    */
-  void heartbeat(Instant at, List<NodeCondition> conditions, boolean isAlive) {
-    ActorRef<DispatcherMessage> to = dispatcher;
+  void heartbeat(Instant now, List<NodeCondition> conditions, boolean isAlive) {
+    ActorRef<DispatcherMessage> target = dispatcher;
     // A node that rejects its leader must not count as down, or its tasks would run twice.
-    boolean refusesOrders =
+    boolean rejectsLeader =
         conditions.stream().anyMatch(each -> NodeCondition.Type.LEADER_BEHIND.is(each.type()));
-    if (to != null && (registered || refusesOrders) && isAlive) {
-      to.tell(new DispatcherMessage.Heartbeat(node, self, at, conditions));
-    } else if (to != null && !conditions.isEmpty()) {
-      to.tell(new DispatcherMessage.Unwell(node, conditions));
+    if (target != null && (registered || rejectsLeader) && isAlive) {
+      target.tell(new DispatcherMessage.Heartbeat(node, self, now, conditions));
+    } else if (target != null && !conditions.isEmpty()) {
+      target.tell(new DispatcherMessage.Unhealthy(node, conditions));
     }
   }
 
   void report(TaskReport report) {
     reports.add(report);
-    release();
+    flushReports();
   }
 
-  /** Queues a report without sending it, until the next {@link #report} or {@link #release}. */
+  /**
+   * Queues a report without sending it, until the next {@link #report} or {@link #flushReports}.
+   */
   void hold(TaskReport report) {
     reports.hold(report);
   }
 
-  void release() {
-    reports.release();
-    if (!reports.isUnderWay()) {
-      send();
+  void flushReports() {
+    reports.markAllDue();
+    if (!reports.hasBatchInFlight()) {
+      sendReports();
     }
   }
 
   /** Handles the confirmation that a batch is stored, and returns the reports of that batch. */
-  List<TaskReport> stored(long batch) {
-    List<TaskReport> done = reports.stored(batch);
-    if (!reports.isUnderWay()) {
-      send();
+  List<TaskReport> acknowledge(long batch) {
+    List<TaskReport> acknowledged = reports.acknowledge(batch);
+    if (!reports.hasBatchInFlight()) {
+      sendReports();
     }
-    return done;
+    return acknowledged;
   }
 
   /** Requests all assignments again, in case a message was lost. */
@@ -195,19 +200,19 @@ final class DispatcherSession {
   }
 
   /** Resends whatever has not been acknowledged: the reports, or the registration. */
-  void repeat() {
+  void resend() {
     if (registered) {
-      send();
+      sendReports();
     } else {
       register();
     }
   }
 
-  private void send() {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    List<TaskReport> batch = to == null || !registered ? List.of() : reports.batch();
-    if (to != null && !batch.isEmpty()) {
-      to.tell(new DispatcherMessage.Reports(node, reports.number(), batch, self));
+  private void sendReports() {
+    ActorRef<DispatcherMessage> target = dispatcher;
+    List<TaskReport> batch = target == null || !registered ? List.of() : reports.currentBatch();
+    if (target != null && !batch.isEmpty()) {
+      target.tell(new DispatcherMessage.Reports(node, reports.batchNumber(), batch, self));
     }
   }
 }

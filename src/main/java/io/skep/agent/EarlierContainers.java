@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds running containers that a task must wait for (see {@link OneWriter}), and stops the
+ * Finds running containers that a task must wait for (see {@link SingleWriterRule}), and stops the
  * containers that former nodes have left on this host. Thread-safe.
  *
  * <p>A former node has no daemon on this host, and is known to have belonged to this swarm: either
@@ -39,63 +39,63 @@ final class EarlierContainers {
   private final NodeId node;
   private final Engine engine;
   private final EngineCalls calls;
-  private final Duration callDeadline;
-  private final Predicate<String> isLive;
+  private final Duration callTimeout;
+  private final Predicate<String> hasLiveDaemon;
 
   /** The tasks that the managers want to run here, by ID. */
-  private final Map<String, AssignedTask> wanted = new ConcurrentHashMap<>();
+  private final Map<String, AssignedTask> desiredTasks = new ConcurrentHashMap<>();
 
   /** The last error from stopping a task's container, by task ID. */
   private final Map<String, String> stopErrors = new ConcurrentHashMap<>();
 
   private final Set<String> stopping = ConcurrentHashMap.newKeySet();
   private final Set<String> formerNodes = ConcurrentHashMap.newKeySet();
-  private volatile FormerNodes restored = FormerNodes.NONE;
+  private volatile FormerNodes fromBackup = FormerNodes.NONE;
 
   EarlierContainers(
       NodeId node,
       Engine engine,
       EngineCalls calls,
-      Duration callDeadline,
-      Predicate<String> isLive) {
+      Duration callTimeout,
+      Predicate<String> hasLiveDaemon) {
     this.node = node;
     this.engine = engine;
     this.calls = calls;
-    this.callDeadline = callDeadline;
-    this.isLive = isLive;
+    this.callTimeout = callTimeout;
+    this.hasLiveDaemon = hasLiveDaemon;
   }
 
-  void restoredFrom(FormerNodes former) {
-    restored = former;
+  void setRestoredNodes(FormerNodes former) {
+    fromBackup = former;
   }
 
   /** Records whether the managers want the task to run. */
-  void assigned(AssignedTask task) {
+  void onAssigned(AssignedTask task) {
     if (!task.desired().isWanted()) {
-      wanted.remove(task.id().value());
+      desiredTasks.remove(task.id().value());
     } else {
-      wanted.put(task.id().value(), task);
+      desiredTasks.put(task.id().value(), task);
     }
   }
 
-  void stopFailed(TaskId task, String error) {
+  void recordStopError(TaskId task, String error) {
     stopErrors.put(task.value(), error);
   }
 
   void forget(TaskId task) {
-    wanted.remove(task.value());
+    desiredTasks.remove(task.value());
     stopErrors.remove(task.value());
   }
 
   /** Returns why the task's container must not start yet; empty if it may. Blocks. */
-  Optional<String> obstacle(AssignedTask task) {
-    if (!OneWriter.applies(task)) {
+  Optional<String> waitReason(AssignedTask task) {
+    if (!SingleWriterRule.appliesTo(task)) {
       return Optional.empty();
     }
-    List<ContainerSummary> containers = list();
-    return new OneWriter(wanted::containsKey, stopFormer(containers))
-        .obstacle(task, containers)
-        .filter(_ -> engine.inspect(task.name()).filter(ContainerView::started).isEmpty())
+    List<ContainerSummary> containers = listTaskContainers();
+    return new SingleWriterRule(desiredTasks::containsKey, stopLeftovers(containers))
+        .findBlocker(task, containers)
+        .filter(_ -> engine.inspect(task.name()).filter(ContainerView::wasStarted).isEmpty())
         .map(
             found -> {
               String error = stopErrors.get(found.container().label(TaskLabels.TASK_ID));
@@ -104,59 +104,61 @@ final class EarlierContainers {
   }
 
   /** Starts to stop the containers of former nodes, and returns the IDs of those nodes. Blocks. */
-  Set<String> stopFormer() {
-    return stopFormer(list());
+  Set<String> stopLeftovers() {
+    return stopLeftovers(listTaskContainers());
   }
 
   /** Lists task containers. Checks the name too, because docker commit copies labels to images. */
-  private List<ContainerSummary> list() {
+  private List<ContainerSummary> listTaskContainers() {
     return engine.list(Collections.singletonMap(TaskLabels.TASK_ID, null)).stream()
         .filter(each -> each.name().equals(each.label(TaskLabels.TASK_NAME)))
         .toList();
   }
 
-  private Set<String> stopFormer(List<ContainerSummary> containers) {
+  private Set<String> stopLeftovers(List<ContainerSummary> containers) {
     List<ContainerSummary> others =
-        containers.stream().filter(each -> !node(each).equals(node.value())).toList();
+        containers.stream().filter(each -> !nodeIdOf(each).equals(node.value())).toList();
     if (others.isEmpty()) {
       return Set.of();
     }
-    Map<String, Duration> services = services();
+    Map<String, Duration> gracePeriods = gracePeriods();
     Set<String> former =
         others.stream()
             .filter(
                 each ->
-                    restored.nodes().contains(node(each))
-                        || formerNodes.contains(node(each))
-                        || services.containsKey(each.label(TaskLabels.SERVICE_ID)))
-            .map(EarlierContainers::node)
+                    fromBackup.nodes().contains(nodeIdOf(each))
+                        || formerNodes.contains(nodeIdOf(each))
+                        || gracePeriods.containsKey(each.label(TaskLabels.SERVICE_ID)))
+            .map(EarlierContainers::nodeIdOf)
             .distinct()
-            .filter(isLive.negate())
+            .filter(hasLiveDaemon.negate())
             .collect(Collectors.toSet());
     formerNodes.addAll(former);
-    OneWriter rule = new OneWriter(wanted::containsKey, former);
+    SingleWriterRule rule = new SingleWriterRule(desiredTasks::containsKey, former);
     for (ContainerSummary each : others) {
       if (each.running() && rule.isLeftOver(each) && stopping.add(each.id())) {
         Duration grace =
-            services.getOrDefault(each.label(TaskLabels.SERVICE_ID), TaskWork.DEFAULT_GRACE);
-        var _ = calls.runLong(grace.plus(callDeadline), () -> stop(each, grace));
+            gracePeriods.getOrDefault(
+                each.label(TaskLabels.SERVICE_ID), TaskWork.DEFAULT_STOP_GRACE);
+        var _ = calls.runLong(grace.plus(callTimeout), () -> stop(each, grace));
       }
     }
     return former;
   }
 
   /** Returns the stop grace period of each service known to belong to this swarm, by service ID. */
-  private Map<String, Duration> services() {
-    Map<String, Duration> services = new HashMap<>();
-    restored
+  private Map<String, Duration> gracePeriods() {
+    Map<String, Duration> gracePeriods = new HashMap<>();
+    fromBackup
         .services()
         .forEach(
             (id, nanos) ->
-                services.put(id, nanos == 0 ? TaskWork.DEFAULT_GRACE : Duration.ofNanos(nanos)));
-    wanted.values().stream()
-        .filter(task -> !OneOff.is(task.serviceId()))
-        .forEach(task -> services.put(task.serviceId().value(), TaskWork.grace(task)));
-    return services;
+                gracePeriods.put(
+                    id, nanos == 0 ? TaskWork.DEFAULT_STOP_GRACE : Duration.ofNanos(nanos)));
+    desiredTasks.values().stream()
+        .filter(task -> !OneOff.isOneOff(task.serviceId()))
+        .forEach(task -> gracePeriods.put(task.serviceId().value(), TaskWork.stopGrace(task)));
+    return gracePeriods;
   }
 
   private boolean stop(ContainerSummary container, Duration grace) {
@@ -165,11 +167,12 @@ final class EarlierContainers {
     try {
       engine.stop(container.id(), grace);
       stopErrors.remove(task);
-      LOG.info("stopped container {}, which node {} has left on this host", name, node(container));
+      LOG.info(
+          "stopped container {}, which node {} has left on this host", name, nodeIdOf(container));
       return true;
     } catch (EngineException e) {
-      if (stopErrors.put(task, e.words()) == null) {
-        LOG.warn("cannot stop container {} of node {}: {}", name, node(container), e.words());
+      if (stopErrors.put(task, e.message()) == null) {
+        LOG.warn("cannot stop container {} of node {}: {}", name, nodeIdOf(container), e.message());
       }
       return false;
     } finally {
@@ -177,7 +180,7 @@ final class EarlierContainers {
     }
   }
 
-  private static String node(ContainerSummary container) {
+  private static String nodeIdOf(ContainerSummary container) {
     return container.label(TaskLabels.NODE_ID);
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.agent;
 
-import io.skep.agent.TaskMessage.Word;
+import io.skep.agent.TaskMessage.Signal;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
@@ -40,57 +40,57 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
 
   /** The retry delay for a volume driver that has not responded yet. */
-  private static final Duration DRIVER_START = Duration.ofSeconds(2);
+  private static final Duration DRIVER_RETRY_DELAY = Duration.ofSeconds(2);
 
   /**
    * The engine counts as hung if it neither describes itself nor sends an event for this long.
    * Describing needs containerd too, and an engine that is merely busy still sends events.
    */
-  static final Duration HANGS_AFTER = Duration.ofSeconds(20);
+  static final Duration HANG_TIMEOUT = Duration.ofSeconds(20);
 
   /** How soon the engine is checked after new assignments or after a failed check. */
-  private static final Duration CHECK_SOON = Duration.ofSeconds(5);
+  private static final Duration CHECK_DELAY = Duration.ofSeconds(5);
 
   sealed interface Command {}
 
-  record Sweep() implements Command {}
+  record ListContainers() implements Command {}
 
   /** Tasks have been assigned: check soon that the engine responds. */
-  record Busy() implements Command {}
+  record CheckSoon() implements Command {}
 
   /** Stop and remove a container that belongs to no task, unless a task has renamed it since. */
-  record Clear(String container) implements Command {}
+  record RemoveOrphan(String container) implements Command {}
 
   /** Remove the networks that were created for tasks, except those with these IDs. */
-  record KeepNetworks(Set<String> ids) implements Command {}
+  record PruneNetworks(Set<String> ids) implements Command {}
 
-  private record Kept(boolean all) implements Command {}
+  private record NetworksPruned(boolean complete) implements Command {}
 
   private record Described(NodeDescription description) implements Command {}
 
   /** The request for the engine's description has completed; {@code failure} is null on success. */
-  private record Answered(@Nullable Throwable failure) implements Command {}
+  private record DescribeFinished(@Nullable Throwable failure) implements Command {}
 
   private record Connected() implements Command {}
 
-  private record Changed() implements Command {}
+  private record Redescribe() implements Command {}
 
-  private record Told(EngineEvent event) implements Command {}
+  private record EventReceived(EngineEvent event) implements Command {}
 
-  private record Broken(Throwable why) implements Command {}
+  private record StreamClosed(Throwable error) implements Command {}
 
   private record Listed(List<ContainerSummary> containers) implements Command {}
 
-  private record Cleared(String container) implements Command {}
+  private record OrphanRemoved(String container) implements Command {}
 
-  private record Failed(String what, Throwable why) implements Command {}
+  private record Failed(String summary, Throwable error) implements Command {}
 
   private enum Tick implements Command {
     WATCH,
     DESCRIBE,
     CHECK,
-    SILENCE,
-    SWEEP
+    HUNG,
+    LIST
   }
 
   private final NodeId node;
@@ -102,12 +102,12 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private final TimerScheduler<Command> timers;
   private @Nullable NodeDescription description;
   private boolean connected;
-  private int unanswered;
+  private int pendingDescribes;
 
   private @Nullable NodeCondition condition;
 
   /** The networks to keep while the removal of the others is incomplete; otherwise null. */
-  private @Nullable Set<String> keeping;
+  private @Nullable Set<String> networksToKeep;
 
   private EngineMonitor(
       ActorContext<Command> context,
@@ -142,9 +142,9 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
                   EngineMonitor monitor =
                       new EngineMonitor(
                           context, timers, node, engine, volumes, calls, settings, agent);
-                  timers.startTimerWithFixedDelay(Tick.DESCRIBE, settings.describe());
-                  timers.startTimerWithFixedDelay(Tick.SWEEP, settings.sweep());
-                  timers.startSingleTimer(Tick.CHECK, CHECK_SOON);
+                  timers.startTimerWithFixedDelay(Tick.DESCRIBE, settings.describeInterval());
+                  timers.startTimerWithFixedDelay(Tick.LIST, settings.sweepInterval());
+                  timers.startSingleTimer(Tick.CHECK, CHECK_DELAY);
                   monitor.watch();
                   return monitor;
                 }));
@@ -155,18 +155,18 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
     return newReceiveBuilder()
         .onMessage(Tick.class, this::onTick)
         .onMessage(Connected.class, message -> onConnected())
-        .onMessage(Changed.class, message -> describe())
-        .onMessage(Told.class, this::onTold)
-        .onMessage(Broken.class, this::onBroken)
+        .onMessage(Redescribe.class, message -> describe())
+        .onMessage(EventReceived.class, this::onEvent)
+        .onMessage(StreamClosed.class, this::onStreamClosed)
         .onMessage(Described.class, this::onDescribed)
-        .onMessage(Answered.class, this::onAnswered)
-        .onMessage(Busy.class, message -> checkSoon())
-        .onMessage(Sweep.class, message -> list())
+        .onMessage(DescribeFinished.class, this::onDescribeFinished)
+        .onMessage(CheckSoon.class, message -> checkSoon())
+        .onMessage(ListContainers.class, message -> list())
         .onMessage(Listed.class, this::onListed)
-        .onMessage(Clear.class, this::onClear)
-        .onMessage(Cleared.class, this::onCleared)
-        .onMessage(KeepNetworks.class, message -> keep(message.ids()))
-        .onMessage(Kept.class, this::onKept)
+        .onMessage(RemoveOrphan.class, this::onRemoveOrphan)
+        .onMessage(OrphanRemoved.class, this::onOrphanRemoved)
+        .onMessage(PruneNetworks.class, message -> pruneNetworks(message.ids()))
+        .onMessage(NetworksPruned.class, this::onNetworksPruned)
         .onMessage(Failed.class, this::onFailed)
         .build();
   }
@@ -174,9 +174,9 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private Behavior<Command> onTick(Tick tick) {
     return switch (tick) {
       case WATCH -> watch();
-      case DESCRIBE, CHECK -> unanswered == 0 ? describe() : this;
-      case SILENCE -> onSilence();
-      case SWEEP -> list();
+      case DESCRIBE, CHECK -> pendingDescribes == 0 ? describe() : this;
+      case HUNG -> onHung();
+      case LIST -> list();
     };
   }
 
@@ -191,85 +191,88 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
 
           @Override
           public void event(EngineEvent event) {
-            self.tell(new Told(event));
+            self.tell(new EventReceived(event));
           }
 
           @Override
           public void changed() {
-            self.tell(new Changed());
+            self.tell(new Redescribe());
           }
         };
-    CompletableFuture<Throwable> end =
-        calls.free(
+    CompletableFuture<Throwable> stream =
+        calls.runUnbounded(
             () -> {
               engine.watch(watcher);
               return EngineException.unavailable("the engine closed its events");
             });
-    getContext().pipeToSelf(end, (closed, why) -> new Broken(why == null ? closed : why));
+    getContext()
+        .pipeToSelf(stream, (closed, error) -> new StreamClosed(error == null ? closed : error));
     return this;
   }
 
   private Behavior<Command> onConnected() {
     LOG.info("connected to the engine");
     connected = true;
-    agent.tell(new AgentEvent.EngineSeen(true));
+    agent.tell(new AgentEvent.EngineConnection(true));
     return describe();
   }
 
-  private Behavior<Command> onTold(Told message) {
-    if (timers.isTimerActive(Tick.SILENCE)) {
-      timers.startSingleTimer(Tick.SILENCE, HANGS_AFTER);
+  private Behavior<Command> onEvent(EventReceived message) {
+    if (timers.isTimerActive(Tick.HUNG)) {
+      timers.startSingleTimer(Tick.HUNG, HANG_TIMEOUT);
     }
     String task = message.event().task();
     if (!task.isEmpty()) {
-      Word word =
+      Signal signal =
           switch (message.event().action()) {
-            case "destroy" -> Word.ABSENT;
-            case "start" -> Word.STARTED;
-            default -> Word.LOOK;
+            case "destroy" -> Signal.ABSENT;
+            case "start" -> Signal.STARTED;
+            default -> Signal.INSPECT;
           };
-      agent.tell(new AgentEvent.Happened(new TaskId(task), word));
+      agent.tell(new AgentEvent.ContainerChanged(new TaskId(task), signal));
     }
     return this;
   }
 
-  private Behavior<Command> onBroken(Broken message) {
+  private Behavior<Command> onStreamClosed(StreamClosed message) {
     if (connected) {
-      LOG.warn("lost the connection to the engine: {}", message.why().toString());
-      agent.tell(new AgentEvent.EngineSeen(false));
+      LOG.warn("lost the connection to the engine: {}", message.error().toString());
+      agent.tell(new AgentEvent.EngineConnection(false));
       describe();
     }
     connected = false;
-    timers.startSingleTimer(Tick.WATCH, settings.retryFirst());
+    timers.startSingleTimer(Tick.WATCH, settings.minRetryDelay());
     return this;
   }
 
   private Behavior<Command> checkSoon() {
     if (!timers.isTimerActive(Tick.CHECK)) {
-      timers.startSingleTimer(Tick.CHECK, CHECK_SOON);
+      timers.startSingleTimer(Tick.CHECK, CHECK_DELAY);
     }
     return this;
   }
 
   /** Uses the queue for long calls, so that a backlog of short ones does not look like a hang. */
   private Behavior<Command> describe() {
-    if (unanswered++ == 0) {
-      timers.startSingleTimer(Tick.SILENCE, HANGS_AFTER);
+    if (pendingDescribes++ == 0) {
+      timers.startSingleTimer(Tick.HUNG, HANG_TIMEOUT);
     }
     ActorRef<Command> self = getContext().getSelf();
-    CompletableFuture<NodeDescription> described = calls.runLong(settings.call(), engine::describe);
-    getContext().pipeToSelf(described, (seen, why) -> new Answered(why));
+    CompletableFuture<NodeDescription> described =
+        calls.runLong(settings.callTimeout(), engine::describe);
+    getContext().pipeToSelf(described, (result, error) -> new DescribeFinished(error));
     var _ =
         described
-            .thenCompose(seen -> calls.run(settings.call(), () -> volumes.withDrivers(seen)))
-            .thenAccept(all -> self.tell(new Described(all)));
+            .thenCompose(
+                result -> calls.run(settings.callTimeout(), () -> volumes.withDrivers(result)))
+            .thenAccept(withDrivers -> self.tell(new Described(withDrivers)));
     return this;
   }
 
-  private Behavior<Command> onAnswered(Answered message) {
+  private Behavior<Command> onDescribeFinished(DescribeFinished message) {
     Throwable failure = message.failure();
-    if (--unanswered == 0 || failure == null) {
-      timers.cancel(Tick.SILENCE);
+    if (--pendingDescribes == 0 || failure == null) {
+      timers.cancel(Tick.HUNG);
     }
     if (failure == null) {
       return setCondition(null, Duration.ZERO);
@@ -279,27 +282,28 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
     return condition != null && !EngineException.NOT_RUNNING.equals(failure.getMessage())
         ? this
         : setCondition(
-            unavailable(unreachable(failure) + ". Run \"systemctl start docker\" on the node."),
+            unavailable(
+                unreachableMessage(failure) + ". Run \"systemctl start docker\" on the node."),
             Duration.ZERO);
   }
 
-  private Behavior<Command> onSilence() {
+  private Behavior<Command> onHung() {
     return setCondition(
         unavailable(
             "The Docker Engine takes connections, but does not answer. Run \"systemctl restart"
                 + " docker\" on the node."),
-        HANGS_AFTER);
+        HANG_TIMEOUT);
   }
 
-  private static String unreachable(Throwable failure) {
-    String why = Objects.requireNonNullElse(failure.getMessage(), "no answer");
-    return why.equals(EngineException.NOT_RUNNING)
+  private static String unreachableMessage(Throwable failure) {
+    String error = Objects.requireNonNullElse(failure.getMessage(), "no answer");
+    return error.equals(EngineException.NOT_RUNNING)
         ? "The Docker Engine is not running"
-        : "The Docker Engine cannot be reached (" + why + ")";
+        : "The Docker Engine cannot be reached (" + error + ")";
   }
 
   private static NodeCondition unavailable(String message) {
-    return NodeCondition.Type.ENGINE_UNAVAILABLE.because(message);
+    return NodeCondition.Type.ENGINE_UNAVAILABLE.withMessage(message);
   }
 
   private Behavior<Command> setCondition(@Nullable NodeCondition next, Duration age) {
@@ -311,78 +315,82 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   }
 
   private Behavior<Command> onDescribed(Described message) {
-    if (volumes.awaitsDriver()) {
-      timers.startSingleTimer(new Changed(), DRIVER_START);
+    if (volumes.hasPendingDriver()) {
+      timers.startSingleTimer(new Redescribe(), DRIVER_RETRY_DELAY);
     }
     if (!message.description().equals(description)) {
       description = message.description();
-      agent.tell(new AgentEvent.Described(message.description()));
+      agent.tell(new AgentEvent.DescriptionChanged(message.description()));
     }
     return this;
   }
 
   private Behavior<Command> list() {
-    Map<String, @Nullable String> ours = Map.of(TaskLabels.NODE_ID, node.value());
+    Map<String, @Nullable String> labelFilter = Map.of(TaskLabels.NODE_ID, node.value());
     getContext()
         .pipeToSelf(
-            calls.run(settings.call(), () -> engine.list(ours)),
-            (seen, why) ->
-                why == null ? new Listed(seen) : new Failed("cannot list its containers", why));
+            calls.run(settings.callTimeout(), () -> engine.list(labelFilter)),
+            (result, error) ->
+                error == null
+                    ? new Listed(result)
+                    : new Failed("cannot list its containers", error));
     return this;
   }
 
-  private Behavior<Command> keep(Set<String> ids) {
-    keeping = ids;
+  private Behavior<Command> pruneNetworks(Set<String> ids) {
+    networksToKeep = ids;
     getContext()
         .pipeToSelf(
-            calls.run(settings.call(), () -> engine.keepNetworks(ids)),
-            (all, why) ->
-                why == null ? new Kept(all) : new Failed("cannot remove unused networks", why));
+            calls.run(settings.callTimeout(), () -> engine.retainNetworks(ids)),
+            (complete, error) ->
+                error == null
+                    ? new NetworksPruned(complete)
+                    : new Failed("cannot remove unused networks", error));
     return this;
   }
 
-  private Behavior<Command> onKept(Kept message) {
-    if (message.all()) {
-      keeping = null;
+  private Behavior<Command> onNetworksPruned(NetworksPruned message) {
+    if (message.complete()) {
+      networksToKeep = null;
     }
     return this;
   }
 
   private Behavior<Command> onListed(Listed message) {
-    Set<String> left = keeping;
-    if (left != null) {
-      keep(left);
+    Set<String> toKeep = networksToKeep;
+    if (toKeep != null) {
+      pruneNetworks(toKeep);
     }
-    agent.tell(new AgentEvent.Listed(message.containers()));
+    agent.tell(new AgentEvent.ContainersListed(message.containers()));
     return this;
   }
 
-  private Behavior<Command> onClear(Clear message) {
+  private Behavior<Command> onRemoveOrphan(RemoveOrphan message) {
     String container = message.container();
-    CompletableFuture<Command> cleared =
+    CompletableFuture<Command> removal =
         calls.runLong(
-            settings.call(),
+            settings.callTimeout(),
             () -> {
-              engine.stop(container, TaskWork.DEFAULT_GRACE);
+              engine.stop(container, TaskWork.DEFAULT_STOP_GRACE);
               engine.remove(container);
-              return new Cleared(container);
+              return new OrphanRemoved(container);
             });
     getContext()
         .pipeToSelf(
-            cleared,
-            (done, why) ->
-                why == null ? done : new Failed("cannot remove a container of no task", why));
+            removal,
+            (done, error) ->
+                error == null ? done : new Failed("cannot remove a container of no task", error));
     return this;
   }
 
-  private Behavior<Command> onCleared(Cleared message) {
+  private Behavior<Command> onOrphanRemoved(OrphanRemoved message) {
     LOG.info("removed container {}, which belongs to no task", message.container());
     return this;
   }
 
   private Behavior<Command> onFailed(Failed message) {
-    Throwable cause = Objects.requireNonNullElse(message.why().getCause(), message.why());
-    LOG.warn("engine: {}: {}", message.what(), cause.toString());
+    Throwable cause = Objects.requireNonNullElse(message.error().getCause(), message.error());
+    LOG.warn("engine: {}: {}", message.summary(), cause.toString());
     return this;
   }
 }

@@ -28,19 +28,20 @@ import org.jspecify.annotations.Nullable;
  * leader for a while. Thread-safe.
  */
 final class FailedOutputs {
-  private static final int MOST = 128;
-  private static final Duration READING = Duration.ofSeconds(10);
+  private static final int MAX_CACHED_TASKS = 128;
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   /** How long output stays cached after it was sent, in case the leader fails before storing it. */
-  private static final Duration AFTER_ANSWER = Duration.ofMinutes(1);
+  private static final Duration RETENTION_AFTER_SEND = Duration.ofMinutes(1);
 
-  private static final Set<String> READABLE = Set.of("", "json-file", "local", "journald");
+  private static final Set<String> READABLE_LOG_DRIVERS =
+      Set.of("", "json-file", "local", "journald");
 
   private static final TaskOutput NOT_STARTED = TaskOutput.missing("its container did not start");
 
   private final Engine engine;
   private final EngineCalls calls;
-  private final SequencedMap<TaskId, CompletableFuture<TaskOutput>> held = new LinkedHashMap<>();
+  private final SequencedMap<TaskId, CompletableFuture<TaskOutput>> cache = new LinkedHashMap<>();
 
   FailedOutputs(Engine engine, EngineCalls calls) {
     this.engine = engine;
@@ -48,52 +49,52 @@ final class FailedOutputs {
   }
 
   /** Starts reading in the background. Prefers the container's ID: the next task may rename it. */
-  synchronized void failed(AssignedTask task, TaskStatus status) {
-    if (LastOutputLabel.allows(task.serviceLabels()) && !held.containsKey(task.id())) {
-      held.put(
+  synchronized void capture(AssignedTask task, TaskStatus status) {
+    if (LastOutputLabel.allows(task.serviceLabels()) && !cache.containsKey(task.id())) {
+      cache.put(
           task.id(),
-          String.valueOf(status.err()).startsWith(TaskWork.START_FAILED)
+          String.valueOf(status.err()).startsWith(TaskWork.START_FAILED_PREFIX)
               ? CompletableFuture.completedFuture(NOT_STARTED)
-              : reading(status.namesContainer() ? status.containerId() : task.name()));
-      if (held.size() > MOST) {
-        held.pollFirstEntry();
+              : readAsync(status.hasContainerId() ? status.containerId() : task.name()));
+      if (cache.size() > MAX_CACHED_TASKS) {
+        cache.pollFirstEntry();
       }
     }
   }
 
   /** Completes when the task's logs are no longer being read; true if they were read. */
-  CompletableFuture<Boolean> finished(TaskId task) {
-    CompletableFuture<TaskOutput> reading = heldFor(task);
-    return reading == null
+  CompletableFuture<Boolean> awaitCapture(TaskId task) {
+    CompletableFuture<TaskOutput> capture = cachedFor(task);
+    return capture == null
         ? CompletableFuture.completedFuture(false)
-        : reading.handle((output, why) -> why == null);
+        : capture.handle((output, error) -> error == null);
   }
 
   /** Answers from the cache, or else from the container. Fails if the engine does not respond. */
-  CompletableFuture<AgentAnswer> answer(AgentQuestion.ReadOutput question) {
-    CompletableFuture<TaskOutput> known = heldFor(question.task());
-    if (known == null) {
-      return reading(question.container()).thenApply(AgentAnswer.Output::new);
+  CompletableFuture<AgentAnswer> answer(AgentQuestion.ReadOutput request) {
+    CompletableFuture<TaskOutput> cached = cachedFor(request.task());
+    if (cached == null) {
+      return readAsync(request.container()).thenApply(AgentAnswer.Output::new);
     }
-    CompletableFuture.delayedExecutor(AFTER_ANSWER.toSeconds(), TimeUnit.SECONDS)
-        .execute(() -> forget(question.task()));
-    return known
-        .exceptionallyCompose(why -> reading(question.container()))
+    CompletableFuture.delayedExecutor(RETENTION_AFTER_SEND.toSeconds(), TimeUnit.SECONDS)
+        .execute(() -> forget(request.task()));
+    return cached
+        .exceptionallyCompose(error -> readAsync(request.container()))
         .thenApply(AgentAnswer.Output::new);
   }
 
-  private synchronized @Nullable CompletableFuture<TaskOutput> heldFor(TaskId task) {
-    return held.get(task);
+  private synchronized @Nullable CompletableFuture<TaskOutput> cachedFor(TaskId task) {
+    return cache.get(task);
   }
 
   private synchronized void forget(TaskId task) {
-    held.keySet().remove(task);
+    cache.keySet().remove(task);
   }
 
   /** Uses the queue for long calls, so that reading does not delay the start of the next task. */
-  private CompletableFuture<TaskOutput> reading(String container) {
+  private CompletableFuture<TaskOutput> readAsync(String container) {
     return calls.runLong(
-        READING,
+        READ_TIMEOUT,
         () ->
             engine
                 .inspect(container)
@@ -102,30 +103,34 @@ final class FailedOutputs {
   }
 
   private TaskOutput read(ContainerView container) {
-    boolean isReused = ReusedContainer.firstTask(container).isPresent();
+    boolean isReused = ReusedContainer.originalTaskId(container).isPresent();
     if (container.startedAt() == null) {
       return NOT_STARTED;
     }
     OutputTail tail = new OutputTail();
-    String trouble = null;
+    String problem = null;
     Instant since = isReused ? container.startedAt() : null;
     try {
       engine.logs(
           container.id(),
-          new LogRequest(true, true, false, since, null, OutputTail.PIECES, false, container.tty()),
+          new LogRequest(
+              true, true, false, since, null, OutputTail.TAIL_CHUNKS, false, container.tty()),
           tail);
     } catch (EngineException e) {
       if (e.isTemporary()) {
         throw e;
       }
-      trouble = "the engine says: " + e.words();
+      problem = "the engine says: " + e.message();
     }
     List<TaskOutput.Line> lines = tail.lines();
-    if (trouble == null && !READABLE.contains(container.logDriver())) {
-      trouble = "the log driver " + container.logDriver() + " gave no lines";
+    if (problem == null && !READABLE_LOG_DRIVERS.contains(container.logDriver())) {
+      problem = "the log driver " + container.logDriver() + " gave no lines";
     }
-    String check = container.failedCheck().strip();
+    String healthOutput = container.failedCheckOutput().strip();
     return new TaskOutput(
-        lines, tail.isCut(), check.isEmpty() ? null : check, lines.isEmpty() ? trouble : null);
+        lines,
+        tail.isTruncated(),
+        healthOutput.isEmpty() ? null : healthOutput,
+        lines.isEmpty() ? problem : null);
   }
 }

@@ -8,13 +8,13 @@ import java.util.Optional;
 /** Lets the agent query the health of its host, and tell the daemon when it rejects the leader. */
 public interface HostCheck {
   /** Returns the host's problems, such as a full disk, but not the Docker Engine's. May block. */
-  List<NodeCondition> find();
+  List<NodeCondition> findConditions();
 
   /** Measures the host's load, memory and disks. May block. */
-  default AgentAnswer load() throws InterruptedException {
+  default AgentAnswer measureLoad() throws InterruptedException {
     return new AgentAnswer.Unable("it does not measure its host");
   }
 
   /** Called when the agent starts to reject its leader, and with empty when it accepts it again. */
-  default void refusesLeader(Optional<NodeCondition> why) {}
+  default void onLeaderRejected(Optional<NodeCondition> condition) {}
 }

@@ -25,13 +25,13 @@ import java.util.stream.Stream;
  * starts later writes a marker file for both.
  */
 final class HostDaemons {
-  /** The name of the {@link MemoryFolder} that all daemons of a host share. */
-  static final String FOLDER = "daemons";
+  /** The name of the {@link TmpfsDirectory} that all daemons of a host share. */
+  static final String DIRECTORY_NAME = "daemons";
 
-  private static final String SEEN_BY = "seen-by-";
+  private static final String MARKER_PREFIX = "seen-by-";
 
   private final NodeId self;
-  private final MemoryFolder memory;
+  private final TmpfsDirectory memory;
   private final BooleanSupplier otherHasNetworks;
 
   /**
@@ -40,7 +40,7 @@ final class HostDaemons {
    * @param otherHasNetworks whether another daemon manages the host's overlay networks, which is
    *     the only sign of an older release that locks no file
    */
-  HostDaemons(NodeId self, MemoryFolder memory, BooleanSupplier otherHasNetworks) {
+  HostDaemons(NodeId self, TmpfsDirectory memory, BooleanSupplier otherHasNetworks) {
     this.self = self;
     this.memory = memory;
     this.otherHasNetworks = otherHasNetworks;
@@ -48,14 +48,14 @@ final class HostDaemons {
 
   /** Holds this node's lock, which marks it as live, until the thread is interrupted. */
   Void holdLock() throws IOException, InterruptedException {
-    Optional<Path> folder = memory.make(self.value());
+    Optional<Path> directory = memory.create(self.value());
     CountDownLatch never = new CountDownLatch(1);
-    while (folder.isPresent()) {
-      try (FileChannel file = open(folder.get())) {
+    while (directory.isPresent()) {
+      try (FileChannel file = openLockFile(directory.get())) {
         var _ = file.lock();
-        try (Stream<Path> all = Files.list(folder.get().getParent())) {
+        try (Stream<Path> all = Files.list(directory.get().getParent())) {
           // Called for its side effect: it writes the markers for the daemons that already run.
-          all.filter(not(folder.get()::equals)).forEach(each -> isLive("" + each.getFileName()));
+          all.filter(not(directory.get()::equals)).forEach(each -> isLive("" + each.getFileName()));
         }
         never.await();
       } catch (OverlappingFileLockException e) {
@@ -72,31 +72,32 @@ final class HostDaemons {
       return true;
     }
     try {
-      Path folder = memory.make(node).orElse(null);
-      if (folder == null) {
+      Path directory = memory.create(node).orElse(null);
+      if (directory == null) {
         return true;
       }
-      Path seen = folder.resolve(SEEN_BY + self.value());
-      if (!Files.exists(seen) && (otherHasNetworks.getAsBoolean() || isLocked(folder))) {
-        Files.write(memory.make(self.value()).orElseThrow().resolve(SEEN_BY + node), new byte[0]);
-        Files.write(seen, new byte[0]);
+      Path marker = directory.resolve(MARKER_PREFIX + self.value());
+      if (!Files.exists(marker) && (otherHasNetworks.getAsBoolean() || isLocked(directory))) {
+        Files.write(
+            memory.create(self.value()).orElseThrow().resolve(MARKER_PREFIX + node), new byte[0]);
+        Files.write(marker, new byte[0]);
       }
-      return Files.exists(seen);
+      return Files.exists(marker);
     } catch (IOException | UncheckedIOException e) {
       return true;
     }
   }
 
-  private static boolean isLocked(Path folder) throws IOException {
-    try (FileChannel file = open(folder)) {
+  private static boolean isLocked(Path directory) throws IOException {
+    try (FileChannel file = openLockFile(directory)) {
       return file.tryLock() == null;
     } catch (OverlappingFileLockException e) {
       return true;
     }
   }
 
-  private static FileChannel open(Path folder) throws IOException {
+  private static FileChannel openLockFile(Path directory) throws IOException {
     return FileChannel.open(
-        folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 }

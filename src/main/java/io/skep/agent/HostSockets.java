@@ -18,27 +18,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param engine the engine's socket; null if the engine is reached by TCP
  * @param api the Skep daemon's own sockets
- * @param usualExists whether a file exists at Docker's default socket path
+ * @param defaultExists whether a file exists at Docker's default socket path
  */
-public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualExists) {
-  public static final Path USUAL = Path.of(SocketPaths.USUAL);
+public record HostSockets(@Nullable Path engine, List<Path> api, boolean defaultExists) {
+  public static final Path DEFAULT_SOCKET = Path.of(SocketPaths.DEFAULT);
 
   /** Returns the mounts with sockets redirected. Calls {@code taskSocket} only if it is needed. */
-  List<Mount> mounts(List<Mount> written, SocketLabels labels, Supplier<Path> own) {
+  List<Mount> redirectMounts(
+      List<Mount> specMounts, SocketLabels labels, Supplier<Path> taskSocket) {
     List<Mount> mounts = new ArrayList<>();
-    for (Mount mount : written) {
+    for (Mount mount : specMounts) {
       if (labels.engine()) {
-        boolean elsewhere = binds(mount, USUAL) && !binds(mount, engine);
-        mounts.add(elsewhere && engine != null ? mount.withSource(engine.toString()) : mount);
-      } else if (("bind".equals(mount.type()) && isDockers(mount.source()))
-          || (labels.role() != null && isApi(mount))) {
-        mounts.add(mount.withSource(own.get().toString()));
+        boolean needsRedirect = binds(mount, DEFAULT_SOCKET) && !binds(mount, engine);
+        mounts.add(needsRedirect && engine != null ? mount.withSource(engine.toString()) : mount);
+      } else if (("bind".equals(mount.type()) && isDockerSocket(mount.source()))
+          || (labels.role() != null && mountsApiSocket(mount))) {
+        mounts.add(mount.withSource(taskSocket.get().toString()));
       } else {
         mounts.add(mount);
-        String inside = mount.target() + "/docker.sock";
-        if (canBeCovered(mount)
-            && written.stream().noneMatch(other -> same(other.target(), inside))) {
-          mounts.add(Mount.bind(own.get().toString(), inside, mount.readOnly()));
+        String socketTarget = mount.target() + "/docker.sock";
+        if (canMountOver(mount)
+            && specMounts.stream().noneMatch(other -> same(other.target(), socketTarget))) {
+          mounts.add(Mount.bind(taskSocket.get().toString(), socketTarget, mount.readOnly()));
         }
       }
     }
@@ -46,11 +47,12 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualEx
   }
 
   /** Whether the path is Docker's default socket path or that of the engine's socket. */
-  public boolean isDockers(@Nullable String path) {
-    return same(path, USUAL.toString()) || (engine != null && same(path, engine.toString()));
+  public boolean isDockerSocket(@Nullable String path) {
+    return same(path, DEFAULT_SOCKET.toString())
+        || (engine != null && same(path, engine.toString()));
   }
 
-  boolean isApi(Mount mount) {
+  boolean mountsApiSocket(Mount mount) {
     return api.stream().anyMatch(socket -> binds(mount, socket));
   }
 
@@ -59,10 +61,10 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualEx
    * mounted over that socket without affecting the host. The engine would create a missing socket
    * file on the host, and a shared mount would propagate to the host.
    */
-  private boolean canBeCovered(Mount mount) {
+  private boolean canMountOver(Mount mount) {
     BindOptions options = mount.bindOptions();
-    return usualExists
-        && binds(mount, USUAL.getParent())
+    return defaultExists
+        && binds(mount, DEFAULT_SOCKET.getParent())
         && (options == null || !String.valueOf(options.propagation()).endsWith("shared"));
   }
 

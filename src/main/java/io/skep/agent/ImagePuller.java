@@ -20,21 +20,21 @@ import org.slf4j.LoggerFactory;
 final class ImagePuller {
   private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);
 
-  private record Wanted(String image, @Nullable RegistryAuth auth) {}
+  private record PullKey(String image, @Nullable RegistryAuth auth) {}
 
   /**
    * A pull in progress.
    *
-   * @param answered completes with true when the registry responds or the pull ends, and with false
-   *     if the registry stays silent for too long
+   * @param responded completes with true when the registry responds or the pull ends, and with
+   *     false if the registry stays silent for too long
    * @param done completes with the error message, or empty on success
    */
-  record Fetch(CompletableFuture<Boolean> answered, CompletableFuture<Optional<String>> done) {}
+  record Pull(CompletableFuture<Boolean> responded, CompletableFuture<Optional<String>> done) {}
 
   private final Engine engine;
   private final EngineCalls calls;
   private final AgentSettings settings;
-  private final Map<Wanted, Fetch> underWay = new ConcurrentHashMap<>();
+  private final Map<PullKey, Pull> inProgress = new ConcurrentHashMap<>();
 
   ImagePuller(Engine engine, EngineCalls calls, AgentSettings settings) {
     this.engine = engine;
@@ -43,60 +43,62 @@ final class ImagePuller {
   }
 
   /** Pulls the task's image, or joins a pull in progress. */
-  Fetch fetch(AssignedTask task) {
-    return fetch(new Wanted(TaskWork.image(task), task.registryAuth()));
+  Pull fetch(AssignedTask task) {
+    return fetch(new PullKey(TaskWork.image(task), task.registryAuth()));
   }
 
   /** Pulls another image with the task's credentials, without waiting for the result. */
-  void fetchBeside(AssignedTask task, String image) {
-    fetch(new Wanted(image, task.registryAuth()));
+  void fetchInBackground(AssignedTask task, String image) {
+    fetch(new PullKey(image, task.registryAuth()));
   }
 
   /** Pulls an image before a task needs it. */
-  CompletableFuture<AgentAnswer> answer(AgentQuestion.PullImage question) {
+  CompletableFuture<AgentAnswer> answer(AgentQuestion.PullImage request) {
     return calls
-        .run(settings.call(), () -> mayDiffer(engine, question.image()))
+        .run(settings.callTimeout(), () -> mayNeedPull(engine, request.image()))
         .thenCompose(
             needed ->
                 needed
-                    ? fetch(new Wanted(question.image(), question.auth())).done()
+                    ? fetch(new PullKey(request.image(), request.auth())).done()
                     : CompletableFuture.completedFuture(Optional.<String>empty()))
-        .handle((trouble, why) -> new AgentAnswer.Pulled(why == null && trouble.isEmpty()));
+        .handle(
+            (pullError, failure) -> new AgentAnswer.Pulled(failure == null && pullError.isEmpty()));
   }
 
   /** Whether a pull could change the image: not for an image ID, or a digest that is present. */
-  static boolean mayDiffer(Engine engine, String image) {
+  static boolean mayNeedPull(Engine engine, String image) {
     return !image.startsWith("sha256:") && !(image.contains("@") && engine.hasImage(image));
   }
 
-  private Fetch fetch(Wanted wanted) {
-    Fetch fetch = underWay.computeIfAbsent(wanted, this::begin);
+  private Pull fetch(PullKey key) {
+    Pull pull = inProgress.computeIfAbsent(key, this::startPull);
     CompletableFuture<Optional<String>> _ =
-        fetch.done().whenComplete((done, why) -> underWay.remove(wanted, fetch));
-    return fetch;
+        pull.done().whenComplete((done, failure) -> inProgress.remove(key, pull));
+    return pull;
   }
 
-  private Fetch begin(Wanted wanted) {
-    CompletableFuture<Boolean> answered = new CompletableFuture<>();
+  private Pull startPull(PullKey key) {
+    CompletableFuture<Boolean> responded = new CompletableFuture<>();
     CompletableFuture<Optional<String>> done =
-        calls.runLong(settings.pull(), () -> pull(wanted, answered));
+        calls.runLong(settings.pullTimeout(), () -> pull(key, responded));
     CompletableFuture<Optional<String>> _ =
-        done.whenComplete((ended, why) -> answered.complete(true));
-    return new Fetch(answered, done);
+        done.whenComplete((ended, failure) -> responded.complete(true));
+    return new Pull(responded, done);
   }
 
-  private Optional<String> pull(Wanted wanted, CompletableFuture<Boolean> answered) {
-    RegistryAuth auth = wanted.auth();
+  private Optional<String> pull(PullKey key, CompletableFuture<Boolean> responded) {
+    RegistryAuth auth = key.auth();
     // The timeout starts here, because the pull may have waited for a free slot before.
     CompletableFuture<Boolean> _ =
-        answered.completeOnTimeout(false, settings.registry().toMillis(), TimeUnit.MILLISECONDS);
+        responded.completeOnTimeout(
+            false, settings.registryTimeout().toMillis(), TimeUnit.MILLISECONDS);
     try {
       engine.pull(
-          wanted.image(), auth == null ? null : auth.encoded(), () -> answered.complete(true));
+          key.image(), auth == null ? null : auth.encoded(), () -> responded.complete(true));
       return Optional.empty();
     } catch (EngineException e) {
-      LOG.warn("cannot pull image {}: {}", wanted.image(), e.words());
-      return Optional.of(e.words());
+      LOG.warn("cannot pull image {}: {}", key.image(), e.message());
+      return Optional.of(e.message());
     }
   }
 }

@@ -13,28 +13,28 @@ import java.util.Optional;
 final class LastDescription {
   private final EngineCalls calls;
   private final TaskStore store;
-  private Optional<NodeDescription> unused = Optional.empty();
+  private Optional<NodeDescription> fallback = Optional.empty();
 
   LastDescription(EngineCalls calls, TaskStore store) {
     this.calls = calls;
     this.store = store;
   }
 
-  void begin(TaskStore.Contents contents) {
-    unused = contents.description().map(stored -> stored.withRelease(Release.CURRENT));
+  void restore(TaskStore.Contents contents) {
+    fallback = contents.description().map(stored -> stored.withRelease(Release.CURRENT));
   }
 
   /** Stores a description from the engine, and returns it. */
-  NodeDescription keep(NodeDescription description) {
-    unused = Optional.empty();
-    var _ = calls.free(() -> store.write(description));
+  NodeDescription save(NodeDescription description) {
+    fallback = Optional.empty();
+    var _ = calls.runUnbounded(() -> store.write(description));
     return description;
   }
 
   /** Returns the stored description at most once; empty if the engine has supplied a newer one. */
-  Optional<NodeDescription> take() {
-    Optional<NodeDescription> taken = unused;
-    unused = Optional.empty();
-    return taken;
+  Optional<NodeDescription> takeFallback() {
+    Optional<NodeDescription> result = fallback;
+    fallback = Optional.empty();
+    return result;
   }
 }

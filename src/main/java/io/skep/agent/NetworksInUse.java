@@ -19,26 +19,26 @@ final class NetworksInUse {
   private final Map<TaskId, Set<String>> byTask = new HashMap<>();
 
   /**
-   * The last result of {@link #wanted}. Null forces a cleanup, as at startup, because an earlier
-   * run of the daemon may have left networks behind.
+   * The last result of {@link #inUseIfChanged}. Null forces a cleanup, as at startup, because an
+   * earlier run of the daemon may have left networks behind.
    */
-  private @Nullable Set<String> before;
+  private @Nullable Set<String> lastInUse;
 
   /** Records the networks of a task, replacing those of its last assignment. */
   void put(AssignedTask task) {
     Set<String> ids = new HashSet<>();
-    task.met().networks().forEach(network -> ids.add(network.id()));
-    Set<String> spanning = new HashSet<>();
-    task.met().overlays().forEach(overlay -> spanning.add(overlay.network().id()));
+    task.dependencies().networks().forEach(network -> ids.add(network.id()));
+    Set<String> overlays = new HashSet<>();
+    task.dependencies().overlays().forEach(overlay -> overlays.add(overlay.network().id()));
     if (!ContainerRequest.ingressPorts(task).isEmpty()) {
-      spanning.add(NetworkEngine.MESH);
+      overlays.add(NetworkEngine.MESH);
     }
     // Only tasks that should run keep their overlays, because a drained node retains its stopped
     // tasks as history. The engine does not remove a network until its containers have stopped.
     if (task.desired().isWanted()) {
-      ids.addAll(spanning);
+      ids.addAll(overlays);
     }
-    if (ids.isEmpty() && spanning.isEmpty()) {
+    if (ids.isEmpty() && overlays.isEmpty()) {
       byTask.remove(task.id());
     } else {
       byTask.put(task.id(), ids);
@@ -47,18 +47,18 @@ final class NetworksInUse {
 
   void remove(TaskId task) {
     if (byTask.remove(task) != null) {
-      before = null; // Its container may have been the last in a network.
+      lastInUse = null; // Its container may have been the last in a network.
     }
   }
 
   /** Returns the networks to keep; empty if they have not changed since the last call. */
-  Optional<Set<String>> wanted() {
-    Set<String> wanted = new HashSet<>();
-    byTask.values().forEach(wanted::addAll);
-    if (wanted.equals(before)) {
+  Optional<Set<String>> inUseIfChanged() {
+    Set<String> inUse = new HashSet<>();
+    byTask.values().forEach(inUse::addAll);
+    if (inUse.equals(lastInUse)) {
       return Optional.empty();
     }
-    before = Set.copyOf(wanted);
-    return Optional.of(before);
+    lastInUse = Set.copyOf(inUse);
+    return Optional.of(lastInUse);
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.agent;
 
-import io.skep.agent.ContainerNetworks.PlainContainers;
+import io.skep.agent.ContainerNetworks.ContainerReporter;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -13,32 +13,32 @@ import java.util.function.Consumer;
 
 /** The no-op implementation for a node that cannot provide overlay networks or the routing mesh. */
 final class NoContainerNetworks implements ContainerNetworks {
-  private final String trouble;
-  private volatile Consumer<InLine> listener = done -> {};
+  private final String reason;
+  private volatile Consumer<AppliedState> listener = state -> {};
 
-  NoContainerNetworks(String trouble) {
-    this.trouble = trouble;
+  NoContainerNetworks(String reason) {
+    this.reason = reason;
   }
 
   @Override
-  public void listen(Consumer<InLine> next) {
-    listener = next;
+  public void setListener(Consumer<AppliedState> newListener) {
+    listener = newListener;
   }
 
   @Override
-  public void reportTo(PlainContainers managers) {
+  public void setReporter(ContainerReporter reporter) {
     // No container gets an address here.
   }
 
   @Override
   public void update(NetworkUpdate update) {
     if (!update.more()) {
-      listener.accept(new InLine(update.version(), List.of()));
+      listener.accept(new AppliedState(update.version(), List.of()));
     }
   }
 
   @Override
-  public void settle() {
+  public void awaitApplied() {
     // There is nothing to wait for.
   }
 
@@ -48,33 +48,33 @@ final class NoContainerNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void settle(OverlayAttachment attachment) {
+  public void awaitApplied(OverlayAttachment attachment) {
     // There is nothing to wait for.
   }
 
   @Override
-  public void drain(String task, long pid, Duration limit) {
+  public void drain(String task, long pid, Duration timeout) {
     // No connections were routed to the container.
   }
 
   @Override
-  public void withdraw(String task, Duration limit) {
+  public void awaitFailover(String task, Duration timeout) {
     // No connections were routed to the task.
   }
 
   @Override
   public AgentAnswer answer(AgentQuestion question) {
-    return new AgentAnswer.Unable(trouble);
+    return new AgentAnswer.Unable(reason);
   }
 
   @Override
-  public Optional<String> trouble() {
-    return trouble.isEmpty() ? Optional.empty() : Optional.of(trouble);
+  public Optional<String> unavailableReason() {
+    return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
   }
 
   @Override
-  public Optional<String> obstacle(OverlayNetwork network) {
-    return trouble();
+  public Optional<String> unsupportedReason(OverlayNetwork network) {
+    return unavailableReason();
   }
 
   @Override
@@ -83,7 +83,7 @@ final class NoContainerNetworks implements ContainerNetworks {
   }
 
   @Override
-  public long repairs() {
+  public long repairCount() {
     return 0;
   }
 

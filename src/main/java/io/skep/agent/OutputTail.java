@@ -14,48 +14,48 @@ import java.util.Map;
 /** Joins the chunks of a container's log into its last lines, in bounded memory. */
 final class OutputTail implements LogSink {
   /** One more than the number of lines to keep, so that truncation can be detected. */
-  static final int PIECES = TaskOutput.MOST_LINES + 1;
+  static final int TAIL_CHUNKS = TaskOutput.MAX_LINES + 1;
 
   /** Enough for a maximum-length line in UTF-8, and for detecting that a line is longer. */
-  private static final int LINE_BYTES = 8 * TaskOutput.LONGEST_LINE;
+  private static final int MAX_LINE_BYTES = 8 * TaskOutput.MAX_LINE_LENGTH;
 
-  private record Begun(Instant time, boolean stderr, ByteArrayOutputStream bytes) {
-    TaskOutput.Line line() {
+  private record LineBuffer(Instant time, boolean stderr, ByteArrayOutputStream bytes) {
+    TaskOutput.Line toLine() {
       return new TaskOutput.Line(
           time, stderr, bytes.toString(StandardCharsets.UTF_8).replaceFirst("\r{0,2}\n?\\z", ""));
     }
   }
 
-  private final Deque<Begun> lines = new ArrayDeque<>();
+  private final Deque<LineBuffer> lines = new ArrayDeque<>();
 
   /** The line of each stream that has no line break yet; the key is true for stderr. */
-  private final Map<Boolean, Begun> open = new HashMap<>();
+  private final Map<Boolean, LineBuffer> unterminated = new HashMap<>();
 
-  private long pieces;
+  private long chunkCount;
 
   @Override
-  public void piece(boolean stderr, Instant time, byte[] data) {
-    pieces++;
-    Begun line = open.remove(stderr);
+  public void accept(boolean stderr, Instant time, byte[] data) {
+    chunkCount++;
+    LineBuffer line = unterminated.remove(stderr);
     if (line == null) {
-      line = new Begun(time, stderr, new ByteArrayOutputStream());
+      line = new LineBuffer(time, stderr, new ByteArrayOutputStream());
       lines.add(line);
-      if (lines.size() > PIECES) {
+      if (lines.size() > TAIL_CHUNKS) {
         lines.remove();
       }
     }
-    line.bytes().write(data, 0, Math.min(data.length, LINE_BYTES - line.bytes().size()));
+    line.bytes().write(data, 0, Math.min(data.length, MAX_LINE_BYTES - line.bytes().size()));
     if (data.length == 0 || data[data.length - 1] != '\n') {
-      open.put(stderr, line);
+      unterminated.put(stderr, line);
     }
   }
 
   List<TaskOutput.Line> lines() {
-    return lines.stream().map(Begun::line).toList();
+    return lines.stream().map(LineBuffer::toLine).toList();
   }
 
   /** Whether the container wrote more output before these lines. */
-  boolean isCut() {
-    return pieces >= PIECES;
+  boolean isTruncated() {
+    return chunkCount >= TAIL_CHUNKS;
   }
 }

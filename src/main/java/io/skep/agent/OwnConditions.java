@@ -24,9 +24,9 @@ final class OwnConditions {
   private final EngineCalls calls;
   private final HostCheck hostCheck;
 
-  private Optional<NodeCondition> ofEngine = Optional.empty();
-  private Optional<NodeCondition> ofLeader = Optional.empty();
-  private List<NodeCondition> ofHost = List.of();
+  private Optional<NodeCondition> engineCondition = Optional.empty();
+  private Optional<NodeCondition> leaderCondition = Optional.empty();
+  private List<NodeCondition> hostConditions = List.of();
   private List<NodeCondition> all = List.of();
   private boolean isChecking;
   private boolean isPastEngineGrace;
@@ -45,44 +45,44 @@ final class OwnConditions {
   void checkHost() {
     if (!isChecking) {
       isChecking = true;
-      List<NodeCondition> before = ofHost;
+      List<NodeCondition> previous = hostConditions;
       context.pipeToSelf(
-          calls.free(hostCheck::find),
+          calls.runUnbounded(hostCheck::findConditions),
           (found, failure) -> {
             if (failure != null) {
               LOG.debug("the check of this host has failed", failure);
             }
-            return new AgentEvent.HostChecked(failure == null ? found : before);
+            return new AgentEvent.HostChecked(failure == null ? found : previous);
           });
     }
   }
 
-  void hostChecked(List<NodeCondition> found) {
+  void setHostConditions(List<NodeCondition> found) {
     isChecking = false;
-    ofHost = found;
-    combine();
+    hostConditions = found;
+    recompute();
   }
 
-  void engineChecked(Optional<NodeCondition> found) {
-    ofEngine = found;
+  void setEngineCondition(Optional<NodeCondition> found) {
+    engineCondition = found;
     isPastEngineGrace &= found.isPresent();
-    combine();
+    recompute();
   }
 
-  void leaderChecked(Optional<NodeCondition> found) {
-    if (!found.equals(ofLeader)) {
-      ofLeader = found;
-      hostCheck.refusesLeader(found);
-      combine();
+  void setLeaderCondition(Optional<NodeCondition> found) {
+    if (!found.equals(leaderCondition)) {
+      leaderCondition = found;
+      hostCheck.onLeaderRejected(found);
+      recompute();
     }
   }
 
-  boolean lacksEngine() {
-    return ofEngine.isPresent();
+  boolean isEngineDown() {
+    return engineCondition.isPresent();
   }
 
   void endEngineGrace() {
-    isPastEngineGrace = lacksEngine();
+    isPastEngineGrace = isEngineDown();
   }
 
   /** Whether the engine has been unavailable for longer than its grace period. */
@@ -91,20 +91,23 @@ final class OwnConditions {
   }
 
   /** Recomputes the list and logs changes. Omits network failures while the engine causes them. */
-  private void combine() {
-    List<NodeCondition> before = all;
+  private void recompute() {
+    List<NodeCondition> previous = all;
     Stream<NodeCondition> others =
-        ofHost.stream()
+        hostConditions.stream()
             .filter(
-                each -> !lacksEngine() || !NodeCondition.Type.NETWORK_UNAVAILABLE.is(each.type()));
-    all = Stream.of(ofEngine.stream(), others, ofLeader.stream()).flatMap(each -> each).toList();
-    missingFrom(before, all).forEach(each -> LOG.warn("{}: {}", each.summary(), each.message()));
-    missingFrom(all, before).forEach(each -> LOG.info("{}: this has ended", each.summary()));
+                each -> !isEngineDown() || !NodeCondition.Type.NETWORK_UNAVAILABLE.is(each.type()));
+    all =
+        Stream.of(engineCondition.stream(), others, leaderCondition.stream())
+            .flatMap(each -> each)
+            .toList();
+    missingFrom(previous, all).forEach(each -> LOG.warn("{}: {}", each.summary(), each.message()));
+    missingFrom(all, previous).forEach(each -> LOG.info("{}: this has ended", each.summary()));
   }
 
   private static Stream<NodeCondition> missingFrom(
-      List<NodeCondition> these, List<NodeCondition> candidates) {
+      List<NodeCondition> baseline, List<NodeCondition> candidates) {
     return candidates.stream()
-        .filter(each -> these.stream().noneMatch(other -> other.type().equals(each.type())));
+        .filter(each -> baseline.stream().noneMatch(other -> other.type().equals(each.type())));
   }
 }

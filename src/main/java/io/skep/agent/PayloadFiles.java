@@ -36,42 +36,43 @@ final class PayloadFiles {
   private static final Path SECRETS = Path.of("/run/secrets");
   private static final Path CONFIGS = Path.of("/");
 
-  private final MemoryFolder memory;
+  private final TmpfsDirectory tmpfs;
 
-  PayloadFiles(MemoryFolder memory) {
-    this.memory = memory;
+  PayloadFiles(TmpfsDirectory tmpfs) {
+    this.tmpfs = tmpfs;
   }
 
   /** A file to write: its contents, its owner and mode, and its path in the container. */
-  private record Wanted(String kind, String name, Payload payload, FileTarget file, Path target) {}
+  private record PayloadFile(
+      String kind, String name, Payload payload, FileTarget file, Path target) {}
 
   /**
    * Writes the files of a task.
    *
    * @param spec the task's spec with its templates expanded
-   * @param engine supplies the engine's user namespace mapping; called only if there are files
+   * @param confinement supplies the engine's user namespace mapping; called only if there are files
    * @return one bind mount for each file
    * @throws TemplateException if a payload is missing, a template cannot be expanded, or the owner
    *     of a file is not a number
    */
-  List<Mount> write(AssignedTask task, ContainerSpec spec, Supplier<Confinement> engine) {
-    List<Wanted> files = files(task, spec);
+  List<Mount> write(AssignedTask task, ContainerSpec spec, Supplier<Confinement> confinement) {
+    List<PayloadFile> files = files(task, spec);
     if (files.isEmpty()) {
       return List.of();
     }
-    Path folder =
-        memory
-            .make(task.id().value())
+    Path directory =
+        tmpfs
+            .create(task.id().value())
             .orElseThrow(
                 () ->
                     new TemplateException(
                         "this node has no file system in memory (tmpfs) for secrets and configs"));
     List<Mount> mounts = new ArrayList<>();
-    for (Wanted each : files) {
+    for (PayloadFile each : files) {
       byte[] bytes = contents(task, spec, each, files);
-      Path file = folder.resolve(Integer.toString(mounts.size()));
+      Path file = directory.resolve(Integer.toString(mounts.size()));
       try {
-        write(file, bytes, each.file(), engine.get());
+        write(file, bytes, each.file(), confinement.get());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -85,20 +86,20 @@ final class PayloadFiles {
    * driver, because the error is stored in the event log and might quote that value.
    */
   private static byte[] contents(
-      AssignedTask task, ContainerSpec spec, Wanted file, List<Wanted> files) {
-    List<Payload> read = new ArrayList<>(List.of(file.payload()));
+      AssignedTask task, ContainerSpec spec, PayloadFile file, List<PayloadFile> files) {
+    List<Payload> accessed = new ArrayList<>(List.of(file.payload()));
     try {
-      return TaskTemplates.payload(
+      return TaskTemplates.expandPayload(
           task,
           spec,
           file.payload(),
           Map.of(
               "secret",
-              name -> text("secret", name, files, read),
+              name -> referencedPayload("secret", name, files, accessed),
               "config",
-              name -> text("config", name, files, read)));
+              name -> referencedPayload("config", name, files, accessed)));
     } catch (TemplateException e) {
-      if (read.stream().anyMatch(each -> DriverValues.include(task, each))) {
+      if (accessed.stream().anyMatch(each -> SecretDriverStatus.isFromDriver(task, each))) {
         throw new TemplateException(
             "the template of %s target %s cannot be expanded; the error might quote the value of a secret driver, and is not shown"
                 .formatted(file.kind(), file.name()));
@@ -108,35 +109,36 @@ final class PayloadFiles {
   }
 
   /** Returns the unexpanded payload that a template refers to, and adds it to {@code accessed}. */
-  private static String text(String kind, String name, List<Wanted> files, List<Payload> read) {
+  private static String referencedPayload(
+      String kind, String name, List<PayloadFile> files, List<Payload> accessed) {
     Payload payload =
         files.stream()
             .filter(each -> each.kind().equals(kind) && each.name().equals(name))
             .findFirst()
             .orElseThrow(() -> new TemplateException(kind + " target " + name + " not found"))
             .payload();
-    read.add(payload);
+    accessed.add(payload);
     return new String(Base64.getDecoder().decode(payload.base64()), StandardCharsets.UTF_8);
   }
 
-  private static void write(Path file, byte[] bytes, FileTarget target, Confinement engine)
+  private static void write(Path file, byte[] bytes, FileTarget target, Confinement confinement)
       throws IOException {
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
       next.out().write(bytes);
-      Path fresh = next.temporary();
-      int uid = engine.users().onHost(number(target.uid()));
-      int gid = engine.groups().onHost(number(target.gid()));
-      if (!Objects.equals(Files.getAttribute(fresh, "unix:uid"), uid)
-          || !Objects.equals(Files.getAttribute(fresh, "unix:gid"), gid)) {
-        Files.setAttribute(fresh, "unix:gid", gid);
-        Files.setAttribute(fresh, "unix:uid", uid);
+      Path temporary = next.temporary();
+      int uid = confinement.users().toHostId(parseId(target.uid()));
+      int gid = confinement.groups().toHostId(parseId(target.gid()));
+      if (!Objects.equals(Files.getAttribute(temporary, "unix:uid"), uid)
+          || !Objects.equals(Files.getAttribute(temporary, "unix:gid"), gid)) {
+        Files.setAttribute(temporary, "unix:gid", gid);
+        Files.setAttribute(temporary, "unix:uid", uid);
       }
-      Files.setAttribute(fresh, "unix:mode", (int) target.mode() & 07777);
+      Files.setAttribute(temporary, "unix:mode", (int) target.mode() & 07777);
       next.rename();
     }
   }
 
-  private static int number(@Nullable String text) {
+  private static int parseId(@Nullable String text) {
     String given = text == null ? "" : text;
     try {
       return Integer.parseInt(given);
@@ -146,31 +148,31 @@ final class PayloadFiles {
   }
 
   /** Whether the task uses secrets or configs and their files are missing. */
-  boolean lacks(AssignedTask task) {
+  boolean areMissing(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
-    return spec != null && !(isEmpty(spec.secrets()) && isEmpty(spec.configs())) && !exist(task);
+    return spec != null && !(isEmpty(spec.secrets()) && isEmpty(spec.configs())) && !existFor(task);
   }
 
   private static boolean isEmpty(@Nullable List<?> references) {
     return references == null || references.isEmpty();
   }
 
-  boolean exist(AssignedTask task) {
-    return memory.has(task.id().value());
+  boolean existFor(AssignedTask task) {
+    return tmpfs.has(task.id().value());
   }
 
   /** Links the directory that a reused container mounts, its original task's, to this task's. */
-  void inherit(AssignedTask task, String firstTask) {
-    memory.link(firstTask, task.id().value());
+  void linkForReuse(AssignedTask task, String originalTaskId) {
+    tmpfs.link(originalTaskId, task.id().value());
   }
 
   /** Deletes the files of a task whose container does not exist. */
   void delete(AssignedTask task) {
-    memory.delete(task.id().value());
+    tmpfs.delete(task.id().value());
   }
 
-  private static List<Wanted> files(AssignedTask task, ContainerSpec spec) {
-    List<Wanted> files = new ArrayList<>();
+  private static List<PayloadFile> files(AssignedTask task, ContainerSpec spec) {
+    List<PayloadFile> files = new ArrayList<>();
     List<SecretReference> secrets = spec.secrets();
     for (SecretReference each : secrets == null ? List.<SecretReference>of() : secrets) {
       add(files, task, "secret", each.secretId(), each.secretName(), each.file(), SECRETS);
@@ -183,27 +185,27 @@ final class PayloadFiles {
   }
 
   private static void add(
-      List<Wanted> files,
+      List<PayloadFile> files,
       AssignedTask task,
       String kind,
       @Nullable String id,
       @Nullable String name,
       @Nullable FileTarget file,
-      Path folder) {
+      Path directory) {
     if (file == null) {
       return; // used by the runtime only, such as a credential spec
     }
     Optional<Payload> payload =
-        task.met().payloads().stream()
+        task.dependencies().payloads().stream()
             .filter(each -> each.object().equals(kind + "|" + id))
             .findFirst();
     String target = Objects.requireNonNullElse(file.name(), "");
     files.add(
-        new Wanted(
+        new PayloadFile(
             kind,
             target,
             payload.orElseThrow(() -> new TemplateException(kind + " not found: " + name)),
             file,
-            folder.resolve(target)));
+            directory.resolve(target)));
   }
 }

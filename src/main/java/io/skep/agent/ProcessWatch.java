@@ -1,6 +1,6 @@
 package io.skep.agent;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
@@ -30,33 +30,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessWatch {
   /** How many polls must miss a process, so that the engine can report the exit code first. */
-  private static final int PATIENCE = 2;
+  private static final int GRACE_POLLS = 2;
 
   /** The same limit for a job or a task that is being stopped, which no client depends on. */
-  private static final int LONG_PATIENCE = 15;
+  private static final int LONG_GRACE_POLLS = 15;
 
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** A report for the managers. It is not stored locally, because the engine's will replace it. */
-  record Found(TaskReport report) implements AgentMessage {}
+  record ProcessReport(TaskReport report) implements AgentMessage {}
 
-  private record Known(TaskState desired, long cause, @Nullable TaskStatus status) {}
+  private record TrackedTask(TaskState desired, long causeIndex, @Nullable TaskStatus status) {}
 
   private final ContainerProcesses processes;
-  private final Consumer<Map<String, Seen>> listener;
-  private final Map<TaskId, Known> tasks = new ConcurrentHashMap<>();
+  private final Consumer<Map<String, ContainerProcess>> listener;
+  private final Map<TaskId, TrackedTask> tasks = new ConcurrentHashMap<>();
 
   // Changed only by the polling thread.
-  private volatile Map<TaskId, Seen> running = Map.of();
-  private final Map<TaskId, Seen> finished = new HashMap<>();
-  private final Map<TaskId, Integer> missed = new HashMap<>();
-  private @Nullable Map<String, Seen> told;
+  private volatile Map<TaskId, ContainerProcess> running = Map.of();
+  private final Map<TaskId, ContainerProcess> finished = new HashMap<>();
+  private final Map<TaskId, Integer> missedPolls = new HashMap<>();
+  private @Nullable Map<String, ContainerProcess> lastPublished;
 
   /** The status of each task when its exit was reported. A newer status requires a new report. */
-  private final Map<TaskId, TaskStatus> reported = new HashMap<>();
+  private final Map<TaskId, TaskStatus> statusAtExitReport = new HashMap<>();
 
   /** Creates a watch whose listener gets the processes by task ID whenever they change. */
-  ProcessWatch(ContainerProcesses processes, Consumer<Map<String, Seen>> listener) {
+  ProcessWatch(ContainerProcesses processes, Consumer<Map<String, ContainerProcess>> listener) {
     this.processes = processes;
     this.listener = listener;
   }
@@ -67,33 +67,37 @@ final class ProcessWatch {
       InstantSource clock,
       ContainerNetworks networks,
       ActorRef<AgentMessage> agent) {
-    ProcessWatch watch = new ProcessWatch(new ContainerProcesses(), networks::watch);
+    ProcessWatch watch = new ProcessWatch(new ContainerProcesses(), networks::setTaskProcesses);
     var _ =
-        calls.free(
+        calls.runUnbounded(
             () -> {
               while (true) {
-                Thread.sleep(INTERVAL);
-                watch.look(clock.instant()).forEach(report -> agent.tell(new Found(report)));
+                Thread.sleep(POLL_INTERVAL);
+                watch
+                    .poll(clock.instant())
+                    .forEach(report -> agent.tell(new ProcessReport(report)));
               }
             });
     return watch;
   }
 
   void restore(StoredTask stored) {
-    assigned(stored.task());
-    reported(stored.task().id(), stored.status());
+    onAssigned(stored.task());
+    onReported(stored.task().id(), stored.status());
   }
 
-  void assigned(AssignedTask task) {
-    assigned(task.id(), task.desired(), task.causeIndex());
+  void onAssigned(AssignedTask task) {
+    onAssigned(task.id(), task.desired(), task.causeIndex());
   }
 
-  void assigned(TaskId task, TaskState desired, long cause) {
-    tasks.compute(task, (_, old) -> new Known(desired, cause, old == null ? null : old.status()));
+  void onAssigned(TaskId task, TaskState desired, long causeIndex) {
+    tasks.compute(
+        task, (_, old) -> new TrackedTask(desired, causeIndex, old == null ? null : old.status()));
   }
 
-  void reported(TaskId task, TaskStatus status) {
-    tasks.computeIfPresent(task, (_, old) -> new Known(old.desired(), old.cause(), status));
+  void onReported(TaskId task, TaskStatus status) {
+    tasks.computeIfPresent(
+        task, (_, old) -> new TrackedTask(old.desired(), old.causeIndex(), status));
   }
 
   void forget(TaskId task) {
@@ -102,34 +106,34 @@ final class ProcessWatch {
 
   /** Whether the container of a running task had a process at the last poll. */
   boolean hasRunningContainer() {
-    return running.values().stream().anyMatch(Seen::runs);
+    return running.values().stream().anyMatch(ContainerProcess::isRunning);
   }
 
   /** Checks the processes, and returns the reports to send. May block. */
-  List<TaskReport> look(Instant now) {
-    Map<TaskId, Known> known = Map.copyOf(tasks);
-    running = processes.refresh(watched(known));
-    tellListener();
-    return reports(known, now);
+  List<TaskReport> poll(Instant now) {
+    Map<TaskId, TrackedTask> snapshot = Map.copyOf(tasks);
+    running = processes.refresh(processesToWatch(snapshot));
+    publish();
+    return collectReports(snapshot, now);
   }
 
-  private Map<TaskId, Seen> watched(Map<TaskId, Known> known) {
-    Map<TaskId, Seen> watched = new HashMap<>();
-    finished.keySet().retainAll(known.keySet());
-    known.forEach(
-        (task, it) -> {
-          TaskStatus status = it.status();
+  private Map<TaskId, ContainerProcess> processesToWatch(Map<TaskId, TrackedTask> snapshot) {
+    Map<TaskId, ContainerProcess> watched = new HashMap<>();
+    finished.keySet().retainAll(snapshot.keySet());
+    snapshot.forEach(
+        (task, tracked) -> {
+          TaskStatus status = tracked.status();
           ContainerStatus container = status == null ? null : status.containerStatus();
-          Seen seen = running.get(task);
+          ContainerProcess process = running.get(task);
           if (status == null
               || container == null
               || status.state() != TaskState.RUNNING
               || status.wasStoppedByUser()) {
-            if (seen != null) {
-              finished.put(task, seen.ended());
+            if (process != null) {
+              finished.put(task, process.asEnded());
             }
-          } else if (seen != null) {
-            watched.put(task, seen);
+          } else if (process != null) {
+            watched.put(task, process);
           } else {
             processes
                 .find(Objects.requireNonNullElse(container.containerId(), ""), container.pid())
@@ -139,36 +143,37 @@ final class ProcessWatch {
     return watched;
   }
 
-  private void tellListener() {
-    Map<String, Seen> all = new HashMap<>();
-    finished.forEach((task, seen) -> all.put(task.value(), seen));
-    running.forEach((task, seen) -> all.put(task.value(), seen));
-    if (!all.equals(told)) {
+  private void publish() {
+    Map<String, ContainerProcess> all = new HashMap<>();
+    finished.forEach((task, process) -> all.put(task.value(), process));
+    running.forEach((task, process) -> all.put(task.value(), process));
+    if (!all.equals(lastPublished)) {
       listener.accept(Map.copyOf(all));
-      told = all;
+      lastPublished = all;
     }
   }
 
-  private List<TaskReport> reports(Map<TaskId, Known> known, Instant now) {
+  private List<TaskReport> collectReports(Map<TaskId, TrackedTask> snapshot, Instant now) {
     List<TaskReport> reports = new ArrayList<>();
-    missed.keySet().retainAll(running.keySet());
-    reported.keySet().retainAll(running.keySet());
+    missedPolls.keySet().retainAll(running.keySet());
+    statusAtExitReport.keySet().retainAll(running.keySet());
     running.forEach(
-        (task, seen) -> {
-          Known it = Objects.requireNonNull(known.get(task));
-          TaskStatus status = Objects.requireNonNull(it.status());
-          int before = missed.getOrDefault(task, 0);
-          int patience = it.desired() == TaskState.RUNNING ? PATIENCE : LONG_PATIENCE;
-          if (seen.runs()) {
-            missed.remove(task);
-            if (reported.remove(task) != null) {
-              reports.add(new TaskReport(task, status.withError(now, status.err()), it.cause()));
+        (task, process) -> {
+          TrackedTask tracked = Objects.requireNonNull(snapshot.get(task));
+          TaskStatus status = Objects.requireNonNull(tracked.status());
+          int misses = missedPolls.getOrDefault(task, 0);
+          int gracePolls = tracked.desired() == TaskState.RUNNING ? GRACE_POLLS : LONG_GRACE_POLLS;
+          if (process.isRunning()) {
+            missedPolls.remove(task);
+            if (statusAtExitReport.remove(task) != null) {
+              reports.add(
+                  new TaskReport(task, status.withError(now, status.err()), tracked.causeIndex()));
             }
-          } else if (before + 1 < patience) {
-            missed.put(task, before + 1);
-          } else if (!status.equals(reported.put(task, status))) {
+          } else if (misses + 1 < gracePolls) {
+            missedPolls.put(task, misses + 1);
+          } else if (!status.equals(statusAtExitReport.put(task, status))) {
             TaskStatus ended = status.withError(now, TaskStatus.CONTAINER_ENDED);
-            reports.add(new TaskReport(task, ended, it.cause()));
+            reports.add(new TaskReport(task, ended, tracked.causeIndex()));
           }
         });
     return reports;

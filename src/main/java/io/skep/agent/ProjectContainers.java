@@ -15,30 +15,30 @@ import java.util.concurrent.ConcurrentHashMap;
  * and starts them again, as the leader requests. Thread-safe; blocks.
  */
 final class ProjectContainers {
-  private static final int MOST_REMEMBERED = 2_000;
+  private static final int MAX_TRACKED_CONTAINERS = 2_000;
 
   private final Engine engine;
-  private final Set<String> busy = ConcurrentHashMap.newKeySet();
+  private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
 
   /** The version of the last request that was applied, by container. */
-  private final Map<String, Long> obeyed = new LinkedHashMap<>();
+  private final Map<String, Long> appliedVersions = new LinkedHashMap<>();
 
   ProjectContainers(Engine engine) {
     this.engine = engine;
   }
 
   /** Applies a request unless a newer one was applied. Handles one at a time per container. */
-  AgentAnswer change(ChangeContainer order) {
-    if (!busy.add(order.container())) {
+  AgentAnswer change(ChangeContainer request) {
+    if (!inProgress.add(request.container())) {
       return new AgentAnswer.Unable("the container is stopping or starting");
     }
     try {
-      if (last(order.container()) < order.version()) {
-        carryOut(order);
-        remember(order);
+      if (appliedVersion(request.container()) < request.version()) {
+        apply(request);
+        recordApplied(request);
       }
-      return order.awaitsHealth()
-              && engine.inspect(order.container()).stream()
+      return request.awaitsHealth()
+              && engine.inspect(request.container()).stream()
                   .anyMatch(
                       it ->
                           it.phase() == ContainerView.Phase.RUNNING
@@ -47,35 +47,35 @@ final class ProjectContainers {
           : new AgentAnswer.ContainerChanged("");
     } catch (EngineException e) {
       return e.isTemporary()
-          ? new AgentAnswer.Unable(e.words())
-          : new AgentAnswer.ContainerChanged(e.words());
+          ? new AgentAnswer.Unable(e.message())
+          : new AgentAnswer.ContainerChanged(e.message());
     } finally {
-      busy.remove(order.container());
+      inProgress.remove(request.container());
     }
   }
 
-  private void carryOut(ChangeContainer order) {
-    String id = order.container();
-    if (engine.inspect(id).isEmpty() && !order.start()) {
+  private void apply(ChangeContainer request) {
+    String id = request.container();
+    if (engine.inspect(id).isEmpty() && !request.start()) {
       return;
     }
-    if (order.stop()) {
-      engine.stopInItsOwnTime(id);
+    if (request.stop()) {
+      engine.stopWithConfiguredGrace(id);
     }
-    engine.setRestartPolicy(id, order.restart());
-    if (order.start()) {
+    engine.setRestartPolicy(id, request.restart());
+    if (request.start()) {
       engine.start(id);
     }
   }
 
-  private synchronized long last(String container) {
-    return obeyed.getOrDefault(container, 0L);
+  private synchronized long appliedVersion(String container) {
+    return appliedVersions.getOrDefault(container, 0L);
   }
 
-  private synchronized void remember(ChangeContainer order) {
-    obeyed.put(order.container(), order.version());
-    if (obeyed.size() > MOST_REMEMBERED) {
-      obeyed.remove(obeyed.keySet().iterator().next());
+  private synchronized void recordApplied(ChangeContainer request) {
+    appliedVersions.put(request.container(), request.version());
+    if (appliedVersions.size() > MAX_TRACKED_CONTAINERS) {
+      appliedVersions.remove(appliedVersions.keySet().iterator().next());
     }
   }
 }

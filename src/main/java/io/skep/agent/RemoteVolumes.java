@@ -17,12 +17,12 @@ record RemoteVolumes(Engine engine) {
   /** Returns the status of a started container, with its remote and anonymous volumes added. */
   TaskStatus addTo(TaskStatus status, AssignedTask task) {
     List<String> remote =
-        LocalVolumes.of(task.spec()).stream()
-            .filter(source -> isRemote(TaskTemplates.text(task, source)))
+        LocalVolumes.writable(task.spec()).stream()
+            .filter(source -> isRemote(TaskTemplates.expandText(task, source)))
             .toList();
     ContainerStatus container = status.containerStatus();
-    List<String> kept = new SlotVolumes(engine).of(task);
-    return (remote.isEmpty() && kept.isEmpty()) || container == null
+    List<String> anonymous = new SlotVolumes(engine).volumeNames(task);
+    return (remote.isEmpty() && anonymous.isEmpty()) || container == null
         ? status
         : new TaskStatus(
             status.timestamp(),
@@ -34,7 +34,7 @@ record RemoteVolumes(Engine engine) {
                 container.pid(),
                 container.exitCode(),
                 remote.isEmpty() ? null : remote,
-                kept.isEmpty() ? null : kept),
+                anonymous.isEmpty() ? null : anonymous),
             status.portStatus());
   }
 

@@ -8,67 +8,67 @@ import java.util.List;
 
 /** Queues task reports in order until the managers have stored them, one batch at a time. */
 final class ReportQueue {
-  private final int most;
+  private final int maxBatchSize;
   private final Deque<TaskReport> waiting = new ArrayDeque<>();
-  private List<TaskReport> sent = List.of();
-  private long batch;
+  private List<TaskReport> inFlight = List.of();
+  private long batchNumber;
 
   /** How many reports at the head of the queue are due to be sent. */
-  private int due;
+  private int dueCount;
 
   /**
    * Creates a queue whose batches are numbered from {@code lastBatch + 1}. After a restart the
    * agent must use different numbers. Otherwise a late acknowledgement of an old batch could be
    * mistaken for that of a new batch, whose reports would be lost.
    */
-  ReportQueue(int most, long before) {
-    this.most = most;
-    this.batch = before;
+  ReportQueue(int maxBatchSize, long lastBatch) {
+    this.maxBatchSize = maxBatchSize;
+    this.batchNumber = lastBatch;
   }
 
   void add(TaskReport report) {
     waiting.add(report);
-    release();
+    markAllDue();
   }
 
-  /** Adds a report that is not due until the next {@link #add} or {@link #release}. */
+  /** Adds a report that is not due until the next {@link #add} or {@link #markAllDue}. */
   void hold(TaskReport report) {
     waiting.add(report);
   }
 
-  void release() {
-    due = waiting.size();
+  void markAllDue() {
+    dueCount = waiting.size();
   }
 
   /** Returns the batch to send or resend; empty if no report is due. */
-  List<TaskReport> batch() {
-    if (sent.isEmpty() && due > 0) {
+  List<TaskReport> currentBatch() {
+    if (inFlight.isEmpty() && dueCount > 0) {
       List<TaskReport> next = new ArrayList<>();
-      while (next.size() < most && !waiting.isEmpty()) {
+      while (next.size() < maxBatchSize && !waiting.isEmpty()) {
         next.add(waiting.remove());
       }
-      sent = List.copyOf(next);
-      batch++;
-      due = Math.max(0, due - sent.size());
+      inFlight = List.copyOf(next);
+      batchNumber++;
+      dueCount = Math.max(0, dueCount - inFlight.size());
     }
-    return sent;
+    return inFlight;
   }
 
-  long number() {
-    return batch;
+  long batchNumber() {
+    return batchNumber;
   }
 
-  boolean isUnderWay() {
-    return !sent.isEmpty();
+  boolean hasBatchInFlight() {
+    return !inFlight.isEmpty();
   }
 
   /** Handles an acknowledgement, and returns the batch's reports; empty if it is not in flight. */
-  List<TaskReport> stored(long number) {
-    if (number != batch) {
+  List<TaskReport> acknowledge(long number) {
+    if (number != batchNumber) {
       return List.of();
     }
-    List<TaskReport> done = sent;
-    sent = List.of();
-    return done;
+    List<TaskReport> acknowledged = inFlight;
+    inFlight = List.of();
+    return acknowledged;
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * Lets a task reuse the container of the task that it replaces, if the managers name that
  * container. The task is first prepared with a new container like any other, and keeps the new one
- * if the previous one is gone or its settings differ. {@link OneWriter} makes the task wait until
- * the previous container has stopped.
+ * if the previous one is gone or its settings differ. {@link SingleWriterRule} makes the task wait
+ * until the previous container has stopped.
  */
 record ReusedContainer(Engine engine, AssignedTask task) {
   /**
@@ -19,8 +19,8 @@ record ReusedContainer(Engine engine, AssignedTask task) {
    *
    * @return the reason to show if the previous container is gone or its settings differ
    */
-  Optional<String> take() {
-    String id = task.met().previousContainer();
+  Optional<String> tryReuse() {
+    String id = task.dependencies().previousContainer();
     if (id == null || engine.inspect(task.name()).map(ContainerView::startedAt).isPresent()) {
       return Optional.empty();
     }
@@ -28,13 +28,13 @@ record ReusedContainer(Engine engine, AssignedTask task) {
     if (previous == null) {
       return Optional.of("the previous one was removed");
     }
-    String slot = task.name().substring(0, task.name().lastIndexOf('.') + 1);
+    String slotPrefix = task.name().substring(0, task.name().lastIndexOf('.') + 1);
     if (previous.startedAt() == null
-        || !previous.name().startsWith(slot)
+        || !previous.name().startsWith(slotPrefix)
         || previous.name().equals(task.name())) {
       return Optional.empty();
     }
-    engine.stop(id, TaskWork.grace(task)); // A user may just have started it.
+    engine.stop(id, TaskWork.stopGrace(task)); // A user may just have started it.
     return engine
         .reuse(id, task.name())
         .map(
@@ -44,7 +44,7 @@ record ReusedContainer(Engine engine, AssignedTask task) {
   }
 
   /** Returns the ID of the task that a reused container was created for; empty for any other. */
-  static Optional<String> firstTask(ContainerView container) {
+  static Optional<String> originalTaskId(ContainerView container) {
     return Optional.ofNullable(container.labels().get(TaskLabels.FIRST_TASK_ID));
   }
 }

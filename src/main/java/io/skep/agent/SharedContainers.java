@@ -23,12 +23,13 @@ import org.jspecify.annotations.Nullable;
  * methods block.
  */
 record SharedContainers(Engine engine) {
-  private static final Pattern SERVICE = Pattern.compile(ContainerOption.SERVICE + "([^:,]+)");
+  private static final Pattern SERVICE =
+      Pattern.compile(ContainerOption.SERVICE_PREFIX + "([^:,]+)");
 
   private static final Pattern CONTAINER = Pattern.compile("container:([^:,]+)");
 
-  private static Map<ContainerOption, String> declared(AssignedTask task) {
-    return task.met().options() ? ContainerOption.of(task.spec()) : Map.of();
+  private static Map<ContainerOption, String> declaredOptions(AssignedTask task) {
+    return task.dependencies().options() ? ContainerOption.of(task.spec()) : Map.of();
   }
 
   /**
@@ -38,7 +39,7 @@ record SharedContainers(Engine engine) {
    */
   private Map<ContainerOption, String> options(AssignedTask task) {
     Map<ContainerOption, String> options = new EnumMap<>(ContainerOption.class);
-    declared(task)
+    declaredOptions(task)
         .forEach(
             (option, value) ->
                 options.put(
@@ -47,13 +48,13 @@ record SharedContainers(Engine engine) {
                         .matcher(value)
                         .replaceAll(
                             name ->
-                                serviceWith(task, name.group(1))
-                                    .map(ContainerOption.SERVICE::concat)
+                                serviceByContainerName(task, name.group(1))
+                                    .map(ContainerOption.SERVICE_PREFIX::concat)
                                     .orElse(name.group()))));
     return options;
   }
 
-  private Optional<String> serviceWith(AssignedTask task, String name) {
+  private Optional<String> serviceByContainerName(AssignedTask task, String name) {
     List<String> services =
         engine
             .list(Map.of(TaskLabels.COMPOSE_NAME, name, TaskLabels.NODE_ID, task.nodeId().value()))
@@ -67,14 +68,14 @@ record SharedContainers(Engine engine) {
   }
 
   /** Whether the task joins a namespace of another container. */
-  static boolean follows(AssignedTask task) {
-    Map<ContainerOption, String> options = declared(task);
+  static boolean joinsNamespace(AssignedTask task) {
+    Map<ContainerOption, String> options = declaredOptions(task);
     return Stream.of(ContainerOption.NETWORK, ContainerOption.PID, ContainerOption.IPC)
         .anyMatch(option -> options.getOrDefault(option, "").contains(":"));
   }
 
   /** Returns why the task's container cannot be created yet; empty if it can. */
-  Optional<String> obstacle(AssignedTask task) {
+  Optional<String> waitReason(AssignedTask task) {
     return options(task).entrySet().stream()
         .flatMap(
             option ->
@@ -82,13 +83,13 @@ record SharedContainers(Engine engine) {
                     .matcher(option.getValue())
                     .results()
                     .map(service -> service.group(1))
-                    .filter(service -> find(task, option.getKey(), service).isEmpty()))
+                    .filter(service -> findContainer(task, option.getKey(), service).isEmpty()))
         .findFirst()
-        .map(SharedContainers::waiting);
+        .map(SharedContainers::waitMessage);
   }
 
   /** Returns the task's options, with each service replaced by the ID of one of its containers. */
-  Map<ContainerOption, String> resolved(AssignedTask task) {
+  Map<ContainerOption, String> resolvedOptions(AssignedTask task) {
     Map<ContainerOption, String> resolved = new EnumMap<>(ContainerOption.class);
     options(task)
         .forEach(
@@ -98,24 +99,25 @@ record SharedContainers(Engine engine) {
                     SERVICE
                         .matcher(value)
                         .replaceAll(
-                            service -> "container:" + require(task, option, service.group(1)))));
+                            service ->
+                                "container:" + requireContainer(task, option, service.group(1)))));
     return resolved;
   }
 
   /** Returns the containers whose volumes the task mounts. */
   List<String> volumesFrom(AssignedTask task) {
     return CONTAINER
-        .matcher(resolved(task).getOrDefault(ContainerOption.VOLUMES_FROM, ""))
+        .matcher(resolvedOptions(task).getOrDefault(ContainerOption.VOLUMES_FROM, ""))
         .results()
         .map(container -> container.group(1))
         .toList();
   }
 
   /** Whether a container whose namespace this one joined has since stopped or restarted. */
-  boolean isLeftBehind(AssignedTask task, ContainerView container) {
-    return follows(task)
+  boolean hasLostNamespace(AssignedTask task, ContainerView container) {
+    return joinsNamespace(task)
         && Stream.of(container.labels().getOrDefault(TaskLabels.NAMESPACES, "").split(",", -1))
-            .filter(id -> !id.isEmpty() && !isNamed(task, id))
+            .filter(id -> !id.isEmpty() && !isNamedInSpec(task, id))
             .map(engine::inspect)
             .anyMatch(other -> other.filter(it -> runsSince(it, container.startedAt())).isEmpty());
   }
@@ -137,17 +139,18 @@ record SharedContainers(Engine engine) {
    * Whether the spec names the container directly, not through a service. The task is not stopped
    * when such a container ends, because nothing would replace that container.
    */
-  private static boolean isNamed(AssignedTask task, String container) {
-    return declared(task).containsValue("container:" + container);
+  private static boolean isNamedInSpec(AssignedTask task, String container) {
+    return declaredOptions(task).containsValue("container:" + container);
   }
 
-  private String require(AssignedTask task, ContainerOption option, String service) {
-    return find(task, option, service)
-        .orElseThrow(() -> EngineException.unavailable(waiting(service)));
+  private String requireContainer(AssignedTask task, ContainerOption option, String service) {
+    return findContainer(task, option, service)
+        .orElseThrow(() -> EngineException.unavailable(waitMessage(service)));
   }
 
   /** Finds a container of the service on this node. For volumes, a stopped one will do. */
-  private Optional<String> find(AssignedTask task, ContainerOption option, String service) {
+  private Optional<String> findContainer(
+      AssignedTask task, ContainerOption option, String service) {
     return engine
         .list(Map.of(TaskLabels.SERVICE_NAME, service, TaskLabels.NODE_ID, task.nodeId().value()))
         .stream()
@@ -157,7 +160,7 @@ record SharedContainers(Engine engine) {
         .map(ContainerSummary::id);
   }
 
-  private static String waiting(String service) {
+  private static String waitMessage(String service) {
     return "waiting for a container of " + service + " on this node";
   }
 }

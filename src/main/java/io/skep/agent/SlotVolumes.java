@@ -25,43 +25,44 @@ import org.jspecify.annotations.Nullable;
 record SlotVolumes(Engine engine) {
   /** Whether the task's anonymous volumes are kept. A {@code skep run} task gets empty ones. */
   static boolean areKept(AssignedTask task) {
-    return !OneOff.is(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
+    return !OneOff.isOneOff(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
   }
 
   /** Returns the mounts plus the image's volumes, with a name for each anonymous volume. */
-  @Nullable List<Mount> named(AssignedTask task, @Nullable List<Mount> given) {
+  @Nullable List<Mount> withVolumeNames(AssignedTask task, @Nullable List<Mount> specMounts) {
     if (!areKept(task)) {
-      return given;
+      return specMounts;
     }
-    List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(given, List.of()));
+    List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(specMounts, List.of()));
     List<String> volumesFrom = new SharedContainers(engine).volumesFrom(task);
-    for (String target : engine.imageVolumes(new KeptImage(engine, task).image(), volumesFrom)) {
+    for (String target : engine.imageVolumes(new TaskImage(engine, task).image(), volumesFrom)) {
       if (target.startsWith("/")
           && mounts.stream()
               .noneMatch(
                   mount ->
-                      AnonymousVolumes.clean(target)
-                          .equals(AnonymousVolumes.clean(mount.target())))) {
+                      AnonymousVolumes.normalizeTarget(target)
+                          .equals(AnonymousVolumes.normalizeTarget(mount.target())))) {
         mounts.add(new Mount("volume", null, target, false, null, null, null, null, null, null));
       }
     }
-    mounts.replaceAll(mount -> mount.lacksName() ? named(task, mount) : mount);
+    mounts.replaceAll(
+        mount -> mount.mountsAnonymousVolume() ? withVolumeNames(task, mount) : mount);
     return mounts;
   }
 
-  private Mount named(AssignedTask task, Mount mount) {
-    String target = AnonymousVolumes.clean(mount.target());
+  private Mount withVolumeNames(AssignedTask task, Mount mount) {
+    String target = AnonymousVolumes.normalizeTarget(mount.target());
     // Adopted volumes are those of earlier containers, which a service label assigns to the slot.
     List<String> adopted =
         AnonymousVolumes.adopted(task.serviceLabels()).stream()
             .filter(each -> each.slot() == task.slot() && each.target().equals(target))
             .map(AnonymousVolumes.Adopted::volume)
             .toList();
-    String own =
-        AnonymousVolumes.name(task.serviceName(), task.serviceLabels(), task.slot(), target);
+    String defaultName =
+        AnonymousVolumes.volumeName(task.serviceName(), task.serviceLabels(), task.slot(), target);
     String name =
         adopted.isEmpty()
-            ? own
+            ? defaultName
             : adopted.stream()
                 .filter(
                     volume ->
@@ -70,7 +71,7 @@ record SlotVolumes(Engine engine) {
                                 .inventory(InventoryQuery.ofVolumes(adopted), task.nodeId())
                                 .has(volume))
                 .findFirst()
-                .orElse(own);
+                .orElse(defaultName);
     VolumeOptions options = mount.volumeOptions();
     Map<String, String> labels =
         new TreeMap<>(Immutable.sortedOrEmpty(options == null ? null : options.labels()));
@@ -97,18 +98,18 @@ record SlotVolumes(Engine engine) {
    * missing, so that the check before the start detects the loss.
    */
   private static boolean isRecorded(AssignedTask task, String volume) {
-    return Stream.ofNullable(task.met().localVolumes())
+    return Stream.ofNullable(task.dependencies().localVolumes())
         .flatMap(List::stream)
         .anyMatch(it -> it.name().equals(volume));
   }
 
   /** Returns the names of the kept anonymous volumes that the task's container writes to. */
-  List<String> of(AssignedTask task) {
+  List<String> volumeNames(AssignedTask task) {
     return !areKept(task)
         ? List.of()
         : engine.list(Map.of(TaskLabels.TASK_ID, task.id().value())).stream()
             .flatMap(container -> container.writableVolumes().stream())
-            .filter(volume -> AnonymousVolumes.isOne(volume, task.serviceName()))
+            .filter(volume -> AnonymousVolumes.isAnonymousVolume(volume, task.serviceName()))
             .sorted()
             .toList();
   }

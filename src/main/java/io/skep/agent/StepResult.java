@@ -10,10 +10,10 @@ import java.util.List;
  *
  * @param statuses the states that the task went through, in order; empty if nothing changed
  * @param unhealthy whether the container must be stopped; see {@link #UNHEALTHY}
- * @param waitsFor what the task is waiting for; empty if nothing, or if only the leader knows
+ * @param waitReason what the task is waiting for; empty if nothing, or if only the leader knows
  */
-record StepResult(List<TaskStatus> statuses, boolean unhealthy, String waitsFor) {
-  static final StepResult NOTHING = new StepResult(List.of(), false, "");
+record StepResult(List<TaskStatus> statuses, boolean unhealthy, String waitReason) {
+  static final StepResult UNCHANGED = new StepResult(List.of(), false, "");
 
   /** The container must be stopped: it is unhealthy, or has lost a namespace that it shares. */
   static final StepResult UNHEALTHY = new StepResult(List.of(), true, "");
@@ -26,7 +26,7 @@ record StepResult(List<TaskStatus> statuses, boolean unhealthy, String waitsFor)
     return new StepResult(List.of(statuses), false, "");
   }
 
-  StepResult waitingFor(String what) {
-    return new StepResult(statuses, unhealthy, what);
+  StepResult waitingFor(String reason) {
+    return new StepResult(statuses, unhealthy, reason);
   }
 }

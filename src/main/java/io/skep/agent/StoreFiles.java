@@ -23,31 +23,32 @@ import org.slf4j.event.Level;
  * The files of the agent's store. A file is replaced atomically and synced, so that after a crash
  * either the old or the new version is there. Thread-safe.
  *
- * <p>A change that the disk refuses is kept in memory until {@link #catchUp} can write it, because
- * a full disk must not block what would free it. There is at most one such change for each file.
+ * <p>A change that the disk refuses is kept in memory until {@link #retryWrites} can write it,
+ * because a full disk must not block what would free it. There is at most one such change for each
+ * file.
  */
 final class StoreFiles {
   private static final Logger LOG = LoggerFactory.getLogger(StoreFiles.class);
-  private static final String PROBE = "probe";
+  private static final String PROBE_FILE = "probe";
 
-  private final Path folder;
+  private final Path directory;
 
   /** The new content of each file that is out of date; empty if it is to be deleted. */
   private final Map<String, Optional<byte[]>> unwritten = new ConcurrentHashMap<>();
 
-  /** Striped locks, which keep {@link #catchUp} from overwriting a newer version of a file. */
+  /** Striped locks, which keep {@link #retryWrites} from overwriting a newer version of a file. */
   private final List<ReentrantLock> locks = Stream.generate(ReentrantLock::new).limit(64).toList();
 
   private final AtomicBoolean failing = new AtomicBoolean();
-  private volatile Runnable retry = () -> {};
+  private volatile Runnable scheduleRetry = () -> {};
 
-  StoreFiles(Path folder) {
-    this.folder = folder;
+  StoreFiles(Path directory) {
+    this.directory = directory;
   }
 
-  /** Sets the action that schedules a call of {@link #catchUp} whenever one is needed. */
-  void onFailure(Runnable scheduleCatchUp) {
-    retry = scheduleCatchUp;
+  /** Sets the action that schedules a call of {@link #retryWrites} whenever one is needed. */
+  void onFailure(Runnable scheduler) {
+    scheduleRetry = scheduler;
   }
 
   /** Returns the latest content of a file, written or not; empty if there is no such file. */
@@ -56,7 +57,7 @@ final class StoreFiles {
     if (newer != null) {
       return newer;
     }
-    Path file = folder.resolve(name);
+    Path file = directory.resolve(name);
     return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
   }
 
@@ -78,12 +79,12 @@ final class StoreFiles {
       return Optional.empty();
     } catch (IOException e) {
       unwritten.put(name, content);
-      String error = "cannot write to " + folder + ": " + reason(e);
+      String error = "cannot write to " + directory + ": " + reason(e);
       if (failing.compareAndSet(false, true)) {
         // A stopping node interrupts its writes, which is no disk failure.
         LOG.atLevel(e instanceof ClosedByInterruptException ? Level.DEBUG : Level.ERROR)
             .log("{}; until that works again, this node stops tasks but starts none", error);
-        retry.run();
+        scheduleRetry.run();
       }
       return Optional.of(error);
     } finally {
@@ -92,24 +93,24 @@ final class StoreFiles {
   }
 
   /** Retries the failed changes; returns whether the disk accepts writes again. */
-  boolean catchUp() {
+  boolean retryWrites() {
     try {
       flush();
       // Test a real write, because the changes may all be deletions, which succeed on a full disk.
-      apply(PROBE, Optional.of(new byte[1]));
-      apply(PROBE, Optional.empty());
+      apply(PROBE_FILE, Optional.of(new byte[1]));
+      apply(PROBE_FILE, Optional.empty());
     } catch (IOException e) {
-      retry.run();
+      scheduleRetry.run();
       return false;
     }
     failing.set(false);
     if (!unwritten.isEmpty()) {
       if (failing.compareAndSet(false, true)) {
-        retry.run();
+        scheduleRetry.run();
       }
       return false;
     }
-    LOG.info("can write to {} again", folder);
+    LOG.info("can write to {} again", directory);
     return true;
   }
 
@@ -134,27 +135,28 @@ final class StoreFiles {
   }
 
   private void apply(String name, Optional<byte[]> content) throws IOException {
-    Path file = folder.resolve(name);
+    Path file = directory.resolve(name);
     if (content.isPresent()) {
-      if (!Files.isDirectory(folder)) {
-        Files.createDirectories(folder);
+      if (!Files.isDirectory(directory)) {
+        Files.createDirectories(directory);
       }
       AtomicFile.replace(file, content.get(), AtomicFile.PUBLIC);
       return;
     }
-    Path fresh = AtomicFile.temporaryOf(file);
-    if (Files.exists(fresh)) {
-      Files.delete(fresh);
+    Path temporary = AtomicFile.temporaryOf(file);
+    if (Files.exists(temporary)) {
+      Files.delete(temporary);
     }
     if (Files.exists(file)) {
       Files.delete(file);
-      Directories.sync(folder);
+      Directories.sync(directory);
     }
   }
 
   /** Returns the error without the file name, so that it is the same for every attempt. */
   private static String reason(IOException e) {
-    String reason = e instanceof FileSystemException named ? named.getReason() : e.getMessage();
+    String reason =
+        e instanceof FileSystemException fileError ? fileError.getReason() : e.getMessage();
     return Objects.requireNonNullElse(reason, e.getClass().getSimpleName());
   }
 }

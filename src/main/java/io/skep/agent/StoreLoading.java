@@ -12,44 +12,47 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** The agent actor's initial behavior, which stashes all messages until its local store is read. */
 final class StoreLoading {
-  private static final int STASH = 10_000;
+  private static final int STASH_CAPACITY = 10_000;
 
   private StoreLoading() {}
 
   /** Continues with {@code start} once the store is read; fails if it cannot be read. */
-  static Behavior<AgentMessage> then(
+  static Behavior<AgentMessage> create(
       CompletionStage<TaskStore.Contents> contents,
       BiFunction<TaskStore.Contents, TimerScheduler<AgentMessage>, Behavior<AgentMessage>> start,
-      Runnable stopped) {
+      Runnable onEarlyStop) {
     return Behaviors.setup(
         context -> {
           context.pipeToSelf(
               contents,
-              (read, why) ->
-                  why == null ? new AgentEvent.Loaded(read) : new AgentEvent.Unloadable(why));
+              (loaded, error) ->
+                  error == null
+                      ? new AgentEvent.StoreLoaded(loaded)
+                      : new AgentEvent.StoreLoadFailed(error));
           return Behaviors.withStash(
-              STASH,
+              STASH_CAPACITY,
               stash ->
                   Behaviors.withTimers(
-                      timers -> waiting(stash, read -> start.apply(read, timers), stopped)));
+                      timers ->
+                          waiting(stash, loaded -> start.apply(loaded, timers), onEarlyStop)));
         });
   }
 
   private static Behavior<AgentMessage> waiting(
       StashBuffer<AgentMessage> stash,
       Function<TaskStore.Contents, Behavior<AgentMessage>> start,
-      Runnable stopped) {
+      Runnable onEarlyStop) {
     return Behaviors.receive(AgentMessage.class)
-        .onMessage(AgentEvent.Loaded.class, it -> stash.unstashAll(start.apply(it.contents())))
+        .onMessage(AgentEvent.StoreLoaded.class, it -> stash.unstashAll(start.apply(it.contents())))
         .onMessage(
-            AgentEvent.Unloadable.class,
+            AgentEvent.StoreLoadFailed.class,
             it -> {
-              throw new IllegalStateException("the agent's tasks cannot be read", it.why());
+              throw new IllegalStateException("the agent's tasks cannot be read", it.error());
             })
         .onSignal(
             PostStop.class,
             _ -> {
-              stopped.run();
+              onEarlyStop.run();
               return Behaviors.same();
             })
         .onAnyMessage(

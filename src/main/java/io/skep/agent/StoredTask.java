@@ -20,15 +20,18 @@ record StoredTask(
     unreported = List.copyOf(unreported);
   }
 
-  static StoredTask fresh(AssignedTask task) {
+  static StoredTask ofNewTask(AssignedTask task) {
     return new StoredTask(task, task.status(), List.of(), false);
   }
 
   /** Returns a copy without credentials, secrets and configs. */
-  StoredTask bare() {
-    boolean left = authLeftOut || task.registryAuth() != null || !task.met().payloads().isEmpty();
-    TaskDependencies met = task.surroundings();
-    AssignedTask bare = task.withRegistryAuth(null).in(met == null ? null : met.bare());
-    return new StoredTask(bare, status, unreported, left);
+  StoredTask withoutSecrets() {
+    boolean hadSecrets =
+        authLeftOut || task.registryAuth() != null || !task.dependencies().payloads().isEmpty();
+    TaskDependencies dependencies = task.surroundings();
+    AssignedTask stripped =
+        task.withRegistryAuth(null)
+            .withDependencies(dependencies == null ? null : dependencies.withoutPayloads());
+    return new StoredTask(stripped, status, unreported, hadSecrets);
   }
 }

@@ -2,13 +2,13 @@ package io.skep.agent;
 
 import io.skep.agent.TaskMessage.Assign;
 import io.skep.agent.TaskMessage.Blocked;
-import io.skep.agent.TaskMessage.Done;
 import io.skep.agent.TaskMessage.Overdue;
 import io.skep.agent.TaskMessage.Persisted;
 import io.skep.agent.TaskMessage.Pulled;
-import io.skep.agent.TaskMessage.Reported;
-import io.skep.agent.TaskMessage.Trouble;
-import io.skep.agent.TaskMessage.Word;
+import io.skep.agent.TaskMessage.ReportStored;
+import io.skep.agent.TaskMessage.Signal;
+import io.skep.agent.TaskMessage.StepDone;
+import io.skep.agent.TaskMessage.StepFailed;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.session.Backoff;
 import io.skep.model.Failures;
@@ -55,13 +55,13 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   private final ActorRef<AgentMessage> agent;
   private final TimerScheduler<TaskMessage> timers;
   private final Backoff backoff;
-  private final TaskWait wait;
+  private final WaitReporter waitReporter;
   private TaskRecord record;
 
   /** The desired state has changed and is not in the store yet. */
   private boolean unsaved;
 
-  private TaskState onDisk;
+  private TaskState stateOnDisk;
 
   /** The error of the last write to the store; empty if it succeeded. */
   private Optional<String> diskError = Optional.empty();
@@ -73,23 +73,23 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   private boolean busy;
 
   /** The container may have changed since it was last inspected. */
-  private boolean due = true;
+  private boolean needsInspect = true;
 
   /** A step failed, and its retry is scheduled. */
-  private boolean pausing;
+  private boolean backingOff;
 
   /** The container is no longer desired. Read by steps that are queued for the engine. */
-  private final AtomicBoolean dismissed = new AtomicBoolean();
+  private final AtomicBoolean cancelled = new AtomicBoolean();
 
-  private boolean pulled;
+  private boolean pullFinished;
   private Optional<String> pullError = Optional.empty();
 
   /** The error of the last step, so that a repeated error is logged once. */
   private String lastError = "";
 
   private boolean stoppingUnhealthy;
-  private boolean dropped;
-  private CompletableFuture<?> pulling = CompletableFuture.completedFuture(Word.LOOK);
+  private boolean deleted;
+  private CompletableFuture<?> currentPull = CompletableFuture.completedFuture(Signal.INSPECT);
 
   private TaskController(
       ActorContext<TaskMessage> context,
@@ -103,13 +103,13 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     this.steps = steps;
     this.agent = agent;
     this.backoff = steps.backoff();
-    this.wait = new TaskWait(timers, agent, steps.statuses(), steps.patience());
+    this.waitReporter = new WaitReporter(timers, agent, steps.statuses(), steps.waitReportDelay());
     this.record = TaskRecord.of(stored);
     this.unsaved = origin != Origin.DISK;
     this.confirmed = origin != Origin.DISK;
-    this.onDisk = unsaved ? TaskState.NEW : record.state();
+    this.stateOnDisk = unsaved ? TaskState.NEW : record.state();
     if (confirmed) {
-      steps.earlier().assigned(record.task());
+      steps.earlierContainers().onAssigned(record.task());
     }
   }
 
@@ -137,153 +137,156 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   public Receive<TaskMessage> createReceive() {
     return newReceiveBuilder()
         .onMessage(Assign.class, this::onAssign)
-        .onMessage(Word.class, this::onWord)
-        .onMessage(Reported.class, this::onReported)
+        .onMessage(Signal.class, this::onSignal)
+        .onMessage(ReportStored.class, this::onReported)
         .onMessage(Persisted.class, this::onPersisted)
         .onMessage(Pulled.class, this::onPulled)
         .onMessage(Blocked.class, this::onBlocked)
         .onMessage(Overdue.class, _ -> onOverdue())
-        .onMessage(Done.class, this::onDone)
-        .onMessage(Trouble.class, this::onTrouble)
+        .onMessage(StepDone.class, this::onStepDone)
+        .onMessage(StepFailed.class, this::onStepFailed)
         .build();
   }
 
   private Behavior<TaskMessage> onAssign(Assign message) {
-    TaskState before = record.task().desired();
-    record = record.ordered(message.task());
-    TaskState now = record.task().desired();
+    TaskState previous = record.task().desired();
+    record = record.withAssignment(message.task());
+    TaskState desired = record.task().desired();
     confirmed = true;
-    if (!dropped) {
-      steps.earlier().assigned(record.task());
+    if (!deleted) {
+      steps.earlierContainers().onAssigned(record.task());
       record
-          .lostBy(message.task())
+          .lostReports(message.task())
           .forEach(report -> agent.tell(new AgentEvent.TaskReported(report, false)));
     }
-    if (DriverValues.failure(message.task()).isPresent()) {
-      pulling.cancel(false);
+    if (SecretDriverStatus.failure(message.task()).isPresent()) {
+      currentPull.cancel(false);
     }
     // Retry a start that waited for secret drivers. If secret files are being restored, an INSPECT
     // signal follows.
-    due |=
-        DriverValues.failure(message.task()).isPresent()
-            || !message.task().met().payloads().isEmpty();
-    if (now == before) {
+    needsInspect |=
+        SecretDriverStatus.failure(message.task()).isPresent()
+            || !message.task().dependencies().payloads().isEmpty();
+    if (desired == previous) {
       advance();
       return this;
     }
     unsaved = true;
-    if (now.compareTo(TaskState.SHUTDOWN) >= 0) {
-      dismiss();
+    if (desired.compareTo(TaskState.SHUTDOWN) >= 0) {
+      cancel();
     }
-    return again();
+    return advanceNow();
   }
 
-  private Behavior<TaskMessage> onWord(Word word) {
-    switch (word) {
-      case LOOK, RETRY -> {}
-      case RUNS, ABSENT -> {
+  private Behavior<TaskMessage> onSignal(Signal signal) {
+    switch (signal) {
+      case INSPECT, RETRY -> {}
+      case RUNNING, ABSENT -> {
         // A user has restarted or removed the container after the task had ended.
-        if (record.state().isTerminal() && !busy && !dropped) {
-          step(steps.afterEnd(record.task(), word));
+        if (record.state().isTerminal() && !busy && !deleted) {
+          runStep(steps.cleanUpAfterEnd(record.task(), signal));
         }
-        return word == Word.RUNS ? this : again();
+        return signal == Signal.RUNNING ? this : advanceNow();
       }
       case STARTED -> {
         // After docker restart, the task's successor waits for this container to stop.
         Ending ending = record.status().ending();
-        if (ending != null && ending.cameFromOutside()) {
-          return onWord(Word.RUNS);
+        if (ending != null && ending.hasExternalCause()) {
+          return onSignal(Signal.RUNNING);
         }
       }
-      case SLOW_DRIVERS -> {
-        if (!busy && !dropped && DriverValues.areAwaited(record.task())) {
-          record = wait.sayAtOnce(record, WaitMessages.SECRET_DRIVERS);
+      case SECRET_DRIVERS_SLOW -> {
+        if (!busy && !deleted && SecretDriverStatus.arePending(record.task())) {
+          record = waitReporter.reportNow(record, WaitMessages.SECRET_DRIVERS);
         }
         return this;
       }
-      case DROP -> {
-        dropped = true;
-        steps.earlier().assigned(record.task().desiring(TaskState.REMOVE));
-        dismiss();
+      case DELETE -> {
+        deleted = true;
+        steps.earlierContainers().onAssigned(record.task().withDesired(TaskState.REMOVE));
+        cancel();
       }
       case REMOVED -> {
-        agent.tell(new AgentEvent.TaskGone(id()));
+        agent.tell(new AgentEvent.TaskRemoved(id()));
         return Behaviors.stopped();
       }
     }
-    return again();
+    return advanceNow();
   }
 
-  private void dismiss() {
-    dismissed.set(true);
-    pulling.cancel(false);
+  private void cancel() {
+    cancelled.set(true);
+    currentPull.cancel(false);
   }
 
-  private Behavior<TaskMessage> again() {
-    due = true;
-    pausing = false;
-    timers.cancel(Word.RETRY);
+  private Behavior<TaskMessage> advanceNow() {
+    needsInspect = true;
+    backingOff = false;
+    timers.cancel(Signal.RETRY);
     advance();
     return this;
   }
 
   /** Starts the next step, unless one is in progress or a retry is scheduled. */
   private void advance() {
-    wait.at(awaited());
-    if (busy || pausing) {
+    waitReporter.setStep(awaitedStep());
+    if (busy || backingOff) {
       return;
     }
     AssignedTask task = record.task();
-    if (dropped) {
-      step(steps.remove(task));
+    if (deleted) {
+      runStep(steps.remove(task));
     } else if (unsaved) {
-      write(List.of());
+      persist(List.of());
     } else {
       switch (plan()) {
-        case TaskPlan.Rest rest -> {}
+        case TaskPlan.Idle idle -> {}
         case TaskPlan.Enter enter -> enter(enter);
-        case TaskPlan.Start _, TaskPlan.Look _
+        case TaskPlan.Start _, TaskPlan.Inspect _
             when stoppingUnhealthy || record.status().isUnhealthy() ->
             stopUnhealthy();
         case TaskPlan.Prepare _, TaskPlan.Start _ when !confirmed -> {}
-        case TaskPlan.Prepare _, TaskPlan.Start _ when record.state().isAfter(onDisk) ->
+        case TaskPlan.Prepare _, TaskPlan.Start _ when record.state().isAfter(stateOnDisk) ->
             awaitDisk();
-        case TaskPlan.Prepare prepare when (due || !pulled) && !record.awaitsAuth() ->
+        case TaskPlan.Prepare prepare
+            when (needsInspect || !pullFinished) && !record.awaitsAuth() ->
             prepare(task);
         case TaskPlan.Prepare prepare -> {}
-        case TaskPlan.Start start when due && !record.awaitsPayloads() ->
-            step(steps.start(task, record.status(), dismissed::get));
-        case TaskPlan.Look look when due -> step(steps.look(task, record.status()));
+        case TaskPlan.Start start when needsInspect && !record.awaitsPayloads() ->
+            runStep(steps.start(task, record.status(), cancelled::get));
+        case TaskPlan.Inspect inspect when needsInspect ->
+            runStep(steps.inspect(task, record.status()));
         case TaskPlan.Start start -> {}
-        case TaskPlan.Look look -> {}
-        case TaskPlan.ShutDown shutDown -> step(steps.shutDown(task));
+        case TaskPlan.Inspect inspect -> {}
+        case TaskPlan.ShutDown shutDown -> runStep(steps.shutDown(task));
       }
     }
   }
 
   /** Reports that the task waits for the disk, and retries the write after a delay. */
   private void awaitDisk() {
-    record = wait.sayAtOnce(record, diskError.map(TaskStatus.AWAITS_DISK::concat).orElse(""));
+    record =
+        waitReporter.reportNow(record, diskError.map(TaskStatus.AWAITS_DISK::concat).orElse(""));
     unsaved = true;
     retryLater();
   }
 
   private void retryLater() {
-    due = true;
-    pausing = true;
-    timers.startSingleTimer(Word.RETRY, Word.RETRY, backoff.next());
+    needsInspect = true;
+    backingOff = true;
+    timers.startSingleTimer(Signal.RETRY, Signal.RETRY, backoff.next());
   }
 
   /** Returns the step that the managers are waiting for; none once the task is deleted or over. */
-  private TaskPlan awaited() {
-    if (dropped || record.state().isTerminal()) {
-      return new TaskPlan.Rest();
+  private TaskPlan awaitedStep() {
+    if (deleted || record.state().isTerminal()) {
+      return new TaskPlan.Idle();
     }
     return stoppingUnhealthy ? new TaskPlan.ShutDown() : plan();
   }
 
   private Behavior<TaskMessage> onOverdue() {
-    record = wait.sayOverdue(record, pulled);
+    record = waitReporter.reportOverdue(record, pullFinished);
     return this;
   }
 
@@ -296,121 +299,125 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   }
 
   private void enter(TaskPlan.Enter first) {
-    Optional<String> refusal = TaskValidation.of(record.task());
-    if (refusal.isPresent()) {
-      write(List.of(steps.statuses().unresolvable(refusal.get())));
+    Optional<String> invalidReason = TaskValidation.validate(record.task());
+    if (invalidReason.isPresent()) {
+      persist(List.of(steps.statuses().invalidSpec(invalidReason.get())));
       return;
     }
     List<TaskStatus> entered = new ArrayList<>();
-    ContainerStatus made = record.status().containerStatus();
+    ContainerStatus container = record.status().containerStatus();
     TaskPlan plan = first;
     while (plan instanceof TaskPlan.Enter(TaskState state, String message)) {
-      entered.add(steps.statuses().entered(state, message, made));
+      entered.add(steps.statuses().entered(state, message, container));
       plan = TaskPlan.next(record.task().desired(), state);
     }
-    due = true;
-    write(entered);
+    needsInspect = true;
+    persist(entered);
   }
 
   private void prepare(AssignedTask task) {
-    if (pulled && DriverValues.areAwaited(task)) {
-      wait.because(WaitMessages.SECRET_DRIVERS);
-      if (record.status().err() == null && !timers.isTimerActive(Word.SLOW_DRIVERS)) {
-        timers.startSingleTimer(Word.SLOW_DRIVERS, Duration.ofSeconds(3));
+    if (pullFinished && SecretDriverStatus.arePending(task)) {
+      waitReporter.setReason(WaitMessages.SECRET_DRIVERS);
+      if (record.status().err() == null && !timers.isTimerActive(Signal.SECRET_DRIVERS_SLOW)) {
+        timers.startSingleTimer(Signal.SECRET_DRIVERS_SLOW, Duration.ofSeconds(3));
       }
       return;
     }
-    if (pulled || DriverValues.failure(task).isPresent()) {
+    if (pullFinished || SecretDriverStatus.failure(task).isPresent()) {
       if (lastError.isEmpty()) {
-        wait.over();
+        waitReporter.clearReason();
       }
-      step(steps.create(task, dismissed::get));
+      runStep(steps.create(task, cancelled::get));
     } else {
       CompletableFuture<TaskMessage> pull = steps.pull(task);
-      pulling = pull;
-      step(pull);
+      currentPull = pull;
+      runStep(pull);
     }
   }
 
-  private void step(CompletableFuture<TaskMessage> step) {
-    begin(step);
-    due = false;
+  private void runStep(CompletableFuture<TaskMessage> step) {
+    pipeResult(step);
+    needsInspect = false;
   }
 
-  private void write(List<TaskStatus> seen) {
-    List<TaskReport> fresh = record.news(seen);
+  private void persist(List<TaskStatus> statuses) {
+    List<TaskReport> reports = record.newReports(statuses);
     unsaved = false;
-    begin(steps.write(record.told(fresh).stored(), fresh));
+    pipeResult(steps.write(record.withReports(reports).toStoredTask(), reports));
   }
 
-  private void begin(CompletableFuture<TaskMessage> work) {
+  private void pipeResult(CompletableFuture<TaskMessage> work) {
     busy = true;
     getContext()
-        .pipeToSelf(work, (done, why) -> why == null ? done : new Trouble(Failures.unwrap(why)));
+        .pipeToSelf(
+            work,
+            (done, failure) -> failure == null ? done : new StepFailed(Failures.unwrap(failure)));
   }
 
   private Behavior<TaskMessage> onPersisted(Persisted message) {
     busy = false;
-    record = record.told(message.reports());
-    boolean wasRefused = diskError.isPresent() && record.state().isAfter(onDisk);
+    record = record.withReports(message.reports());
+    boolean wasWaitingForDisk = diskError.isPresent() && record.state().isAfter(stateOnDisk);
     diskError = message.error();
     if (diskError.isEmpty()) {
-      if (wasRefused) {
-        wait.over();
+      if (wasWaitingForDisk) {
+        waitReporter.clearReason();
       }
-      onDisk = record.state();
+      stateOnDisk = record.state();
       backoff.reset();
     }
     for (TaskReport report : message.reports()) {
-      agent.tell(new AgentEvent.TaskReported(report, report.isPassing(record.task().desired())));
+      agent.tell(new AgentEvent.TaskReported(report, report.isTransient(record.task().desired())));
       LOG.debug("task {} is {}", id(), report.status().state());
     }
     advance();
     return this;
   }
 
-  private Behavior<TaskMessage> onReported(Reported message) {
-    record = record.without(message.report());
+  private Behavior<TaskMessage> onReported(ReportStored message) {
+    record = record.withoutReport(message.report());
     return this;
   }
 
   private Behavior<TaskMessage> onPulled(Pulled message) {
     // A failed pull is no error yet: the image may be on the node. If not, the create step fails.
-    pullError = message.trouble();
-    wait.over();
+    pullError = message.error();
+    waitReporter.clearReason();
     busy = false;
-    pulled = true;
-    due = true;
+    pullFinished = true;
+    needsInspect = true;
     advance();
     return this;
   }
 
-  private Behavior<TaskMessage> onDone(Done message) {
+  private Behavior<TaskMessage> onStepDone(StepDone message) {
     busy = false;
     backoff.reset();
     lastError = "";
     StepResult result = message.result();
-    List<TaskStatus> seen = result.statuses().stream().map(this::withPullError).toList();
-    if (!dismissed.get()) {
-      wait.because(result.waitsFor());
+    List<TaskStatus> statuses = result.statuses().stream().map(this::withPullError).toList();
+    if (!cancelled.get()) {
+      waitReporter.setReason(result.waitReason());
     }
-    if (result.unhealthy() && record.status().runsWell() && TaskWork.isConnected(record.task())) {
+    if (result.unhealthy()
+        && record.status().runsHealthily()
+        && TaskWork.usesOverlay(record.task())) {
       // Report before stopping the container, so that other tasks get the new connections.
-      write(List.of(steps.statuses().waiting(record.status(), TaskStatus.UNHEALTHY)));
+      persist(List.of(steps.statuses().waiting(record.status(), TaskStatus.UNHEALTHY)));
     } else if (result.unhealthy()) {
       stopUnhealthy();
-    } else if (record.news(seen).isEmpty()) {
+    } else if (record.newReports(statuses).isEmpty()) {
       advance();
     } else {
-      write(seen);
+      persist(statuses);
     }
     return this;
   }
 
   private void stopUnhealthy() {
     stoppingUnhealthy = true;
-    wait.at(awaited());
-    step(steps.stopUnhealthy(record.task(), record.status()));
+    waitReporter.setStep(awaitedStep());
+    runStep(steps.stopUnhealthy(record.task(), record.status()));
   }
 
   private TaskStatus withPullError(TaskStatus status) {
@@ -422,37 +429,37 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private Behavior<TaskMessage> onBlocked(Blocked message) {
     busy = false;
-    if (dismissed.get()) {
-      return again();
+    if (cancelled.get()) {
+      return advanceNow();
     }
-    record = wait.sayAtOnce(record, message.reason());
+    record = waitReporter.reportNow(record, message.reason());
     retryLater();
     return this;
   }
 
-  private Behavior<TaskMessage> onTrouble(Trouble message) {
+  private Behavior<TaskMessage> onStepFailed(StepFailed message) {
     busy = false;
-    if (message.why() instanceof CancellationException) {
+    if (message.cause() instanceof CancellationException) {
       advance();
       return this;
     }
-    Throwable why = message.why();
-    String error = why instanceof EngineException e ? e.words() : String.valueOf(why);
+    Throwable failure = message.cause();
+    String error = failure instanceof EngineException e ? e.message() : String.valueOf(failure);
     if (!error.equals(lastError)) {
-      if (why instanceof EngineException) {
+      if (failure instanceof EngineException) {
         LOG.warn("task {}: will retry: {}", id(), error);
       } else {
-        LOG.error("task {}: will retry", id(), why);
+        LOG.error("task {}: will retry", id(), failure);
       }
     }
     lastError = error;
-    if (dismissed.get()) {
-      steps.earlier().stopFailed(id(), error);
+    if (cancelled.get()) {
+      steps.earlierContainers().recordStopError(id(), error);
     }
     if (error.startsWith(TaskStatus.AWAITS_NETWORKS)) {
-      record = wait.sayAtOnce(record, error);
+      record = waitReporter.reportNow(record, error);
     } else {
-      wait.failed(record, pulled, error);
+      waitReporter.recordFailure(record, pullFinished, error);
     }
     retryLater();
     return this;

@@ -1,7 +1,7 @@
 package io.skep.agent;
 
 import io.skep.agent.TaskController.Origin;
-import io.skep.agent.TaskMessage.Word;
+import io.skep.agent.TaskMessage.Signal;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.TaskId;
@@ -35,8 +35,8 @@ final class TaskControllers {
   private final ActorContext<AgentMessage> context;
   private final TaskSteps steps;
   private final ActorRef<EngineMonitor.Command> monitor;
-  private final Map<TaskId, ActorRef<TaskMessage>> tasks = new HashMap<>();
-  private final Set<TaskId> followers = new HashSet<>();
+  private final Map<TaskId, ActorRef<TaskMessage>> controllers = new HashMap<>();
+  private final Set<TaskId> namespaceSharers = new HashSet<>();
   private final NetworksInUse networks = new NetworksInUse();
 
   TaskControllers(
@@ -56,32 +56,35 @@ final class TaskControllers {
   /** Starts a controller for a new task, or passes the new assignment to the existing one. */
   void assign(AssignedTask task) {
     networks.put(task);
-    if (knows(task.id()) && isRestored(task)) {
+    if (contains(task.id()) && resendsPayloads(task)) {
       context.pipeToSelf(
-          steps.restore(task), (files, why) -> new AgentEvent.Happened(task.id(), Word.LOOK));
-      tell(task.id(), new TaskMessage.Assign(task.in(task.met().bare())));
-    } else if (knows(task.id())) {
+          steps.restorePayloads(task),
+          (files, error) -> new AgentEvent.ContainerChanged(task.id(), Signal.INSPECT));
+      tell(
+          task.id(),
+          new TaskMessage.Assign(task.withDependencies(task.dependencies().withoutPayloads())));
+    } else if (contains(task.id())) {
       tell(task.id(), new TaskMessage.Assign(task));
     } else {
-      spawn(StoredTask.fresh(task), Origin.MANAGERS);
+      spawn(StoredTask.ofNewTask(task), Origin.MANAGERS);
     }
   }
 
   /** Removes the networks that no task of this node uses any more. */
-  void releaseNetworks() {
-    networks.wanted().ifPresent(ids -> monitor.tell(new EngineMonitor.KeepNetworks(ids)));
+  void pruneNetworks() {
+    networks.inUseIfChanged().ifPresent(ids -> monitor.tell(new EngineMonitor.PruneNetworks(ids)));
   }
 
   /**
    * Whether the assignment resends secrets and configs for an existing container. The managers do
    * that only if the node reported the files as lost.
    */
-  private static boolean isRestored(AssignedTask task) {
+  private static boolean resendsPayloads(AssignedTask task) {
     TaskState state = task.status().state();
-    return !task.met().payloads().isEmpty()
+    return !task.dependencies().payloads().isEmpty()
         && state != null
         && state.compareTo(TaskState.READY) >= 0
-        && (task.met().volumes().isEmpty() || task.status().namesContainer());
+        && (task.dependencies().volumes().isEmpty() || task.status().hasContainerId());
   }
 
   /** Removes all networks that were created for tasks; completes after one attempt. */
@@ -90,17 +93,17 @@ final class TaskControllers {
   }
 
   /** Returns the last output of a failed task, which may have been removed since. */
-  CompletableFuture<AgentAnswer> output(AgentQuestion.ReadOutput question) {
-    return steps.outputs().answer(question);
+  CompletableFuture<AgentAnswer> lastOutput(AgentQuestion.ReadOutput request) {
+    return steps.outputs().answer(request);
   }
 
-  CompletableFuture<AgentAnswer> pullAhead(AgentQuestion.PullImage question) {
-    return steps.images().answer(question);
+  CompletableFuture<AgentAnswer> prePull(AgentQuestion.PullImage request) {
+    return steps.images().answer(request);
   }
 
   /** Tells the task's controller that the managers have stored this report. */
-  void reported(TaskReport report) {
-    tell(report.id(), new TaskMessage.Reported(report));
+  void onReportStored(TaskReport report) {
+    tell(report.id(), new TaskMessage.ReportStored(report));
   }
 
   private void spawn(StoredTask stored, Origin origin) {
@@ -110,62 +113,62 @@ final class TaskControllers {
         TaskController.create(steps, context.getSelf(), stored, origin);
     ActorRef<TaskMessage> ref = context.spawnAnonymous(controller);
     context.watchWith(ref, new AgentEvent.ControllerDied(id, ref));
-    tasks.put(id, ref);
-    if (SharedContainers.follows(stored.task())) {
-      followers.add(id);
+    controllers.put(id, ref);
+    if (SharedContainers.joinsNamespace(stored.task())) {
+      namespaceSharers.add(id);
     }
   }
 
   /** Forwards a container event, and wakes the tasks that may share that container's namespaces. */
-  void happened(TaskId id, Word word) {
-    tell(id, word);
-    followers.forEach(follower -> tell(follower, Word.LOOK));
+  void onContainerEvent(TaskId id, Signal signal) {
+    tell(id, signal);
+    namespaceSharers.forEach(sharer -> tell(sharer, Signal.INSPECT));
   }
 
-  boolean knows(TaskId task) {
-    return tasks.containsKey(task);
+  boolean contains(TaskId task) {
+    return controllers.containsKey(task);
   }
 
   boolean isEmpty() {
-    return tasks.isEmpty();
+    return controllers.isEmpty();
   }
 
   void tell(TaskId id, TaskMessage message) {
-    ActorRef<TaskMessage> task = tasks.get(id);
+    ActorRef<TaskMessage> task = controllers.get(id);
     if (task != null) {
       task.tell(message);
     }
   }
 
-  void tellAll(Predicate<TaskId> which, TaskMessage message) {
-    Set.copyOf(tasks.keySet()).stream().filter(which).forEach(id -> tell(id, message));
+  void tellAll(Predicate<TaskId> filter, TaskMessage message) {
+    Set.copyOf(controllers.keySet()).stream().filter(filter).forEach(id -> tell(id, message));
   }
 
   /** Passes on the containers' states. Removes unknown ones only if the task list is complete. */
-  void listed(List<ContainerSummary> containers, boolean allKnown) {
+  void onContainersListed(List<ContainerSummary> containers, boolean isTaskListComplete) {
     Set<TaskId> running = new HashSet<>();
     Set<TaskId> stopped = new HashSet<>();
     for (ContainerSummary container : containers) {
       String label = container.labels().getOrDefault(TaskLabels.TASK_ID, "");
       TaskId task = new TaskId(label.isEmpty() ? "none" : label);
-      if (!knows(task) && allKnown) {
-        monitor.tell(new EngineMonitor.Clear(container.name()));
+      if (!contains(task) && isTaskListComplete) {
+        monitor.tell(new EngineMonitor.RemoveOrphan(container.name()));
       } else {
         (container.running() ? running : stopped).add(task);
       }
     }
     steps.stopFormerContainers();
-    tellAll(running::contains, Word.RUNS);
-    tellAll(stopped::contains, Word.LOOK);
-    tellAll(id -> !running.contains(id) && !stopped.contains(id), Word.ABSENT);
+    tellAll(running::contains, Signal.RUNNING);
+    tellAll(stopped::contains, Signal.INSPECT);
+    tellAll(id -> !running.contains(id) && !stopped.contains(id), Signal.ABSENT);
   }
 
   void forget(TaskId task) {
-    tasks.remove(task);
-    followers.remove(task);
+    controllers.remove(task);
+    namespaceSharers.remove(task);
     networks.remove(task);
-    steps.earlier().forget(task);
-    releaseNetworks();
+    steps.earlierContainers().forget(task);
+    pruneNetworks();
   }
 
   /**
@@ -173,17 +176,17 @@ final class TaskControllers {
    * after a crash of the daemon. Does nothing if the controller stopped because its task was
    * removed.
    */
-  void replace(AgentEvent.ControllerDied died) {
-    if (died.controller().equals(tasks.get(died.task()))) {
+  void restartController(AgentEvent.ControllerDied died) {
+    if (died.controller().equals(controllers.get(died.task()))) {
       LOG.error("the controller of task {} failed", died.task());
       context.pipeToSelf(
           steps.reload(died.task()),
-          (found, why) ->
-              new AgentEvent.Reloaded(died.task(), why == null ? found : Optional.empty()));
+          (found, error) ->
+              new AgentEvent.TaskReloaded(died.task(), error == null ? found : Optional.empty()));
     }
   }
 
-  void reloaded(AgentEvent.Reloaded message) {
+  void onReloaded(AgentEvent.TaskReloaded message) {
     message
         .stored()
         .ifPresentOrElse(stored -> spawn(stored, Origin.MANAGERS), () -> forget(message.task()));

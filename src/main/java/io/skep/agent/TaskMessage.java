@@ -11,22 +11,22 @@ sealed interface TaskMessage {
   record Assign(AssignedTask task) implements TaskMessage {}
 
   /** The managers have stored this report. */
-  record Reported(TaskReport report) implements TaskMessage {}
+  record ReportStored(TaskReport report) implements TaskMessage {}
 
-  enum Word implements TaskMessage {
+  enum Signal implements TaskMessage {
     /** Inspect the container, because it may have changed. */
-    LOOK,
-    RUNS,
+    INSPECT,
+    RUNNING,
     /** The container has just been started, perhaps by a user. */
     STARTED,
     /** The task has no container. */
     ABSENT,
     /** The managers have deleted the task: stop its container and remove everything. */
-    DROP,
+    DELETE,
     /** The backoff after a failed step is over. */
     RETRY,
     /** A timer: if the task still waits for its secret drivers, report that. */
-    SLOW_DRIVERS,
+    SECRET_DRIVERS_SLOW,
     /** Everything that belonged to a deleted task has been removed. */
     REMOVED
   }
@@ -35,7 +35,7 @@ sealed interface TaskMessage {
   record Persisted(List<TaskReport> reports, Optional<String> error) implements TaskMessage {}
 
   /** The attempt to pull the image is over; {@code error} is set if it failed. */
-  record Pulled(Optional<String> trouble) implements TaskMessage {}
+  record Pulled(Optional<String> error) implements TaskMessage {}
 
   /** The task cannot start yet, and must retry. */
   record Blocked(String reason) implements TaskMessage {}
@@ -43,8 +43,8 @@ sealed interface TaskMessage {
   /** A step is taking long: report what the task waits for. */
   record Overdue() implements TaskMessage {}
 
-  record Done(StepResult result) implements TaskMessage {}
+  record StepDone(StepResult result) implements TaskMessage {}
 
   /** A step failed or timed out. */
-  record Trouble(Throwable why) implements TaskMessage {}
+  record StepFailed(Throwable cause) implements TaskMessage {}
 }

@@ -11,7 +11,7 @@ import io.skep.model.spec.TaskState;
  */
 sealed interface TaskPlan {
   /** Do nothing until something changes. */
-  record Rest() implements TaskPlan {}
+  record Idle() implements TaskPlan {}
 
   /** Enter this state, which needs no work on the engine. */
   record Enter(TaskState state, String message) implements TaskPlan {}
@@ -23,27 +23,27 @@ sealed interface TaskPlan {
   record Start() implements TaskPlan {}
 
   /** Check whether the container still runs. */
-  record Look() implements TaskPlan {}
+  record Inspect() implements TaskPlan {}
 
   /** Stop the container; the task is then SHUTDOWN. */
   record ShutDown() implements TaskPlan {}
 
-  static TaskPlan next(TaskState desired, TaskState reached) {
-    if (reached.isTerminal()) {
-      return new Rest();
+  static TaskPlan next(TaskState desired, TaskState current) {
+    if (current.isTerminal()) {
+      return new Idle();
     }
     if (desired.compareTo(TaskState.SHUTDOWN) >= 0) {
       return new ShutDown();
     }
-    return switch (reached) {
+    return switch (current) {
       case NEW, PENDING, ASSIGNED -> new Enter(TaskState.ACCEPTED, "accepted");
       case ACCEPTED -> new Enter(TaskState.PREPARING, "preparing");
       case PREPARING -> new Prepare();
       case READY ->
-          desired.isAfter(TaskState.READY) ? new Enter(TaskState.STARTING, "starting") : new Rest();
+          desired.isAfter(TaskState.READY) ? new Enter(TaskState.STARTING, "starting") : new Idle();
       case STARTING -> new Start();
-      case RUNNING -> new Look();
-      case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> new Rest();
+      case RUNNING -> new Inspect();
+      case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> new Idle();
     };
   }
 }

@@ -18,11 +18,11 @@ import java.util.stream.Stream;
  */
 record TaskRecord(
     AssignedTask task, TaskStatus status, List<TaskReport> unreported, boolean awaitsAuth) {
-  private static final int MOST_UNREPORTED = 32;
+  private static final int MAX_UNREPORTED = 32;
 
   TaskRecord {
     int size = unreported.size();
-    unreported = List.copyOf(unreported.subList(Math.max(0, size - MOST_UNREPORTED), size));
+    unreported = List.copyOf(unreported.subList(Math.max(0, size - MAX_UNREPORTED), size));
   }
 
   static TaskRecord of(StoredTask stored) {
@@ -36,66 +36,69 @@ record TaskRecord(
 
   /** Whether a container is known to have been created for the task. */
   boolean hasContainer() {
-    return status.namesContainer();
+    return status.hasContainerId();
   }
 
   /** Whether creating the container, which cluster volumes defer, needs lost secrets or configs. */
   boolean awaitsPayloads() {
-    return awaitsAuth && !task.met().volumes().isEmpty() && !hasContainer();
+    return awaitsAuth && !task.dependencies().volumes().isEmpty() && !hasContainer();
   }
 
   /** Applies a new assignment. The desired state only moves forward, too. */
-  TaskRecord ordered(AssignedTask order) {
-    TaskState before = task.desired();
-    boolean forward = order.desired().isAfter(before);
-    return new TaskRecord(forward ? order : order.desiring(before), status, unreported, false);
+  TaskRecord withAssignment(AssignedTask assignment) {
+    TaskState previous = task.desired();
+    boolean forward = assignment.desired().isAfter(previous);
+    return new TaskRecord(
+        forward ? assignment : assignment.withDesired(previous), status, unreported, false);
   }
 
   /**
    * Returns a report to send again if the assignment shows that the managers have lost it, as after
    * a restore from a backup. They would otherwise wait for it forever.
    */
-  List<TaskReport> lostBy(AssignedTask order) {
-    TaskState known = Objects.requireNonNullElse(order.status().state(), TaskState.NEW);
-    return unreported.isEmpty() && !known.isTerminal() && state().isAfter(known)
-        ? List.of(new TaskReport(task.id(), status, order.causeIndex()))
+  List<TaskReport> lostReports(AssignedTask assignment) {
+    TaskState managerState = Objects.requireNonNullElse(assignment.status().state(), TaskState.NEW);
+    return unreported.isEmpty() && !managerState.isTerminal() && state().isAfter(managerState)
+        ? List.of(new TaskReport(task.id(), status, assignment.causeIndex()))
         : List.of();
   }
 
   /** Returns a report for each status that differs from the current one. */
-  List<TaskReport> news(List<TaskStatus> seen) {
-    return seen.stream()
+  List<TaskReport> newReports(List<TaskStatus> observed) {
+    return observed.stream()
         .filter(this::isNew)
         .map(each -> new TaskReport(task.id(), each, task.causeIndex()))
         .toList();
   }
 
-  private boolean isNew(TaskStatus seen) {
-    TaskState to = Objects.requireNonNullElse(seen.state(), TaskState.NEW);
+  private boolean isNew(TaskStatus observed) {
+    TaskState newState = Objects.requireNonNullElse(observed.state(), TaskState.NEW);
     if (state().isTerminal()) {
       return false;
     }
     // Keep a wait message until the task advances; otherwise each inspection would clear it.
     boolean sameError =
-        Objects.equals(seen.err(), status.err()) || (seen.err() == null && status.isWaiting());
-    return to.isAfter(state())
-        || (to == state()
-            && !(Objects.equals(seen.containerStatus(), status.containerStatus()) && sameError));
+        Objects.equals(observed.err(), status.err())
+            || (observed.err() == null && status.isWaiting());
+    return newState.isAfter(state())
+        || (newState == state()
+            && !(Objects.equals(observed.containerStatus(), status.containerStatus())
+                && sameError));
   }
 
-  TaskRecord told(List<TaskReport> fresh) {
+  TaskRecord withReports(List<TaskReport> reports) {
     List<TaskReport> all = new ArrayList<>(unreported);
-    all.addAll(fresh);
+    all.addAll(reports);
     return new TaskRecord(
-        task, fresh.isEmpty() ? status : fresh.getLast().status(), all, awaitsAuth);
+        task, reports.isEmpty() ? status : reports.getLast().status(), all, awaitsAuth);
   }
 
-  TaskRecord without(TaskReport stored) {
-    Stream<TaskReport> left = unreported.stream().filter(each -> !each.equals(stored));
-    return new TaskRecord(task, status, left.toList(), awaitsAuth);
+  TaskRecord withoutReport(TaskReport stored) {
+    Stream<TaskReport> remaining = unreported.stream().filter(each -> !each.equals(stored));
+    return new TaskRecord(task, status, remaining.toList(), awaitsAuth);
   }
 
-  StoredTask stored() {
+  StoredTask toStoredTask() {
     return new StoredTask(task, status, unreported, awaitsAuth);
   }
 }

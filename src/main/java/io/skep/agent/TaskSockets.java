@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
  */
 final class TaskSockets {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSockets.class);
-  private static final String FILE = "task.sock";
+  private static final String SOCKET_NAME = "task.sock";
 
-  private final MemoryFolder memory;
+  private final TmpfsDirectory tmpfs;
   private final @Nullable ApiSockets api;
 
   /** If {@code api} is null, tasks get the mounts of their spec unchanged. */
-  TaskSockets(MemoryFolder memory, @Nullable ApiSockets api) {
-    this.memory = memory;
+  TaskSockets(TmpfsDirectory tmpfs, @Nullable ApiSockets api) {
+    this.tmpfs = tmpfs;
     this.api = api;
   }
 
@@ -42,39 +42,39 @@ final class TaskSockets {
    * @throws EngineException if the task cannot have the socket that it asks for
    */
   List<Mount> mounts(AssignedTask task, ContainerSpec spec) {
-    List<Mount> written = Objects.requireNonNullElse(spec.mounts(), List.of());
-    if (written.isEmpty()) {
-      return written;
+    List<Mount> specMounts = Objects.requireNonNullElse(spec.mounts(), List.of());
+    if (specMounts.isEmpty()) {
+      return specMounts;
     }
     SocketLabels labels = labels(task);
-    ApiSockets served = api;
-    if (served == null) {
+    ApiSockets server = api;
+    if (server == null) {
       if (labels.role() != null) {
         throw EngineException.refused(
             SocketLabels.ROLE + " needs the engine on the same host as Skep");
       }
-      return written;
+      return specMounts;
     }
-    HostSockets host = served.host();
-    if (written.stream().anyMatch(host::isApi)) {
+    HostSockets host = server.hostSockets();
+    if (specMounts.stream().anyMatch(host::mountsApiSocket)) {
       try {
-        served.awaitServing();
+        server.awaitServing();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw EngineException.unavailable("given up while the API starts", e);
       }
     }
-    return host.mounts(written, labels, () -> open(task, served));
+    return host.redirectMounts(specMounts, labels, () -> open(task, server));
   }
 
-  private Path open(AssignedTask task, ApiSockets served) {
+  private Path open(AssignedTask task, ApiSockets server) {
     try {
       Path socket =
-          memory
-              .make(task.id().value())
+          tmpfs
+              .create(task.id().value())
               .orElseThrow(() -> new IOException("this node has no file system in memory (tmpfs)"))
-              .resolve(FILE);
-      served.open(socket, Principal.task(task.name()), labels(task).role());
+              .resolve(SOCKET_NAME);
+      server.open(socket, Principal.task(task.name()), labels(task).role());
       return socket;
     } catch (IOException | UncheckedIOException e) {
       throw EngineException.refused("cannot open the task's socket of the API: " + e.getMessage());
@@ -89,15 +89,15 @@ final class TaskSockets {
     Set<Path> opened = new HashSet<>();
     for (AssignedTask task : tasks) {
       try {
-        if (memory.has(task.id().value())) {
+        if (tmpfs.has(task.id().value())) {
           opened.add(open(task, api));
         }
       } catch (EngineException e) {
-        LOG.error("task {}: {}", task.name(), e.words());
+        LOG.error("task {}: {}", task.name(), e.message());
       }
     }
     api.remount(opened);
-    memory.keepOnly(tasks.stream().map(task -> task.id().value()).collect(Collectors.toSet()));
+    tmpfs.retainOnly(tasks.stream().map(task -> task.id().value()).collect(Collectors.toSet()));
   }
 
   /** Closes and deletes the task's socket, if it has one. */
@@ -106,15 +106,15 @@ final class TaskSockets {
   }
 
   /** Links the directory that a reused container mounts, its original task's, to this task's. */
-  void inherit(AssignedTask task, String firstTask) {
-    delete(firstTask);
-    memory.link(firstTask, task.id().value());
+  void linkForReuse(AssignedTask task, String originalTaskId) {
+    delete(originalTaskId);
+    tmpfs.link(originalTaskId, task.id().value());
   }
 
   private void delete(String id) {
-    if (api != null && memory.has(id)) {
-      api.close(memory.make(id).orElseThrow().resolve(FILE));
-      memory.delete(id);
+    if (api != null && tmpfs.has(id)) {
+      api.close(tmpfs.create(id).orElseThrow().resolve(SOCKET_NAME));
+      tmpfs.delete(id);
     }
   }
 

@@ -26,34 +26,33 @@ final class TaskStatuses {
 
   /** The task entered a state that needs no work on its container, which may not exist yet. */
   TaskStatus entered(TaskState state, String message, @Nullable ContainerStatus container) {
-    return reached(state, message, null, container);
+    return status(state, message, null, container);
   }
 
   /** The container is created. The status includes its ID, so that clients can find it. */
-  TaskStatus prepared(String container, String without) {
-    return reached(
-        TaskState.READY, "prepared" + without, null, new ContainerStatus(container, 0, 0));
+  TaskStatus prepared(String container, String suffix) {
+    return status(TaskState.READY, "prepared" + suffix, null, new ContainerStatus(container, 0, 0));
   }
 
   TaskStatus starting(String message, ContainerView container) {
-    return reached(TaskState.STARTING, message, null, container.status());
+    return status(TaskState.STARTING, message, null, container.status());
   }
 
   /** The container runs; {@code suffix} is appended to the message, as for unsupported features. */
-  TaskStatus running(ContainerView container, String without) {
+  TaskStatus running(ContainerView container, String suffix) {
     List<PortConfig> ports = container.hostPorts();
     return new TaskStatus(
         clock.instant(),
         TaskState.RUNNING,
-        "started" + without,
+        "started" + suffix,
         null,
         container.status(),
         ports.isEmpty() ? NO_PORTS : new PortStatus(ports));
   }
 
   /** Returns the same state with the reason for the wait as its error. */
-  TaskStatus waiting(TaskStatus now, String why) {
-    return now.withError(clock.instant(), why);
+  TaskStatus waiting(TaskStatus current, String reason) {
+    return current.withError(clock.instant(), reason);
   }
 
   /** Adds the pull error to a status that only says that the image is missing. */
@@ -62,31 +61,31 @@ final class TaskStatuses {
     return status.state() == TaskState.REJECTED
             && error != null
             && error.toLowerCase(Locale.ROOT).contains("no such image")
-        ? waiting(status, PullFailure.taskError(image, error, WaitMessages.plain(pullError)))
+        ? waiting(status, PullFailure.taskError(image, error, WaitMessages.toSingleLine(pullError)))
         : status;
   }
 
   TaskStatus complete(ContainerView container) {
-    return reached(TaskState.COMPLETE, "finished", null, container.status());
+    return status(TaskState.COMPLETE, "finished", null, container.status());
   }
 
   TaskStatus shutdown(Optional<ContainerView> container) {
-    return reached(
+    return status(
         TaskState.SHUTDOWN, "shutdown", null, container.map(ContainerView::status).orElse(null));
   }
 
   /** The task can never run; {@code message} names the step that failed. */
   TaskStatus rejected(String message, String error) {
-    return reached(TaskState.REJECTED, message, error, NO_CONTAINER);
+    return status(TaskState.REJECTED, message, error, NO_CONTAINER);
   }
 
   /** The task can never run, because its spec is not valid on any engine. */
-  TaskStatus unresolvable(String error) {
-    return reached(TaskState.REJECTED, "resolving controller failed", error, null);
+  TaskStatus invalidSpec(String error) {
+    return status(TaskState.REJECTED, "resolving controller failed", error, null);
   }
 
   TaskStatus failed(@Nullable String message, String error, Optional<ContainerView> container) {
-    return reached(
+    return status(
         TaskState.FAILED,
         message,
         error,
@@ -96,17 +95,17 @@ final class TaskStatuses {
   /** A user or an engine or host shutdown stopped the container: a failure with any exit code. */
   TaskStatus interrupted(ContainerView container) {
     long code = container.exitCode();
-    String words = code == 0 ? "task: ended from outside" : exit(code, "");
-    return reached(TaskState.FAILED, TaskStatus.INTERRUPTED, words, container.status());
+    String message = code == 0 ? "task: ended from outside" : exitMessage(code, "");
+    return status(TaskState.FAILED, TaskStatus.INTERRUPTED, message, container.status());
   }
 
   /** Swarm's error message for a container that ended with an exit code other than 0. */
-  static String exit(long code, String cause) {
-    String words = "task: non-zero exit (" + code + ")";
-    return cause.isEmpty() ? words : words + ": " + cause;
+  static String exitMessage(long code, String cause) {
+    String message = "task: non-zero exit (" + code + ")";
+    return cause.isEmpty() ? message : message + ": " + cause;
   }
 
-  private TaskStatus reached(
+  private TaskStatus status(
       TaskState state,
       @Nullable String message,
       @Nullable String error,

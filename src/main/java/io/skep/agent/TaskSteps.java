@@ -1,11 +1,11 @@
 package io.skep.agent;
 
 import io.skep.agent.TaskMessage.Blocked;
-import io.skep.agent.TaskMessage.Done;
 import io.skep.agent.TaskMessage.Persisted;
 import io.skep.agent.TaskMessage.Pulled;
-import io.skep.agent.TaskMessage.Word;
-import io.skep.agent.data.NodeData;
+import io.skep.agent.TaskMessage.Signal;
+import io.skep.agent.TaskMessage.StepDone;
+import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
@@ -45,26 +45,27 @@ import org.slf4j.LoggerFactory;
  */
 final class TaskSteps {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSteps.class);
-  private static final Duration SLACK = Duration.ofSeconds(30);
-  private static final CompletableFuture<Optional<String>> IMAGE_IS_THERE =
+  private static final Duration STOP_TIMEOUT_MARGIN = Duration.ofSeconds(30);
+  private static final CompletableFuture<Optional<String>> NO_PULL_NEEDED =
       CompletableFuture.completedFuture(Optional.empty());
 
-  private static final CompletableFuture<Boolean> WAIT = CompletableFuture.completedFuture(false);
-  private static final CompletableFuture<Optional<String>> UNANSWERED =
+  private static final CompletableFuture<Boolean> KEEP_WAITING =
+      CompletableFuture.completedFuture(false);
+  private static final CompletableFuture<Optional<String>> REGISTRY_TIMED_OUT =
       CompletableFuture.completedFuture(Optional.of("the registry does not answer"));
 
   private final Engine engine;
   private final ContainerNetworks networks;
-  private final MemoryFolder memory;
+  private final TmpfsDirectory tmpfs;
   private final TaskSockets sockets;
   private final TaskWork work;
   private final ImagePuller images;
-  private final AwaitedImages sent;
+  private final AwaitedImages awaitedImages;
   private final FailedOutputs outputs;
-  private final EarlierContainers earlier;
+  private final EarlierContainers earlierContainers;
   private final ProjectContainers projects;
-  private final NodeData data;
-  private final TaskGate gate;
+  private final ExpectedVolumeStore data;
+  private final TaskVolumeCheck volumeCheck;
   private final EngineCalls calls;
   private final TaskStore store;
   private final AgentSettings settings;
@@ -76,39 +77,45 @@ final class TaskSteps {
       InstantSource clock,
       EngineCalls calls,
       TaskStore store,
-      MemoryFolder memory,
+      TmpfsDirectory tmpfs,
       TaskSockets sockets,
       NodeVolumes volumes,
-      NodeData data,
+      ExpectedVolumeStore data,
       AgentSettings settings) {
     this.engine = engine;
     this.networks = networks;
-    this.memory = memory;
+    this.tmpfs = tmpfs;
     this.sockets = sockets;
-    this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory), sockets, volumes);
+    this.work = new TaskWork(engine, networks, clock, new PayloadFiles(tmpfs), sockets, volumes);
     this.images = new ImagePuller(engine, calls, settings);
-    this.sent = new AwaitedImages(engine, calls, settings.call());
+    this.awaitedImages = new AwaitedImages(engine, calls, settings.callTimeout());
     this.outputs = new FailedOutputs(engine, calls);
     HostDaemons daemons =
         new HostDaemons(
             node,
-            MemoryFolder.find(HostDaemons.FOLDER),
-            () -> networks.trouble().filter(ContainerNetworks.OTHER_DAEMON::equals).isPresent());
-    var _ = calls.free(daemons::holdLock);
-    this.earlier = new EarlierContainers(node, engine, calls, settings.call(), daemons::isLive);
+            TmpfsDirectory.find(HostDaemons.DIRECTORY_NAME),
+            () ->
+                networks
+                    .unavailableReason()
+                    .filter(ContainerNetworks.OTHER_DAEMON::equals)
+                    .isPresent());
+    var _ = calls.runUnbounded(daemons::holdLock);
+    this.earlierContainers =
+        new EarlierContainers(node, engine, calls, settings.callTimeout(), daemons::isLive);
     this.projects = new ProjectContainers(engine);
     this.data = data;
-    this.gate = new TaskGate(engine, data.gate(), data.files());
+    this.volumeCheck = new TaskVolumeCheck(engine, data.gate(), data.files());
     this.calls = calls;
     this.store = store;
     this.settings = settings;
-    Executor later =
-        CompletableFuture.delayedExecutor(settings.retryMost().toMillis(), TimeUnit.MILLISECONDS);
-    store.files().onFailure(() -> later.execute(() -> catchUp(calls, store)));
+    Executor delayed =
+        CompletableFuture.delayedExecutor(
+            settings.maxRetryDelay().toMillis(), TimeUnit.MILLISECONDS);
+    store.files().onFailure(() -> delayed.execute(() -> retryWrites(calls, store)));
   }
 
-  private static void catchUp(EngineCalls calls, TaskStore store) {
-    var _ = calls.free(store.files()::catchUp);
+  private static void retryWrites(EngineCalls calls, TaskStore store) {
+    var _ = calls.runUnbounded(store.files()::retryWrites);
   }
 
   TaskStatuses statuses() {
@@ -123,66 +130,66 @@ final class TaskSteps {
     return images;
   }
 
-  AwaitedImages sentImages() {
-    return sent;
+  AwaitedImages awaitedImages() {
+    return awaitedImages;
   }
 
-  EarlierContainers earlier() {
-    return earlier;
+  EarlierContainers earlierContainers() {
+    return earlierContainers;
   }
 
   /** Answers the leader's query for this host's volumes, paths, containers and ports. */
   CompletableFuture<AgentAnswer> inventory(InventoryQuery query, NodeId node) {
     return calls.run(
-        settings.call(),
+        settings.callTimeout(),
         () -> {
           Inventory found = engine.inventory(query, node);
-          return new AgentAnswer.Found(data.files().movedAway().without(found));
+          return new AgentAnswer.Found(data.files().movedVolumes().withoutMoved(found));
         });
   }
 
   /** Answers the leader's query for the state of the local volumes that it has on record. */
-  CompletableFuture<AgentAnswer> check(AgentQuestion.CheckVolumes asked) {
+  CompletableFuture<AgentAnswer> checkVolumes(AgentQuestion.CheckVolumes request) {
     return calls.run(
-        settings.call(), () -> new AgentAnswer.VolumesFound(data.check(asked.volumes())));
+        settings.callTimeout(), () -> new AgentAnswer.VolumesFound(data.check(request.volumes())));
   }
 
   /** Stops or starts a Compose container. The timeout is long, as its grace period is unknown. */
-  CompletableFuture<AgentAnswer> change(AgentQuestion.ChangeContainer order) {
-    return calls.runLong(Duration.ofHours(1), () -> projects.change(order));
+  CompletableFuture<AgentAnswer> changeContainer(AgentQuestion.ChangeContainer request) {
+    return calls.runLong(Duration.ofHours(1), () -> projects.change(request));
   }
 
-  Duration patience() {
-    return settings.patience();
+  Duration waitReportDelay() {
+    return settings.waitReportDelay();
   }
 
   /** Stops containers left by this host's former nodes; the next periodic listing retries. */
   void stopFormerContainers() {
-    var _ = calls.run(settings.call(), earlier::stopFormer);
+    var _ = calls.run(settings.callTimeout(), earlierContainers::stopLeftovers);
   }
 
   Backoff backoff() {
-    return new Backoff(settings.retryFirst(), settings.retryMost());
+    return new Backoff(settings.minRetryDelay(), settings.maxRetryDelay());
   }
 
   /** Writes the task to the store. The reports are sent afterwards, even if the write fails. */
-  CompletableFuture<TaskMessage> write(StoredTask stored, List<TaskReport> fresh) {
-    if (fresh.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
-      outputs.failed(stored.task(), stored.status());
+  CompletableFuture<TaskMessage> write(StoredTask stored, List<TaskReport> reports) {
+    if (reports.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
+      outputs.capture(stored.task(), stored.status());
     }
-    return calls.free(() -> new Persisted(fresh, store.write(stored)));
+    return calls.runUnbounded(() -> new Persisted(reports, store.write(stored)));
   }
 
   /** Reads all tasks from the store, and deletes in-memory files of tasks that are not there. */
   CompletableFuture<TaskStore.Contents> load() {
-    return calls.free(
+    return calls.runUnbounded(
         () -> {
           TaskStore.Contents contents = store.readAll();
           List<String> unreadable = new ArrayList<>(contents.unreadable());
-          earlier.restoredFrom(store.readFormerNodes(unreadable));
+          earlierContainers.setRestoredNodes(store.readFormerNodes(unreadable));
           try {
             sockets.resume(contents.tasks().stream().map(StoredTask::task).toList());
-            memory.keepOnly(
+            tmpfs.retainOnly(
                 contents.tasks().stream()
                     .map(stored -> stored.task().id().value())
                     .collect(Collectors.toUnmodifiableSet()));
@@ -193,9 +200,9 @@ final class TaskSteps {
               contents.tasks(),
               unreadable,
               contents.term(),
-              contents.obeyed(),
+              contents.logPosition(),
               contents.description(),
-              work.lacking(contents));
+              work.tasksMissingPayloads(contents));
         });
   }
 
@@ -205,7 +212,7 @@ final class TaskSteps {
    */
   CompletableFuture<Boolean> leaveNetworks() {
     return calls.run(
-        settings.call(),
+        settings.callTimeout(),
         () -> {
           try {
             return engine.leaveNetworks();
@@ -216,142 +223,149 @@ final class TaskSteps {
   }
 
   /** Writes the secrets and configs of a container again, after the host has restarted. */
-  CompletableFuture<List<Mount>> restore(AssignedTask task) {
+  CompletableFuture<List<Mount>> restorePayloads(AssignedTask task) {
     return calls
-        .free(() -> work.restore(task))
+        .runUnbounded(() -> work.restorePayloads(task))
         .whenComplete(
-            (files, why) -> {
-              if (why != null) {
-                LOG.warn("task {}: cannot restore its secrets and configs", task.id(), why);
+            (files, error) -> {
+              if (error != null) {
+                LOG.warn("task {}: cannot restore its secrets and configs", task.id(), error);
               }
             });
   }
 
   /** Reads one task from the store; empty if it is not there. */
   CompletableFuture<Optional<StoredTask>> reload(TaskId task) {
-    return calls.free(() -> store.read(task));
+    return calls.runUnbounded(() -> store.read(task));
   }
 
   /** Pulls the image if needed. Cancelling does not stop the pull, which other tasks may share. */
   CompletableFuture<TaskMessage> pull(AssignedTask task) {
     Optional<PinnedImage> pinned = PinnedImage.in(task.spec());
     if (pinned.isPresent()) {
-      return sent.await(pinned.get()).thenApply(Pulled::new);
+      return awaitedImages.await(pinned.get()).thenApply(Pulled::new);
     }
     return calls
         .run(
-            settings.call(),
+            settings.callTimeout(),
             () -> {
-              new KeptImage(engine, task)
+              new TaskImage(engine, task)
                   .tagToPull()
-                  .ifPresent(tag -> images.fetchBeside(task, tag));
+                  .ifPresent(tag -> images.fetchInBackground(task, tag));
               return work.needsPull(task);
             })
-        .thenCompose(needed -> needed ? fetched(task) : IMAGE_IS_THERE)
+        .thenCompose(needed -> needed ? pullOrUseCached(task) : NO_PULL_NEEDED)
         .thenApply(
-            trouble -> {
-              trouble.ifPresent(answer -> work.pullFailed(task, answer));
-              return (TaskMessage) new Pulled(trouble);
+            pullError -> {
+              pullError.ifPresent(error -> work.onPullFailed(task, error));
+              return (TaskMessage) new Pulled(pullError);
             })
         .copy();
   }
 
   /** Pulls the image, but uses the one on the node if the registry does not respond. */
-  private CompletableFuture<Optional<String>> fetched(AssignedTask task) {
-    ImagePuller.Fetch fetch = images.fetch(task);
+  private CompletableFuture<Optional<String>> pullOrUseCached(AssignedTask task) {
+    ImagePuller.Pull fetch = images.fetch(task);
     return fetch
-        .answered()
+        .responded()
         .thenCompose(
-            answered ->
-                answered
-                    ? WAIT
-                    : calls.run(settings.call(), () -> work.makesDoWithoutRegistry(task)))
-        .thenCompose(settled -> settled ? UNANSWERED : fetch.done());
+            responded ->
+                responded
+                    ? KEEP_WAITING
+                    : calls.run(settings.callTimeout(), () -> work.fallBackToCachedImage(task)))
+        .thenCompose(useCached -> useCached ? REGISTRY_TIMED_OUT : fetch.done());
   }
 
   /** Creates the container, unless the task is cancelled while the call waits in the queue. */
-  CompletableFuture<TaskMessage> create(AssignedTask task, BooleanSupplier dismissed) {
+  CompletableFuture<TaskMessage> create(AssignedTask task, BooleanSupplier cancelled) {
     return calls.run(
-        settings.call(),
+        settings.callTimeout(),
         () -> {
-          if (dismissed.getAsBoolean()) {
-            return new Done(StepResult.NOTHING);
+          if (cancelled.getAsBoolean()) {
+            return new StepDone(StepResult.UNCHANGED);
           }
           return new SharedContainers(engine)
-              .obstacle(task)
+              .waitReason(task)
               .<TaskMessage>map(Blocked::new)
-              .or(() -> gate.beforeCreate(task).map(why -> held(task, "preparing", why)))
-              .orElseGet(() -> new Done(work.create(task)));
+              .or(
+                  () ->
+                      volumeCheck
+                          .beforeCreate(task)
+                          .map(reason -> blockOrReject(task, "preparing", reason)))
+              .orElseGet(() -> new StepDone(work.create(task)));
         });
   }
 
   /** Starts the container, unless cancelled, or blocked by another container or a volume check. */
   CompletableFuture<TaskMessage> start(
-      AssignedTask task, TaskStatus last, BooleanSupplier dismissed) {
+      AssignedTask task, TaskStatus lastStatus, BooleanSupplier cancelled) {
     Callable<TaskMessage> step =
         () -> {
-          if (last.hasStartedContainer()) {
-            return new Done(work.start(task, last));
+          if (lastStatus.hasStartedContainer()) {
+            return new StepDone(work.start(task, lastStatus));
           }
-          Optional<String> obstacle = earlier.obstacle(task);
-          if (dismissed.getAsBoolean()) {
-            return new Done(StepResult.NOTHING);
+          Optional<String> waitReason = earlierContainers.waitReason(task);
+          if (cancelled.getAsBoolean()) {
+            return new StepDone(StepResult.UNCHANGED);
           }
-          return obstacle.isPresent()
-              ? new Blocked(obstacle.get())
-              : gate.start(
-                  task, () -> new Done(work.start(task, last)), why -> held(task, "starting", why));
+          return waitReason.isPresent()
+              ? new Blocked(waitReason.get())
+              : volumeCheck.start(
+                  task,
+                  () -> new StepDone(work.start(task, lastStatus)),
+                  reason -> blockOrReject(task, "starting", reason));
         };
     return ContainerRequest.ingressPorts(task).isEmpty()
-        ? calls.run(settings.call(), step)
+        ? calls.run(settings.callTimeout(), step)
         // The start may wait until the container listens on its published ports.
-        : calls.runLong(settings.call(), step);
+        : calls.runLong(settings.callTimeout(), step);
   }
 
   /** Blocks a task that failed a volume check; rejects it if a {@code skep run} user is waiting. */
-  private TaskMessage held(AssignedTask task, String step, String why) {
-    return OneOff.is(task.serviceId())
-        ? new Done(StepResult.of(statuses().rejected(step, "refused instead of " + why)))
-        : new Blocked(why);
+  private TaskMessage blockOrReject(AssignedTask task, String step, String reason) {
+    return OneOff.isOneOff(task.serviceId())
+        ? new StepDone(StepResult.of(statuses().rejected(step, "refused instead of " + reason)))
+        : new Blocked(reason);
   }
 
-  CompletableFuture<TaskMessage> look(AssignedTask task, TaskStatus last) {
-    return quick(() -> work.look(task, last));
+  CompletableFuture<TaskMessage> inspect(AssignedTask task, TaskStatus lastStatus) {
+    return runShort(() -> work.inspect(task, lastStatus));
   }
 
   /** For an ended task: stops its container if it runs again, or deletes its files if removed. */
-  CompletableFuture<TaskMessage> afterEnd(AssignedTask task, Word seen) {
-    return seen == Word.RUNS ? shutDown(task) : quick(() -> work.clear(task));
+  CompletableFuture<TaskMessage> cleanUpAfterEnd(AssignedTask task, Signal signal) {
+    return signal == Signal.RUNNING ? shutDown(task) : runShort(() -> work.deleteUnusedFiles(task));
   }
 
-  CompletableFuture<TaskMessage> stopUnhealthy(AssignedTask task, TaskStatus last) {
-    return stopping(task, () -> new Done(work.stopUnhealthy(task, last)));
+  CompletableFuture<TaskMessage> stopUnhealthy(AssignedTask task, TaskStatus lastStatus) {
+    return runStop(task, () -> new StepDone(work.stopUnhealthy(task, lastStatus)));
   }
 
   CompletableFuture<TaskMessage> shutDown(AssignedTask task) {
-    return stopping(task, () -> new Done(work.shutDown(task)));
+    return runStop(task, () -> new StepDone(work.shutDown(task)));
   }
 
   /** Removes the container once its last output is read, then the task from the store. */
   CompletableFuture<TaskMessage> remove(AssignedTask task) {
-    return outputs.finished(task.id()).thenCompose(read -> removing(task));
+    return outputs.awaitCapture(task.id()).thenCompose(read -> removeNow(task));
   }
 
-  private CompletableFuture<TaskMessage> removing(AssignedTask task) {
-    return stopping(
+  private CompletableFuture<TaskMessage> removeNow(AssignedTask task) {
+    return runStop(
         task,
         () -> {
           work.remove(task);
           store.delete(task.id());
-          return Word.REMOVED;
+          return Signal.REMOVED;
         });
   }
 
-  private CompletableFuture<TaskMessage> quick(Callable<StepResult> step) {
-    return calls.run(settings.call(), () -> new Done(step.call()));
+  private CompletableFuture<TaskMessage> runShort(Callable<StepResult> step) {
+    return calls.run(settings.callTimeout(), () -> new StepDone(step.call()));
   }
 
-  private CompletableFuture<TaskMessage> stopping(AssignedTask task, Callable<TaskMessage> step) {
-    return calls.runLong(TaskWork.grace(task).plus(SLACK).plus(settings.call()), step);
+  private CompletableFuture<TaskMessage> runStop(AssignedTask task, Callable<TaskMessage> step) {
+    return calls.runLong(
+        TaskWork.stopGrace(task).plus(STOP_TIMEOUT_MARGIN).plus(settings.callTimeout()), step);
   }
 }

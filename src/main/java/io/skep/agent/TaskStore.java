@@ -28,9 +28,9 @@ import java.util.stream.Stream;
  */
 final class TaskStore {
   private static final String SUFFIX = ".json";
-  private static final String TERM = "term";
-  private static final String DESCRIPTION = "description";
-  private static final String OBEYED = "log-position";
+  private static final String TERM_FILE = "term";
+  private static final String DESCRIPTION_FILE = "description";
+  private static final String LOG_POSITION_FILE = "log-position";
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .addModule(new JavaTimeModule())
@@ -40,12 +40,12 @@ final class TaskStore {
               JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
           .build();
 
-  private final Path folder;
+  private final Path directory;
   private final StoreFiles files;
 
-  TaskStore(Path folder) {
-    this.folder = folder;
-    this.files = new StoreFiles(folder);
+  TaskStore(Path directory) {
+    this.directory = directory;
+    this.files = new StoreFiles(directory);
   }
 
   StoreFiles files() {
@@ -57,28 +57,30 @@ final class TaskStore {
    *
    * @param unreadable files that could not be parsed, with the reason
    * @param term the highest Raft term from which this node has accepted assignments
-   * @param obeyed the position of the leader's event log at the last accepted assignments
-   * @param lacking tasks with a container whose secrets and configs are no longer in memory
+   * @param logPosition the position of the leader's event log at the last accepted assignments
+   * @param tasksMissingPayloads tasks with a container whose secrets and configs are no longer in
+   *     memory
    */
   record Contents(
       List<StoredTask> tasks,
       List<String> unreadable,
       long term,
-      ObeyedLog obeyed,
+      AcceptedLogPosition logPosition,
       Optional<NodeDescription> description,
-      List<TaskId> lacking) {}
+      List<TaskId> tasksMissingPayloads) {}
 
   Contents readAll() {
     try {
       List<StoredTask> tasks = new ArrayList<>();
       List<String> unreadable = new ArrayList<>();
-      try (Stream<Path> all = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+      try (Stream<Path> all =
+          Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
         for (Path file : all.filter(path -> path.toString().endsWith(SUFFIX)).toList()) {
           read(String.valueOf(file.getFileName()), unreadable).ifPresent(tasks::add);
         }
       }
       return new Contents(
-          tasks, unreadable, readTerm(unreadable), readObeyed(), readDescription(), List.of());
+          tasks, unreadable, readTerm(unreadable), readLogPosition(), readDescription(), List.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -92,10 +94,10 @@ final class TaskStore {
     try {
       return Optional.of(JSON.readValue(content, StoredTask.class));
     } catch (JsonProcessingException e) {
-      String aside = name + ".unreadable";
-      files.write(aside, content);
+      String newName = name + ".unreadable";
+      files.write(newName, content);
       files.delete(name);
-      unreadable.add(folder.resolve(aside) + ": " + e.getOriginalMessage());
+      unreadable.add(directory.resolve(newName) + ": " + e.getOriginalMessage());
       return Optional.empty();
     }
   }
@@ -103,14 +105,14 @@ final class TaskStore {
   /** Reads one task; empty if it is not stored or cannot be parsed. */
   Optional<StoredTask> read(TaskId task) {
     try {
-      return read(file(task), new ArrayList<>());
+      return read(fileName(task), new ArrayList<>());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   private long readTerm(List<String> unreadable) throws IOException {
-    Path file = folder.resolve(TERM);
+    Path file = directory.resolve(TERM_FILE);
     if (!Files.exists(file)) {
       return 0;
     }
@@ -129,20 +131,20 @@ final class TaskStore {
       byte[] content = files.read(FormerNodes.FILE).orElse(null);
       return content == null ? FormerNodes.NONE : JSON.readValue(content, FormerNodes.class);
     } catch (IOException e) {
-      unreadable.add(folder.resolve(FormerNodes.FILE) + ": " + e.getMessage());
+      unreadable.add(directory.resolve(FormerNodes.FILE) + ": " + e.getMessage());
       return FormerNodes.NONE;
     }
   }
 
-  private ObeyedLog readObeyed() throws IOException {
-    return ObeyedLog.parse(
-        new String(files.read(OBEYED).orElse(new byte[0]), StandardCharsets.UTF_8));
+  private AcceptedLogPosition readLogPosition() throws IOException {
+    return AcceptedLogPosition.parse(
+        new String(files.read(LOG_POSITION_FILE).orElse(new byte[0]), StandardCharsets.UTF_8));
   }
 
   /** Treats a damaged file as missing, because the engine supplies a new description. */
   private Optional<NodeDescription> readDescription() throws IOException {
     try {
-      byte[] content = files.read(DESCRIPTION).orElse(new byte[0]);
+      byte[] content = files.read(DESCRIPTION_FILE).orElse(new byte[0]);
       return Optional.ofNullable(JSON.readValue(content, NodeDescription.class));
     } catch (JsonProcessingException e) {
       return Optional.empty();
@@ -151,31 +153,32 @@ final class TaskStore {
 
   /** Stores the node's description; returns the error if it is not on disk yet. */
   Optional<String> write(NodeDescription description) throws JsonProcessingException {
-    return files.write(DESCRIPTION, JSON.writeValueAsBytes(description));
+    return files.write(DESCRIPTION_FILE, JSON.writeValueAsBytes(description));
   }
 
-  void writeObeyed(ObeyedLog obeyed) {
-    files.write(OBEYED, obeyed.text().getBytes(StandardCharsets.UTF_8));
+  void writeLogPosition(AcceptedLogPosition logPosition) {
+    files.write(LOG_POSITION_FILE, logPosition.format().getBytes(StandardCharsets.UTF_8));
   }
 
   void writeTerm(long term) {
-    files.write(TERM, Long.toString(term).getBytes(StandardCharsets.UTF_8));
+    files.write(TERM_FILE, Long.toString(term).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Stores a task; returns the error if it is not on disk yet. */
   Optional<String> write(StoredTask stored) {
     try {
-      return files.write(file(stored.task().id()), JSON.writeValueAsBytes(stored.bare()));
+      return files.write(
+          fileName(stored.task().id()), JSON.writeValueAsBytes(stored.withoutSecrets()));
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   void delete(TaskId task) {
-    files.delete(file(task));
+    files.delete(fileName(task));
   }
 
-  private static String file(TaskId task) {
+  private static String fileName(TaskId task) {
     return task.value() + SUFFIX;
   }
 }

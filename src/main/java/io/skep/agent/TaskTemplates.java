@@ -20,28 +20,28 @@ final class TaskTemplates {
   private TaskTemplates() {}
 
   private static TaskContext context(AssignedTask task) {
-    TaskDependencies met = task.met();
+    TaskDependencies dependencies = task.dependencies();
     String slot = task.slot() == 0 ? task.nodeId().value() : Long.toString(task.slot());
     return new TaskContext(
         OneOff.owner(task.serviceId()).value(),
         OneOff.ownerName(task.serviceName()),
         task.serviceLabels(),
         task.nodeId().value(),
-        met.hostname(),
-        met.os(),
-        met.architecture(),
+        dependencies.hostname(),
+        dependencies.os(),
+        dependencies.architecture(),
         task.id().value(),
         task.name(),
         slot);
   }
 
-  /** Expands one field of a spec that {@link #spec} has accepted. */
-  static String text(AssignedTask task, String template) {
+  /** Expands one field of a spec that {@link #expandSpec} has accepted. */
+  static String expandText(AssignedTask task, String template) {
     return Template.expand(template, context(task).dot());
   }
 
   /** Returns the spec with its templates expanded; throws {@link TemplateException}. */
-  static ContainerSpec spec(AssignedTask task, ContainerSpec spec) {
+  static ContainerSpec expandSpec(AssignedTask task, ContainerSpec spec) {
     return SpecTemplates.expand(spec, context(task));
   }
 
@@ -49,14 +49,14 @@ final class TaskTemplates {
    * Returns the contents of the file for a secret or config.
    *
    * @param expanded the task's spec with its templates expanded
-   * @param named for {@code secret} and {@code config}, a function from target name to content
+   * @param lookups for {@code secret} and {@code config}, a function from target name to content
    * @throws TemplateException if the payload is a template that cannot be expanded
    */
-  static byte[] payload(
+  static byte[] expandPayload(
       AssignedTask task,
       ContainerSpec expanded,
       Payload payload,
-      Map<String, Function<String, String>> named) {
+      Map<String, Function<String, String>> lookups) {
     byte[] bytes = Base64.getDecoder().decode(payload.base64());
     if (payload.templating() == null) {
       return bytes;
@@ -70,19 +70,19 @@ final class TaskTemplates {
             source,
             context(task).dot(),
             Map.of(
-                "env", arguments -> environment(expanded, one("env", arguments)),
-                "secret", arguments -> named(named, "secret", arguments),
-                "config", arguments -> named(named, "config", arguments)));
+                "env", arguments -> envValue(expanded, singleArgument("env", arguments)),
+                "secret", arguments -> lookUp(lookups, "secret", arguments),
+                "config", arguments -> lookUp(lookups, "config", arguments)));
     return out.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static String named(
-      Map<String, Function<String, String>> all, String kind, List<String> arguments) {
-    Function<String, String> find = all.get(kind);
-    return find == null ? "" : find.apply(one(kind, arguments));
+  private static String lookUp(
+      Map<String, Function<String, String>> lookups, String kind, List<String> arguments) {
+    Function<String, String> lookup = lookups.get(kind);
+    return lookup == null ? "" : lookup.apply(singleArgument(kind, arguments));
   }
 
-  private static String one(String function, List<String> arguments) {
+  private static String singleArgument(String function, List<String> arguments) {
     if (arguments.size() != 1) {
       throw new TemplateException(
           "wrong number of args for %s: want 1 got %d".formatted(function, arguments.size()));
@@ -90,7 +90,7 @@ final class TaskTemplates {
     return arguments.getFirst();
   }
 
-  private static String environment(ContainerSpec spec, String name) {
+  private static String envValue(ContainerSpec spec, String name) {
     List<String> lines = spec.env();
     return lines == null
         ? ""

@@ -14,7 +14,7 @@ final class TaskValidation {
   private TaskValidation() {}
 
   /** Returns the text for {@code Status.Err}; empty if the task is valid. */
-  static Optional<String> of(AssignedTask task) {
+  static Optional<String> validate(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     if (spec == null) {
       return Optional.of(
@@ -22,15 +22,18 @@ final class TaskValidation {
     }
     ContainerSpec expanded;
     try {
-      expanded = TaskTemplates.spec(task, spec);
+      expanded = TaskTemplates.expandSpec(task, spec);
     } catch (TemplateException e) {
-      return Optional.of(e.words());
+      return Optional.of(e.message());
     }
-    if (ClusterMount.of(task.spec()).size() != task.met().volumes().size()) {
+    if (ClusterMount.of(task.spec()).size() != task.dependencies().volumes().size()) {
       // The leader that assigned the task runs an older release without cluster volumes.
       return Optional.of("invalid mount type: cluster");
     }
-    return mounts(expanded).stream().map(TaskValidation::of).flatMap(Optional::stream).findFirst();
+    return mounts(expanded).stream()
+        .map(TaskValidation::validate)
+        .flatMap(Optional::stream)
+        .findFirst();
   }
 
   private static List<Mount> mounts(ContainerSpec spec) {
@@ -38,7 +41,7 @@ final class TaskValidation {
     return mounts == null ? List.of() : mounts;
   }
 
-  private static Optional<String> of(Mount mount) {
+  private static Optional<String> validate(Mount mount) {
     String type = Objects.requireNonNullElse(mount.type(), "");
     String source = Objects.requireNonNullElse(mount.source(), "");
     String target = Objects.requireNonNullElse(mount.target(), "");

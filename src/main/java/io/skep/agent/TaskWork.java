@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Throws {@link EngineException} only if a retry may help.
  */
 final class TaskWork {
-  static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
+  static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
   /** The prefix of a task's error if the engine could not start its container. */
-  static final String START_FAILED = "starting container failed: ";
+  static final String START_FAILED_PREFIX = "starting container failed: ";
 
   /** How long to wait for a container to accept connections before it counts as running anyway. */
-  private static final Duration LISTENING = Duration.ofSeconds(2);
+  private static final Duration LISTEN_TIMEOUT = Duration.ofSeconds(2);
 
   private final Engine engine;
   private final ContainerNetworks networks;
@@ -76,28 +76,29 @@ final class TaskWork {
   }
 
   boolean needsPull(AssignedTask task) {
-    return new KeptImage(engine, task).needsPull() && engine.inspect(task.name()).isEmpty();
+    return new TaskImage(engine, task).needsPull() && engine.inspect(task.name()).isEmpty();
   }
 
   /** For an unresponsive registry: returns whether the node has the image, and records its use. */
-  boolean makesDoWithoutRegistry(AssignedTask task) {
-    boolean here = engine.hasImage(image(task));
-    if (here) {
-      remarks.withoutRegistry(task.id(), "did not answer");
+  boolean fallBackToCachedImage(AssignedTask task) {
+    boolean isCached = engine.hasImage(image(task));
+    if (isCached) {
+      remarks.recordCachedImage(task.id(), "did not answer");
     }
-    return here;
+    return isCached;
   }
 
   /** Remembers a refused login for the status message, in case the node's cached image is used. */
-  void pullFailed(AssignedTask task, String answer) {
-    if (PullFailure.ofAnswer(answer) == PullFailure.LOGIN_REFUSED) {
-      remarks.withoutRegistry(task.id(), "refused the login");
+  void onPullFailed(AssignedTask task, String error) {
+    if (PullFailure.ofEngineError(error) == PullFailure.LOGIN_REFUSED) {
+      remarks.recordCachedImage(task.id(), "refused the login");
     }
   }
 
   /** Returns the text to append to the task's status message; empty if there is none. */
-  private String remarks(AssignedTask task) {
-    return UnsupportedFeatures.words(task, networks.trouble()) + remarks.of(task.id());
+  private String messageSuffix(AssignedTask task) {
+    return UnsupportedFeatures.messageSuffix(task, networks.unavailableReason())
+        + remarks.suffixFor(task.id());
   }
 
   /**
@@ -105,134 +106,139 @@ final class TaskWork {
    * previous task may still be using them.
    */
   StepResult create(AssignedTask task) {
-    if (task.met().volumes().isEmpty() || DriverValues.failure(task).isPresent()) {
+    if (task.dependencies().volumes().isEmpty() || SecretDriverStatus.failure(task).isPresent()) {
       return create(task, UnaryOperator.identity());
     }
-    if (OneOff.is(task.serviceId())) {
+    if (OneOff.isOneOff(task.serviceId())) {
       // The client of skep run attaches before the start, so wait for the volumes here.
-      return volumes.create(task, completion -> create(task, completion), created -> created);
+      return volumes.create(task, customizer -> create(task, customizer), created -> created);
     }
     return StepResult.of(
         engine.hasImage(image(task))
-            ? taskStatuses.prepared("", remarks(task))
+            ? taskStatuses.prepared("", messageSuffix(task))
             : taskStatuses.rejected("preparing", "No such image: " + image(task)));
   }
 
-  private StepResult create(AssignedTask task, UnaryOperator<ContainerRequest> completion) {
-    Optional<String> obstacle = DriverValues.failure(task).or(() -> obstacle(task));
-    if (obstacle.isPresent()) {
-      return StepResult.of(taskStatuses.rejected("preparing", obstacle.get()));
+  private StepResult create(AssignedTask task, UnaryOperator<ContainerRequest> customizer) {
+    Optional<String> problem = SecretDriverStatus.failure(task).or(() -> networkProblem(task));
+    if (problem.isPresent()) {
+      return StepResult.of(taskStatuses.rejected("preparing", problem.get()));
     }
-    String made;
+    String containerId;
     try {
       ContainerRequest request =
-          completion.apply(new ContainerRequests(engine, files, sockets).of(task));
-      made = engine.create(networks.trouble().isPresent() ? request.alone() : request);
+          customizer.apply(new ContainerRequests(engine, files, sockets).build(task));
+      containerId =
+          engine.create(
+              networks.unavailableReason().isPresent() ? request.withoutOverlays() : request);
     } catch (TemplateException e) {
       files.delete(task);
-      return StepResult.of(taskStatuses.rejected("preparing", e.words()));
+      return StepResult.of(taskStatuses.rejected("preparing", e.message()));
     } catch (EngineException e) {
       throwIfTemporary(e);
       files.delete(task);
-      return StepResult.of(taskStatuses.rejected("preparing", e.words()));
+      return StepResult.of(taskStatuses.rejected("preparing", e.message()));
     }
-    return StepResult.of(taskStatuses.prepared(made, remarks(task)));
+    return StepResult.of(taskStatuses.prepared(containerId, messageSuffix(task)));
   }
 
   /** Returns why one of the task's overlay networks is unsupported while others are supported. */
-  private Optional<String> obstacle(AssignedTask task) {
-    return networks.trouble().isPresent()
+  private Optional<String> networkProblem(AssignedTask task) {
+    return networks.unavailableReason().isPresent()
         ? Optional.empty()
-        : task.met().overlays().stream()
-            .flatMap(overlay -> networks.obstacle(overlay.network()).stream())
+        : task.dependencies().overlays().stream()
+            .flatMap(overlay -> networks.unsupportedReason(overlay.network()).stream())
             .findFirst();
   }
 
   /** Returns the tasks with a container whose secrets and configs were lost in a reboot. */
-  List<TaskId> lacking(TaskStore.Contents contents) {
+  List<TaskId> tasksMissingPayloads(TaskStore.Contents contents) {
     return contents.tasks().stream()
         .filter(stored -> TaskRecord.of(stored).hasContainer())
         .map(StoredTask::task)
-        .filter(files::lacks)
+        .filter(files::areMissing)
         .map(AssignedTask::id)
         .toList();
   }
 
   /** Writes the files of secrets and configs again for an existing container. */
-  List<Mount> restore(AssignedTask task) {
-    return files.write(task, TaskTemplates.spec(task, spec(task)), engine::confinement);
+  List<Mount> restorePayloads(AssignedTask task) {
+    return files.write(task, TaskTemplates.expandSpec(task, spec(task)), engine::confinement);
   }
 
   /** Starts the container unless it was started before, and returns its state. */
-  StepResult start(AssignedTask task, TaskStatus last) {
-    if (last.hasStartedContainer()) {
+  StepResult start(AssignedTask task, TaskStatus lastStatus) {
+    if (lastStatus.hasStartedContainer()) {
       Optional<ContainerView> found = engine.inspect(task.name());
       return found
           .filter(it -> it.phase() == Phase.ENDED)
-          .flatMap(it -> stoppedByUser(task, last, it))
+          .flatMap(it -> stoppedByUser(task, lastStatus, it))
           .orElseGet(() -> afterStart(task, found));
     }
-    new ReusedContainer(engine, task).take().ifPresent(why -> remarks.notReused(task.id(), why));
+    new ReusedContainer(engine, task)
+        .tryReuse()
+        .ifPresent(reason -> remarks.recordNotReused(task.id(), reason));
     Optional<ContainerView> found = engine.inspect(task.name());
-    return task.met().volumes().isEmpty()
-            || last.namesContainer()
-            || found.filter(ContainerView::started).isPresent()
+    return task.dependencies().volumes().isEmpty()
+            || lastStatus.hasContainerId()
+            || found.filter(ContainerView::wasStarted).isPresent()
         ? start(task, found)
         : startWithVolumes(task);
   }
 
   private StepResult startWithVolumes(AssignedTask task) {
-    if (DriverValues.failure(task).isPresent()) {
+    if (SecretDriverStatus.failure(task).isPresent()) {
       return create(task);
     }
-    if (DriverValues.areAwaited(task)) {
-      return StepResult.NOTHING.waitingFor(WaitMessages.SECRET_DRIVERS);
+    if (SecretDriverStatus.arePending(task)) {
+      return StepResult.UNCHANGED.waitingFor(WaitMessages.SECRET_DRIVERS);
     }
     return volumes.create(
         task,
-        completion -> create(task, completion),
+        customizer -> create(task, customizer),
         _ -> start(task, engine.inspect(task.name())));
   }
 
   private StepResult start(AssignedTask task, Optional<ContainerView> inspected) {
     Optional<ContainerView> found = inspected;
-    if (found.isPresent() && !found.get().started()) {
-      if (DriverValues.areAwaited(task) && files.lacks(task)) {
-        return StepResult.NOTHING.waitingFor(WaitMessages.SECRET_DRIVERS);
+    if (found.isPresent() && !found.get().wasStarted()) {
+      if (SecretDriverStatus.arePending(task) && files.areMissing(task)) {
+        return StepResult.UNCHANGED.waitingFor(WaitMessages.SECRET_DRIVERS);
       }
-      boolean connected = isConnected(task);
-      if (connected) {
+      boolean usesOverlay = usesOverlay(task);
+      if (usesOverlay) {
         networks.prepare();
       }
       try {
         // The host may have restarted since the container was created.
-        sockets.mounts(task, TaskTemplates.spec(task, spec(task)));
-        ReusedContainer.firstTask(found.get())
+        sockets.mounts(task, TaskTemplates.expandSpec(task, spec(task)));
+        ReusedContainer.originalTaskId(found.get())
             .ifPresent(
-                first -> {
-                  sockets.inherit(task, first);
-                  files.inherit(task, first);
+                originalTaskId -> {
+                  sockets.linkForReuse(task, originalTaskId);
+                  files.linkForReuse(task, originalTaskId);
                 });
-        Optional<String> failure = DriverValues.failure(task);
-        if (failure.isPresent() && files.lacks(task)) {
+        Optional<String> failure = SecretDriverStatus.failure(task);
+        if (failure.isPresent() && files.areMissing(task)) {
           throw EngineException.refused(failure.get());
         }
-        if (files.lacks(task) && engine.confinement().selinux()) {
+        if (files.areMissing(task) && engine.confinement().selinux()) {
           // With SELinux labelling, the engine would mount empty directories for the missing files.
           throw EngineException.refused(
               "its secrets and configs were lost when the host restarted");
         }
-        if (connected) {
+        if (usesOverlay) {
           networks.beforeStart(task.name());
         }
         engine.start(task.name());
       } catch (EngineException e) {
         throwIfTemporary(e);
         return StepResult.of(
-            taskStatuses.failed("starting", START_FAILED + e.words(), engine.inspect(task.name())));
+            taskStatuses.failed(
+                "starting", START_FAILED_PREFIX + e.message(), engine.inspect(task.name())));
       }
-      if (connected) {
-        networks.settle();
+      if (usesOverlay) {
+        networks.awaitApplied();
       }
       found = engine.inspect(task.name());
     }
@@ -241,7 +247,7 @@ final class TaskWork {
 
   private StepResult afterStart(AssignedTask task, Optional<ContainerView> found) {
     if (found.isEmpty()) {
-      return gone(task, "starting");
+      return containerMissing(task, "starting");
     }
     ContainerView container = found.get();
     return switch (container.phase()) {
@@ -251,24 +257,26 @@ final class TaskWork {
   }
 
   /** Whether the task uses an overlay network or the routing mesh. */
-  static boolean isConnected(AssignedTask task) {
-    return !task.met().overlays().isEmpty() || !ContainerRequest.ingressPorts(task).isEmpty();
+  static boolean usesOverlay(AssignedTask task) {
+    return !task.dependencies().overlays().isEmpty()
+        || !ContainerRequest.ingressPorts(task).isEmpty();
   }
 
-  private TaskStatus running(AssignedTask task, ContainerView container) {
-    return new RemoteVolumes(engine).addTo(taskStatuses.running(container, remarks(task)), task);
+  private TaskStatus runningStatus(AssignedTask task, ContainerView container) {
+    return new RemoteVolumes(engine)
+        .addTo(taskStatuses.running(container, messageSuffix(task)), task);
   }
 
   private StepResult whileStarting(AssignedTask task, ContainerView container) {
-    if (new SharedContainers(engine).isLeftBehind(task, container)) {
+    if (new SharedContainers(engine).hasLostNamespace(task, container)) {
       return StepResult.UNHEALTHY;
     }
     return switch (container.health()) {
       case NONE -> {
         awaitListening(task, container);
-        yield StepResult.of(running(task, container));
+        yield StepResult.of(runningStatus(task, container));
       }
-      case HEALTHY -> StepResult.of(running(task, container));
+      case HEALTHY -> StepResult.of(runningStatus(task, container));
       case STARTING -> {
         String message = "starting" + WaitMessages.ignoredStartInterval(task, container);
         yield StepResult.of(
@@ -276,8 +284,8 @@ final class TaskWork {
             .waitingFor(WaitMessages.healthCheck(task, container));
       }
       case UNHEALTHY ->
-          ComposeService.is(task.spec())
-              ? failingCheck(
+          ComposeService.hasComposeBehaviour(task.spec())
+              ? failingHealthCheck(
                   new RemoteVolumes(engine)
                       .addTo(taskStatuses.starting("starting", container), task))
               : StepResult.UNHEALTHY;
@@ -295,9 +303,9 @@ final class TaskWork {
         ports.add((int) port.targetPort());
       }
     }
-    if (!ports.isEmpty() && networks.trouble().isEmpty()) {
+    if (!ports.isEmpty() && networks.unavailableReason().isEmpty()) {
       try {
-        ListeningPorts.await(container.pid(), ports, LISTENING);
+        ListeningPorts.await(container.pid(), ports, LISTEN_TIMEOUT);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw EngineException.unavailable("given up while a container starts", e);
@@ -307,48 +315,51 @@ final class TaskWork {
 
   private StepResult endedWhileStarting(AssignedTask task, ContainerView container) {
     if (container.health() != Health.NONE && container.exitCode() != 0) {
-      return StepResult.of(ended(container, "starting"));
+      return StepResult.of(finalStatus(container, "starting"));
     }
     // The container did run, if only briefly. Report RUNNING too, so that no state is skipped.
-    return StepResult.of(running(task, container), ended(container, "started"));
+    return StepResult.of(runningStatus(task, container), finalStatus(container, "started"));
   }
 
   /** Inspects a container that was running, and returns any change since {@code lastStatus}. */
-  StepResult look(AssignedTask task, TaskStatus last) {
+  StepResult inspect(AssignedTask task, TaskStatus lastStatus) {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isEmpty()) {
-      return gone(task, "started");
+      return containerMissing(task, "started");
     }
     ContainerView container = found.get();
     if (container.phase() != Phase.RUNNING) {
-      return stoppedByUser(task, last, container)
-          .orElseGet(() -> StepResult.of(ended(container, "started")));
+      return stoppedByUser(task, lastStatus, container)
+          .orElseGet(() -> StepResult.of(finalStatus(container, "started")));
     }
-    if (new SharedContainers(engine).isLeftBehind(task, container)) {
+    if (new SharedContainers(engine).hasLostNamespace(task, container)) {
       return StepResult.UNHEALTHY;
     }
-    boolean keepsRunning = ComposeService.is(task.spec());
+    boolean toleratesUnhealthy = ComposeService.hasComposeBehaviour(task.spec());
     return switch (container.health()) {
       case UNHEALTHY ->
-          keepsRunning ? failingCheck(running(task, container)) : StepResult.UNHEALTHY;
-      case HEALTHY -> keepsRunning ? StepResult.of(running(task, container)) : StepResult.NOTHING;
+          toleratesUnhealthy
+              ? failingHealthCheck(runningStatus(task, container))
+              : StepResult.UNHEALTHY;
+      case HEALTHY ->
+          toleratesUnhealthy ? StepResult.of(runningStatus(task, container)) : StepResult.UNCHANGED;
       case NONE, STARTING ->
-          keepsRunning && container.pid() != last.pid()
-              ? StepResult.of(running(task, container))
-              : StepResult.NOTHING;
+          toleratesUnhealthy && container.pid() != lastStatus.pid()
+              ? StepResult.of(runningStatus(task, container))
+              : StepResult.UNCHANGED;
     };
   }
 
   /** Returns the result if a user stopped or restarted the container and the task continues. */
   private Optional<StepResult> stoppedByUser(
-      AssignedTask task, TaskStatus last, ContainerView ended) {
-    return switch (UserStop.of(engine, task, last, ended)) {
+      AssignedTask task, TaskStatus lastStatus, ContainerView ended) {
+    return switch (UserStop.of(engine, task, lastStatus, ended)) {
       case NONE -> Optional.empty();
-      case OVER -> Optional.of(StepResult.NOTHING);
-      case LASTS -> {
+      case RESTARTED -> Optional.of(StepResult.UNCHANGED);
+      case STOPPED -> {
         TaskStatus status =
-            last.state() == TaskState.RUNNING
-                ? running(task, ended)
+            lastStatus.state() == TaskState.RUNNING
+                ? runningStatus(task, ended)
                 : new RemoteVolumes(engine).addTo(taskStatuses.starting("starting", ended), task);
         yield Optional.of(
             StepResult.of(taskStatuses.waiting(status, TaskStatus.STOPPED_BY_USER))
@@ -357,67 +368,68 @@ final class TaskWork {
     };
   }
 
-  private StepResult failingCheck(TaskStatus status) {
-    return StepResult.of(taskStatuses.waiting(status, TaskStatus.CHECK_FAILS));
+  private StepResult failingHealthCheck(TaskStatus status) {
+    return StepResult.of(taskStatuses.waiting(status, TaskStatus.HEALTH_CHECK_FAILS));
   }
 
-  private StepResult gone(AssignedTask task, String message) {
+  private StepResult containerMissing(AssignedTask task, String message) {
     files.delete(task);
     return StepResult.of(
         taskStatuses
             .failed(message, "No such container: " + task.name(), Optional.empty())
-            .endedBy(Ending.of(Ending.Kind.REMOVED)));
+            .withEnding(Ending.of(Ending.Kind.REMOVED)));
   }
 
   /** Stops a container that is unhealthy, or has lost a namespace that it shares with another. */
-  StepResult stopUnhealthy(AssignedTask task, TaskStatus last) {
+  StepResult stopUnhealthy(AssignedTask task, TaskStatus lastStatus) {
     Optional<ContainerView> found = engine.inspect(task.name());
-    boolean cutOff =
-        found.filter(it -> new SharedContainers(engine).isLeftBehind(task, it)).isPresent();
+    boolean lostNamespace =
+        found.filter(it -> new SharedContainers(engine).hasLostNamespace(task, it)).isPresent();
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
-      if (last.isUnhealthy()) {
-        networks.withdraw(task.id().value(), grace(task));
+      if (lastStatus.isUnhealthy()) {
+        networks.awaitFailover(task.id().value(), stopGrace(task));
       }
-      halt(task, found.get().id());
+      stopOrKill(task, found.get().id());
       found = engine.inspect(task.name());
     }
-    if (cutOff) {
+    if (lostNamespace) {
       return StepResult.of(
           taskStatuses.failed(
               TaskStatus.INTERRUPTED, "the container whose namespace it shares has ended", found));
     }
     long code = found.map(ContainerView::exitCode).orElse(0L);
-    String words = code == 0 ? TaskStatus.UNHEALTHY : TaskStatuses.exit(code, TaskStatus.UNHEALTHY);
+    String error =
+        code == 0 ? TaskStatus.UNHEALTHY : TaskStatuses.exitMessage(code, TaskStatus.UNHEALTHY);
     return StepResult.of(
         taskStatuses
-            .failed(last.message(), words, found)
-            .endedBy(Ending.of(Ending.Kind.UNHEALTHY)));
+            .failed(lastStatus.message(), error, found)
+            .withEnding(Ending.of(Ending.Kind.UNHEALTHY)));
   }
 
   /** Returns the final status. A container stopped externally has failed, even with exit code 0. */
-  private TaskStatus ended(ContainerView container, String message) {
-    Ending ending = new ContainerEnds(engine).of(container.id()).orElse(null);
-    if (ending != null && ending.cameFromOutside()) {
-      return taskStatuses.interrupted(container).endedBy(ending);
+  private TaskStatus finalStatus(ContainerView container, String message) {
+    Ending ending = new ExitCauses(engine).find(container.id()).orElse(null);
+    if (ending != null && ending.hasExternalCause()) {
+      return taskStatuses.interrupted(container).withEnding(ending);
     }
     return container.exitCode() == 0
         ? taskStatuses.complete(container)
         : taskStatuses
             .failed(
                 message,
-                TaskStatuses.exit(container.exitCode(), container.error()),
+                TaskStatuses.exitMessage(container.exitCode(), container.error()),
                 Optional.of(container))
-            .endedBy(ending);
+            .withEnding(ending);
   }
 
   /** Stops the container, if there is one. */
   StepResult shutDown(AssignedTask task) {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
-      if (isConnected(task)) {
-        networks.drain(task.id().value(), found.get().pid(), grace(task));
+      if (usesOverlay(task)) {
+        networks.drain(task.id().value(), found.get().pid(), stopGrace(task));
       }
-      halt(task, found.get().id());
+      stopOrKill(task, found.get().id());
       found = engine.inspect(task.name());
     }
     if (found.isEmpty()) {
@@ -426,9 +438,9 @@ final class TaskWork {
     return StepResult.of(taskStatuses.shutdown(found));
   }
 
-  private void halt(AssignedTask task, String container) {
+  private void stopOrKill(AssignedTask task, String container) {
     try {
-      engine.stop(container, grace(task));
+      engine.stop(container, stopGrace(task));
     } catch (EngineException e) {
       throwIfTemporary(e);
       engine.kill(container);
@@ -436,11 +448,11 @@ final class TaskWork {
   }
 
   /** Deletes the files of secrets and configs if the container has been removed. */
-  StepResult clear(AssignedTask task) {
-    if (files.exist(task) && engine.inspect(task.name()).isEmpty()) {
+  StepResult deleteUnusedFiles(AssignedTask task) {
+    if (files.existFor(task) && engine.inspect(task.name()).isEmpty()) {
       files.delete(task);
     }
-    return StepResult.NOTHING;
+    return StepResult.UNCHANGED;
   }
 
   /** Stops and removes all containers that carry the task's ID, and deletes its files. */
@@ -448,7 +460,7 @@ final class TaskWork {
     Map<String, @Nullable String> label = Map.of(TaskLabels.TASK_ID, task.id().value());
     for (ContainerSummary container : engine.list(label)) {
       if (container.running()) {
-        halt(task, container.id());
+        stopOrKill(task, container.id());
       }
       engine.remove(container.id());
     }
@@ -462,10 +474,10 @@ final class TaskWork {
   }
 
   /** Returns how long the container may take to stop before it is killed. */
-  static Duration grace(AssignedTask task) {
+  static Duration stopGrace(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     Long nanos = spec == null ? null : spec.stopGracePeriod();
-    return nanos == null ? DEFAULT_GRACE : Duration.ofNanos(nanos);
+    return nanos == null ? DEFAULT_STOP_GRACE : Duration.ofNanos(nanos);
   }
 
   static ContainerSpec spec(AssignedTask task) {

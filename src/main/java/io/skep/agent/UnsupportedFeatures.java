@@ -13,22 +13,24 @@ final class UnsupportedFeatures {
   private UnsupportedFeatures() {}
 
   /** Returns a suffix for the status message; empty if all that the task needs is supported. */
-  static String words(AssignedTask task, Optional<String> trouble) {
-    if (trouble.isEmpty()) {
+  static String messageSuffix(AssignedTask task, Optional<String> networksUnavailableReason) {
+    if (networksUnavailableReason.isEmpty()) {
       return "";
     }
-    List<String> without = new ArrayList<>();
-    List<String> networks = task.met().networksNotCarried();
+    List<String> missing = new ArrayList<>();
+    List<String> networks = task.dependencies().networksNotCarried();
     if (!networks.isEmpty()) {
-      without.add("not in networks " + String.join(", ", networks));
+      missing.add("not in networks " + String.join(", ", networks));
     }
     List<PortConfig> ingress = ContainerRequest.ingressPorts(task);
     if (!ingress.isEmpty()) {
-      without.add(
+      missing.add(
           ingress.stream()
               .map(port -> port.publishedPort() + ":" + port.targetPort() + "/" + port.protocol())
               .collect(Collectors.joining(", ", "not at ingress ports ", "; use mode=host")));
     }
-    return without.isEmpty() ? "" : " (" + String.join("; ", without) + ": " + trouble.get() + ")";
+    return missing.isEmpty()
+        ? ""
+        : " (" + String.join("; ", missing) + ": " + networksUnavailableReason.get() + ")";
   }
 }

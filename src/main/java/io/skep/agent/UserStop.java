@@ -16,27 +16,27 @@ enum UserStop {
   /** No such stop: the task ends with its container. */
   NONE,
   /** The container stays stopped, and the task continues. */
-  LASTS,
+  STOPPED,
   /** The container has been started again in the meantime, as by {@code docker restart}. */
-  OVER;
+  RESTARTED;
 
   /** Classifies an exited container, by its last status if the engine forgot the cause. Blocks. */
-  static UserStop of(Engine engine, AssignedTask task, TaskStatus last, ContainerView ended) {
-    if (!task.met().asCompose()) {
+  static UserStop of(Engine engine, AssignedTask task, TaskStatus lastStatus, ContainerView ended) {
+    if (!task.dependencies().asCompose()) {
       return NONE;
     }
     boolean isStopped =
-        new ContainerEnds(engine)
-            .of(ended.id())
+        new ExitCauses(engine)
+            .find(ended.id())
             .map(ending -> ending.kind() == Ending.Kind.STOPPED)
-            .orElse(last.wasStoppedByUser());
+            .orElse(lastStatus.wasStoppedByUser());
     // If the container was started again, the engine's answer above is about the new run.
     if (engine
         .inspect(ended.id())
-        .filter(now -> !Objects.equals(now.startedAt(), ended.startedAt()))
+        .filter(current -> !Objects.equals(current.startedAt(), ended.startedAt()))
         .isPresent()) {
-      return OVER;
+      return RESTARTED;
     }
-    return isStopped ? LASTS : NONE;
+    return isStopped ? STOPPED : NONE;
   }
 }

@@ -15,8 +15,8 @@ import java.util.function.UnaryOperator;
 record VolumeContainers(Engine engine, NodeVolumes volumes) {
 
   /** Creates a container, after passing its request through a function that adds the mounts. */
-  interface Creation {
-    StepResult create(UnaryOperator<ContainerRequest> completion);
+  interface ContainerCreator {
+    StepResult create(UnaryOperator<ContainerRequest> addMounts);
   }
 
   /**
@@ -25,24 +25,27 @@ record VolumeContainers(Engine engine, NodeVolumes volumes) {
    *
    * @param next the step to run on the new container, before the volumes can be unmounted
    */
-  StepResult create(AssignedTask task, Creation creation, UnaryOperator<StepResult> next) {
+  StepResult create(AssignedTask task, ContainerCreator creator, UnaryOperator<StepResult> next) {
     VolumeMounts mounts =
-        volumes.starting(task).map(all -> new VolumeMounts(task.met().volumes(), all)).orElse(null);
+        volumes
+            .beginStart(task)
+            .map(mounted -> new VolumeMounts(task.dependencies().volumes(), mounted))
+            .orElse(null);
     if (mounts == null) {
-      return StepResult.NOTHING;
+      return StepResult.UNCHANGED;
     }
     try {
       engine
           .inspect(task.name())
-          .filter(old -> !old.started())
+          .filter(old -> !old.wasStarted())
           .ifPresent(old -> engine.remove(old.id()));
-      StepResult created = creation.create(mounts::addTo);
+      StepResult created = creator.create(mounts::addTo);
       if (created.statuses().getLast().state() != TaskState.READY) {
         return created;
       }
-      return mounts.areIntact() ? next.apply(created) : StepResult.NOTHING;
+      return mounts.areAllMounted() ? next.apply(created) : StepResult.UNCHANGED;
     } finally {
-      volumes.started(task.id());
+      volumes.endStart(task.id());
     }
   }
 }

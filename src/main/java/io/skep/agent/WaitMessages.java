@@ -16,53 +16,55 @@ final class WaitMessages {
       "waiting for the leader to get its secrets from their drivers";
 
   /** Keeps a long error of the engine or a registry from filling the swarm's event log. */
-  private static final int LONGEST = 1000;
+  private static final int MAX_LENGTH = 1000;
 
   private WaitMessages() {}
 
   /** Returns the default message for a step, for when no more specific reason is known. */
-  static String of(AssignedTask task, TaskPlan step, boolean pulled) {
+  static String forStep(AssignedTask task, TaskPlan step, boolean pullFinished) {
     return switch (step) {
-      case TaskPlan.Prepare _ when !pulled && PinnedImage.in(task.spec()).isPresent() ->
+      case TaskPlan.Prepare _ when !pullFinished && PinnedImage.in(task.spec()).isPresent() ->
           "waiting for another node to send image " + TaskWork.image(task).replaceFirst("@.*", "");
-      case TaskPlan.Prepare _ when !pulled ->
+      case TaskPlan.Prepare _ when !pullFinished ->
           "waiting for the engine to pull image " + TaskWork.image(task).replaceFirst("@.*", "");
       case TaskPlan.Prepare _ -> "waiting for the engine to create the container";
       case TaskPlan.Start _ -> "waiting for the engine to start the container";
       case TaskPlan.ShutDown _ ->
-          "waiting for the container to stop (grace period " + text(TaskWork.grace(task)) + ")";
-      case TaskPlan.Enter _, TaskPlan.Look _, TaskPlan.Rest _ -> "";
+          "waiting for the container to stop (grace period "
+              + format(TaskWork.stopGrace(task))
+              + ")";
+      case TaskPlan.Enter _, TaskPlan.Inspect _, TaskPlan.Idle _ -> "";
     };
   }
 
   static String healthCheck(AssignedTask task, ContainerView container) {
     return "waiting for the health check to pass"
-        + check(task)
+        + healthcheckOf(task)
             .filter(check -> check.interval() > 0)
-            .map(check -> ", whose interval is " + text(Duration.ofNanos(check.interval())))
+            .map(check -> ", whose interval is " + format(Duration.ofNanos(check.interval())))
             .orElse("")
         + ignoredStartInterval(task, container);
   }
 
   /** Returns a suffix for a message if the engine ignores the health check's start interval. */
   static String ignoredStartInterval(AssignedTask task, ContainerView container) {
-    return check(task).filter(check -> check.startInterval() > 0).isPresent()
+    return healthcheckOf(task).filter(check -> check.startInterval() > 0).isPresent()
             && !container.hasStartInterval()
         ? " (the start interval is ignored: it needs Docker Engine 25 or later)"
         : "";
   }
 
-  private static Optional<Healthcheck> check(AssignedTask task) {
+  private static Optional<Healthcheck> healthcheckOf(AssignedTask task) {
     return Optional.ofNullable(task.spec().containerSpec()).map(ContainerSpec::healthcheck);
   }
 
   /** Returns the text as one line of limited length. */
-  static String plain(String text) {
+  static String toSingleLine(String text) {
     String line = PlainText.line(text.strip());
-    return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + "...";
+    return line.length() <= MAX_LENGTH ? line : line.substring(0, MAX_LENGTH) + "...";
   }
 
-  private static String text(Duration duration) {
+  private static String format(Duration duration) {
     return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
 }

@@ -41,32 +41,35 @@ public final class NativeRoutes {
 
   /** Adds the routes. A response is cached by its {@code Idempotency-Key} for the given time. */
   public static void add(
-      Router.Builder routes, SwarmLifecycle lifecycle, Duration keyMemory, Executor reader) {
+      Router.Builder routes,
+      SwarmLifecycle lifecycle,
+      Duration idempotencyTtl,
+      Executor diskExecutor) {
     Gate gate = new Gate(lifecycle);
-    new RevisionRoutes(gate, new Idempotency(gate, keyMemory), reader).addTo(routes);
-    new ExplainRoutes(gate, reader).addTo(routes);
-    new HistoryRoutes(gate, reader).addTo(routes);
+    new RevisionRoutes(gate, new Idempotency(gate, idempotencyTtl), diskExecutor).addTo(routes);
+    new ExplainRoutes(gate, diskExecutor).addTo(routes);
+    new HistoryRoutes(gate, diskExecutor).addTo(routes);
     new DiffRoutes(gate).addTo(routes);
     new UndoRoutes(gate).addTo(routes);
-    new DeployRoutes(gate, new Idempotency(gate, keyMemory)).addTo(routes);
-    new DeploymentRoutes(gate, reader).addTo(routes);
-    new WhatIfRoutes(gate, reader).addTo(routes);
+    new DeployRoutes(gate, new Idempotency(gate, idempotencyTtl)).addTo(routes);
+    new DeploymentRoutes(gate, diskExecutor).addTo(routes);
+    new WhatIfRoutes(gate, diskExecutor).addTo(routes);
     new RetentionRoutes(gate).addTo(routes);
-    new OutputRoutes(gate, reader).addTo(routes);
-    new LineRoutes(gate, reader).addTo(routes);
+    new OutputRoutes(gate, diskExecutor).addTo(routes);
+    new LineRoutes(gate, diskExecutor).addTo(routes);
     new UpgradeRoutes(gate).addTo(routes);
     new MigrationRoutes(gate).addTo(routes);
-    new AccessRoutes(gate).addChanges(routes);
+    new AccessRoutes(gate).addWriteRoutes(routes);
     new RebalanceRoutes(gate).addTo(routes);
     new PromotionRoutes(gate).addTo(routes);
     new DrainPlanRoutes(gate).addTo(routes);
     new DrainRoutes(gate).addTo(routes);
-    new MovePlanRoutes(gate, new Idempotency(gate, keyMemory)).addTo(routes);
+    new MovePlanRoutes(gate, new Idempotency(gate, idempotencyTtl)).addTo(routes);
     new MoveRoutes(gate).addTo(routes);
     new DataRoutes(gate).addTo(routes);
     new DomainRoutes(gate).addTo(routes);
     new VolumeOverview(gate).addTo(routes);
-    new ReleaseRoute(gate, new Idempotency(gate, keyMemory)).addTo(routes);
+    new ReleaseRoute(gate, new Idempotency(gate, idempotencyTtl)).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);
     new NetworkCheckRoutes(gate).addTo(routes);

@@ -15,7 +15,7 @@ import io.skep.api.resource.LimitedReads;
 import io.skep.api.secret.ConfigKind;
 import io.skep.api.secret.PayloadRoutes;
 import io.skep.api.secret.SecretKind;
-import io.skep.api.service.ImagePins;
+import io.skep.api.service.ImageDigestResolver;
 import io.skep.api.service.ServiceRoutes;
 import io.skep.api.swarm.MembershipRoutes;
 import io.skep.api.swarm.SwarmRoutes;
@@ -33,36 +33,36 @@ public final class SwarmApi {
       Router.Builder routes,
       EngineProxy engineProxy,
       SwarmLifecycle lifecycle,
-      Duration keyMemory) {
+      Duration idempotencyTtl) {
     new MembershipRoutes(lifecycle, new Gate(lifecycle)).addTo(routes);
-    addObjects(routes, engineProxy, lifecycle, keyMemory);
+    addObjectRoutes(routes, engineProxy, lifecycle, idempotencyTtl);
   }
 
   /** Adds the routes that other managers may forward here; none is about this host itself. */
-  public static void addPassedOn(
+  public static void addForwardedRoutes(
       Router.Builder routes,
       EngineProxy engineProxy,
       SwarmLifecycle lifecycle,
-      Duration keyMemory) {
-    addObjects(routes, engineProxy, lifecycle, keyMemory);
+      Duration idempotencyTtl) {
+    addObjectRoutes(routes, engineProxy, lifecycle, idempotencyTtl);
     ForwardedNetworks.add(routes, engineProxy, lifecycle);
-    new VolumeChanges(new Gate(lifecycle), keyMemory).addTo(routes);
+    new VolumeChanges(new Gate(lifecycle), idempotencyTtl).addTo(routes);
   }
 
   /** Runs a write on the leader, once per idempotency key, and its dry run on this manager. */
-  private static Handler changing(Gate gate, Idempotency keyed, Handler handler) {
-    return gate.changing(keyed.once(handler), handler);
+  private static Handler asWrite(Gate gate, Idempotency idempotency, Handler handler) {
+    return gate.onLeaderWithDryRun(idempotency.once(handler), handler);
   }
 
-  private static void addObjects(
+  private static void addObjectRoutes(
       Router.Builder routes,
       EngineProxy engineProxy,
       SwarmLifecycle lifecycle,
-      Duration keyMemory) {
+      Duration idempotencyTtl) {
     MissingNetworks missing = new MissingNetworks(new LocalNetworks(engineProxy));
     Gate gate = new Gate(lifecycle);
-    ImagePins pins = new ImagePins(new RegistryLookup(engineProxy), gate);
-    Idempotency keyed = new Idempotency(gate, keyMemory);
+    ImageDigestResolver pins = new ImageDigestResolver(new RegistryLookup(engineProxy), gate);
+    Idempotency idempotency = new Idempotency(gate, idempotencyTtl);
     Router.Builder swarm = Router.builder();
     new SwarmRoutes(gate).addTo(swarm);
     new NodeRoutes(gate).addTo(swarm);
@@ -75,12 +75,12 @@ public final class SwarmApi {
         (method, handler) ->
             switch (method) {
               case "GET" -> LimitedReads.reading(gate, handler);
-              case "POST" -> missing.explaining(pins.pinning(changing(gate, keyed, handler)));
-              default -> gate.leading(handler);
+              case "POST" -> missing.explaining(pins.pinning(asWrite(gate, idempotency, handler)));
+              default -> gate.onLeader(handler);
             });
     // Only the leader has sessions with the agents, which read the logs.
     Router.Builder logs = Router.builder();
     new LogRoutes(gate).addTo(logs);
-    routes.include(logs.build(), (method, handler) -> gate.leading(handler));
+    routes.include(logs.build(), (method, handler) -> gate.onLeader(handler));
   }
 }

@@ -25,33 +25,33 @@ import org.jspecify.annotations.Nullable;
  * <p>Intervals and cooldowns are counted in ticks, so a jump of the clock affects neither. The wall
  * clock is read once per service, to see how much of its cooldown passed under earlier leaders.
  */
-public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
+public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
   private final Limits limits;
   private final Duration interval;
-  private final Map<ServiceId, Watch> watches =
+  private final Map<ServiceId, ServiceState> states =
       new TreeMap<>(Comparator.comparing(ServiceId::value));
 
   /** The sum of all ticks: the monotonic clock on which all times in this class are measured. */
   private Duration time = Duration.ZERO;
 
-  private long questions;
+  private long requestCount;
 
-  private static final class Watch {
-    final Troubles troubles;
+  private static final class ServiceState {
+    final ProblemTracker problems;
     ServiceSpec spec;
     @Nullable Autoscaling scaling;
-    Duration calmAt = Duration.ZERO;
-    Duration nextLook = Duration.ZERO;
+    Duration cooldownEnd = Duration.ZERO;
+    Duration nextCheck = Duration.ZERO;
     long rounds;
-    @Nullable LoadQuestion question;
-    Duration askedAt = Duration.ZERO;
+    @Nullable LoadRequest request;
+    Duration requestedAt = Duration.ZERO;
     @Nullable ScalingPlan executing;
 
     /** Whether the service was scaled since the last tick, even if a user has undone that. */
     boolean scaled;
 
-    Watch(Service service) {
-      troubles = new Troubles(service.name());
+    ServiceState(Service service) {
+      problems = new ProblemTracker(service.name());
       spec = service.spec();
       scaling = Autoscaling.of(spec).orElse(null);
     }
@@ -73,30 +73,30 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
   }
 
   @Override
-  public boolean concerns(ServiceSpec spec) {
-    return Autoscaling.isAsked(spec);
+  public boolean appliesTo(ServiceSpec spec) {
+    return Autoscaling.isRequested(spec);
   }
 
   @Override
-  public List<Step<LoadQuestion>> tick(SwarmView view, Duration passed, Instant now) {
-    time = time.plus(passed);
+  public List<Step<LoadRequest>> tick(SwarmView view, Duration elapsed, Instant now) {
+    time = time.plus(elapsed);
     view.services()
         .forEach(
             (id, entry) -> {
-              if (concerns(entry.value().spec())) {
-                watches.computeIfAbsent(id, unseen -> firstSight(entry.value(), now));
+              if (appliesTo(entry.value().spec())) {
+                states.computeIfAbsent(id, unseen -> initialState(entry.value(), now));
               }
             });
-    List<Step<LoadQuestion>> steps = new ArrayList<>();
-    for (var all = watches.entrySet().iterator(); all.hasNext(); ) {
+    List<Step<LoadRequest>> steps = new ArrayList<>();
+    for (var all = states.entrySet().iterator(); all.hasNext(); ) {
       var each = all.next();
-      Watch watch = each.getValue();
+      ServiceState state = each.getValue();
       Service service = view.service(each.getKey()).map(entry -> entry.value()).orElse(null);
-      if (service != null && concerns(service.spec())) {
-        steps.addAll(follow(watch, service));
-        steps.addAll(look(view, each.getKey(), watch, service));
+      if (service != null && appliesTo(service.spec())) {
+        steps.addAll(applyChanges(state, service));
+        steps.addAll(check(view, each.getKey(), state, service));
       } else {
-        steps.addAll(cancel(watch));
+        steps.addAll(cancel(state));
         all.remove();
       }
     }
@@ -107,142 +107,144 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
    * Starts tracking a service. The clocks of two leaders may differ by any amount, so the remaining
    * cooldown is raised to at least one interval, and capped at the full cooldown.
    */
-  private Watch firstSight(Service service, Instant now) {
-    Watch watch = new Watch(service);
-    Duration left = watch.cooldown().minus(Duration.between(service.updatedAt(), now));
-    watch.calmAt = time.plus(Durations.min(watch.cooldown(), Durations.max(left, interval)));
-    return watch;
+  private ServiceState initialState(Service service, Instant now) {
+    ServiceState state = new ServiceState(service);
+    Duration remaining = state.cooldown().minus(Duration.between(service.updatedAt(), now));
+    state.cooldownEnd =
+        time.plus(Durations.min(state.cooldown(), Durations.max(remaining, interval)));
+    return state;
   }
 
   /** Restarts the cooldown if the service has changed or is still being updated. */
-  private List<Step<LoadQuestion>> follow(Watch watch, Service service) {
-    if (!watch.scaled && service.stable().hasSettled() && service.spec().equals(watch.spec)) {
+  private List<Step<LoadRequest>> applyChanges(ServiceState state, Service service) {
+    if (!state.scaled && service.stable().hasSettled() && service.spec().equals(state.spec)) {
       return List.of();
     }
     Autoscaling scaling = Autoscaling.of(service.spec()).orElse(null);
-    if (scaling != null && !scaling.equals(watch.scaling)) {
-      watch.troubles.clear();
-      watch.nextLook = time;
+    if (scaling != null && !scaling.equals(state.scaling)) {
+      state.problems.clear();
+      state.nextCheck = time;
     }
-    watch.scaled = false;
-    watch.spec = service.spec();
-    watch.scaling = scaling;
-    watch.calmAt = time.plus(watch.cooldown());
-    return cancel(watch);
+    state.scaled = false;
+    state.spec = service.spec();
+    state.scaling = scaling;
+    state.cooldownEnd = time.plus(state.cooldown());
+    return cancel(state);
   }
 
-  private List<Step<LoadQuestion>> look(
-      SwarmView view, ServiceId id, Watch watch, Service service) {
-    Autoscaling scaling = watch.scaling;
+  private List<Step<LoadRequest>> check(
+      SwarmView view, ServiceId id, ServiceState state, Service service) {
+    Autoscaling scaling = state.scaling;
     long replicas = service.spec().replicas().orElse(0L);
     if (scaling == null) {
-      return watch.troubles.raise(
-          Autoscaling.fault(service.spec()).map(SpecFault::message).orElseThrow());
+      return state.problems.raise(
+          Autoscaling.validate(service.spec()).map(SpecFault::message).orElseThrow());
     }
-    if (watch.question != null) {
-      return time.compareTo(watch.askedAt.plus(PATIENCE)) < 0 ? List.of() : giveUp(watch);
+    if (state.request != null) {
+      return time.compareTo(state.requestedAt.plus(REQUEST_TIMEOUT)) < 0
+          ? List.of()
+          : timeOut(state);
     }
     if (replicas == 0 || service.isStopped()) {
-      watch.troubles.clear();
+      state.problems.clear();
       return List.of();
     }
-    List<Step<LoadQuestion>> pause = watch.troubles.followPause(service);
-    if (watch.executing != null
+    List<Step<LoadRequest>> pauseReport = state.problems.checkPausedUpdate(service);
+    if (state.executing != null
         || !service.stable().hasSettled()
-        || time.compareTo(watch.nextLook) < 0) {
-      return pause;
+        || time.compareTo(state.nextCheck) < 0) {
+      return pauseReport;
     }
-    if (scaling.within(replicas) != replicas) {
-      watch.nextLook = time.plus(interval);
-      return carryOut(watch, ScalingPlan.intoBounds(view, limits, id, scaling));
+    if (scaling.clamp(replicas) != replicas) {
+      state.nextCheck = time.plus(interval);
+      return execute(state, ScalingPlan.intoBounds(view, limits, id, scaling));
     }
-    if (time.compareTo(watch.calmAt) < 0) {
+    if (time.compareTo(state.cooldownEnd) < 0) {
       return List.of();
     }
-    watch.nextLook = time.plus(interval);
-    watch.askedAt = time;
-    watch.question = ScalingPlan.question(view, id, scaling, ++questions, watch.rounds++);
-    return List.of(new Step.Ask<>(watch.question));
+    state.nextCheck = time.plus(interval);
+    state.requestedAt = time;
+    state.request = ScalingPlan.loadRequest(view, id, scaling, ++requestCount, state.rounds++);
+    return List.of(new Step.Request<>(state.request));
   }
 
-  private static List<Step<LoadQuestion>> giveUp(Watch watch) {
-    List<Step<LoadQuestion>> steps = new ArrayList<>(cancel(watch));
+  private static List<Step<LoadRequest>> timeOut(ServiceState state) {
+    List<Step<LoadRequest>> steps = new ArrayList<>(cancel(state));
     steps.addAll(
-        watch.troubles.raise("its load was not measured within " + PATIENCE.toSeconds() + " s"));
+        state.problems.raise(
+            "its load was not measured within " + REQUEST_TIMEOUT.toSeconds() + " s"));
     return steps;
   }
 
-  private static List<Step<LoadQuestion>> cancel(Watch watch) {
-    LoadQuestion question = watch.question;
-    watch.question = null;
-    return question == null ? List.of() : List.of(new Step.Cancel<>(question));
+  private static List<Step<LoadRequest>> cancel(ServiceState state) {
+    LoadRequest request = state.request;
+    state.request = null;
+    return request == null ? List.of() : List.of(new Step.Cancel<>(request));
   }
 
   @Override
-  public List<Step<LoadQuestion>> observed(SwarmView view, LoadQuestion question, Load load) {
-    Watch watch = waitingFor(question);
-    return watch == null
-        ? List.of()
-        : carryOut(watch, ScalingPlan.of(view, limits, question, load));
+  public List<Step<LoadRequest>> onResponse(SwarmView view, LoadRequest request, Load load) {
+    ServiceState state = takePending(request);
+    return state == null ? List.of() : execute(state, ScalingPlan.of(view, limits, request, load));
   }
 
   @Override
-  public List<Step<LoadQuestion>> failed(SwarmView view, LoadQuestion question, String reason) {
-    Watch watch = waitingFor(question);
-    return watch == null ? List.of() : watch.troubles.raise(reason);
+  public List<Step<LoadRequest>> onFailure(SwarmView view, LoadRequest request, String reason) {
+    ServiceState state = takePending(request);
+    return state == null ? List.of() : state.problems.raise(reason);
   }
 
   /** Clears the pending request and returns its service's state; null if the request is stale. */
-  private @Nullable Watch waitingFor(LoadQuestion question) {
-    Watch watch = watches.get(question.id());
-    if (watch == null || !question.equals(watch.question)) {
+  private @Nullable ServiceState takePending(LoadRequest request) {
+    ServiceState state = states.get(request.id());
+    if (state == null || !request.equals(state.request)) {
       return null;
     }
-    watch.question = null;
-    return watch;
+    state.request = null;
+    return state;
   }
 
-  private static List<Step<LoadQuestion>> carryOut(Watch watch, ScalingPlan plan) {
-    Step<LoadQuestion> change = plan.change();
+  private static List<Step<LoadRequest>> execute(ServiceState state, ScalingPlan plan) {
+    Step<LoadRequest> change = plan.change();
     if (change == null) {
-      return conclude(watch, plan);
+      return reportLimit(state, plan);
     }
-    watch.executing = plan;
+    state.executing = plan;
     return List.of(change);
   }
 
   @Override
-  public List<Step<LoadQuestion>> executed(
-      SwarmView view, Step.Change<LoadQuestion> change, CommandResult result) {
-    Watch watch = watches.get(change.id());
-    ScalingPlan plan = watch == null ? null : watch.executing;
-    if (watch == null || plan == null) {
+  public List<Step<LoadRequest>> onExecuted(
+      SwarmView view, Step.Change<LoadRequest> change, CommandResult result) {
+    ServiceState state = states.get(change.id());
+    ScalingPlan plan = state == null ? null : state.executing;
+    if (state == null || plan == null) {
       return List.of();
     }
-    watch.executing = null;
-    watch.scaled = result instanceof CommandResult.Done;
-    return Troubles.of(result)
-        .map(watch.troubles::<LoadQuestion>raise)
-        .orElseGet(() -> conclude(watch, plan));
+    state.executing = null;
+    state.scaled = result instanceof CommandResult.Done;
+    return ProblemTracker.refusalOf(result)
+        .map(state.problems::<LoadRequest>raise)
+        .orElseGet(() -> reportLimit(state, plan));
   }
 
-  private static List<Step<LoadQuestion>> conclude(Watch watch, ScalingPlan plan) {
-    Exceeded held = plan.held();
-    if (held == null) {
-      watch.troubles.clear();
+  private static List<Step<LoadRequest>> reportLimit(ServiceState state, ScalingPlan plan) {
+    Exceeded exceeded = plan.exceededLimit();
+    if (exceeded == null) {
+      state.problems.clear();
       return List.of();
     }
-    return watch.troubles.raise(
-        "it needs more replicas than the setting " + held.limit().setting() + " allows");
+    return state.problems.raise(
+        "it needs more replicas than the setting " + exceeded.limit().setting() + " allows");
   }
 
   @Override
   public boolean isIdle() {
-    return watches.isEmpty();
+    return states.isEmpty();
   }
 
   @Override
-  public List<Trouble> troubles() {
-    return watches.values().stream().flatMap(watch -> watch.troubles.present().stream()).toList();
+  public List<AutomationProblem> problems() {
+    return states.values().stream().flatMap(state -> state.problems.current().stream()).toList();
   }
 }

@@ -21,32 +21,32 @@ public interface ControlLoop<Q, A> {
   Duration TICK = Duration.ofSeconds(1);
 
   /** After this time a request is cancelled, and a later response is ignored. */
-  Duration PATIENCE = Duration.ofMinutes(1);
+  Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
   /** Returns the name that the log records as the issuer of the loop's commands. */
   String name();
 
   /** Whether a service with this spec has opted in to this loop. Thread-safe. */
-  boolean concerns(ServiceSpec spec);
+  boolean appliesTo(ServiceSpec spec);
 
   /**
    * Advances the loop's time.
    *
-   * @param passed the monotonic time since the last tick
+   * @param elapsed the monotonic time since the last tick
    * @param now the wall-clock time, which may jump
    */
-  List<Step<Q>> tick(SwarmView view, Duration passed, Instant now);
+  List<Step<Q>> tick(SwarmView view, Duration elapsed, Instant now);
 
-  List<Step<Q>> observed(SwarmView view, Q question, A answer);
+  List<Step<Q>> onResponse(SwarmView view, Q request, A response);
 
-  List<Step<Q>> failed(SwarmView view, Q question, String reason);
+  List<Step<Q>> onFailure(SwarmView view, Q request, String reason);
 
   /** Handles the result of a {@link Step.Change}; the view already shows its effect. */
-  List<Step<Q>> executed(SwarmView view, Step.Change<Q> change, CommandResult result);
+  List<Step<Q>> onExecuted(SwarmView view, Step.Change<Q> change, CommandResult result);
 
   /** Whether the loop needs no ticks until a service opts in. */
   boolean isIdle();
 
   /** Returns the unresolved problems of the loop's services. */
-  List<Trouble> troubles();
+  List<AutomationProblem> problems();
 }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 public final class CronPlanner implements Planner<ServiceId> {
   /** How far back to search for a due run after a clock correction, which leaves no record. */
-  private static final Duration LOOK_BACK = Plan.LONGEST_WAIT.multipliedBy(2);
+  private static final Duration LOOK_BACK = Plan.MAX_WAKE_DELAY.multipliedBy(2);
 
   private final Limits limits;
 
@@ -52,8 +52,8 @@ public final class CronPlanner implements Planner<ServiceId> {
   public static Optional<Instant> nextRun(Service service, Instant now) {
     return Optional.ofNullable(service.automation().servedUntil())
         .filter(_ -> !service.isStopped())
-        .map(served -> Schedule.isCorrection(served, now) ? now.minus(LOOK_BACK) : served)
-        .flatMap(served -> service.schedule().flatMap(schedule -> schedule.after(served)));
+        .map(served -> Schedule.isClockCorrection(served, now) ? now.minus(LOOK_BACK) : served)
+        .flatMap(served -> service.schedule().flatMap(schedule -> schedule.nextAfter(served)));
   }
 
   @Override
@@ -68,8 +68,8 @@ public final class CronPlanner implements Planner<ServiceId> {
     if (entry == null || due == null || due.isAfter(now)) {
       return new Plan(List.of(), due);
     }
-    if (JobRuns.isUnderWay(view, id, now, limits)) {
-      return new Plan(List.of(), now.plus(Plan.LONGEST_WAIT));
+    if (JobRuns.isInProgress(view, id, now, limits)) {
+      return new Plan(List.of(), now.plus(Plan.MAX_WAKE_DELAY));
     }
     Service job = entry.value();
     String reason =
@@ -81,7 +81,7 @@ public final class CronPlanner implements Planner<ServiceId> {
   }
 
   @Override
-  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<ServiceId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     Stream<ServiceId> services =
         switch (event.recorded().event()) {
           case ServiceEvent _ -> Stream.of(new ServiceId(event.id()));
@@ -101,13 +101,13 @@ public final class CronPlanner implements Planner<ServiceId> {
   }
 
   @Override
-  public Set<ServiceId> all(SwarmView view) {
+  public Set<ServiceId> allKeys(SwarmView view) {
     return view.services().keySet().stream()
         .filter(id -> isScheduled(view, id))
         .collect(Collectors.toSet());
   }
 
   private static boolean isScheduled(SwarmView view, ServiceId id) {
-    return view.service(id).filter(entry -> Schedule.isAsked(entry.value().spec())).isPresent();
+    return view.service(id).filter(entry -> Schedule.isRequested(entry.value().spec())).isPresent();
   }
 }

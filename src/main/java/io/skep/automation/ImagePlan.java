@@ -27,23 +27,24 @@ public final class ImagePlan {
   }
 
   /** Whether updating the image would interrupt a running job. */
-  public static boolean interrupts(SwarmView view, ServiceId id, Service service, Instant now) {
+  public static boolean wouldInterruptJob(
+      SwarmView view, ServiceId id, Service service, Instant now) {
     // The default limits will do: limits only delay tasks, so they cannot hide a running job.
-    return service.spec().runsToCompletion() && JobRuns.isUnderWay(view, id, now, Limits.DEFAULT);
+    return service.spec().runsToCompletion() && JobRuns.isInProgress(view, id, now, Limits.DEFAULT);
   }
 
   /** Whether the service does not use the digest because an update to it was rolled back. */
-  static boolean holdsBack(Service service, String digest) {
+  static boolean wasRolledBack(Service service, String digest) {
     return !service.spec().image().endsWith("@" + digest)
         && service.automation().rolledBackDigests().contains(digest);
   }
 
   /** Returns the update to a digest; empty if the service has it, or was rolled back from it. */
-  public static Optional<Step.Change<DigestQuestion>> of(
+  public static Optional<Step.Change<DigestRequest>> of(
       SwarmView view, ServiceId id, Service service, String digest) {
     return tag(service.spec())
         .filter(tag -> !service.spec().image().endsWith("@" + digest))
-        .filter(tag -> !holdsBack(service, digest))
+        .filter(tag -> !wasRolledBack(service, digest))
         .map(
             tag ->
                 Step.Change.to(

@@ -26,42 +26,43 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Updates services when the image tag that they track gets a new digest. This class decides when a
- * service is due for a check, {@link Lookups} when registries are queried, and {@link ImagePlan}
- * whether to update. Intervals are counted in ticks, so a jump of the clock does not affect them.
+ * service is due for a check, {@link DigestLookups} when registries are queried, and {@link
+ * ImagePlan} whether to update. Intervals are counted in ticks, so a jump of the clock does not
+ * affect them.
  */
-public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAnswer> {
-  private static final String HELD_BACK = " was rolled back, and is not tried again";
+public final class ImageTracker implements ControlLoop<DigestRequest, DigestResponse> {
+  private static final String ROLLED_BACK_SUFFIX = " was rolled back, and is not tried again";
 
   private final Decrypter secrets;
-  private final Lookups lookups = new Lookups();
-  private final Map<ServiceId, Watch> watches =
+  private final DigestLookups lookups = new DigestLookups();
+  private final Map<ServiceId, ServiceState> states =
       new TreeMap<>(Comparator.comparing(ServiceId::value));
 
   /** The sum of all ticks: the monotonic clock on which all times in this class are measured. */
   private Duration time = Duration.ZERO;
 
-  private Instant timeOfDay = Instant.EPOCH;
+  private Instant wallClock = Instant.EPOCH;
 
-  private static final class Watch {
-    final Troubles troubles;
+  private static final class ServiceState {
+    final ProblemTracker problems;
     @Nullable ServiceSpec spec;
     @Nullable Sealed credentials;
     Duration interval = Duration.ZERO;
 
     /** Null if the service cannot be tracked. */
-    Lookups.@Nullable Key key;
+    DigestLookups.@Nullable Key key;
 
     /** Requests up to this sequence number are already handled, or predate the service's image. */
-    long usedUp;
+    long lastHandled;
 
     /** When the request behind the last handled result was sent. */
     @Nullable Duration checkedAt;
 
     /** The result whose update command is in flight. */
-    Lookups.@Nullable Result executing;
+    DigestLookups.@Nullable Result executing;
 
-    Watch(Service service) {
-      troubles = new Troubles(service.name());
+    ServiceState(Service service) {
+      problems = new ProblemTracker(service.name());
     }
   }
 
@@ -79,177 +80,184 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
   }
 
   @Override
-  public boolean concerns(ServiceSpec spec) {
-    return ImageTracking.isAsked(spec);
+  public boolean appliesTo(ServiceSpec spec) {
+    return ImageTracking.isRequested(spec);
   }
 
   @Override
-  public List<Step<DigestQuestion>> tick(SwarmView view, Duration passed, Instant now) {
-    time = time.plus(passed);
-    timeOfDay = now;
+  public List<Step<DigestRequest>> tick(SwarmView view, Duration elapsed, Instant now) {
+    time = time.plus(elapsed);
+    wallClock = now;
     view.services()
         .forEach(
             (id, entry) -> {
-              if (concerns(entry.value().spec())) {
-                watches.computeIfAbsent(id, unseen -> new Watch(entry.value()));
+              if (appliesTo(entry.value().spec())) {
+                states.computeIfAbsent(id, unseen -> new ServiceState(entry.value()));
               }
             });
     return advance(view);
   }
 
   @Override
-  public List<Step<DigestQuestion>> observed(
-      SwarmView view, DigestQuestion question, DigestAnswer answer) {
-    List<Step<DigestQuestion>> steps = new ArrayList<>(lookups.answer(question, answer, time));
+  public List<Step<DigestRequest>> onResponse(
+      SwarmView view, DigestRequest request, DigestResponse response) {
+    List<Step<DigestRequest>> steps = new ArrayList<>(lookups.onResponse(request, response, time));
     steps.addAll(advance(view));
     return steps;
   }
 
   @Override
-  public List<Step<DigestQuestion>> failed(SwarmView view, DigestQuestion question, String reason) {
-    return observed(view, question, new DigestAnswer.Failed(reason));
+  public List<Step<DigestRequest>> onFailure(SwarmView view, DigestRequest request, String reason) {
+    return onResponse(view, request, new DigestResponse.Failed(reason));
   }
 
-  private List<Step<DigestQuestion>> advance(SwarmView view) {
-    List<Step<DigestQuestion>> steps = new ArrayList<>();
-    Set<Lookups.Key> used = new HashSet<>();
-    Map<Lookups.Key, Duration> wanted = new LinkedHashMap<>();
-    for (var all = watches.entrySet().iterator(); all.hasNext(); ) {
+  private List<Step<DigestRequest>> advance(SwarmView view) {
+    List<Step<DigestRequest>> steps = new ArrayList<>();
+    Set<DigestLookups.Key> used = new HashSet<>();
+    Map<DigestLookups.Key, Duration> dueIntervals = new LinkedHashMap<>();
+    for (var all = states.entrySet().iterator(); all.hasNext(); ) {
       var each = all.next();
-      Watch watch = each.getValue();
+      ServiceState state = each.getValue();
       Service service = view.service(each.getKey()).map(entry -> entry.value()).orElse(null);
-      if (service == null || !concerns(service.spec())) {
+      if (service == null || !appliesTo(service.spec())) {
         all.remove();
         continue;
       }
-      steps.addAll(follow(watch, service));
-      Lookups.Key key = watch.key;
+      steps.addAll(applyChanges(state, service));
+      DigestLookups.Key key = state.key;
       if (key != null) {
         used.add(key);
-        steps.addAll(watch.troubles.followPause(service));
-        if (isDue(watch) && service.hasSettled() && !service.isStopped()) {
+        steps.addAll(state.problems.checkPausedUpdate(service));
+        if (isDue(state) && service.hasSettled() && !service.isStopped()) {
           lookups
               .result(key)
-              .filter(result -> isNews(watch, result))
+              .filter(result -> isFresh(state, result))
               .ifPresentOrElse(
-                  result -> steps.addAll(use(view, each.getKey(), watch, service, result)),
-                  () -> wanted.merge(key, watch.interval, Durations::min));
+                  result -> steps.addAll(handleResult(view, each.getKey(), state, service, result)),
+                  () -> dueIntervals.merge(key, state.interval, Durations::min));
         }
       }
     }
-    steps.addAll(lookups.tidy(used, time));
-    steps.addAll(lookups.ask(wanted, time));
+    steps.addAll(lookups.expire(used, time));
+    steps.addAll(lookups.startRequests(dueIntervals, time));
     return steps;
   }
 
   /** Refreshes the state of a service if its spec or credentials have changed. */
-  private List<Step<DigestQuestion>> follow(Watch watch, Service service) {
+  private List<Step<DigestRequest>> applyChanges(ServiceState state, Service service) {
     ServiceSpec spec = service.spec();
     Sealed credentials = service.registryAuth();
-    if (spec.equals(watch.spec) && Objects.equals(credentials, watch.credentials)) {
+    if (spec.equals(state.spec) && Objects.equals(credentials, state.credentials)) {
       return List.of();
     }
-    if (watch.spec == null || !watch.spec.image().equals(spec.image())) {
-      watch.usedUp = lookups.asked();
-      watch.troubles.clearIfItEndsWith(HELD_BACK);
+    if (state.spec == null || !state.spec.image().equals(spec.image())) {
+      state.lastHandled = lookups.lastRequestNumber();
+      state.problems.clearIfItEndsWith(ROLLED_BACK_SUFFIX);
     }
-    Lookups.Key before = watch.key;
-    watch.spec = spec;
-    watch.credentials = credentials;
-    watch.key = null;
-    Optional<String> fault = ImageTracking.fault(spec).map(SpecFault::message);
+    DigestLookups.Key before = state.key;
+    state.spec = spec;
+    state.credentials = credentials;
+    state.key = null;
+    Optional<String> fault = ImageTracking.validate(spec).map(SpecFault::message);
     Optional<String> tag = ImagePlan.tag(spec);
     if (fault.isPresent() || tag.isEmpty()) {
       String why =
           PinnedImage.of(spec.image()).isPresent()
               ? " is pinned by its ID, and has no registry to follow"
               : " has a digest but no tag to follow";
-      return watch.troubles.raise(fault.orElse("image " + spec.image() + why));
+      return state.problems.raise(fault.orElse("image " + spec.image() + why));
     }
     try {
-      watch.key = new Lookups.Key(tag.get(), credentials == null ? "" : secrets.open(credentials));
+      state.key =
+          new DigestLookups.Key(tag.get(), credentials == null ? "" : secrets.decrypt(credentials));
     } catch (IllegalStateException otherKey) {
-      return watch.troubles.raise("its credentials cannot be read: " + otherKey.getMessage());
+      return state.problems.raise("its credentials cannot be read: " + otherKey.getMessage());
     }
-    watch.interval =
-        Durations.max(ImageTracking.interval(spec).orElseThrow(), Lookups.leastInterval(tag.get()));
-    if (!watch.key.equals(before)) {
-      watch.checkedAt = null;
-      watch.usedUp = lookups.asked();
+    state.interval =
+        Durations.max(
+            ImageTracking.interval(spec).orElseThrow(), DigestLookups.minInterval(tag.get()));
+    if (!state.key.equals(before)) {
+      state.checkedAt = null;
+      state.lastHandled = lookups.lastRequestNumber();
     }
     return List.of();
   }
 
-  private boolean isDue(Watch watch) {
-    return watch.executing == null
-        && (watch.checkedAt == null || time.compareTo(watch.checkedAt.plus(watch.interval)) >= 0);
+  private boolean isDue(ServiceState state) {
+    return state.executing == null
+        && (state.checkedAt == null || time.compareTo(state.checkedAt.plus(state.interval)) >= 0);
   }
 
   /** Whether a result is unhandled and recent. Allows for a request that took the full timeout. */
-  private boolean isNews(Watch watch, Lookups.Result result) {
-    Duration life = Durations.max(watch.interval, PATIENCE.multipliedBy(2));
-    return result.number() > watch.usedUp && time.compareTo(result.askedAt().plus(life)) < 0;
+  private boolean isFresh(ServiceState state, DigestLookups.Result result) {
+    Duration maxAge = Durations.max(state.interval, REQUEST_TIMEOUT.multipliedBy(2));
+    return result.number() > state.lastHandled
+        && time.compareTo(result.requestedAt().plus(maxAge)) < 0;
   }
 
-  private List<Step<DigestQuestion>> use(
-      SwarmView view, ServiceId id, Watch watch, Service service, Lookups.Result result) {
+  private List<Step<DigestRequest>> handleResult(
+      SwarmView view,
+      ServiceId id,
+      ServiceState state,
+      Service service,
+      DigestLookups.Result result) {
     String digest = result.digest();
-    Optional<Step.Change<DigestQuestion>> change =
+    Optional<Step.Change<DigestRequest>> change =
         digest == null ? Optional.empty() : ImagePlan.of(view, id, service, digest);
     if (change.isEmpty()) {
-      return conclude(
-          watch,
+      return finishCheck(
+          state,
           result,
           Optional.ofNullable(digest)
-              .filter(found -> ImagePlan.holdsBack(service, found))
-              .map(found -> "its digest " + found + HELD_BACK));
+              .filter(found -> ImagePlan.wasRolledBack(service, found))
+              .map(found -> "its digest " + found + ROLLED_BACK_SUFFIX));
     }
-    if (ImagePlan.interrupts(view, id, service, timeOfDay)) {
+    if (ImagePlan.wouldInterruptJob(view, id, service, wallClock)) {
       return List.of();
     }
-    watch.executing = result;
+    state.executing = result;
     return List.of(change.get());
   }
 
   @Override
-  public List<Step<DigestQuestion>> executed(
-      SwarmView view, Step.Change<DigestQuestion> change, CommandResult outcome) {
-    Watch watch = watches.get(change.id());
-    Lookups.Result result = watch == null ? null : watch.executing;
-    if (watch == null || result == null) {
+  public List<Step<DigestRequest>> onExecuted(
+      SwarmView view, Step.Change<DigestRequest> change, CommandResult outcome) {
+    ServiceState state = states.get(change.id());
+    DigestLookups.Result result = state == null ? null : state.executing;
+    if (state == null || result == null) {
       return List.of();
     }
-    watch.executing = null;
-    Optional<String> refusal = Troubles.of(outcome);
+    state.executing = null;
+    Optional<String> refusal = ProblemTracker.refusalOf(outcome);
     // After a concurrent change the service is still due, so the next tick tries again.
     return refusal.isPresent() || outcome instanceof CommandResult.Done
-        ? conclude(watch, result, refusal)
+        ? finishCheck(state, result, refusal)
         : List.of();
   }
 
-  private static List<Step<DigestQuestion>> conclude(
-      Watch watch, Lookups.Result result, Optional<String> refusal) {
-    if (!result.key().equals(watch.key)) {
+  private static List<Step<DigestRequest>> finishCheck(
+      ServiceState state, DigestLookups.Result result, Optional<String> refusal) {
+    if (!result.key().equals(state.key)) {
       return List.of();
     }
-    watch.usedUp = Math.max(watch.usedUp, result.number());
+    state.lastHandled = Math.max(state.lastHandled, result.number());
     // Without a digest the service stays due, and the lookup's backoff limits the retries.
-    watch.checkedAt = result.digest() == null ? null : result.askedAt();
-    Optional<String> trouble = refusal.or(() -> Optional.ofNullable(result.trouble()));
-    if (trouble.isEmpty()) {
-      watch.troubles.clear();
+    state.checkedAt = result.digest() == null ? null : result.requestedAt();
+    Optional<String> problem = refusal.or(() -> Optional.ofNullable(result.problem()));
+    if (problem.isEmpty()) {
+      state.problems.clear();
       return List.of();
     }
-    return watch.troubles.raise("image " + result.key().image() + ": " + trouble.get());
+    return state.problems.raise("image " + result.key().image() + ": " + problem.get());
   }
 
   @Override
   public boolean isIdle() {
-    return watches.isEmpty();
+    return states.isEmpty();
   }
 
   @Override
-  public List<Trouble> troubles() {
-    return watches.values().stream().flatMap(watch -> watch.troubles.present().stream()).toList();
+  public List<AutomationProblem> problems() {
+    return states.values().stream().flatMap(state -> state.problems.current().stream()).toList();
   }
 }

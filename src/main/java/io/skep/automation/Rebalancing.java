@@ -20,9 +20,9 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.volume.ClusterMount;
-import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -48,34 +48,34 @@ import java.util.stream.Stream;
  */
 public record Rebalancing(
     ServiceSpec spec, ServiceCommand command, List<Move> moves, SwarmView end) {
-  private static final int MOST_MOVES = 200;
+  private static final int MAX_MOVES = 200;
 
   /** A task that is expected to move. */
   public record Move(long slot, NodeId from, NodeId to, List<LeftData> leftBehind) {}
 
   /** A node's count of the service's tasks and of all tasks, ordered as by the scheduler. */
-  private record Tasks(long own, long all) {
-    static final Comparator<Tasks> ORDER =
-        Comparator.comparingLong(Tasks::own).thenComparingLong(Tasks::all);
+  private record TaskCounts(long own, long all) {
+    static final Comparator<TaskCounts> ORDER =
+        Comparator.comparingLong(TaskCounts::own).thenComparingLong(TaskCounts::all);
 
-    Tasks plus(Tasks other) {
-      return new Tasks(own + other.own, all + other.all);
+    TaskCounts plus(TaskCounts other) {
+      return new TaskCounts(own + other.own, all + other.all);
     }
   }
 
   /**
    * Returns why a service must not be rebalanced; empty if it may be.
    *
-   * @param isNamed whether the user named this service, instead of rebalancing all services
+   * @param namedByUser whether the user named this service, instead of rebalancing all services
    */
-  public static Optional<String> obstacle(SwarmView view, ServiceId id, boolean isNamed) {
+  public static Optional<String> obstacle(SwarmView view, ServiceId id, boolean namedByUser) {
     Service service = view.service(id).orElseThrow().value();
     ServiceSpec spec = service.spec();
     if (!service.hasSettled()) {
       return Optional.of("its update is not complete");
     }
     // A rebalance request covers all services, so nobody has approved it for this one.
-    if (view.policy().protectsServiceBy(Immutable.sortedOrEmpty(spec.labels()))) {
+    if (view.policy().labelsRequireApproval(Immutable.sortedOrEmpty(spec.labels()))) {
       return Optional.of("its changes need approval");
     }
     if (!leavesData(spec)) {
@@ -88,7 +88,7 @@ public record Rebalancing(
               + DataPolicy.LABEL
               + "=never");
     }
-    return isNamed || policy instanceof DataPolicy.Freely || spec.replicas().isEmpty()
+    return namedByUser || policy instanceof DataPolicy.Freely || spec.replicas().isEmpty()
         ? Optional.empty()
         : Optional.of(dataAdvice(spec));
   }
@@ -97,7 +97,7 @@ public record Rebalancing(
   private static String dataAdvice(ServiceSpec spec) {
     TaskSpec template = spec.taskTemplate();
     return "its data would stay behind"
-        + (template == null || LocalVolumes.of(template).isEmpty()
+        + (template == null || LocalVolumes.writable(template).isEmpty()
             ? ""
             : "; 'skep data move' moves a task together with its volumes");
   }
@@ -112,31 +112,31 @@ public record Rebalancing(
         .anyMatch(
             mount ->
                 mount.allowsWrites()
-                    && !mount.namesSocket()
+                    && !mount.hasSocketSource()
                     && !ClusterMount.TYPE.equals(mount.type()));
   }
 
   /**
-   * Plans up to {@link #MOST_MOVES} moves. Empty if the service is not replicated, if the scheduler
+   * Plans up to {@link #MAX_MOVES} moves. Empty if the service is not replicated, if the scheduler
    * would not spread it more evenly, or if the computation budget ({@code effort}) runs out.
    */
   public static Optional<Rebalancing> of(
-      SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, Effort effort) {
+      SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, ForecastBudget effort) {
     Service service = view.service(id).orElseThrow().value();
     if (service.spec().replicas().isEmpty()) {
       return Optional.empty();
     }
-    Map<Long, NodeId> before = places(view, id);
+    Map<Long, NodeId> before = nodesBySlot(view, id);
     // Drop slots that resources, ports or preferences would send back to the same node, and retry.
-    for (List<Long> slots = surplus(view, id, service); !slots.isEmpty(); ) {
+    for (List<Long> slots = slotsToMove(view, id, service); !slots.isEmpty(); ) {
       ServiceSpec spec = RebalanceLabel.set(service.spec(), service.revision() + 1, slots);
       Forecast.Outcome outcome =
           Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids, effort);
-      if (!effort.goesOn().getAsBoolean()) {
+      if (!effort.shouldContinue().getAsBoolean()) {
         return Optional.empty();
       }
-      SwarmView end = outcome.end();
-      Map<Long, NodeId> after = places(end, id);
+      SwarmView end = outcome.finalView();
+      Map<Long, NodeId> after = nodesBySlot(end, id);
       List<Move> moves =
           slots.stream()
               .map(
@@ -146,7 +146,7 @@ public record Rebalancing(
                         slot,
                         from,
                         after.getOrDefault(slot, from),
-                        outcome.moves().stream()
+                        outcome.actions().stream()
                             .filter(move -> move.slot() == slot)
                             .flatMap(move -> move.leftBehind().stream())
                             .toList());
@@ -154,7 +154,7 @@ public record Rebalancing(
               .filter(move -> !move.from().equals(move.to()))
               .toList();
       if (moves.size() == slots.size()) {
-        return Tasks.ORDER.compare(unevenness(end, id), unevenness(view, id)) < 0
+        return TaskCounts.ORDER.compare(unevenness(end, id), unevenness(view, id)) < 0
             ? Optional.of(
                 new Rebalancing(
                     spec,
@@ -170,10 +170,10 @@ public record Rebalancing(
   }
 
   /** Picks slots from the fullest node for as long as moving one improves the balance. */
-  private static List<Long> surplus(SwarmView view, ServiceId id, Service service) {
+  private static List<Long> slotsToMove(SwarmView view, ServiceId id, Service service) {
     TaskSpec template = service.spec().taskTemplate();
     Placement placement = template == null ? null : template.placement();
-    Map<NodeId, Tasks> loads = new TreeMap<>();
+    Map<NodeId, TaskCounts> loads = new TreeMap<>();
     view.nodes()
         .forEach(
             (node, entry) -> {
@@ -185,19 +185,19 @@ public record Rebalancing(
               }
             });
     Comparator<NodeId> byLoad =
-        Comparator.comparing(node -> Objects.requireNonNull(loads.get(node)), Tasks.ORDER);
-    Map<Long, NodeId> movable = places(view, id);
+        Comparator.comparing(node -> Objects.requireNonNull(loads.get(node)), TaskCounts.ORDER);
+    Map<Long, NodeId> movable = nodesBySlot(view, id);
     movable.values().retainAll(loads.keySet());
     List<Long> slots = new ArrayList<>();
-    while (!movable.isEmpty() && slots.size() < MOST_MOVES) {
+    while (!movable.isEmpty() && slots.size() < MAX_MOVES) {
       Map.Entry<Long, NodeId> fullest =
           Collections.max(movable.entrySet(), Map.Entry.comparingByValue(byLoad));
       NodeId emptiest = Collections.min(loads.keySet(), byLoad);
-      loads.merge(fullest.getValue(), new Tasks(-1, -1), Tasks::plus);
+      loads.merge(fullest.getValue(), new TaskCounts(-1, -1), TaskCounts::plus);
       if (byLoad.compare(emptiest, fullest.getValue()) >= 0) {
         break;
       }
-      loads.merge(emptiest, new Tasks(1, 1), Tasks::plus);
+      loads.merge(emptiest, new TaskCounts(1, 1), TaskCounts::plus);
       slots.add(fullest.getKey());
       movable.remove(slots.getLast());
     }
@@ -211,25 +211,25 @@ public record Rebalancing(
         .filter(Task::isRunnable);
   }
 
-  private static Map<Long, NodeId> places(SwarmView view, ServiceId id) {
-    Map<Long, NodeId> places = new TreeMap<>();
+  private static Map<Long, NodeId> nodesBySlot(SwarmView view, ServiceId id) {
+    Map<Long, NodeId> nodesBySlot = new TreeMap<>();
     runnable(view, view.tasksOf(id))
         .filter(task -> task.state() == TaskState.RUNNING)
-        .forEach(task -> places.put(task.slot(), Objects.requireNonNull(task.nodeId())));
-    return places;
+        .forEach(task -> nodesBySlot.put(task.slot(), Objects.requireNonNull(task.nodeId())));
+    return nodesBySlot;
   }
 
-  private static Tasks load(SwarmView view, ServiceId id, NodeId node) {
+  private static TaskCounts load(SwarmView view, ServiceId id, NodeId node) {
     return runnable(view, view.tasksOn(node))
-        .map(task -> new Tasks(task.serviceId().equals(id) ? 1 : 0, 1))
-        .reduce(new Tasks(0, 0), Tasks::plus);
+        .map(task -> new TaskCounts(task.serviceId().equals(id) ? 1 : 0, 1))
+        .reduce(new TaskCounts(0, 0), TaskCounts::plus);
   }
 
   /** Returns the sums of the squared task counts, which are smallest for an even spread. */
-  private static Tasks unevenness(SwarmView view, ServiceId id) {
+  private static TaskCounts unevenness(SwarmView view, ServiceId id) {
     return view.nodes().keySet().stream()
         .map(node -> load(view, id, node))
-        .map(each -> new Tasks(each.own * each.own, each.all * each.all))
-        .reduce(new Tasks(0, 0), Tasks::plus);
+        .map(each -> new TaskCounts(each.own * each.own, each.all * each.all))
+        .reduce(new TaskCounts(0, 0), TaskCounts::plus);
   }
 }

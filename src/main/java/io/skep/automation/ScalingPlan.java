@@ -30,21 +30,23 @@ import org.jspecify.annotations.Nullable;
  * replicas as bring the load per replica to its target.
  *
  * @param change null if the replica count stays the same
- * @param held the swarm limit that allows fewer replicas than are needed; null if there is none
+ * @param exceededLimit the swarm limit that allows fewer replicas than are needed; null if there is
+ *     none
  */
-public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable Exceeded held) {
+public record ScalingPlan(
+    Step.@Nullable Change<LoadRequest> change, @Nullable Exceeded exceededLimit) {
   /** A load within this fraction of the target changes nothing. */
   private static final double TOLERANCE = 0.1;
 
-  private static final int SAMPLE = 10;
-  private static final ScalingPlan NOTHING = new ScalingPlan(null, null);
+  private static final int SAMPLE_SIZE = 10;
+  private static final ScalingPlan NO_CHANGE = new ScalingPlan(null, null);
 
   /**
    * Returns the request for the next measurement.
    *
    * @param round counts the service's measurements, so that the sample rotates through its tasks
    */
-  static LoadQuestion question(
+  static LoadRequest loadRequest(
       SwarmView view, ServiceId id, Autoscaling scaling, long number, long round) {
     List<TaskId> running =
         view.tasksOf(id).stream()
@@ -56,69 +58,69 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
                         .isPresent())
             .sorted(Comparator.comparing(TaskId::value))
             .toList();
-    boolean ofTasks = scaling.targets().keySet().stream().anyMatch(it -> it != Metric.QUERY);
+    boolean needsTaskStats = scaling.targets().keySet().stream().anyMatch(it -> it != Metric.QUERY);
     List<TaskId> sample =
-        IntStream.range(0, ofTasks ? Math.min(SAMPLE, running.size()) : 0)
-            .mapToObj(i -> running.get(Math.floorMod(round * SAMPLE + i, running.size())))
+        IntStream.range(0, needsTaskStats ? Math.min(SAMPLE_SIZE, running.size()) : 0)
+            .mapToObj(i -> running.get(Math.floorMod(round * SAMPLE_SIZE + i, running.size())))
             .toList();
     long revision = view.service(id).orElseThrow().value().revision();
-    return new LoadQuestion(number, id, revision, running.size(), sample, scaling.query());
+    return new LoadRequest(number, id, revision, running.size(), sample, scaling.query());
   }
 
   /** Plans from a measured load, which is ignored if the service has changed since the request. */
-  public static ScalingPlan of(SwarmView view, Limits limits, LoadQuestion question, Load load) {
-    Service service = view.service(question.id()).map(it -> it.value()).orElse(null);
+  public static ScalingPlan of(SwarmView view, Limits limits, LoadRequest request, Load load) {
+    Service service = view.service(request.id()).map(it -> it.value()).orElse(null);
     Autoscaling scaling = service == null ? null : Autoscaling.of(service.spec()).orElse(null);
     if (service == null
         || scaling == null
-        || service.revision() != question.revision()
+        || service.revision() != request.revision()
         || !service.stable().hasSettled()
-        || question.running() == 0) {
-      return NOTHING;
+        || request.running() == 0) {
+      return NO_CHANGE;
     }
-    long present = service.spec().replicas().orElse(0L);
+    long current = service.spec().replicas().orElse(0L);
     double needed =
         scaling.targets().entrySet().stream()
-            .mapToDouble(each -> total(each.getKey(), question, load) / each.getValue())
+            .mapToDouble(each -> total(each.getKey(), request, load) / each.getValue())
             .max()
             .orElseThrow();
-    if (present == 0 || !Double.isFinite(needed)) {
-      return NOTHING;
+    if (current == 0 || !Double.isFinite(needed)) {
+      return NO_CHANGE;
     }
-    long asked = replicas(scaling, present, needed);
-    long room = VolumeRoom.of(view, question.id(), service.spec());
-    long wanted = Math.min(asked, Math.max(present, room));
+    long byLoad = replicas(scaling, current, needed);
+    long volumeLimit = VolumeCapacity.maxReplicas(view, request.id(), service.spec());
+    long desired = Math.min(byLoad, Math.max(current, volumeLimit));
     String reason =
-        loads(scaling, question, load)
-            + (wanted < asked ? "; its cluster volumes suffice for " + room : "");
+        describeLoads(scaling, request, load)
+            + (desired < byLoad ? "; its cluster volumes suffice for " + volumeLimit : "");
     // Don't scale down for tasks that are failing or starting: they only seem to have no load.
-    return wanted < present && wanted >= question.running()
-        ? NOTHING
-        : towards(view, limits, question.id(), wanted, reason);
+    return desired < current && desired >= request.running()
+        ? NO_CHANGE
+        : scaleTo(view, limits, request.id(), desired, reason);
   }
 
   /** Scales a service back to within its minimum and maximum, regardless of load and cooldown. */
   static ScalingPlan intoBounds(SwarmView view, Limits limits, ServiceId id, Autoscaling scaling) {
-    long present = view.service(id).orElseThrow().value().spec().replicas().orElse(0L);
+    long current = view.service(id).orElseThrow().value().spec().replicas().orElse(0L);
     String reason = "the replicas must be between " + scaling.min() + " and " + scaling.max();
-    return towards(view, limits, id, scaling.within(present), reason);
+    return scaleTo(view, limits, id, scaling.clamp(current), reason);
   }
 
   /** Returns the replica count for a load that would put {@code needed} tasks exactly on target. */
-  static long replicas(Autoscaling scaling, long present, double needed) {
-    boolean near = Math.abs(needed - present) <= TOLERANCE * present;
-    return Math.clamp(near ? present : (long) Math.ceil(needed), scaling.min(), scaling.max());
+  static long replicas(Autoscaling scaling, long current, double needed) {
+    boolean near = Math.abs(needed - current) <= TOLERANCE * current;
+    return Math.clamp(near ? current : (long) Math.ceil(needed), scaling.min(), scaling.max());
   }
 
-  private static double total(Metric metric, LoadQuestion question, Load load) {
+  private static double total(Metric metric, LoadRequest request, Load load) {
     return switch (metric) {
-      case CPU -> load.cpu() * question.running();
-      case MEMORY -> load.memory() * question.running();
+      case CPU -> load.cpu() * request.running();
+      case MEMORY -> load.memory() * request.running();
       case QUERY -> load.query();
     };
   }
 
-  private static String loads(Autoscaling scaling, LoadQuestion question, Load load) {
+  private static String describeLoads(Autoscaling scaling, LoadRequest request, Load load) {
     return scaling.targets().entrySet().stream()
         .map(
             each ->
@@ -126,17 +128,17 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
                     Locale.ROOT,
                     "%s is %.1f for each task, the target %s",
                     each.getKey().name().toLowerCase(Locale.ROOT),
-                    total(each.getKey(), question, load) / question.running(),
+                    total(each.getKey(), request, load) / request.running(),
                     each.getValue()))
         .collect(Collectors.joining("; "));
   }
 
   /** Scales toward the desired count; finds by binary search the most that swarm limits allow. */
-  private static ScalingPlan towards(
-      SwarmView view, Limits limits, ServiceId id, long wanted, String reason) {
+  private static ScalingPlan scaleTo(
+      SwarmView view, Limits limits, ServiceId id, long desired, String reason) {
     ServiceSpec spec = view.service(id).orElseThrow().value().spec();
-    long present = spec.replicas().orElse(0L);
-    LongFunction<Step.Change<LoadQuestion>> change =
+    long current = spec.replicas().orElse(0L);
+    LongFunction<Step.Change<LoadRequest>> change =
         replicas ->
             Step.Change.to(
                 view,
@@ -144,23 +146,23 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
                 Automatic.Kind.SCALING,
                 spec.withMode(new ServiceMode(new Replicated(replicas), null, null, null)),
                 reason);
-    if (wanted <= present) {
-      return wanted == present ? NOTHING : new ScalingPlan(change.apply(wanted), null);
+    if (desired <= current) {
+      return desired == current ? NO_CHANGE : new ScalingPlan(change.apply(desired), null);
     }
     Usage usage = new Usage(limits, view);
-    long allowed = present;
-    Exceeded held = null;
-    for (long most = wanted; allowed < most; ) {
-      long tried = held == null ? most : (allowed + most + 1) / 2;
-      Optional<Exceeded> refusal = refusal(view, limits, usage, change.apply(tried));
+    long allowed = current;
+    Exceeded exceededLimit = null;
+    for (long upperBound = desired; allowed < upperBound; ) {
+      long candidate = exceededLimit == null ? upperBound : (allowed + upperBound + 1) / 2;
+      Optional<Exceeded> refusal = refusal(view, limits, usage, change.apply(candidate));
       if (refusal.isPresent()) {
-        held = refusal.get();
-        most = tried - 1;
+        exceededLimit = refusal.get();
+        upperBound = candidate - 1;
       } else {
-        allowed = tried;
+        allowed = candidate;
       }
     }
-    return new ScalingPlan(allowed == present ? null : change.apply(allowed), held);
+    return new ScalingPlan(allowed == current ? null : change.apply(allowed), exceededLimit);
   }
 
   private static Optional<Exceeded> refusal(

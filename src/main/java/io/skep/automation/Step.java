@@ -15,10 +15,10 @@ import io.skep.state.Versioned;
  */
 public sealed interface Step<Q> {
   /** Send the request asynchronously. No two requests of a loop are equal. */
-  record Ask<Q>(Q question) implements Step<Q> {}
+  record Request<Q>(Q request) implements Step<Q> {}
 
   /** Cancel a request that is in flight. */
-  record Cancel<Q>(Q question) implements Step<Q> {}
+  record Cancel<Q>(Q request) implements Step<Q> {}
 
   /**
    * Send the command, which is refused if the service has changed in the meantime.
@@ -39,5 +39,5 @@ public sealed interface Step<Q> {
   }
 
   /** Record the problem in the log. */
-  record Report<Q>(Trouble trouble) implements Step<Q> {}
+  record Report<Q>(AutomationProblem problem) implements Step<Q> {}
 }

@@ -30,61 +30,64 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
   private static final EventSerializer SERIALIZER = new EventSerializer();
 
   private final TemporaryJournal journal;
-  private final EventLog all;
-  private final long last;
+  private final EventLog fullLog;
+  private final long lastVisibleIndex;
 
-  private ArchivedLog(TemporaryJournal journal, EventLog all, long last) {
+  private ArchivedLog(TemporaryJournal journal, EventLog fullLog, long lastVisibleIndex) {
     this.journal = journal;
-    this.all = all;
-    this.last = last;
+    this.fullLog = fullLog;
+    this.lastVisibleIndex = lastVisibleIndex;
   }
 
   /**
    * Verifies an archive file and loads its events into a temporary journal.
    *
    * @param moment the index of an event in the file, or an RFC 3339 time
-   * @param work a directory that does not exist, and that the caller deletes afterwards
+   * @param workDir a directory that does not exist, and that the caller deletes afterwards
    * @throws ForgedException if the file is missing or damaged; the message names the file
    */
-  public static ArchivedLog open(Archive archive, Piece piece, String moment, Path work)
+  public static ArchivedLog open(Archive archive, Piece piece, String moment, Path workDir)
       throws IOException, ForgedException {
     ExportedSwarm swarm =
         ExportedSwarm.of(ExportedSwarm.ExportFile.of(archive, piece), new SecureRandom());
-    TemporaryJournal journal = swarm.read(work);
-    EventLog all = journal.target().log(swarm.cipher(), new OwnPayloads());
-    long last =
+    TemporaryJournal journal = swarm.read(workDir);
+    EventLog fullLog = journal.target().log(swarm.cipher(), new DecodeOnlyCodec());
+    long lastVisibleIndex =
         moment.matches("[0-9]{1,18}")
             ? Long.parseLong(moment)
-            : EventTimes.lastUntil(
-                after -> all.read(after, 1).stream().map(LoggedEvents::of).toList(),
+            : EventTimes.lastIndexAt(
+                after -> fullLog.read(after, 1).stream().map(LoggedEvents::of).toList(),
                 piece.last(),
                 Instant.parse(moment));
-    return new ArchivedLog(journal, all, Math.clamp(last, piece.first() - 1, piece.last()));
+    return new ArchivedLog(
+        journal, fullLog, Math.clamp(lastVisibleIndex, piece.first() - 1, piece.last()));
   }
 
   @Override
   public long lastIndex() {
-    return last;
+    return lastVisibleIndex;
   }
 
   @Override
-  public long archived() {
-    return all.archived();
+  public long lastArchivedIndex() {
+    return fullLog.lastArchivedIndex();
   }
 
   @Override
-  public boolean isShortened(String persistenceId) {
-    return all.isShortened(persistenceId);
+  public boolean isPartlyArchived(String persistenceId) {
+    return fullLog.isPartlyArchived(persistenceId);
   }
 
   @Override
   public List<StoredEvent> read(long afterIndex, int limit) {
-    return all.read(afterIndex, limit).stream().filter(event -> event.index() <= last).toList();
+    return fullLog.read(afterIndex, limit).stream()
+        .filter(event -> event.index() <= lastVisibleIndex)
+        .toList();
   }
 
   @Override
   public Optional<StoredEvent> get(long index) {
-    return all.get(index).filter(_ -> index <= last);
+    return fullLog.get(index).filter(_ -> index <= lastVisibleIndex);
   }
 
   @Override
@@ -100,9 +103,10 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
   /** History retention events are never hidden, because they describe earlier events. */
   @Override
   public Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
-    boolean isRecord = EntityKind.of(persistenceId) == EntityKind.HISTORY;
-    return all.streamEntity(persistenceId, from, to)
-        .takeWhile(event -> isRecord || event.index() <= last);
+    boolean isRetentionEntity = EntityKind.of(persistenceId) == EntityKind.HISTORY;
+    return fullLog
+        .streamEntity(persistenceId, from, to)
+        .takeWhile(event -> isRetentionEntity || event.index() <= lastVisibleIndex);
   }
 
   @Override
@@ -116,7 +120,7 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
   }
 
   /** Decodes Skep's events without an actor system. */
-  private static final class OwnPayloads implements PayloadCodec {
+  private static final class DecodeOnlyCodec implements PayloadCodec {
     @Override
     public Encoded encode(Object payload) {
       throw new UnsupportedOperationException("an archive gets no new events");

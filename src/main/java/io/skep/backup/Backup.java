@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
  * href="https://age-encryption.org/v1">age</a>, so the host that writes it needs only a public key.
  * Inside is a gzipped sequence of CBOR values: a {@link Header}, then each {@link CopiedEvent}.
  */
-final class Backup implements PastSource {
+final class Backup implements RestoreSource {
   /** Allows long strings: the header's key tree is one, and grows with each removed secret. */
   private static final StreamReadConstraints LIMITS =
-      StreamReadConstraints.builder().maxStringLength(NodeKeys.Shared.MOST_BYTES).build();
+      StreamReadConstraints.builder().maxStringLength(NodeKeys.Shared.MAX_BYTES).build();
 
   static final ObjectMapper CBOR =
       CBORMapper.builder(CBORFactory.builder().streamReadConstraints(LIMITS).build())
@@ -98,14 +98,14 @@ final class Backup implements PastSource {
   /**
    * Writes a backup to a file that does not exist.
    *
-   * @param check runs before each batch of events, and aborts the backup by throwing
+   * @param abortCheck runs before each batch of events, and aborts the backup by throwing
    */
   static void write(
       Path file,
       List<RecipientStanzaWriter> recipients,
       Header header,
       EventSource events,
-      Runnable check)
+      Runnable abortCheck)
       throws IOException {
     try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -117,15 +117,18 @@ final class Backup implements PastSource {
                             new StandardEncryptingChannelFactory()
                                 .newEncryptingChannel(channel, recipients))))) {
       out.write(header);
-      for (long done = 0; done < header.events(); ) {
-        check.run();
-        List<CopiedEvent> next =
-            events.after(done).stream().filter(event -> event.index() <= header.events()).toList();
-        if (next.isEmpty()) {
-          throw new IOException("event " + (done + 1) + " is not on this manager's disk yet");
+      for (long lastWritten = 0; lastWritten < header.events(); ) {
+        abortCheck.run();
+        List<CopiedEvent> batch =
+            events.readAfter(lastWritten).stream()
+                .filter(event -> event.index() <= header.events())
+                .toList();
+        if (batch.isEmpty()) {
+          throw new IOException(
+              "event " + (lastWritten + 1) + " is not on this manager's disk yet");
         }
-        out.writeAll(next);
-        done = next.getLast().index();
+        out.writeAll(batch);
+        lastWritten = batch.getLast().index();
       }
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot encrypt: " + e.getMessage(), e);
@@ -135,7 +138,7 @@ final class Backup implements PastSource {
   private JsonParser decrypt(FileChannel channel) throws IOException {
     try {
       return CBOR.createParser(new GZIPInputStream(AgeStreams.decrypting(channel, keys)));
-    } catch (AgeStreams.WrongKey e) {
+    } catch (AgeStreams.WrongKeyException e) {
       throw new StartupException(
           file
               + " does not open with this key (expected: a file of 'skep backup', and its AGE-SECRET-KEY-1...)",
@@ -151,8 +154,8 @@ final class Backup implements PastSource {
   }
 
   @Override
-  public EventSource events(Config all, Path work) throws IOException {
-    TemporaryJournal journal = TemporaryJournal.create(work, header.events());
+  public EventSource events(Config config, Path workDir) throws IOException {
+    TemporaryJournal journal = TemporaryJournal.create(workDir, header.events());
     try {
       journal.target().startAt(header.startOrNone());
       read(journal.target()::add);
@@ -164,18 +167,18 @@ final class Backup implements PastSource {
   }
 
   /** Passes all events to the consumer in order, in batches. */
-  void read(Consumer<List<CopiedEvent>> to) throws IOException {
+  void read(Consumer<List<CopiedEvent>> consumer) throws IOException {
     try (FileChannel channel = FileChannel.open(file);
         JsonParser in = decrypt(channel)) {
-      new BackupContent(file, in).events(to);
+      new BackupContent(file, in).readEvents(consumer);
     }
   }
 
   @Override
-  public NodeKeys keysFor(Path restored, SecureRandom random) throws IOException {
+  public NodeKeys createKeys(Path restored, SecureRandom random) throws IOException {
     NodeKeys keys = NodeKeys.empty(restored);
     try {
-      keys.share(header.keys());
+      keys.installShared(header.keys());
     } catch (IllegalArgumentException e) {
       throw BackupContent.damaged(file, "the keys of secrets and configs cannot be read");
     }
@@ -184,7 +187,7 @@ final class Backup implements PastSource {
   }
 
   @Override
-  public List<String> output() {
+  public List<String> failedTaskOutput() {
     List<String> output = header.output();
     return output == null ? List.of() : output.stream().filter(Objects::nonNull).toList();
   }

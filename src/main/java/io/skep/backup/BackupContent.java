@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupContent {
   private static final int KEY_BYTES = 32;
-  private static final int BATCH = 1_000;
+  private static final int BATCH_SIZE = 1_000;
   private static final int BATCH_BYTES = 16 << 20;
 
   private final Path file;
@@ -37,7 +37,7 @@ final class BackupContent {
   BackupContent(Path file, JsonParser in) throws IOException {
     this.file = file;
     this.in = in;
-    this.header = next(file, in, Header.class, "the header");
+    this.header = readNext(file, in, Header.class, "the header");
     StoredFormat.requireReadable(file, header.format());
     NodeKeys.Shared keys = header.keys();
     if (keys == null || !isKey(keys.vault()) || !isKey(keys.journal()) || keys.payloads() == null) {
@@ -59,16 +59,16 @@ final class BackupContent {
   }
 
   /** Passes all events to the consumer in order, in batches. */
-  void events(Consumer<List<CopiedEvent>> to) throws IOException {
+  void readEvents(Consumer<List<CopiedEvent>> consumer) throws IOException {
     List<CopiedEvent> batch = new ArrayList<>();
     long bytes = 0;
     for (long index = 0; index < header.events(); ) {
-      CopiedEvent event = event(index + 1);
+      CopiedEvent event = readEvent(index + 1);
       index = event.index();
       batch.add(event);
       bytes += event.sealed().length;
-      if (batch.size() == BATCH || bytes >= BATCH_BYTES || index == header.events()) {
-        to.accept(List.copyOf(batch));
+      if (batch.size() == BATCH_SIZE || bytes >= BATCH_BYTES || index == header.events()) {
+        consumer.accept(List.copyOf(batch));
         batch.clear();
         bytes = 0;
       }
@@ -79,9 +79,9 @@ final class BackupContent {
     }
   }
 
-  private CopiedEvent event(long index) throws IOException {
+  private CopiedEvent readEvent(long index) throws IOException {
     String name = "event " + index + " of " + header.events();
-    CopiedEvent event = next(file, in, CopiedEvent.class, name);
+    CopiedEvent event = readNext(file, in, CopiedEvent.class, name);
     if (event.index() < index
         || event.index() > Math.max(index, header.startOrNone().index() + 1)) {
       throw damaged(file, name + " has the index " + event.index());
@@ -96,7 +96,7 @@ final class BackupContent {
     return event;
   }
 
-  private static <T> T next(Path file, JsonParser in, Class<T> type, String name)
+  private static <T> T readNext(Path file, JsonParser in, Class<T> type, String name)
       throws IOException {
     if (!read(file, name, () -> in.nextToken() == JsonToken.START_OBJECT)) {
       throw damaged(file, name + " is missing");
@@ -104,21 +104,21 @@ final class BackupContent {
     return read(file, name, () -> in.readValueAs(type));
   }
 
-  private interface Reading<T> {
+  private interface IoSupplier<T> {
     T get() throws IOException;
   }
 
-  private static <T> T read(Path file, String name, Reading<T> reading) throws IOException {
+  private static <T> T read(Path file, String name, IoSupplier<T> supplier) throws IOException {
     try {
-      return reading.get();
+      return supplier.get();
     } catch (JacksonException | PayloadException | ZipException | EOFException e) {
       // The cause is dropped because its message could quote a key.
       throw damaged(file, name + " cannot be read");
     }
   }
 
-  static StartupException damaged(Path file, String what) {
+  static StartupException damaged(Path file, String problem) {
     return new StartupException(
-        file + " is damaged: " + what + " (expected: an unchanged file of 'skep backup')");
+        file + " is damaged: " + problem + " (expected: an unchanged file of 'skep backup')");
   }
 }

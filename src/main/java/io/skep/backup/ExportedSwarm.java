@@ -36,8 +36,8 @@ import java.util.function.Supplier;
  *
  * @param cipher encrypts the events in the temporary journal, with a random key
  */
-record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSource {
-  private static final int BATCH = 1_000;
+record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSource {
+  private static final int BATCH_SIZE = 1_000;
   private static final int BATCH_BYTES = 16 << 20;
   private static final String WRITER = "export";
 
@@ -46,7 +46,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
     <T> T read(Archive.Reader<T> reader) throws IOException, ForgedException;
 
     /** Throws if the content does not match the file's name. */
-    default void check(Verified content) throws ForgedException {}
+    default void verifyName(Verified content) throws ForgedException {}
 
     static ExportFile plain(Path file) {
       return new ExportFile() {
@@ -69,8 +69,8 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
         }
 
         @Override
-        public void check(Verified content) throws ForgedException {
-          piece.requireContent(content);
+        public void verifyName(Verified content) throws ForgedException {
+          piece.requireMatches(content);
         }
       };
     }
@@ -85,7 +85,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
   /** Opens an export or, if the file is named like one, an archive file, which needs keys. */
   static ExportedSwarm of(Path file, Supplier<String> keys, SecureRandom random) {
     return of(
-        Piece.named(String.valueOf(file.getFileName()))
+        Piece.parse(String.valueOf(file.getFileName()))
             .map(
                 piece ->
                     ExportFile.of(
@@ -99,9 +99,9 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
   }
 
   @Override
-  public EventSource events(Config all, Path work) throws IOException {
+  public EventSource events(Config config, Path workDir) throws IOException {
     try {
-      return read(work);
+      return read(workDir);
     } catch (ForgedException e) {
       throw new StartupException("--export: " + e.getMessage(), e);
     }
@@ -112,14 +112,14 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
    * the file's start may have been logged after the file's last event; the events that hold that
    * snapshot are then stored beyond the journal's last index.
    */
-  TemporaryJournal read(Path work) throws IOException, ForgedException {
+  TemporaryJournal read(Path workDir) throws IOException, ForgedException {
     Verified verified = file.read(in -> ExportVerifier.verify(in, List.of(), null, (_, _) -> {}));
-    file.check(verified);
+    file.verifyName(verified);
     long last = verified.checkpoint().size();
-    TemporaryJournal journal = TemporaryJournal.create(work, last);
+    TemporaryJournal journal = TemporaryJournal.create(workDir, last);
     try {
       List<CopiedEvent> later =
-          file.read(in -> copy(in, verified.start().after(), last, journal.target()));
+          file.read(in -> copy(in, verified.start().archivedIndex(), last, journal.target()));
       journal.target().add(later);
       return journal;
     } catch (IOException | ForgedException | RuntimeException e) {
@@ -133,22 +133,22 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
       throws IOException, ForgedException {
     List<CopiedEvent> batch = new ArrayList<>();
     List<CopiedEvent> later = new ArrayList<>();
-    long[] terms = {0};
-    long[] bytes = {0};
+    long[] termCount = {0};
+    long[] batchBytes = {0};
     journal.startAt(new LogStart(after, 0));
     ExportedEvent.readAll(
         in,
         next -> {
-          CopiedEvent event = event(next, terms);
+          CopiedEvent event = toJournalEvent(next, termCount);
           (event.index() > last ? later : batch).add(event);
           if (event.index() == after + 1) {
             journal.startAt(new LogStart(after, event.writtenAt()));
           }
-          bytes[0] += event.sealed().length;
-          if (batch.size() == BATCH || bytes[0] > BATCH_BYTES) {
+          batchBytes[0] += event.sealed().length;
+          if (batch.size() == BATCH_SIZE || batchBytes[0] > BATCH_BYTES) {
             journal.add(batch);
             batch.clear();
-            bytes[0] = 0;
+            batchBytes[0] = 0;
           }
         });
     journal.add(batch);
@@ -158,13 +158,14 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
   /**
    * Converts an exported event to the journal's form.
    *
-   * @param terms a counter that gives term-opening events the sequence numbers that exports omit
+   * @param termCount a counter that gives term-opening events the sequence numbers that exports
+   *     omit
    */
-  private CopiedEvent event(ExportedEvent exported, long[] terms) {
+  private CopiedEvent toJournalEvent(ExportedEvent exported, long[] termCount) {
     EventRecord event = exported.event();
     byte[] payload = exported.payload();
-    boolean isTerm = event.entity().equals(TermOpened.PERSISTENCE_ID);
-    if (payload != null && !isTerm) {
+    boolean opensTerm = event.entity().equals(TermOpened.PERSISTENCE_ID);
+    if (payload != null && !opensTerm) {
       return CopiedEvent.sealed(
           event.index(),
           event.term(),
@@ -182,7 +183,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
         event.term(),
         event.time().toEpochMilli(),
         event.entity(),
-        isTerm ? ++terms[0] : event.number(),
+        opensTerm ? ++termCount[0] : event.number(),
         WRITER,
         "",
         event.serializer(),
@@ -193,9 +194,9 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements PastSourc
   }
 
   @Override
-  public NodeKeys keysFor(Path restored, SecureRandom random) {
+  public NodeKeys createKeys(Path restored, SecureRandom random) {
     NodeKeys keys = NodeKeys.empty(restored);
-    keys.found(random);
+    keys.createShared(random);
     return keys;
   }
 

@@ -27,7 +27,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
   /** Receives frequent progress reports. */
   public interface Progress {
     /** Reports that {@code events} of {@code total} events were copied, or compared. */
-    void at(Step step, long events, long all);
+    void report(Step step, long events, long total);
   }
 
   /** The two phases of a copy. */
@@ -35,15 +35,15 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
     COPIED("copied"),
     VERIFIED("verified");
 
-    private final String words;
+    private final String label;
 
-    Step(String words) {
-      this.words = words;
+    Step(String label) {
+      this.label = label;
     }
 
     @Override
     public String toString() {
-      return words;
+      return label;
     }
   }
 
@@ -63,42 +63,42 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
    */
   public Copied run(EventSource source, EventTarget target) {
     target.startAt(source.start());
-    for (long done = target.begun(); done < until; ) {
-      var events = next(source, done);
+    for (long lastIndex = target.lastCopiedIndex(); lastIndex < until; ) {
+      var events = nextBatch(source, lastIndex);
       target.add(
           from.equals(to)
               ? events
               : events.stream().map(event -> event.resealed(from, to)).toList());
-      done = events.getLast().index();
-      progress.at(Step.COPIED, done, until);
+      lastIndex = events.getLast().index();
+      progress.report(Step.COPIED, lastIndex, until);
     }
     return verify(source, target);
   }
 
   private Copied verify(EventSource source, EventTarget target) {
     var tree = CompactRange.empty();
-    try (var written = target.written()) {
+    try (var written = target.asSource()) {
       List<CopiedEvent> copies = List.of();
-      int at = 0;
-      for (long done = 0; done < until; ) {
-        for (var event : next(source, done)) {
-          if (at == copies.size()) {
-            copies = written.after(done);
-            at = 0;
+      int position = 0;
+      for (long lastIndex = 0; lastIndex < until; ) {
+        for (var event : nextBatch(source, lastIndex)) {
+          if (position == copies.size()) {
+            copies = written.readAfter(lastIndex);
+            position = 0;
           }
           if (copies.isEmpty()) {
             throw new CopyFailedException("event " + event.index() + " is missing in the copy");
           }
-          var leaf = leaf(copies.get(at++), to);
+          var leaf = leaf(copies.get(position++), to);
           tree.append(leaf);
           if (!leaf.equals(leaf(event, from))) {
             throw new CopyFailedException("event " + event.index() + " differs in the copy");
           }
-          done = event.index();
+          lastIndex = event.index();
         }
-        progress.at(Step.VERIFIED, done, until);
+        progress.report(Step.VERIFIED, lastIndex, until);
       }
-      if (at < copies.size() || !written.after(until).isEmpty()) {
+      if (position < copies.size() || !written.readAfter(until).isEmpty()) {
         throw new CopyFailedException("the copy has events after " + until);
       }
     }
@@ -106,11 +106,11 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
   }
 
   /** Returns the source's next batch of events, but none after {@link #until}. */
-  private List<CopiedEvent> next(EventSource source, long done) {
-    var events = source.after(done);
+  private List<CopiedEvent> nextBatch(EventSource source, long lastIndex) {
+    var events = source.readAfter(lastIndex);
     if (events.isEmpty()) {
       throw new CopyFailedException(
-          "event " + (done + 1) + " is missing (expected: all up to " + until + ")");
+          "event " + (lastIndex + 1) + " is missing (expected: all up to " + until + ")");
     }
     return events.stream().takeWhile(event -> event.index() <= until).toList();
   }

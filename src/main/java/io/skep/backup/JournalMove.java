@@ -13,7 +13,7 @@ import io.skep.journal.copy.EventTarget;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.node.DataDirectory;
 import io.skep.node.JournalKind;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.StartupException;
 import io.skep.raft.GroupConfig;
 import io.skep.raft.group.GroupStorage;
@@ -44,7 +44,7 @@ public final class JournalMove {
   /**
    * Copies all events and switches the swarm to the new journal.
    *
-   * @param all the complete configuration, including the Cassandra settings
+   * @param config the complete configuration, including the Cassandra settings
    * @param unlockKey prompts for the key if the swarm is locked
    * @throws StartupException if the daemon is running, the swarm has other managers, or it does not
    *     use the journal {@code from}
@@ -54,7 +54,7 @@ public final class JournalMove {
       Path dataDir,
       JournalKind from,
       JournalKind to,
-      Config all,
+      Config config,
       Supplier<String> unlockKey,
       JournalCopy.Progress progress)
       throws IOException {
@@ -63,26 +63,27 @@ public final class JournalMove {
     }
     StoredSwarm swarm = StoredSwarm.open(dataDir, unlockKey);
     try (DataDirectory locked = DataDirectory.lock(dataDir)) {
-      JournalMove move = new JournalMove(swarm, JournalPlace.inCassandra(all), progress);
-      move.requireUses(from);
+      JournalMove move = new JournalMove(swarm, JournalLocation.withCassandra(config), progress);
+      move.requireCurrentJournal(from);
       move.requireOnlyManager();
-      Directories.delete(JournalPlace.unfinished(locked.swarm()));
+      Directories.delete(JournalLocation.workDir(locked.swarm()));
       Copied copied = to == JournalKind.CASSANDRA ? move.toCassandra() : move.toRaft();
-      Directories.delete(JournalPlace.unfinished(locked.swarm()));
+      Directories.delete(JournalLocation.workDir(locked.swarm()));
       return copied;
     }
   }
 
-  private void requireUses(JournalKind from) {
-    boolean isInCassandra = JournalPlace.isCassandra(swarm.place());
+  private void requireCurrentJournal(JournalKind from) {
+    boolean isInCassandra = JournalLocation.isCassandra(swarm.journalLocation());
     if (isInCassandra != (from == JournalKind.CASSANDRA)) {
-      throw new StartupException("--from: the journal of this swarm is " + swarm.place());
+      throw new StartupException("--from: the journal of this swarm is " + swarm.journalLocation());
     }
   }
 
   /** Requires a single manager, because others would keep the old journal and split the swarm. */
   private void requireOnlyManager() throws IOException {
-    int managers = GroupStorage.members(group(JournalPlace.folder(swarm.folder())));
+    int managers =
+        GroupStorage.memberCount(raftGroupDir(JournalLocation.journalDir(swarm.folder())));
     if (managers > 1) {
       throw new StartupException(
           "the swarm has "
@@ -92,27 +93,28 @@ public final class JournalMove {
     }
   }
 
-  private Path group(Path journal) {
-    return GroupConfig.alone(journal.resolve("raft"), swarm.state().nodeId().value()).groupDir();
+  private Path raftGroupDir(Path journal) {
+    return GroupConfig.standalone(journal.resolve("raft"), swarm.state().nodeId().value())
+        .groupDir();
   }
 
   private Copied toCassandra() throws IOException {
-    Path journal = JournalPlace.folder(swarm.folder());
+    Path journal = JournalLocation.journalDir(swarm.folder());
     Copied copied;
-    try (EventSource source = swarm.events(cassandra, unfinished("source"));
+    try (EventSource source = swarm.events(cassandra, tempPath("source"));
         EventTarget target = CassandraKeyspace.target(cassandra, swarm.cipher())) {
       copied = copy(source, target);
     }
     // This step switches the swarm to Cassandra. An interruption after it is harmless, because the
     // old Raft journal can still serve for leader election.
-    JournalPlace.record(swarm.folder(), JournalPlace.place(cassandra));
-    Directories.delete(journal.resolve(SwarmJournal.RESERVE));
+    JournalLocation.record(swarm.folder(), JournalLocation.configured(cassandra));
+    Directories.delete(journal.resolve(SwarmJournal.RESERVE_DIRECTORY));
     Directories.move(journal, journal.resolveSibling("journal.until-" + copied.events()));
     return copied;
   }
 
   /** Throws if Cassandra has lost events, because a copy would make the loss permanent. */
-  private void requireWhole() throws IOException {
+  private void requireNoLostEvents() throws IOException {
     try (JournalRepair keyspace = KeyspaceRepair.open(swarm, cassandra)) {
       List<String> missing = keyspace.check().missing();
       if (!missing.isEmpty()) {
@@ -125,33 +127,35 @@ public final class JournalMove {
   }
 
   private Copied toRaft() throws IOException {
-    requireWhole();
-    Path journal = JournalPlace.folder(swarm.folder());
-    Path next = unfinished("target");
+    requireNoLostEvents();
+    Path journal = JournalLocation.journalDir(swarm.folder());
+    Path newJournal = tempPath("target");
     Copied copied;
-    try (EventSource source = swarm.events(cassandra, unfinished("source"));
+    try (EventSource source = swarm.events(cassandra, tempPath("source"));
         EventTarget target =
-            RaftEventTarget.create(next, swarm.state().nodeId().value(), swarm.state().raft())) {
+            RaftEventTarget.create(
+                newJournal, swarm.state().nodeId().value(), swarm.state().raft())) {
       copied = copy(source, target);
     }
     // The swarm uses Cassandra until the last step below. An interruption before it is harmless,
     // because the new Raft journal, or an empty one, can serve for leader election.
     if (Files.exists(journal)) {
-      Directories.move(journal, unfinished("elections"));
+      Directories.move(journal, tempPath("elections"));
     }
-    Directories.move(next, journal);
-    JournalPlace.record(swarm.folder(), JournalPlace.RAFT);
+    Directories.move(newJournal, journal);
+    JournalLocation.record(swarm.folder(), JournalLocation.RAFT);
     return copied;
   }
 
   private Copied copy(EventSource source, EventTarget target) throws IOException {
     PayloadCipher cipher = swarm.cipher();
-    Copied copied = new JournalCopy(source.last(), cipher, cipher, progress).run(source, target);
+    Copied copied =
+        new JournalCopy(source.lastIndex(), cipher, cipher, progress).run(source, target);
     target.complete();
     return copied;
   }
 
-  private Path unfinished(String name) throws IOException {
-    return Files.createDirectories(JournalPlace.unfinished(swarm.folder())).resolve(name);
+  private Path tempPath(String name) throws IOException {
+    return Files.createDirectories(JournalLocation.workDir(swarm.folder())).resolve(name);
   }
 }

@@ -16,7 +16,7 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.node.DataDirectory;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.StartupException;
 import io.skep.transport.ControlClient;
 import java.io.IOException;
@@ -32,37 +32,38 @@ import java.util.function.Supplier;
 
 /** Finds and repairs lost events in the Cassandra keyspace of a manager's swarm. */
 public final class KeyspaceRepair implements AutoCloseable {
-  private static final int CONNECT_MILLIS = 2_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   private final IdSource ids = new IdSource(new SecureRandom());
   private final Path dataDir;
   private final StoredSwarm swarm;
-  private final Config all;
+  private final Config config;
   private final JournalRepair keyspace;
 
   /**
    * Connects to the keyspace. The daemon may be running.
    *
-   * @param all the complete configuration, including the Cassandra settings
+   * @param config the complete configuration, including the Cassandra settings
    * @param unlockKey prompts for the key if the swarm is locked
    * @throws StartupException if the swarm's events are not in the keyspace of these settings
    */
-  public KeyspaceRepair(Path dataDir, Config all, Supplier<String> unlockKey) {
+  public KeyspaceRepair(Path dataDir, Config config, Supplier<String> unlockKey) {
     this.dataDir = dataDir;
     this.swarm = StoredSwarm.open(dataDir, unlockKey);
-    this.all = all;
-    this.keyspace = open(swarm, all);
+    this.config = config;
+    this.keyspace = open(swarm, config);
   }
 
-  static JournalRepair open(StoredSwarm swarm, Config all) {
-    if (!JournalPlace.isCassandra(swarm.place())) {
+  static JournalRepair open(StoredSwarm swarm, Config config) {
+    if (!JournalLocation.isCassandra(swarm.journalLocation())) {
       throw new StartupException(
           "the journal of this swarm is "
-              + swarm.place()
+              + swarm.journalLocation()
               + " (expected: cassandra; the built-in journal is checked at each start)");
     }
-    JournalPlace.requireSame(swarm.place(), JournalPlace.inCassandra(all));
-    return CassandraKeyspace.repair(all, swarm.cipher(), JournalPlace.folder(swarm.folder()));
+    JournalLocation.requireSame(swarm.journalLocation(), JournalLocation.withCassandra(config));
+    return CassandraKeyspace.repair(
+        config, swarm.cipher(), JournalLocation.journalDir(swarm.folder()));
   }
 
   /** Finds missing events, and changes nothing. */
@@ -91,11 +92,11 @@ public final class KeyspaceRepair implements AutoCloseable {
               + " is a backup of another swarm, or from before this one was restored (expected: one of this swarm)",
           e);
     }
-    Path work = Files.createTempDirectory(swarm.folder(), "journal.repair");
-    try (EventSource events = backup.events(all, work.resolve("backup"))) {
+    Path workDir = Files.createTempDirectory(swarm.folder(), "journal.repair");
+    try (EventSource events = backup.events(config, workDir.resolve("backup"))) {
       return keyspace.refill(events);
     } finally {
-      Directories.delete(work);
+      Directories.delete(workDir);
     }
   }
 
@@ -107,33 +108,37 @@ public final class KeyspaceRepair implements AutoCloseable {
    * @throws StartupException if the daemon is running, or if another manager is running and may
    *     still have the events
    */
-  public List<Path> acceptLoss(JournalRepair.Findings found, Instant now, Principal user)
+  public List<Path> acceptLoss(JournalRepair.Findings findings, Instant now, Principal user)
       throws IOException {
     try (DataDirectory _ = DataDirectory.lock(dataDir)) {
-      if (!found.replaced()) {
+      if (!findings.replaced()) {
         requireOthersStopped();
       }
-      List<Path> aside = new ArrayList<>();
+      List<Path> movedAside = new ArrayList<>();
       keyspace
           .acceptLoss(
               swarm.state().nodeId().value(),
               now,
-              (log, lost, shared) -> {
-                String words = "skep journal repair --accept-loss: " + String.join("; ", lost);
-                return branch(log, shared, new Meta(now, user, Cause.command(ids.next(), words)));
+              (log, lost, lastSharedIndex) -> {
+                String description =
+                    "skep journal repair --accept-loss: " + String.join("; ", lost);
+                return branchEvents(
+                    log,
+                    lastSharedIndex,
+                    new Meta(now, user, Cause.command(ids.next(), description)));
               })
-          .ifPresent(aside::add);
+          .ifPresent(movedAside::add);
       Path tree = swarm.folder().resolve("tree");
       if (Files.exists(tree)) {
-        aside.add(Files.move(tree, tree.resolveSibling("tree.lost-" + now.toEpochMilli())));
+        movedAside.add(Files.move(tree, tree.resolveSibling("tree.lost-" + now.toEpochMilli())));
       }
-      return aside;
+      return movedAside;
     }
   }
 
   private void requireOthersStopped() {
     List<String> running =
-        swarm.state().managers().stream().filter(KeyspaceRepair::listens).toList();
+        swarm.state().managers().stream().filter(KeyspaceRepair::isListening).toList();
     if (!running.isEmpty()) {
       throw new StartupException(
           "nothing was given up: the managers at "
@@ -143,11 +148,12 @@ public final class KeyspaceRepair implements AutoCloseable {
     }
   }
 
-  private static boolean listens(String manager) {
+  private static boolean isListening(String manager) {
     InetSocketAddress address = ControlClient.address(manager);
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
+          new InetSocketAddress(address.getHostString(), address.getPort()),
+          CONNECT_TIMEOUT_MILLIS);
       return true;
     } catch (IOException stopped) {
       return false;
@@ -158,15 +164,16 @@ public final class KeyspaceRepair implements AutoCloseable {
    * Returns the events that start a new branch of the log after {@code lastSharedIndex}. The branch
    * gives later events new IDs, because they reuse the indexes of the lost events.
    */
-  private List<CopiedEvent> branch(EventSource log, long shared, Meta meta) {
-    PastSwarm past = PastSwarm.at(log.last(), log, swarm.cipher());
+  private List<CopiedEvent> branchEvents(EventSource log, long lastSharedIndex, Meta meta) {
+    PastSwarm past = PastSwarm.at(log.lastIndex(), log, swarm.cipher());
     OfflineCommands commands =
-        new OfflineCommands(past.last(), past.numbers(), swarm.cipher(), past.stamp(meta));
+        new OfflineCommands(
+            past.last(), past.sequenceNumbers(), swarm.cipher(), past.withClockOffset(meta));
     commands.execute(
         EntityKind.SWARM.persistenceId("swarm"),
         new ClusterDecider(),
         past.cluster(),
-        new StartBranch(new Branch(ids.next(), shared, false)));
+        new StartBranch(new Branch(ids.next(), lastSharedIndex, false)));
     return commands.events();
   }
 

@@ -7,7 +7,7 @@ import io.skep.files.Directories;
 import io.skep.journal.LogStart;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.copy.EventSource;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.NodeKeys;
 import io.skep.state.Horizon;
 import io.skep.state.LiveView;
@@ -20,7 +20,7 @@ import java.util.List;
 
 /** Writes backups on a running manager. */
 public record LiveBackup(
-    StoredSwarm stored, Config all, LiveView live, SwarmJournal journal, OutputStore output) {
+    StoredSwarm stored, Config config, LiveView live, SwarmJournal journal, OutputStore output) {
 
   /**
    * A finished backup, readable only through its stream because the file is already deleted.
@@ -28,42 +28,42 @@ public record LiveBackup(
    * @param last the index of the backup's last event
    * @param bytes the content; the caller must close it
    */
-  public record Made(long last, InputStream bytes) {}
+  public record Result(long last, InputStream bytes) {}
 
   /**
    * Writes a backup; only one may be written at a time.
    *
-   * @param stillWanted is called regularly, and throws to abort the backup
+   * @param abortCheck is called regularly, and throws to abort the backup
    * @throws IOException also if events were archived or pruned in the meantime; a retry may succeed
    */
-  public Made write(List<RecipientStanzaWriter> recipients, Runnable stillWanted)
+  public Result write(List<RecipientStanzaWriter> recipients, Runnable abortCheck)
       throws IOException {
     // Read the keys first: later, the key of a secret that the events still list may be destroyed.
-    NodeKeys.Shared keys = stored.keys().shared(JournalPlace.RAFT);
+    NodeKeys.Shared keys = stored.keys().shared(JournalLocation.RAFT);
     SwarmView view = live.current();
     long last = journal.log().lastIndex();
-    Path work = Files.createDirectories(JournalPlace.unfinished(stored.folder()));
-    try (EventSource events = stored.events(all, work.resolve("source"))) {
+    Path workDir = Files.createDirectories(JournalLocation.workDir(stored.folder()));
+    try (EventSource events = stored.events(config, workDir.resolve("source"))) {
       LogStart start = events.start();
       if (start.index() > view.horizon().archived()) {
         throw new IOException("history has moved to the archive meanwhile");
       }
-      Path file = work.resolve("backup");
+      Path file = workDir.resolve("backup");
       Backup.write(
           file,
           recipients,
           new Backup.Header(
-              view.format(), last, keys, output.exported(), start.index() == 0 ? null : start),
+              view.format(), last, keys, output.export(), start.index() == 0 ? null : start),
           events,
-          stillWanted);
+          abortCheck);
       // The horizon is the event before which history has been archived or pruned.
       Horizon horizon = live.current().horizon();
       if (horizon.index() != view.horizon().index() && !horizon.isOfArchive()) {
         throw new IOException("the retention has removed history meanwhile");
       }
-      return new Made(last, Files.newInputStream(file));
+      return new Result(last, Files.newInputStream(file));
     } finally {
-      Directories.delete(work);
+      Directories.delete(workDir);
     }
   }
 }

@@ -18,15 +18,16 @@ final class OfflineCommands {
   private static final EventSerializer SERIALIZER = new EventSerializer();
 
   private final List<CopiedEvent> events = new ArrayList<>();
-  private final Map<String, Long> numbers;
+  private final Map<String, Long> sequenceNumbers;
   private final CopiedEvent last;
   private final PayloadCipher cipher;
   private final Meta meta;
 
   /** Starts after the event {@code last}; the map holds each entity's last sequence number. */
-  OfflineCommands(CopiedEvent last, Map<String, Long> numbers, PayloadCipher cipher, Meta meta) {
+  OfflineCommands(
+      CopiedEvent last, Map<String, Long> sequenceNumbers, PayloadCipher cipher, Meta meta) {
     this.last = last;
-    this.numbers = new HashMap<>(numbers);
+    this.sequenceNumbers = new HashMap<>(sequenceNumbers);
     this.cipher = cipher;
     this.meta = meta;
   }
@@ -46,8 +47,8 @@ final class OfflineCommands {
   <C, E, S> @Nullable S execute(
       String persistenceId, Decider<C, E, S> decider, @Nullable S state, C command) {
     return switch (decider.decide(state, command)) {
-      case Decision.Refused<E>(var why) ->
-          throw new IllegalStateException(persistenceId + " refuses " + command + ": " + why);
+      case Decision.Refused<E>(var reason) ->
+          throw new IllegalStateException(persistenceId + " refuses " + command + ": " + reason);
       case Decision.Accepted<E>(var decided) -> {
         S next = state;
         for (E event : decided) {
@@ -60,7 +61,7 @@ final class OfflineCommands {
   }
 
   private void add(String persistenceId, Recorded<?> recorded) {
-    long number = numbers.merge(persistenceId, 1L, Long::sum);
+    long number = sequenceNumbers.merge(persistenceId, 1L, Long::sum);
     events.add(
         CopiedEvent.sealed(
             last.index() + events.size() + 1,

@@ -33,12 +33,15 @@ import java.util.Optional;
  * The state of a swarm as of a past event, rebuilt by replaying its log.
  *
  * @param last the last event that was replayed
- * @param numbers the last sequence number of each entity that still exists
- * @param unrecorded the events that hold the snapshot of the state at the end of the archive, if
- *     they were logged after {@code last} and so must be written again; otherwise empty
+ * @param sequenceNumbers the last sequence number of each entity that still exists
+ * @param snapshotEvents the events that hold the snapshot of the state at the end of the archive,
+ *     if they were logged after {@code last} and so must be written again; otherwise empty
  */
 record PastSwarm(
-    CopiedEvent last, SwarmView view, Map<String, Long> numbers, List<HistoryEvent> unrecorded) {
+    CopiedEvent last,
+    SwarmView view,
+    Map<String, Long> sequenceNumbers,
+    List<HistoryEvent> snapshotEvents) {
   private static final EventSerializer SERIALIZER = new EventSerializer();
 
   /**
@@ -51,16 +54,20 @@ record PastSwarm(
     long index =
         moment.matches("[0-9]{1,18}")
             ? Long.parseLong(moment)
-            : EventTimes.lastUntil(
-                after -> events.after(after).stream().limit(1).map(e -> logged(e, cipher)).toList(),
-                events.last(),
+            : EventTimes.lastIndexAt(
+                after ->
+                    events.readAfter(after).stream()
+                        .limit(1)
+                        .map(e -> toLoggedEvent(e, cipher))
+                        .toList(),
+                events.lastIndex(),
                 Instant.parse(moment));
-    if (index < 1 || index > events.last()) {
+    if (index < 1 || index > events.lastIndex()) {
       throw new StartupException(
           "--at: "
               + moment
               + " (expected: a moment in the log, which has events 1 to "
-              + events.last()
+              + events.lastIndex()
               + ")");
     }
     return index;
@@ -82,26 +89,27 @@ record PastSwarm(
         archived == 0
             ? Optional.empty()
             : Optional.of(
-                ArchiveRecord.among(
-                    eventsOf(ArchiveRecord.entity(archived), Long.MAX_VALUE, events, cipher),
+                ArchiveRecord.findIn(
+                    eventsOf(ArchiveRecord.persistenceId(archived), Long.MAX_VALUE, events, cipher),
                     archived));
     SwarmView view = record.map(it -> it.state().view()).orElseGet(SwarmView::empty);
-    HistoryReader reader = new HistoryReader(entity -> horizons(entity, index, events, cipher));
-    Map<String, Long> numbers = new HashMap<>();
+    HistoryReader reader =
+        new HistoryReader(entity -> retentionEvents(entity, index, events, cipher));
+    Map<String, Long> sequenceNumbers = new HashMap<>();
     CopiedEvent last = null;
     for (long read = 0; read < index; read = Objects.requireNonNull(last).index()) {
       List<CopiedEvent> next =
-          events.after(read).stream().takeWhile(event -> event.index() <= index).toList();
+          events.readAfter(read).stream().takeWhile(event -> event.index() <= index).toList();
       if (next.isEmpty()) {
         throw new CopyFailedException("event " + (read + 1) + " is missing");
       }
       for (CopiedEvent event : next) {
         if (event.index() > archived) {
-          view = view.applyAll(reader.read(List.of(stored(event, cipher))));
+          view = view.applyAll(reader.read(List.of(toStoredEvent(event, cipher))));
         }
-        numbers.put(event.persistenceId(), event.sequenceNr());
+        sequenceNumbers.put(event.persistenceId(), event.sequenceNr());
         if (event.index() > archived && view.isGone(event.persistenceId())) {
-          numbers.remove(event.persistenceId());
+          sequenceNumbers.remove(event.persistenceId());
         }
         last = event;
       }
@@ -109,12 +117,12 @@ record PastSwarm(
     if (last == null || view.cluster() == null) {
       throw new StartupException("--at: there was no swarm at event " + index);
     }
-    List<HistoryEvent> unrecorded =
+    List<HistoryEvent> snapshotEvents =
         record
             .filter(it -> it.events().getLast().index() > index)
-            .map(ArchiveRecord::content)
+            .map(ArchiveRecord::payloads)
             .orElse(List.of());
-    return new PastSwarm(last, view, numbers, unrecorded);
+    return new PastSwarm(last, view, sequenceNumbers, snapshotEvents);
   }
 
   /** The cluster object, which holds the swarm's spec and CA. */
@@ -131,7 +139,7 @@ record PastSwarm(
    *
    * @throws StartupException if there are none up to the index, so that the state then is unknown
    */
-  private static List<StoredEvent> horizons(
+  private static List<StoredEvent> retentionEvents(
       String entity, long index, EventSource events, PayloadCipher cipher) {
     List<StoredEvent> found = eventsOf(entity, index, events, cipher);
     if (found.isEmpty()) {
@@ -146,20 +154,20 @@ record PastSwarm(
 
   private static List<StoredEvent> eventsOf(
       String entity, long until, EventSource events, PayloadCipher cipher) {
-    return Pages.stream(() -> events.after(0), last -> events.after(last.index()))
+    return Pages.stream(() -> events.readAfter(0), last -> events.readAfter(last.index()))
         .takeWhile(event -> event.index() <= until)
         .filter(event -> event.persistenceId().equals(entity))
-        .map(event -> stored(event, cipher))
+        .map(event -> toStoredEvent(event, cipher))
         .toList();
   }
 
-  private static LoggedEvent logged(CopiedEvent event, PayloadCipher cipher) {
-    return LoggedEvents.of(stored(event, cipher));
+  private static LoggedEvent toLoggedEvent(CopiedEvent event, PayloadCipher cipher) {
+    return LoggedEvents.of(toStoredEvent(event, cipher));
   }
 
-  private static StoredEvent stored(CopiedEvent event, PayloadCipher cipher) {
+  private static StoredEvent toStoredEvent(CopiedEvent event, PayloadCipher cipher) {
     Instant time = Instant.ofEpochMilli(event.writtenAt());
-    Optional<byte[]> removed =
+    Optional<byte[]> prunedDigest =
         event.opensTerm() ? Optional.empty() : EmptiedPayload.digestIn(event.sealed());
     StoredEvent stored =
         StoredEvent.of(
@@ -168,8 +176,8 @@ record PastSwarm(
             time,
             event.persistenceId(),
             event.sequenceNr(),
-            removed.isPresent() ? "" : payload(event, cipher));
-    return removed.map(stored::emptied).orElse(stored);
+            prunedDigest.isPresent() ? "" : payload(event, cipher));
+    return prunedDigest.map(stored::emptied).orElse(stored);
   }
 
   private static Object payload(CopiedEvent event, PayloadCipher cipher) {
@@ -184,8 +192,8 @@ record PastSwarm(
   }
 
   /** Adds the swarm's clock offset as of the last event to the metadata of new events. */
-  Meta stamp(Meta meta) {
+  Meta withClockOffset(Meta meta) {
     long offset = view().clockOffset();
-    return meta.at(meta.time(), offset == 0 ? null : offset);
+    return meta.withTime(meta.time(), offset == 0 ? null : offset);
   }
 }

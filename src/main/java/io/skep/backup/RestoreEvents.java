@@ -98,7 +98,7 @@ final class RestoreEvents {
   }
 
   /** Cancels the deployments in progress, so that the swarm stays in its restored state. */
-  void stopDeployments() {
+  void cancelDeployments() {
     Deployments all = past.view().shared().deployments();
     for (DeploymentId id : new TreeSet<>(all.underWay().keySet())) {
       commands.execute(
@@ -110,7 +110,7 @@ final class RestoreEvents {
   }
 
   /** Marks the moves (of volume data between nodes) that were in progress as failed. */
-  void forgetMoves() {
+  void failMoves() {
     new TreeMap<>(past.view().shared().moves().underWay())
         .forEach(
             (id, move) ->
@@ -128,20 +128,20 @@ final class RestoreEvents {
   void suspendVolumes() {
     Volumes volumes = past.view().shared().volumes();
     for (VolumeId id : new TreeSet<>(volumes.all().keySet())) {
-      String name = EntityKind.VOLUME.persistenceId(id.value());
-      VolumeDecider ofVolume = new VolumeDecider(id.value());
+      String persistenceId = EntityKind.VOLUME.persistenceId(id.value());
+      VolumeDecider volumeDecider = new VolumeDecider(id.value());
       Volume volume =
           Objects.requireNonNull(
               commands.execute(
-                  name,
-                  ofVolume,
+                  persistenceId,
+                  volumeDecider,
                   volumes.get(id).orElseThrow(),
                   new VolumeCommand.SuspendVolume()));
       commands.execute(
-          name,
-          ofVolume,
+          persistenceId,
+          volumeDecider,
           volume,
-          new VolumeCommand.DoubtVolume(Volumes.suspects(past.view(), volume)));
+          new VolumeCommand.DoubtVolume(Volumes.possiblyAttachedHosts(past.view(), volume)));
     }
   }
 
@@ -181,7 +181,7 @@ final class RestoreEvents {
         .forEach(
             (id, node) -> {
               if (!takeOver || NodeRole.MANAGER.is(node.value().spec().role())) {
-                separate(id, node.value());
+                markDownAndDemote(id, node.value());
               }
             });
     commands.execute(
@@ -195,18 +195,18 @@ final class RestoreEvents {
             new ManagerStatus(true, Reachability.REACHABLE, state.advertised())));
   }
 
-  private void separate(NodeId id, Node node) {
-    String name = EntityKind.NODE.persistenceId(id.value());
-    NodeDecider ofNode = new NodeDecider(id.value());
+  private void markDownAndDemote(NodeId id, Node node) {
+    String persistenceId = EntityKind.NODE.persistenceId(id.value());
+    NodeDecider nodeDecider = new NodeDecider(id.value());
     NodeStatus down =
         new NodeStatus(NodeState.DOWN, NodeStatus.LEFT_BY_RESTORE, node.status().address());
-    Node left = commands.execute(name, ofNode, node, new SetNodeStatus(down));
+    Node updated = commands.execute(persistenceId, nodeDecider, node, new SetNodeStatus(down));
     if (NodeRole.MANAGER.is(node.spec().role())) {
-      left = commands.execute(name, ofNode, left, new SetManagerStatus(null));
+      updated = commands.execute(persistenceId, nodeDecider, updated, new SetManagerStatus(null));
       commands.execute(
-          name,
-          ofNode,
-          left,
+          persistenceId,
+          nodeDecider,
+          updated,
           new UpdateNode(node.spec().withRole(NodeRole.WORKER), node.revision()));
     }
   }

@@ -9,7 +9,7 @@ import io.skep.journal.PayloadCipher;
 import io.skep.journal.cassandra.CassandraKeyspace;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.raft.RaftEventSource;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.NodeKeys;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *
  * @param folder the swarm's directory within the data directory
  */
-public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements PastSource {
+public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements RestoreSource {
 
   /**
    * Reads the files of a manager.
@@ -59,9 +59,9 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
   }
 
   /** Returns where the events are stored: the built-in Raft journal or a Cassandra keyspace. */
-  String place() {
+  String journalLocation() {
     try {
-      return JournalPlace.recorded(folder);
+      return JournalLocation.recorded(folder);
     } catch (IOException e) {
       throw new StartupException(folder + ": " + e, e);
     }
@@ -73,22 +73,22 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
   }
 
   @Override
-  public EventSource events(Config all, Path work) throws IOException {
-    if (!JournalPlace.isCassandra(place())) {
-      return RaftEventSource.open(JournalPlace.folder(folder), work);
+  public EventSource events(Config config, Path workDir) throws IOException {
+    if (!JournalLocation.isCassandra(journalLocation())) {
+      return RaftEventSource.open(JournalLocation.journalDir(folder), workDir);
     }
-    JournalPlace.requireSame(place(), JournalPlace.inCassandra(all));
-    return CassandraKeyspace.source(all, cipher());
+    JournalLocation.requireSame(journalLocation(), JournalLocation.withCassandra(config));
+    return CassandraKeyspace.source(config, cipher());
   }
 
   @Override
-  public NodeKeys keysFor(Path restored, SecureRandom random) throws IOException {
+  public NodeKeys createKeys(Path restored, SecureRandom random) throws IOException {
     return keys.forRestored(restored, random);
   }
 
   @Override
-  public List<String> output() throws IOException {
-    return new OutputFiles(folder, keys.vault()).exported();
+  public List<String> failedTaskOutput() throws IOException {
+    return new OutputFiles(folder, keys.vault()).export();
   }
 
   @Override

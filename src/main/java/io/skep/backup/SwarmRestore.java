@@ -25,7 +25,7 @@ import io.skep.node.AddressUse;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import io.skep.node.FirstNode;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.NodeKeys;
 import io.skep.node.OwnAddress;
 import io.skep.node.StartupException;
@@ -59,12 +59,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SwarmRestore {
   private final SecureRandom random = new SecureRandom();
-  private final PastSource old;
+  private final RestoreSource source;
   private final PastSwarm past;
   private final Meta meta;
 
-  private SwarmRestore(PastSource old, PastSwarm past, Meta meta) {
-    this.old = old;
+  private SwarmRestore(RestoreSource source, PastSwarm past, Meta meta) {
+    this.source = source;
     this.past = past;
     this.meta = meta;
   }
@@ -123,124 +123,129 @@ public final class SwarmRestore {
   /**
    * Restores a swarm. The new directory is usable only if this method succeeds.
    *
-   * @param all the complete configuration, with the Cassandra settings if the events are there
+   * @param config the complete configuration, with the Cassandra settings if the events are there
    * @param unlockKey prompts for a backup's keys (separated by spaces) or a locked swarm's key
    * @throws StartupException if the moment is not in the log, or a directory or address cannot be
    *     used
    */
   public static Restored restore(
       Request request,
-      Config all,
+      Config config,
       Supplier<String> unlockKey,
       Meta meta,
       JournalCopy.Progress progress)
       throws IOException {
-    PastSource old =
+    RestoreSource source =
         switch (request.source()) {
           case DATA_DIRECTORY -> StoredSwarm.open(request.from(), unlockKey);
           case EXPORT -> ExportedSwarm.of(request.from(), unlockKey, new SecureRandom());
           case BACKUP -> new Backup(request.from(), unlockKey.get());
         };
     try (DataDirectory data = DataDirectory.lock(request.to())) {
-      if (SwarmState.isIn(data.swarm())) {
+      if (SwarmState.existsIn(data.swarm())) {
         throw new StartupException(
             "--to: " + request.to() + " has a swarm (expected: a new directory)");
       }
       data.dropUnfinishedSwarm(); // left by an interrupted attempt
       try {
-        return restore(old, request, all, meta, progress, data.swarm());
+        return restore(source, request, config, meta, progress, data.swarm());
       } finally {
         Directories.delete(
-            SwarmState.isIn(data.swarm()) ? JournalPlace.unfinished(data.swarm()) : data.swarm());
+            SwarmState.existsIn(data.swarm())
+                ? JournalLocation.workDir(data.swarm())
+                : data.swarm());
       }
     }
   }
 
   private static Restored restore(
-      PastSource old,
+      RestoreSource source,
       Request request,
-      Config all,
+      Config config,
       Meta meta,
       JournalCopy.Progress progress,
       Path folder)
       throws IOException {
-    Path work = Files.createDirectories(JournalPlace.unfinished(folder)).resolve("source");
-    try (EventSource events = old.events(all, work)) {
-      PayloadCipher cipher = old.cipher();
+    Path workDir = Files.createDirectories(JournalLocation.workDir(folder)).resolve("source");
+    try (EventSource events = source.events(config, workDir)) {
+      PayloadCipher cipher = source.cipher();
       long index =
           request.moment().isEmpty()
-              ? events.last()
+              ? events.lastIndex()
               : PastSwarm.indexOf(request.moment(), events, cipher);
       PastSwarm past = PastSwarm.at(index, events, cipher);
-      return new SwarmRestore(old, past, meta).create(folder, request, events, progress);
+      return new SwarmRestore(source, past, meta).create(folder, request, events, progress);
     }
   }
 
   private Restored create(
       Path folder, Request request, EventSource events, JournalCopy.Progress progress)
       throws IOException {
-    SwarmState state = state(request);
-    NodeKeys keys = old.keysFor(folder, random);
-    if (!old.hasOldKeys()) {
-      keys.destroyPayloads(encrypted());
+    SwarmState state = newManagerState(request);
+    NodeKeys keys = source.createKeys(folder, random);
+    if (!source.hasOldKeys()) {
+      keys.destroyPayloads(encryptedObjectIds());
     }
     RootCa ca = request.takeOver() ? oldCa(keys) : RootCa.create(meta.time(), random);
     FirstNode.certify(past.cluster().spec(), state, keys, ca, meta, random);
     PayloadCipher cipher = new AesGcmCipher(keys.journal().bytes());
     OfflineCommands commands =
-        new OfflineCommands(past.last(), past.numbers(), cipher, past.stamp(meta));
-    RestoreEvents appended = new RestoreEvents(past, commands, request.takeOver());
+        new OfflineCommands(
+            past.last(), past.sequenceNumbers(), cipher, past.withClockOffset(meta));
+    RestoreEvents restoreEvents = new RestoreEvents(past, commands, request.takeOver());
     List<String> stopped = List.of();
     if (!request.takeOver()) {
-      appended.replaceCa(keys.vault(), ca, old.hasOldKeys());
-      stopped = appended.stopWebhooks();
+      restoreEvents.replaceCa(keys.vault(), ca, source.hasOldKeys());
+      stopped = restoreEvents.stopWebhooks();
     }
-    appended.stopDeployments();
-    appended.forgetMoves();
-    appended.suspendVolumes();
-    appended.replaceNodes(state, request.drain());
-    past.unrecorded()
+    restoreEvents.cancelDeployments();
+    restoreEvents.failMoves();
+    restoreEvents.suspendVolumes();
+    restoreEvents.replaceNodes(state, request.drain());
+    past.snapshotEvents()
         .forEach(
             event ->
                 commands.execute(
-                    EntityKind.HISTORY.persistenceId(event.entity()),
+                    EntityKind.HISTORY.persistenceId(event.entityId()),
                     new RetentionDecider(),
                     null,
                     event));
     try (EventTarget target =
-        RaftEventTarget.create(JournalPlace.folder(folder), state.nodeId().value(), state.raft())) {
-      new JournalCopy(past.last().index(), old.cipher(), cipher, progress).run(events, target);
+        RaftEventTarget.create(
+            JournalLocation.journalDir(folder), state.nodeId().value(), state.raft())) {
+      new JournalCopy(past.last().index(), source.cipher(), cipher, progress).run(events, target);
       target.add(commands.events());
       target.complete();
     }
     new OutputFiles(folder, keys.vault())
-        .restore(old.output(), past.view(), Instant.ofEpochMilli(past.last().writtenAt()));
-    List<String> lost = lost(keys);
-    if (old.hasOldKeys()) {
+        .restore(
+            source.failedTaskOutput(), past.view(), Instant.ofEpochMilli(past.last().writtenAt()));
+    List<String> lost = findLostPayloads(keys);
+    if (source.hasOldKeys()) {
       keys.lock(past.cluster().unlockKey());
     }
     if (request.takeOver() || !request.drain()) {
-      noteFormerNodes(folder);
+      writeFormerNodes(folder);
     }
-    JournalPlace.record(folder, JournalPlace.RAFT);
-    noteAddressSources(folder, request);
+    JournalLocation.record(folder, JournalLocation.RAFT);
+    writeAddressSources(folder, request);
     state.write(folder); // last, because this file marks the directory as a complete swarm
     return new Restored(
         past.last().index(),
         Instant.ofEpochMilli(past.last().writtenAt()),
-        events.last() - past.last().index(),
+        events.lastIndex() - past.last().index(),
         past.view().services().size(),
         lost,
         stopped,
         past.view().shared().volumes().names().keySet().stream().sorted().toList(),
-        past.view().policy().ca() != null && !old.hasOldKeys());
+        past.view().policy().ca() != null && !source.hasOldKeys());
   }
 
   /**
    * Writes the old swarm's node and service IDs to a file, so that the agent can stop that swarm's
    * containers on this host. A trial restore ({@code --drain} alone) skips this step.
    */
-  private void noteFormerNodes(Path folder) throws IOException {
+  private void writeFormerNodes(Path folder) throws IOException {
     Map<String, Long> services = new HashMap<>();
     past.view()
         .services()
@@ -260,7 +265,7 @@ public final class SwarmRestore {
         AtomicFile.PUBLIC);
   }
 
-  private SwarmState state(Request request) throws IOException {
+  private SwarmState newManagerState(Request request) throws IOException {
     try {
       AdvertiseAddress.HostPort listen = AdvertiseAddress.listen(request.listen());
       return FirstNode.state(
@@ -268,32 +273,32 @@ public final class SwarmRestore {
           listen,
           AdvertiseAddress.advertise(request.advertise(), null, listen),
           null);
-    } catch (AdvertiseAddress.Unusable e) {
+    } catch (AdvertiseAddress.InvalidAddressException e) {
       String why = String.valueOf(e.getMessage());
       String hint = why.startsWith("could not") ? " - specify one with --advertise-addr" : "";
       throw new StartupException(why + hint, e);
     }
   }
 
-  private static void noteAddressSources(Path folder, Request request) throws IOException {
+  private static void writeAddressSources(Path folder, Request request) throws IOException {
     try {
       AddressSource listen = AdvertiseAddress.source(request.listen());
       boolean listensEverywhere =
-          AdvertiseAddress.isAny(AdvertiseAddress.listen(request.listen()).host());
+          AdvertiseAddress.isWildcard(AdvertiseAddress.listen(request.listen()).host());
       AddressSource advertised =
           request.advertise() == null && !listensEverywhere
               ? listen
               : AdvertiseAddress.source(request.advertise());
       new OwnAddress(folder)
-          .choose(Map.of(AddressUse.ADVERTISED, advertised, AddressUse.LISTEN, listen));
-    } catch (AdvertiseAddress.Unusable e) {
+          .recordSources(Map.of(AddressUse.ADVERTISED, advertised, AddressUse.LISTEN, listen));
+    } catch (AdvertiseAddress.InvalidAddressException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     }
   }
 
   private RootCa oldCa(NodeKeys keys) {
     Sealed key = past.cluster().caKey();
-    if (key == null || !old.hasOldKeys()) {
+    if (key == null || !source.hasOldKeys()) {
       throw new StartupException(
           "--take-over needs the key of the swarm's CA, which an export does not have, nor a swarm"
               + " with an external CA");
@@ -303,7 +308,7 @@ public final class SwarmRestore {
   }
 
   /** Returns the persistence IDs of the objects that are encrypted with keys of their own. */
-  private List<String> encrypted() {
+  private List<String> encryptedObjectIds() {
     SharedObjects shared = past.view().shared();
     return Stream.of(
             shared.secrets().keySet().stream()
@@ -317,29 +322,30 @@ public final class SwarmRestore {
   }
 
   /** Returns the names of the secrets and configs whose keys are destroyed. */
-  private List<String> lost(NodeKeys keys) throws IOException {
+  private List<String> findLostPayloads(NodeKeys keys) throws IOException {
     List<String> lost = new ArrayList<>();
-    try (SwarmSecretBox box = keys.box()) {
+    try (SwarmSecretBox box = keys.secretBox()) {
       past.view()
           .shared()
           .secrets()
-          .forEach((id, each) -> addLost(box, EntityKind.SECRET, id.value(), each, lost));
+          .forEach((id, each) -> addIfLost(box, EntityKind.SECRET, id.value(), each, lost));
       past.view()
           .shared()
           .configs()
-          .forEach((id, each) -> addLost(box, EntityKind.CONFIG, id.value(), each, lost));
+          .forEach((id, each) -> addIfLost(box, EntityKind.CONFIG, id.value(), each, lost));
     }
     return lost.stream().sorted().toList();
   }
 
-  private static void addLost(
+  private static void addIfLost(
       SwarmSecretBox box,
       EntityKind kind,
       String id,
       Versioned<SealedPayload> object,
       List<String> lost) {
-    boolean supplied = kind == EntityKind.SECRET && object.value().spec().hasDriver();
-    if (!supplied && box.payload(kind.persistenceId(id), object.value().sealed()).isEmpty()) {
+    boolean fromDriver = kind == EntityKind.SECRET && object.value().spec().hasDriver();
+    if (!fromDriver
+        && box.decryptPayload(kind.persistenceId(id), object.value().sealed()).isEmpty()) {
       lost.add(kind + " " + object.value().name());
     }
   }

@@ -11,22 +11,22 @@ import java.util.List;
 /**
  * A temporary Raft journal that gives random access to the events of a backup or export.
  *
- * @param last the index of the file's last event
+ * @param lastIndex the index of the file's last event
  */
-record TemporaryJournal(RaftEventTarget target, long last) implements EventSource {
+record TemporaryJournal(RaftEventTarget target, long lastIndex) implements EventSource {
   /** Creates the journal in a directory that must not exist, and that the caller deletes. */
-  static TemporaryJournal create(Path work, long last) throws IOException {
-    return new TemporaryJournal(RaftEventTarget.create(work, "reader", "127.0.0.1:1"), last);
+  static TemporaryJournal create(Path workDir, long last) throws IOException {
+    return new TemporaryJournal(RaftEventTarget.create(workDir, "reader", "127.0.0.1:1"), last);
   }
 
   @Override
   public LogStart start() {
-    return target.written().start();
+    return target.asSource().start();
   }
 
   @Override
-  public List<CopiedEvent> after(long index) {
-    return target.written().after(index);
+  public List<CopiedEvent> readAfter(long index) {
+    return target.asSource().readAfter(index);
   }
 
   @Override

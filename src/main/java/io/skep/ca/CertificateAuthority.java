@@ -45,7 +45,7 @@ public final class CertificateAuthority {
   public static final Duration BACKDATED = Duration.ofHours(1);
 
   private static final int SERIAL_BITS = 159;
-  private static final int LEAST_KEY_BITS = 256;
+  private static final int MIN_KEY_BITS = 256;
 
   private final X509Certificate certificate;
   private final PrivateKey key;
@@ -76,12 +76,12 @@ public final class CertificateAuthority {
    */
   public static CertificateAuthority of(
       String certificatePem, String keyPem, String intermediates) {
-    X509Certificate certificate = Pem.first(certificatePem);
+    X509Certificate certificate = Pem.firstCertificate(certificatePem);
     PrivateKey key = Pem.privateKey(keyPem);
     if (certificate.getBasicConstraints() < 0) {
       throw new PkiException("CA certificate is not a CA's (expected: CA:TRUE)");
     }
-    KeyPairs.require(certificate.getPublicKey(), key);
+    KeyPairs.requireMatch(certificate.getPublicKey(), key);
     return new CertificateAuthority(certificate, key, intermediates, new SecureRandom());
   }
 
@@ -97,23 +97,23 @@ public final class CertificateAuthority {
    * @return PEM of the node's certificate, followed by the rest of its chain
    * @throws PkiException if the request is not signed by its own key, or its key is too weak
    */
-  public String sign(String requestPem, Identity identity, Duration valid, Instant now) {
-    PublicKey publicKey = verified(requestPem);
-    Instant last = certificate.getNotAfter().toInstant();
-    Instant end = now.plus(valid);
+  public String sign(String requestPem, Identity identity, Duration validity, Instant now) {
+    PublicKey publicKey = verifiedPublicKey(requestPem);
+    Instant rootExpiry = certificate.getNotAfter().toInstant();
+    Instant end = now.plus(validity);
     X500Name subject =
         new X500NameBuilder(BCStyle.INSTANCE)
             .addRDN(BCStyle.O, identity.cluster().value())
-            .addRDN(BCStyle.OU, identity.role().unit())
+            .addRDN(BCStyle.OU, identity.role().organizationalUnit())
             .addRDN(BCStyle.CN, identity.node().value())
             .build();
     return certify(
             publicKey,
             subject,
-            names(identity),
+            subjectAltNames(identity),
             List.of(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
             now.minus(BACKDATED),
-            end.isAfter(last) ? last : end)
+            end.isAfter(rootExpiry) ? rootExpiry : end)
         + intermediates;
   }
 
@@ -134,7 +134,7 @@ public final class CertificateAuthority {
                         host))
             .toArray(GeneralName[]::new);
     return certify(
-        verified(requestPem),
+        verifiedPublicKey(requestPem),
         new X500NameBuilder(BCStyle.INSTANCE)
             .addRDN(BCStyle.OU, "skep-api")
             .addRDN(BCStyle.CN, new DERUTF8String(name))
@@ -145,20 +145,22 @@ public final class CertificateAuthority {
         end);
   }
 
-  private static PublicKey verified(String requestPem) {
+  private static PublicKey verifiedPublicKey(String requestPem) {
     try {
       JcaPKCS10CertificationRequest request =
           new JcaPKCS10CertificationRequest(Pem.request(requestPem));
-      PublicKey asked = request.getPublicKey();
-      if (!(asked instanceof ECPublicKey ec)
-          || ec.getParams().getOrder().bitLength() < LEAST_KEY_BITS) {
+      PublicKey requestedKey = request.getPublicKey();
+      if (!(requestedKey instanceof ECPublicKey ec)
+          || ec.getParams().getOrder().bitLength() < MIN_KEY_BITS) {
         throw new PkiException(
-            "certificate request: a key of " + asked.getAlgorithm() + " (expected: EC, P-256 up)");
+            "certificate request: a key of "
+                + requestedKey.getAlgorithm()
+                + " (expected: EC, P-256 up)");
       }
-      if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(asked))) {
+      if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(requestedKey))) {
         throw new PkiException("certificate request: not signed by its own key");
       }
-      return asked;
+      return requestedKey;
     } catch (GeneralSecurityException | OperatorCreationException | PKCSException e) {
       throw new PkiException("certificate request: " + e.getMessage(), e);
     }
@@ -205,10 +207,10 @@ public final class CertificateAuthority {
     }
   }
 
-  private static GeneralNames names(Identity identity) {
+  private static GeneralNames subjectAltNames(Identity identity) {
     return new GeneralNames(
         new GeneralName[] {
-          new GeneralName(GeneralName.dNSName, identity.role().unit()),
+          new GeneralName(GeneralName.dNSName, identity.role().organizationalUnit()),
           new GeneralName(GeneralName.dNSName, identity.node().value())
         });
   }

@@ -9,7 +9,8 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 
 /** Checks that an external CA signed what it was asked to sign. */
 final class CertificateCheck {
-  private static final List<String> BOTH_ENDS = List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
+  private static final List<String> SERVER_AND_CLIENT_AUTH_OIDS =
+      List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
   private CertificateCheck() {}
 
@@ -17,8 +18,9 @@ final class CertificateCheck {
    * Throws {@link PkiException} unless the chain certifies the request's key for this identity and
    * leads to a trusted root.
    */
-  static void require(String chain, String requestPem, Identity identity, String trust) {
-    X509Certificate leaf = Pem.first(chain);
+  static void requireMatchesRequest(
+      String chain, String requestPem, Identity identity, String trustedRoots) {
+    X509Certificate leaf = Pem.firstCertificate(chain);
     if (!leaf.getPublicKey().equals(key(requestPem))) {
       throw new PkiException("the external CA certified another key (expected: the request's)");
     }
@@ -29,19 +31,19 @@ final class CertificateCheck {
               + " (expected: CN="
               + identity.node()
               + ", OU="
-              + identity.role().unit()
+              + identity.role().organizationalUnit()
               + ", O="
               + identity.cluster()
               + ")");
     }
-    requireBothEnds(leaf);
-    JoinTrust.requireValid(chain, trust);
+    requireServerAndClientAuth(leaf);
+    JoinTrust.requireValid(chain, trustedRoots);
   }
 
-  private static void requireBothEnds(X509Certificate leaf) {
+  private static void requireServerAndClientAuth(X509Certificate leaf) {
     try {
       List<String> usages = leaf.getExtendedKeyUsage();
-      if (usages != null && !usages.containsAll(BOTH_ENDS)) {
+      if (usages != null && !usages.containsAll(SERVER_AND_CLIENT_AUTH_OIDS)) {
         throw new PkiException(
             "the external CA's certificate is for "
                 + usages
@@ -56,14 +58,14 @@ final class CertificateCheck {
    * Throws {@link PkiException} unless the certificate has the key of {@code rootPem} and is signed
    * by one of the roots in {@code issuersPem}.
    */
-  static void requireCrossSigned(String crossSigned, String rootPem, String by) {
-    X509Certificate certificate = Pem.first(crossSigned);
-    if (!certificate.getPublicKey().equals(Pem.first(rootPem).getPublicKey())
+  static void requireCrossSigned(String crossSigned, String rootPem, String issuersPem) {
+    X509Certificate certificate = Pem.firstCertificate(crossSigned);
+    if (!certificate.getPublicKey().equals(Pem.firstCertificate(rootPem).getPublicKey())
         || certificate.getBasicConstraints() < 0) {
       throw new PkiException(
           "the external CA did not sign the next root (expected: its key, CA:TRUE)");
     }
-    if (Pem.certificates(by).stream().noneMatch(root -> isSignedBy(certificate, root))) {
+    if (Pem.certificates(issuersPem).stream().noneMatch(root -> isSignedBy(certificate, root))) {
       throw new PkiException("x509: certificate signed by unknown authority");
     }
   }

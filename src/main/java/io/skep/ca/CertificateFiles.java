@@ -19,24 +19,24 @@ public final class CertificateFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
 
   /** PEM: the node's own certificate, followed by the rest of its chain. */
-  public static final String NODE = "swarm-node.crt";
+  public static final String NODE_CERT_FILE = "swarm-node.crt";
 
   /** PEM: the trusted roots; more than one during a root rotation. */
-  public static final String ROOTS = "swarm-root-ca.crt";
+  public static final String ROOT_CA_FILE = "swarm-root-ca.crt";
 
   private CertificateFiles() {}
 
   /** Writes the files into this directory, now and whenever the credentials are replaced. */
-  public static void keep(Path folder, Credentials credentials) {
-    write(folder, credentials.certified());
-    credentials.onReplace(() -> write(folder, credentials.certified()));
+  public static void keepUpdated(Path folder, Credentials credentials) {
+    write(folder, credentials.nodeCertificate());
+    credentials.onReplace(() -> write(folder, credentials.nodeCertificate()));
   }
 
   private static void write(Path folder, NodeCertificate nodeCertificate) {
     try {
       Files.createDirectories(folder);
-      replace(folder.resolve(NODE), nodeCertificate.chain());
-      replace(folder.resolve(ROOTS), nodeCertificate.trust());
+      replace(folder.resolve(NODE_CERT_FILE), nodeCertificate.chain());
+      replace(folder.resolve(ROOT_CA_FILE), nodeCertificate.trust());
     } catch (IOException e) {
       LOG.warn("could not update the certificate in {}: {}", folder, e.toString());
     }

@@ -18,7 +18,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
  * @param request PEM of PKCS #10
  */
 public record CertificateRequest(String key, String request) {
-  private static final X500Name NAMELESS = new X500Name("CN=swarm-node");
+  private static final X500Name PLACEHOLDER_SUBJECT = new X500Name("CN=swarm-node");
 
   /** Creates a P-256 key pair and its request. */
   public static CertificateRequest create(SecureRandom random) {
@@ -29,7 +29,7 @@ public record CertificateRequest(String key, String request) {
       return new CertificateRequest(
           Pem.ofKey(keys.getPrivate()),
           Pem.of(
-              new JcaPKCS10CertificationRequestBuilder(NAMELESS, keys.getPublic())
+              new JcaPKCS10CertificationRequestBuilder(PLACEHOLDER_SUBJECT, keys.getPublic())
                   .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))));
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IllegalStateException("ECDSA on P-256 is not available in this JDK", e);

@@ -15,7 +15,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 
 /** One immutable revision of a node's TLS key, certificate and roots, parsed from PEM. */
 final class CredentialState {
-  private static final String ALIAS = "node.";
+  private static final String ALIAS_PREFIX = "node.";
 
   private final NodeCertificate nodeCertificate;
   private final String alias;
@@ -28,12 +28,12 @@ final class CredentialState {
   /** Throws {@link PkiException} if key and certificate do not match, or are not a node's. */
   CredentialState(NodeCertificate nodeCertificate, long revision) {
     this.nodeCertificate = nodeCertificate;
-    this.alias = ALIAS + revision;
+    this.alias = ALIAS_PREFIX + revision;
     this.chain = Pem.certificates(nodeCertificate.chain());
     this.key = Pem.privateKey(nodeCertificate.key());
     this.roots = Pem.certificates(nodeCertificate.trust());
-    this.trust = trusting(roots);
-    KeyPairs.require(chain.getFirst().getPublicKey(), key);
+    this.trust = trustManagerFor(roots);
+    KeyPairs.requireMatch(chain.getFirst().getPublicKey(), key);
     this.identity =
         Identity.of(chain.getFirst())
             .orElseThrow(
@@ -44,7 +44,7 @@ final class CredentialState {
                             + " (expected: a node's)"));
   }
 
-  static X509TrustManager trusting(List<X509Certificate> roots) {
+  static X509TrustManager trustManagerFor(List<X509Certificate> roots) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
@@ -93,7 +93,7 @@ final class CredentialState {
     throw new PkiException("certificate signed by unknown authority");
   }
 
-  NodeCertificate certified() {
+  NodeCertificate nodeCertificate() {
     return nodeCertificate;
   }
 

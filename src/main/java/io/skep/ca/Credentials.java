@@ -42,9 +42,9 @@ public final class Credentials {
 
   private final KeyStoreFile keyStore;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private final LiveKeyManager keys = new LiveKeyManager(this::material, this::byAlias);
+  private final LiveKeyManager keys = new LiveKeyManager(this::currentState, this::byAlias);
 
-  private final Set<NodeId> shutOut = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> blockedNodes = ConcurrentHashMap.newKeySet();
 
   private volatile States states;
   private volatile Roster roster = Roster.UNKNOWN;
@@ -91,24 +91,25 @@ public final class Credentials {
    *     is changed then
    */
   public synchronized void replace(NodeCertificate next) {
-    States now = states;
-    CredentialState credentialState = new CredentialState(next, now.revision() + 1);
-    Identity was = now.current().identity();
-    Identity is = credentialState.identity();
-    if (!is.node().equals(was.node()) || !is.cluster().equals(was.cluster())) {
+    States before = states;
+    CredentialState credentialState = new CredentialState(next, before.revision() + 1);
+    Identity oldIdentity = before.current().identity();
+    Identity newIdentity = credentialState.identity();
+    if (!newIdentity.node().equals(oldIdentity.node())
+        || !newIdentity.cluster().equals(oldIdentity.cluster())) {
       throw new PkiException(
-          "certificate of node " + is.node() + " (expected: " + was.node() + ")");
+          "certificate of node " + newIdentity.node() + " (expected: " + oldIdentity.node() + ")");
     }
     store(next);
-    states = new States(credentialState, now.current(), now.revision() + 1);
+    states = new States(credentialState, before.current(), before.revision() + 1);
     listeners.forEach(Runnable::run);
   }
 
   /** Replaces the trusted roots (PEM); key and certificate stay. */
-  public synchronized void trust(String roots) {
-    NodeCertificate now = certified();
-    if (!now.trust().equals(roots)) {
-      replace(new NodeCertificate(now.key(), now.chain(), roots));
+  public synchronized void replaceRoots(String roots) {
+    NodeCertificate current = nodeCertificate();
+    if (!current.trust().equals(roots)) {
+      replace(new NodeCertificate(current.key(), current.chain(), roots));
     }
   }
 
@@ -125,9 +126,9 @@ public final class Credentials {
    * refused on every port from now on, whatever their certificate says. This is permanent, because
    * node IDs are never reused.
    */
-  public synchronized void learn(Roster told) {
-    shutOut(told.removed());
-    roster = told.index() < roster.index() ? roster : told;
+  public synchronized void updateRoster(Roster received) {
+    block(received.removed());
+    roster = received.index() < roster.index() ? roster : received;
   }
 
   /** The latest list of managers and removed nodes. */
@@ -136,8 +137,8 @@ public final class Credentials {
   }
 
   /** Refuses all connections with these nodes from now on. */
-  public void shutOut(Collection<NodeId> nodes) {
-    shutOut.addAll(nodes);
+  public void block(Collection<NodeId> nodes) {
+    blockedNodes.addAll(nodes);
   }
 
   /** Adds a listener that runs after each {@link #replace}, on its thread; it must not block. */
@@ -146,12 +147,12 @@ public final class Credentials {
   }
 
   public Identity identity() {
-    return material().identity();
+    return currentState().identity();
   }
 
   /** The current key, certificate and roots as PEM. Contains the private key. */
-  public NodeCertificate certified() {
-    return material().certified();
+  public NodeCertificate nodeCertificate() {
+    return currentState().nodeCertificate();
   }
 
   /**
@@ -159,7 +160,7 @@ public final class Credentials {
    * public key of its certificate's issuer.
    */
   public TlsInfo tlsInfo() {
-    return material().tlsInfo();
+    return currentState().tlsInfo();
   }
 
   /** The number of replacements so far. */
@@ -168,11 +169,11 @@ public final class Credentials {
   }
 
   public Instant notBefore() {
-    return material().leaf().getNotBefore().toInstant();
+    return currentState().leaf().getNotBefore().toInstant();
   }
 
   public Instant notAfter() {
-    return material().leaf().getNotAfter().toInstant();
+    return currentState().leaf().getNotAfter().toInstant();
   }
 
   public boolean isValidAt(Instant time) {
@@ -189,12 +190,12 @@ public final class Credentials {
    * allows. The predicate is evaluated at each handshake.
    */
   public X509ExtendedTrustManager trustManager(Predicate<Identity> allowed) {
-    return new LiveTrustManager(this::material, unlessShutOut(allowed));
+    return new LiveTrustManager(this::currentState, unlessBlocked(allowed));
   }
 
   /** Narrows a predicate to the nodes that have not been removed. */
-  public Predicate<Identity> unlessShutOut(Predicate<Identity> allowed) {
-    return peer -> !shutOut.contains(peer.node()) && allowed.test(peer);
+  public Predicate<Identity> unlessBlocked(Predicate<Identity> allowed) {
+    return peer -> !blockedNodes.contains(peer.node()) && allowed.test(peer);
   }
 
   /**
@@ -209,8 +210,8 @@ public final class Credentials {
    * Like {@link #context}, but open connections also fail as soon as the peer is removed or no
    * longer allowed. The context creates engines only, no sockets.
    */
-  public SSLContext guardedContext(Predicate<Identity> allowed) {
-    return new RevocableSslContext(context(allowed), unlessShutOut(allowed));
+  public SSLContext revocableContext(Predicate<Identity> allowed) {
+    return new RevocableSslContext(context(allowed), unlessBlocked(allowed));
   }
 
   static SSLContext context(@Nullable KeyManager keys, TrustManager trust) {
@@ -245,16 +246,16 @@ public final class Credentials {
     return engine;
   }
 
-  private CredentialState material() {
+  private CredentialState currentState() {
     return states.current();
   }
 
   private @Nullable CredentialState byAlias(String alias) {
-    States now = states;
-    if (now.current().alias().equals(alias)) {
-      return now.current();
+    States snapshot = states;
+    if (snapshot.current().alias().equals(alias)) {
+      return snapshot.current();
     }
-    CredentialState previous = now.previous();
+    CredentialState previous = snapshot.previous();
     return previous != null && previous.alias().equals(alias) ? previous : null;
   }
 }

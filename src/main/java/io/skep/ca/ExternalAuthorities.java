@@ -18,7 +18,7 @@ public interface ExternalAuthorities {
    * @param urls tried in this order
    * @param roots PEM: the server's certificate must be signed by one of them
    */
-  ExternalAuthority at(List<String> urls, String roots);
+  ExternalAuthority clientFor(List<String> urls, String roots);
 
   /** Returns a factory whose clients authenticate with these credentials. */
   static ExternalAuthorities of(Credentials credentials) {
@@ -29,22 +29,22 @@ public interface ExternalAuthorities {
    * Returns the URLs of the configured external CAs that sign with the given root.
    *
    * @param root PEM of the root to look for
-   * @param current PEM of the swarm's root, the default for external CAs that specify no
+   * @param currentRoot PEM of the swarm's root, the default for external CAs that specify no
    *     certificate
    */
-  static List<String> urls(@Nullable CaConfig config, String root, String current) {
+  static List<String> urls(@Nullable CaConfig config, String root, String currentRoot) {
     if (config == null || config.externalCas() == null) {
       return List.of();
     }
     return config.externalCas().stream()
-        .filter(each -> RootCa.isSame(root, rootOf(each, current)))
+        .filter(each -> RootCa.isSame(root, rootOf(each, currentRoot)))
         .map(ExternalCa::url)
         .filter(Objects::nonNull)
         .toList();
   }
 
-  private static String rootOf(ExternalCa external, String current) {
-    String named = external.caCert();
-    return named == null || named.isBlank() ? current : named;
+  private static String rootOf(ExternalCa external, String currentRoot) {
+    String configured = external.caCert();
+    return configured == null || configured.isBlank() ? currentRoot : configured;
   }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class ExternalAuthority {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalAuthority.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int OK = 200;
+  private static final int HTTP_OK = 200;
 
   private final Credentials credentials;
   private final List<String> urls;
@@ -59,14 +59,15 @@ public final class ExternalAuthority {
    * Certifies the key of this request for this identity. The external CA chooses the validity.
    *
    * @param intermediates PEM, appended to the certificate; may be empty
-   * @param trust PEM: the roots that nodes trust
+   * @param trustedRoots PEM: the roots that nodes trust
    * @return PEM of the certificate, followed by the rest of its chain
    * @throws SignerUnavailable if no URL gives a valid response
    * @throws PkiException if the CA refuses, or certifies something else than was requested
    */
-  public String sign(String requestPem, Identity identity, String intermediates, String trust) {
-    String chain = signed(SignRequest.node(requestPem, identity)) + intermediates;
-    CertificateCheck.require(chain, requestPem, identity, trust);
+  public String sign(
+      String requestPem, Identity identity, String intermediates, String trustedRoots) {
+    String chain = requestCertificate(SignRequest.node(requestPem, identity)) + intermediates;
+    CertificateCheck.requireMatchesRequest(chain, requestPem, identity, trustedRoots);
     return chain;
   }
 
@@ -78,7 +79,7 @@ public final class ExternalAuthority {
    * @throws PkiException if the CA refuses, or signs something other than this root
    */
   public String crossSign(String rootPem, String keyPem) {
-    String crossSigned = signed(RootRequest.of(rootPem, keyPem));
+    String crossSigned = requestCertificate(CrossSignRequest.of(rootPem, keyPem));
     CertificateCheck.requireCrossSigned(crossSigned, rootPem, roots);
     return crossSigned;
   }
@@ -87,7 +88,7 @@ public final class ExternalAuthority {
   public boolean isReachable() {
     for (String url : urls) {
       try {
-        Handshake.with(context(), address(url), TIMEOUT);
+        Handshake.perform(context(), parseUrl(url), TIMEOUT);
         return true;
       } catch (IOException | SignerUnavailable e) {
         LOG.warn("external CA {} is unreachable or invalid: {}", url, e.getMessage());
@@ -96,22 +97,22 @@ public final class ExternalAuthority {
     return false;
   }
 
-  private String signed(SignRequest request) {
-    SignerUnavailable last = new SignerUnavailable("no external CA URLs");
+  private String requestCertificate(SignRequest request) {
+    SignerUnavailable lastFailure = new SignerUnavailable("no external CA URLs");
     try {
       byte[] body = PlainJson.MAPPER.writeValueAsBytes(request);
       for (String url : urls) {
         try {
-          return certificate(post(url, body));
+          return parseCertificate(post(url, body));
         } catch (SignerUnavailable e) {
           LOG.warn("external CA {} did not sign: {}", url, e.getMessage());
-          last = e;
+          lastFailure = e;
         }
       }
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("request cannot be encoded as JSON", e);
     }
-    throw last;
+    throw lastFailure;
   }
 
   /**
@@ -123,7 +124,7 @@ public final class ExternalAuthority {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           new KeyManager[] {credentials.keyManager()},
-          new TrustManager[] {CredentialState.trusting(Pem.certificates(roots))},
+          new TrustManager[] {CredentialState.trustManagerFor(Pem.certificates(roots))},
           new SecureRandom());
       return context;
     } catch (GeneralSecurityException e) {
@@ -131,7 +132,7 @@ public final class ExternalAuthority {
     }
   }
 
-  private static URI address(String url) {
+  private static URI parseUrl(String url) {
     try {
       URI parsed = URI.create(url);
       if ("https".equals(parsed.getScheme()) && parsed.getHost() != null) {
@@ -145,14 +146,14 @@ public final class ExternalAuthority {
 
   private byte[] post(String url, byte[] body) {
     HttpRequest request =
-        HttpRequest.newBuilder(address(url))
+        HttpRequest.newBuilder(parseUrl(url))
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
             .build();
     try {
       HttpResponse<byte[]> response =
-          WebCalls.once(WebCalls.builder().sslContext(context()), request, TIMEOUT);
-      if (response.statusCode() != OK) {
+          WebCalls.sendOnce(WebCalls.builder().sslContext(context()), request, TIMEOUT);
+      if (response.statusCode() != HTTP_OK) {
         throw new SignerUnavailable(
             "unexpected status code in CSR response: "
                 + response.statusCode()
@@ -167,10 +168,10 @@ public final class ExternalAuthority {
     }
   }
 
-  private static String certificate(byte[] answer) {
+  private static String parseCertificate(byte[] body) {
     JsonNode response;
     try {
-      response = PlainJson.MAPPER.readTree(answer);
+      response = PlainJson.MAPPER.readTree(body);
     } catch (IOException e) {
       throw new SignerUnavailable("unable to parse JSON response: " + e.getMessage(), e);
     }

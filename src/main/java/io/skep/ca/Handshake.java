@@ -11,7 +11,7 @@ import javax.net.ssl.SSLSocket;
 
 /** Checks that a server is reachable and has a valid certificate. */
 final class Handshake {
-  private static final int HTTPS = 443;
+  private static final int HTTPS_PORT = 443;
 
   private Handshake() {}
 
@@ -19,9 +19,9 @@ final class Handshake {
    * Does a TLS handshake and closes the connection. Throws {@link IOException} if the handshake
    * fails or takes longer than the timeout.
    */
-  static void with(SSLContext context, URI address, Duration timeout) throws IOException {
+  static void perform(SSLContext context, URI address, Duration timeout) throws IOException {
     int millis = (int) timeout.toMillis();
-    int port = address.getPort() < 0 ? HTTPS : address.getPort();
+    int port = address.getPort() < 0 ? HTTPS_PORT : address.getPort();
     String host = address.getHost().replaceAll("[\\[\\]]", "");
     try (Socket plain = new Socket()) {
       plain.connect(new InetSocketAddress(host, port), millis);

@@ -33,7 +33,7 @@ public record Identity(ClusterId cluster, NodeId node, NodeRole role) {
     if (cluster.isEmpty() || node.isEmpty()) {
       return Optional.empty();
     }
-    return NodeRole.ofUnit(parts.getOrDefault("OU", ""))
+    return NodeRole.fromOrganizationalUnit(parts.getOrDefault("OU", ""))
         .map(role -> new Identity(new ClusterId(cluster), new NodeId(node), role));
   }
 

@@ -17,8 +17,8 @@ import java.util.Objects;
  * @param signature Base64: the signature of the certificate request by that certificate's key
  */
 public record IdentityProof(String chain, String signature) {
-  private static final String PURPOSE = "skep: certify this key for the same node\n";
-  private static final int LONGEST_CHAIN = 8;
+  private static final String SIGNATURE_PREFIX = "skep: certify this key for the same node\n";
+  private static final int MAX_CHAIN_LENGTH = 8;
 
   public IdentityProof {
     Objects.requireNonNull(chain, "chain");
@@ -26,13 +26,13 @@ public record IdentityProof(String chain, String signature) {
   }
 
   /** Signs a certificate request for a new key with the node's current key. */
-  public static IdentityProof of(NodeCertificate present, String request) {
-    PrivateKey key = Pem.privateKey(present.key());
+  public static IdentityProof of(NodeCertificate current, String request) {
+    PrivateKey key = Pem.privateKey(current.key());
     try {
       Signature signer = Signature.getInstance(KeyPairs.algorithm(key));
       signer.initSign(key);
-      signer.update(signed(request));
-      return new IdentityProof(present.chain(), Base64.getEncoder().encodeToString(signer.sign()));
+      signer.update(bytesToSign(request));
+      return new IdentityProof(current.chain(), Base64.getEncoder().encodeToString(signer.sign()));
     } catch (GeneralSecurityException e) {
       throw new PkiException("the node's key cannot sign: " + e.getMessage(), e);
     }
@@ -46,7 +46,8 @@ public record IdentityProof(String chain, String signature) {
    */
   public Identity verify(String request, String roots) {
     List<X509Certificate> certificates = Pem.certificates(chain);
-    if (certificates.size() > LONGEST_CHAIN || !leadsTo(certificates, Pem.certificates(roots))) {
+    if (certificates.size() > MAX_CHAIN_LENGTH
+        || !chainsToRoot(certificates, Pem.certificates(roots))) {
       throw new PkiException("x509: certificate signed by unknown authority");
     }
     X509Certificate leaf = certificates.getFirst();
@@ -56,7 +57,7 @@ public record IdentityProof(String chain, String signature) {
     return Identity.of(leaf).orElseThrow(() -> new PkiException("certificate is not a node's"));
   }
 
-  private static boolean leadsTo(List<X509Certificate> chain, List<X509Certificate> roots) {
+  private static boolean chainsToRoot(List<X509Certificate> chain, List<X509Certificate> roots) {
     X509Certificate first = chain.getFirst();
     if (roots.stream().anyMatch(root -> CertificateCheck.isSignedBy(first, root))) {
       return true;
@@ -64,21 +65,21 @@ public record IdentityProof(String chain, String signature) {
     return chain.size() > 1
         && chain.get(1).getBasicConstraints() >= 0
         && CertificateCheck.isSignedBy(first, chain.get(1))
-        && leadsTo(chain.subList(1, chain.size()), roots);
+        && chainsToRoot(chain.subList(1, chain.size()), roots);
   }
 
   private boolean isSignedWith(X509Certificate certificate, String request) {
     try {
       Signature verifier = Signature.getInstance(KeyPairs.algorithm(certificate.getPublicKey()));
       verifier.initVerify(certificate.getPublicKey());
-      verifier.update(signed(request));
+      verifier.update(bytesToSign(request));
       return verifier.verify(Base64.getDecoder().decode(signature));
     } catch (GeneralSecurityException | IllegalArgumentException malformed) {
       return false;
     }
   }
 
-  private static byte[] signed(String request) {
-    return (PURPOSE + request).getBytes(StandardCharsets.UTF_8);
+  private static byte[] bytesToSign(String request) {
+    return (SIGNATURE_PREFIX + request).getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -22,7 +22,7 @@ public final class JoinToken {
   private static final int SECRET_BYTES = 16;
   private static final int BASE = 36;
   private static final int HEX = 16;
-  private static final Pattern FORM =
+  private static final Pattern TOKEN_PATTERN =
       Pattern.compile("SWMTKN-1-([0-9a-z]{" + DIGEST_WIDTH + "})-[0-9a-z]{" + SECRET_WIDTH + "}");
 
   private final String text;
@@ -45,14 +45,14 @@ public final class JoinToken {
 
   /** Parses a token; empty if the text is not a join token. */
   public static Optional<JoinToken> parse(String text) {
-    Matcher form = FORM.matcher(text.trim());
-    if (!form.matches()) {
+    Matcher matcher = TOKEN_PATTERN.matcher(text.trim());
+    if (!matcher.matches()) {
       return Optional.empty();
     }
-    BigInteger digest = new BigInteger(form.group(1), BASE);
+    BigInteger digest = new BigInteger(matcher.group(1), BASE);
     return digest.bitLength() > DIGEST_BYTES * Byte.SIZE
         ? Optional.empty()
-        : Optional.of(new JoinToken(form.group(), hex(digest)));
+        : Optional.of(new JoinToken(matcher.group(), hex(digest)));
   }
 
   /**
@@ -60,8 +60,8 @@ public final class JoinToken {
    * with both tokens, in constant time, so that the duration reveals nothing.
    */
   public static Optional<NodeRole> role(String presented, String worker, String manager) {
-    boolean isWorker = same(presented, worker);
-    boolean isManager = same(presented, manager);
+    boolean isWorker = constantTimeEquals(presented, worker);
+    boolean isManager = constantTimeEquals(presented, manager);
     if (isManager) {
       return Optional.of(NodeRole.MANAGER);
     }
@@ -69,7 +69,7 @@ public final class JoinToken {
   }
 
   /** Compares two secrets in a time that depends on their lengths only. */
-  public static boolean same(String one, String other) {
+  public static boolean constantTimeEquals(String one, String other) {
     return MessageDigest.isEqual(
         one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
   }
@@ -90,8 +90,8 @@ public final class JoinToken {
   }
 
   /** Whether the token was created for this root certificate (PEM). */
-  public boolean fits(String rootCertificate) {
-    return same(digest, HexFormat.of().formatHex(Sha256.of(rootCertificate)));
+  public boolean matchesRoot(String rootCertificate) {
+    return constantTimeEquals(digest, HexFormat.of().formatHex(Sha256.of(rootCertificate)));
   }
 
   private static String hex(BigInteger digest) {

@@ -17,12 +17,12 @@ public final class JoinTrust {
    * the digest in the join token before anything secret is sent.
    */
   public static SSLContext unverified() {
-    return Credentials.context(null, new Anybody());
+    return Credentials.context(null, new TrustAnyServer());
   }
 
   /** Accepts managers whose certificate leads to one of these roots (PEM). */
   public static SSLContext managersOf(String roots) {
-    return Credentials.context(null, new Managers(Pem.certificates(roots)));
+    return Credentials.context(null, new TrustManagersOnly(Pem.certificates(roots)));
   }
 
   /**
@@ -34,18 +34,19 @@ public final class JoinTrust {
   public static void requireValid(String chain, String roots) {
     X509Certificate[] certificates = Pem.certificates(chain).toArray(X509Certificate[]::new);
     try {
-      CredentialState.trusting(Pem.certificates(roots)).checkServerTrusted(certificates, "UNKNOWN");
+      CredentialState.trustManagerFor(Pem.certificates(roots))
+          .checkServerTrusted(certificates, "UNKNOWN");
     } catch (CertificateException e) {
-      CertificateException told = X509Errors.of(e, certificates);
-      throw new PkiException(String.valueOf(told.getMessage()), told);
+      CertificateException translated = X509Errors.of(e, certificates);
+      throw new PkiException(String.valueOf(translated.getMessage()), translated);
     }
   }
 
-  private static final class Managers implements X509TrustManager {
+  private static final class TrustManagersOnly implements X509TrustManager {
     private final X509TrustManager roots;
 
-    Managers(List<X509Certificate> roots) {
-      this.roots = CredentialState.trusting(roots);
+    TrustManagersOnly(List<X509Certificate> roots) {
+      this.roots = CredentialState.trustManagerFor(roots);
     }
 
     @Override
@@ -74,7 +75,7 @@ public final class JoinTrust {
     }
   }
 
-  private static final class Anybody implements X509TrustManager {
+  private static final class TrustAnyServer implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
         throws CertificateException {

@@ -22,7 +22,7 @@ final class KeyPairs {
    * Throws {@link PkiException} if the keys do not match. Signs with one and verifies with the
    * other.
    */
-  static void require(PublicKey publicKey, PrivateKey key) {
+  static void requireMatch(PublicKey publicKey, PrivateKey key) {
     MessageDigest digest = Sha256.newDigest();
     digest.update(publicKey.getEncoded());
     byte[] pair = digest.digest(key.getEncoded());

@@ -37,30 +37,30 @@ public final class KeyStoreFile {
   /** The entry with the key with which a manager signs checkpoints of its log. */
   public static final String SIGNER = "signer";
 
-  public static final String FILE = "chest.json";
+  public static final String FILE_NAME = "chest.json";
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final Path file;
   private final Map<String, byte[]> entries;
-  private @Nullable UnlockKey lock;
+  private @Nullable UnlockKey unlockKey;
 
-  private KeyStoreFile(Path file, Map<String, byte[]> entries, @Nullable UnlockKey lock) {
+  private KeyStoreFile(Path file, Map<String, byte[]> entries, @Nullable UnlockKey unlockKey) {
     this.file = file;
     this.entries = new TreeMap<>(entries);
-    this.lock = lock;
+    this.unlockKey = unlockKey;
   }
 
   /** The file's JSON: the entries in plain text or, if locked, encrypted; never both. */
   private record Form(@Nullable Map<String, byte[]> open, @Nullable Sealed sealed) {}
 
   public static boolean exists(Path folder) {
-    return Files.exists(folder.resolve(FILE));
+    return Files.exists(folder.resolve(FILE_NAME));
   }
 
   /** Whether the key store in this directory needs an unlock key; false if there is none. */
   public static boolean isLocked(Path folder) {
-    return exists(folder) && form(folder.resolve(FILE)).sealed() != null;
+    return exists(folder) && readFile(folder.resolve(FILE_NAME)).sealed() != null;
   }
 
   /**
@@ -69,11 +69,11 @@ public final class KeyStoreFile {
    * @throws PkiException if it is locked
    */
   public static KeyStoreFile open(Path folder) {
-    Path file = folder.resolve(FILE);
+    Path file = folder.resolve(FILE_NAME);
     if (!Files.exists(file)) {
       return new KeyStoreFile(file, Map.of(), null);
     }
-    Map<String, byte[]> open = form(file).open();
+    Map<String, byte[]> open = readFile(file).open();
     if (open == null) {
       throw new PkiException(file + ": locked (expected: an unlock key)");
     }
@@ -86,13 +86,13 @@ public final class KeyStoreFile {
    * @throws PkiException with Docker's message if the key is wrong; the API answers 401
    */
   public static KeyStoreFile unlock(Path folder, UnlockKey key) {
-    Path file = folder.resolve(FILE);
-    Sealed sealed = form(file).sealed();
+    Path file = folder.resolve(FILE_NAME);
+    Sealed sealed = readFile(file).sealed();
     if (sealed == null) {
       return open(folder);
     }
     try {
-      byte[] plain = key.vault().open(sealed).getBytes(StandardCharsets.UTF_8);
+      byte[] plain = key.cipher().open(sealed).getBytes(StandardCharsets.UTF_8);
       return new KeyStoreFile(file, MAPPER.readValue(plain, new TypeReference<>() {}), key);
     } catch (IllegalStateException wrongKey) {
       throw new PkiException("swarm could not be unlocked: invalid key provided", wrongKey);
@@ -101,7 +101,7 @@ public final class KeyStoreFile {
     }
   }
 
-  private static Form form(Path file) {
+  private static Form readFile(Path file) {
     try {
       Form form = MAPPER.readValue(Files.readAllBytes(file), Form.class);
       if (form == null || (form.open() == null && form.sealed() == null)) {
@@ -122,7 +122,7 @@ public final class KeyStoreFile {
   public synchronized void write(String name, byte[] value) {
     Map<String, byte[]> next = new TreeMap<>(entries);
     next.put(name, value.clone());
-    store(next, lock);
+    store(next, unlockKey);
     entries.put(name, value.clone());
   }
 
@@ -130,7 +130,7 @@ public final class KeyStoreFile {
   public synchronized void remove(String name) {
     Map<String, byte[]> next = new TreeMap<>(entries);
     if (next.remove(name) != null) {
-      store(next, lock);
+      store(next, unlockKey);
       entries.remove(name);
     }
   }
@@ -138,15 +138,15 @@ public final class KeyStoreFile {
   /** Encrypts the file with this key from now on; null stores it unencrypted. */
   public synchronized void lockWith(@Nullable UnlockKey key) {
     store(entries, key);
-    lock = key;
+    unlockKey = key;
   }
 
-  private void store(Map<String, byte[]> all, @Nullable UnlockKey key) {
+  private void store(Map<String, byte[]> newEntries, @Nullable UnlockKey key) {
     try {
       Form form =
           key == null
-              ? new Form(all, null)
-              : new Form(null, key.vault().seal(MAPPER.writeValueAsString(all)));
+              ? new Form(newEntries, null)
+              : new Form(null, key.cipher().seal(MAPPER.writeValueAsString(newEntries)));
       Files.createDirectories(Directories.parent(file));
       AtomicFile.replace(file, MAPPER.writeValueAsBytes(form), AtomicFile.PRIVATE);
     } catch (IOException e) {

@@ -34,18 +34,18 @@ final class KeyTree {
   private static final int DEPTH = 64;
   private static final int KEY_BYTES = 32;
   private static final int NODE_BYTES = 1 + Long.BYTES + KEY_BYTES;
-  private static final byte LEAF = 2;
+  private static final byte LEAF_KEY_LABEL = 2;
 
   /** The position of a tree node: its depth, and the path from the root in the highest bits. */
-  private record Place(int depth, long way) {
+  private record Position(int depth, long path) {
 
     /** The ancestor of a leaf at the given depth. */
-    static Place above(long leaf, int depth) {
-      return new Place(depth, depth == 0 ? 0 : leaf >>> (DEPTH - depth) << (DEPTH - depth));
+    static Position ancestorOf(long leaf, int depth) {
+      return new Position(depth, depth == 0 ? 0 : leaf >>> (DEPTH - depth) << (DEPTH - depth));
     }
   }
 
-  private final Map<Place, byte[]> kept = new HashMap<>();
+  private final Map<Position, byte[]> storedNodes = new HashMap<>();
 
   private KeyTree() {}
 
@@ -53,7 +53,7 @@ final class KeyTree {
     byte[] root = new byte[KEY_BYTES];
     random.nextBytes(root);
     KeyTree tree = new KeyTree();
-    tree.kept.put(Place.above(0, 0), root);
+    tree.storedNodes.put(Position.ancestorOf(0, 0), root);
     return tree;
   }
 
@@ -69,31 +69,31 @@ final class KeyTree {
     KeyTree tree = new KeyTree();
     ByteBuffer in = ByteBuffer.wrap(bytes);
     while (in.hasRemaining()) {
-      Place place = new Place(in.get(), in.getLong());
+      Position position = new Position(in.get(), in.getLong());
       byte[] key = new byte[KEY_BYTES];
       in.get(key);
-      tree.kept.put(place, key);
+      tree.storedNodes.put(position, key);
     }
     return tree;
   }
 
   /** Serializes all stored nodes. They give access to every key that is not destroyed. */
   byte[] toBytes() {
-    return bytes(kept.entrySet());
+    return bytes(storedNodes.entrySet());
   }
 
   /** Returns {@link #toBytes} as base64 chunks. A full chunk (300 nodes) needs no padding. */
   Iterator<byte[]> toBase64() {
-    return kept.entrySet().stream()
+    return storedNodes.entrySet().stream()
         .gather(Gatherers.windowFixed(300))
         .map(nodes -> Base64.getEncoder().encode(bytes(nodes)))
         .iterator();
   }
 
-  private static byte[] bytes(Collection<Map.Entry<Place, byte[]>> nodes) {
+  private static byte[] bytes(Collection<Map.Entry<Position, byte[]>> nodes) {
     ByteBuffer out = ByteBuffer.allocate(nodes.size() * NODE_BYTES);
-    for (Map.Entry<Place, byte[]> node : nodes) {
-      out.put((byte) node.getKey().depth()).putLong(node.getKey().way()).put(node.getValue());
+    for (Map.Entry<Position, byte[]> node : nodes) {
+      out.put((byte) node.getKey().depth()).putLong(node.getKey().path()).put(node.getValue());
     }
     return out.array();
   }
@@ -101,31 +101,31 @@ final class KeyTree {
   /** The key of a name; empty if it was destroyed. */
   Optional<byte[]> key(String name) {
     long leaf = leaf(name);
-    Place from = keptAbove(leaf);
-    if (from == null) {
+    Position ancestor = storedAncestor(leaf);
+    if (ancestor == null) {
       return Optional.empty();
     }
-    byte[] key = node(from);
-    for (int depth = from.depth(); depth < DEPTH; depth++) {
+    byte[] key = storedKey(ancestor);
+    for (int depth = ancestor.depth(); depth < DEPTH; depth++) {
       key = derive(key, bit(leaf, depth));
     }
-    return Optional.of(derive(key, LEAF));
+    return Optional.of(derive(key, LEAF_KEY_LABEL));
   }
 
   /** Destroys the key of a name; returns false if it was already destroyed. */
   boolean destroy(String name) {
     long leaf = leaf(name);
-    Place from = keptAbove(leaf);
-    if (from == null) {
+    Position ancestor = storedAncestor(leaf);
+    if (ancestor == null) {
       return false;
     }
-    byte[] key = node(from);
-    kept.remove(from);
-    for (int depth = from.depth(); depth < DEPTH; depth++) {
-      byte way = bit(leaf, depth);
-      long beside = leaf ^ 1L << (DEPTH - 1 - depth);
-      kept.put(Place.above(beside, depth + 1), derive(key, (byte) (1 - way)));
-      byte[] next = derive(key, way);
+    byte[] key = storedKey(ancestor);
+    storedNodes.remove(ancestor);
+    for (int depth = ancestor.depth(); depth < DEPTH; depth++) {
+      byte direction = bit(leaf, depth);
+      long sibling = leaf ^ 1L << (DEPTH - 1 - depth);
+      storedNodes.put(Position.ancestorOf(sibling, depth + 1), derive(key, (byte) (1 - direction)));
+      byte[] next = derive(key, direction);
       Arrays.fill(key, (byte) 0);
       key = next;
     }
@@ -133,15 +133,15 @@ final class KeyTree {
     return true;
   }
 
-  private byte[] node(Place place) {
-    return Objects.requireNonNull(kept.get(place), "a node that is kept");
+  private byte[] storedKey(Position position) {
+    return Objects.requireNonNull(storedNodes.get(position), "a node that is kept");
   }
 
-  private @Nullable Place keptAbove(long leaf) {
+  private @Nullable Position storedAncestor(long leaf) {
     for (int depth = DEPTH; depth >= 0; depth--) {
-      Place place = Place.above(leaf, depth);
-      if (kept.containsKey(place)) {
-        return place;
+      Position position = Position.ancestorOf(leaf, depth);
+      if (storedNodes.containsKey(position)) {
+        return position;
       }
     }
     return null;
@@ -155,11 +155,11 @@ final class KeyTree {
     return ByteBuffer.wrap(Sha256.of(name)).getLong();
   }
 
-  private static byte[] derive(byte[] key, byte way) {
+  private static byte[] derive(byte[] key, byte direction) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
-      return mac.doFinal(new byte[] {way});
+      return mac.doFinal(new byte[] {direction});
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("HmacSHA256 is not available in this JDK", e);
     }

@@ -61,9 +61,11 @@ final class LiveKeyManager extends X509ExtendedKeyManager {
 
   private @Nullable String choose(String... keyTypes) {
     CredentialState credentialState = current.get();
-    String mine = credentialState.key().getAlgorithm();
+    String ownAlgorithm = credentialState.key().getAlgorithm();
     for (String type : keyTypes) {
-      if (type.equals(mine) || type.startsWith(mine + "_") || type.equals("UNKNOWN")) {
+      if (type.equals(ownAlgorithm)
+          || type.startsWith(ownAlgorithm + "_")
+          || type.equals("UNKNOWN")) {
         return credentialState.alias();
       }
     }

@@ -38,7 +38,7 @@ public final class PayloadKeys {
   private final KeyTree tree;
 
   /** Held to change or save the tree. Readers lock {@code this}, so they never wait for I/O. */
-  private final Object writing = new Object();
+  private final Object writeLock = new Object();
 
   /** Whether the file may still contain destroyed keys. */
   private boolean unsaved;
@@ -59,9 +59,9 @@ public final class PayloadKeys {
   public static PayloadKeys open(Path file, SecretCipher secretCipher) throws IOException {
     SecureRandom random = new SecureRandom();
     if (Files.notExists(file)) {
-      PayloadKeys made = new PayloadKeys(file, secretCipher, random, KeyTree.create(random));
-      made.save();
-      return made;
+      PayloadKeys created = new PayloadKeys(file, secretCipher, random, KeyTree.create(random));
+      created.save();
+      return created;
     }
     wipeOld(file);
     Sealed sealed = new Sealed(Files.readString(file, StandardCharsets.US_ASCII));
@@ -69,9 +69,7 @@ public final class PayloadKeys {
     return new PayloadKeys(file, secretCipher, random, KeyTree.of(bytes));
   }
 
-  /**
-   * Installs the keys that another manager has {@link #exported}; call this before {@link #open}.
-   */
+  /** Installs the keys that another manager has {@link #export}; call this before {@link #open}. */
   public static void install(Path file, SecretCipher secretCipher, String exported)
       throws IOException {
     KeyTree tree = KeyTree.of(Base64.getDecoder().decode(exported));
@@ -81,21 +79,22 @@ public final class PayloadKeys {
   /**
    * All keys that are not destroyed, as base64. Only to be sent to new managers, over mutual TLS.
    */
-  public synchronized String exported() {
+  public synchronized String export() {
     return Base64.getEncoder().encodeToString(tree.toBytes());
   }
 
   /**
    * Encrypts a payload.
    *
-   * @param object the kind and id of the object that the payload belongs to
+   * @param objectId the kind and id of the object that the payload belongs to
    * @throws IllegalStateException if the object's key was destroyed: ids are never reused
    */
-  public SealedBytes seal(String object, byte[] payload) {
+  public SealedBytes seal(String objectId, byte[] payload) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
-    byte[] key = key(object).orElseThrow(() -> new IllegalStateException(object + " was removed"));
-    byte[] sealed = run(Cipher.ENCRYPT_MODE, key, nonce, object, payload);
+    byte[] key =
+        key(objectId).orElseThrow(() -> new IllegalStateException(objectId + " was removed"));
+    byte[] sealed = crypt(Cipher.ENCRYPT_MODE, key, nonce, objectId, payload);
     return new SealedBytes(
         ByteBuffer.allocate(nonce.length + sealed.length).put(nonce).put(sealed).array());
   }
@@ -105,17 +104,17 @@ public final class PayloadKeys {
    *
    * @throws IllegalStateException if the payload belongs to another object or was modified
    */
-  public Optional<byte[]> open(String object, SealedBytes sealed) {
+  public Optional<byte[]> open(String objectId, SealedBytes sealed) {
     ByteBuffer in = ByteBuffer.wrap(sealed.bytes());
     byte[] nonce = new byte[NONCE_BYTES];
     in.get(nonce);
     byte[] rest = new byte[in.remaining()];
     in.get(rest);
-    return key(object).map(key -> run(Cipher.DECRYPT_MODE, key, nonce, object, rest));
+    return key(objectId).map(key -> crypt(Cipher.DECRYPT_MODE, key, nonce, objectId, rest));
   }
 
-  private synchronized Optional<byte[]> key(String object) {
-    return tree.key(object);
+  private synchronized Optional<byte[]> key(String objectId) {
+    return tree.key(objectId);
   }
 
   /**
@@ -125,17 +124,17 @@ public final class PayloadKeys {
    * @throws IOException if the file could not be written and still has the keys; they are gone from
    *     memory even then
    */
-  public void destroy(Collection<String> objects) throws IOException {
-    forget(objects);
+  public void destroy(Collection<String> objectIds) throws IOException {
+    destroyInMemory(objectIds);
     flush();
   }
 
   /** Destroys keys in memory; the file has them until {@link #flush}. */
-  public void forget(Collection<String> objects) {
-    synchronized (writing) {
-      for (String object : objects) {
+  public void destroyInMemory(Collection<String> objectIds) {
+    synchronized (writeLock) {
+      for (String objectId : objectIds) {
         synchronized (this) {
-          unsaved |= tree.destroy(object);
+          unsaved |= tree.destroy(objectId);
         }
       }
     }
@@ -143,7 +142,7 @@ public final class PayloadKeys {
 
   /** Rewrites the file if it still contains keys that were destroyed in memory. */
   public void flush() throws IOException {
-    synchronized (writing) {
+    synchronized (writeLock) {
       if (unsaved) {
         save();
         unsaved = false;
@@ -151,15 +150,15 @@ public final class PayloadKeys {
     }
   }
 
-  private static byte[] run(int mode, byte[] key, byte[] nonce, String object, byte[] input) {
+  private static byte[] crypt(int mode, byte[] key, byte[] nonce, String objectId, byte[] input) {
     try {
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
       cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, nonce));
-      cipher.updateAAD(object.getBytes(StandardCharsets.UTF_8));
+      cipher.updateAAD(objectId.getBytes(StandardCharsets.UTF_8));
       return cipher.doFinal(input);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(
-          "the payload of " + object + " cannot be decrypted with its key", e);
+          "the payload of " + objectId + " cannot be decrypted with its key", e);
     }
   }
 
@@ -173,14 +172,14 @@ public final class PayloadKeys {
       secretCipher.seal(tree.toBase64(), next.out());
       wipeOld(file);
       if (Files.exists(file)) {
-        Files.createLink(old(file), file);
+        Files.createLink(oldVersionPath(file), file);
       }
       next.commit();
     }
     wipeOld(file);
   }
 
-  private static Path old(Path file) {
+  private static Path oldVersionPath(Path file) {
     return file.resolveSibling(".payload.old");
   }
 
@@ -189,7 +188,7 @@ public final class PayloadKeys {
    * rename, the old path is a hard link to the current file, and is only unlinked.
    */
   private static void wipeOld(Path file) throws IOException {
-    Path old = old(file);
+    Path old = oldVersionPath(file);
     if (Files.exists(old) && (Files.notExists(file) || !Files.isSameFile(old, file))) {
       try (FileChannel channel = FileChannel.open(old, StandardOpenOption.WRITE)) {
         ByteBuffer zeros = ByteBuffer.allocate(1 << 16);

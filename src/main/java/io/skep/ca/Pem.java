@@ -46,7 +46,7 @@ public final class Pem {
   }
 
   /** Reads the first certificate of a chain, which is the node's own. */
-  public static X509Certificate first(String text) {
+  public static X509Certificate firstCertificate(String text) {
     return certificates(text).getFirst();
   }
 

@@ -25,26 +25,26 @@ public final class PemContext {
    * @throws PkiException if a PEM text is invalid
    */
   public static SSLContext of(String roots, String chain, String key) {
-    return of(chain, key, () -> managers(roots, false));
+    return of(chain, key, () -> trustManagers(roots, false));
   }
 
   /** Like {@link #of}, but accepts expired client certificates; the server must check dates. */
   public static SSLContext forServer(String roots, String chain, String key) {
-    return of(chain, key, () -> managers(roots, true));
+    return of(chain, key, () -> trustManagers(roots, true));
   }
 
   /** Creates a context for a client whose user has turned off server verification. */
   public static SSLContext trustingAll(String chain, String key) {
-    return of(chain, key, () -> new TrustManager[] {new AnyCertificate()});
+    return of(chain, key, () -> new TrustManager[] {new TrustAllServers()});
   }
 
-  private interface Trust {
-    TrustManager[] managers() throws GeneralSecurityException, IOException;
+  private interface TrustManagerSupplier {
+    TrustManager[] get() throws GeneralSecurityException, IOException;
   }
 
-  private static SSLContext of(String chain, String key, Trust trust) {
+  private static SSLContext of(String chain, String key, TrustManagerSupplier trust) {
     try {
-      KeyStore own = HostTrust.store(List.of());
+      KeyStore own = HostTrust.trustStore(List.of());
       if (!chain.isEmpty()) {
         own.setKeyEntry(
             "own",
@@ -56,26 +56,26 @@ public final class PemContext {
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       keys.init(own, new char[0]);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trust.managers(), null);
+      context.init(keys.getKeyManagers(), trust.get(), null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new PkiException("TLS: " + e.getMessage(), e);
     }
   }
 
-  private static TrustManager[] managers(String roots, boolean tolerant)
+  private static TrustManager[] trustManagers(String roots, boolean allowExpired)
       throws GeneralSecurityException, IOException {
     if (roots.isEmpty()) {
       return new TrustManager[] {HostTrust.shared()};
     }
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(HostTrust.store(Pem.certificates(roots)));
+    trust.init(HostTrust.trustStore(Pem.certificates(roots)));
     return Stream.of(trust.getTrustManagers())
         .map(
             each ->
-                tolerant && each instanceof X509TrustManager strict
-                    ? new ExpiryTolerance(strict)
+                allowExpired && each instanceof X509TrustManager strict
+                    ? new ExpiryTolerantTrustManager(strict)
                     : each)
         .toArray(TrustManager[]::new);
   }

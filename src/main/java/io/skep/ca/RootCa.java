@@ -47,8 +47,8 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
           .addRDN(BCStyle.CN, new DERPrintableString("swarm-ca"))
           .build();
 
-  private static final Duration VALID = Duration.ofDays(20 * 365);
-  private static final Duration LEAST_LEFT = Duration.ofDays(365);
+  private static final Duration VALIDITY = Duration.ofDays(20 * 365);
+  private static final Duration MIN_REMAINING_VALIDITY = Duration.ofDays(365);
   private static final int SERIAL_BITS = 159;
 
   public static RootCa create(Instant now, SecureRandom random) {
@@ -70,13 +70,13 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
    *     not valid now
    */
   public static RootCa of(String certificatePem, String keyPem, Instant now) {
-    X509Certificate certificate = Pem.first(certificatePem);
+    X509Certificate certificate = Pem.firstCertificate(certificatePem);
     if (certificate.getBasicConstraints() < 0) {
       throw new PkiException("CA certificate is not a CA's (expected: CA:TRUE)");
     }
     try {
       certificate.checkValidity(Date.from(now));
-      KeyPairs.require(certificate.getPublicKey(), Pem.privateKey(keyPem));
+      KeyPairs.requireMatch(certificate.getPublicKey(), Pem.privateKey(keyPem));
       X509CertificateHolder holder = new JcaX509CertificateHolder(certificate);
       return new RootCa(Pem.of(holder), Pem.ofKey(Pem.privateKey(keyPem)), info(holder));
     } catch (CertificateException e) {
@@ -92,8 +92,8 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
    * @throws PkiException if it is not a CA certificate, is not the only one in the text, is not
    *     valid now, or expires too soon
    */
-  public static TlsInfo checked(String certificatePem, Instant now) {
-    X509Certificate certificate = Pem.first(certificatePem);
+  public static TlsInfo validate(String certificatePem, Instant now) {
+    X509Certificate certificate = Pem.firstCertificate(certificatePem);
     if (Pem.certificates(certificatePem).size() > 1) {
       throw new PkiException("the desired CA certificate cannot contain multiple certificates");
     }
@@ -102,7 +102,7 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
     }
     try {
       certificate.checkValidity(Date.from(now));
-      if (certificate.getNotAfter().toInstant().isBefore(now.plus(LEAST_LEFT))) {
+      if (certificate.getNotAfter().toInstant().isBefore(now.plus(MIN_REMAINING_VALIDITY))) {
         throw new PkiException("CA certificate expires too soon");
       }
       return info(new JcaX509CertificateHolder(certificate));
@@ -114,15 +114,15 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
   /** Whether both texts start with the same certificate; false if one of them cannot be read. */
   public static boolean isSame(String oneCertificate, String otherCertificate) {
     try {
-      return same(oneCertificate, otherCertificate);
+      return isSameOrThrow(oneCertificate, otherCertificate);
     } catch (PkiException unreadable) {
       return false;
     }
   }
 
   /** Like {@link #isSame}, but throws {@link PkiException} if a text cannot be read. */
-  public static boolean same(String oneCertificate, String otherCertificate) {
-    return Pem.first(oneCertificate).equals(Pem.first(otherCertificate));
+  public static boolean isSameOrThrow(String oneCertificate, String otherCertificate) {
+    return Pem.firstCertificate(oneCertificate).equals(Pem.firstCertificate(otherCertificate));
   }
 
   /**
@@ -132,35 +132,36 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
    * @return PEM of an intermediate certificate, valid as long as the subject is, so that a root
    *     which has expired, or was created under a wrong clock, can still be replaced
    */
-  public static String crossSigned(
+  public static String crossSign(
       String subject, String issuer, String issuerKey, SecureRandom random) {
-    X509Certificate own = Pem.first(subject);
-    X509Certificate by = Pem.first(issuer);
-    PrivateKey byKey = Pem.privateKey(issuerKey);
-    KeyPairs.require(by.getPublicKey(), byKey);
+    X509Certificate subjectCert = Pem.firstCertificate(subject);
+    X509Certificate issuerCert = Pem.firstCertificate(issuer);
+    PrivateKey signingKey = Pem.privateKey(issuerKey);
+    KeyPairs.requireMatch(issuerCert.getPublicKey(), signingKey);
     try {
       JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
       JcaX509v3CertificateBuilder builder =
           new JcaX509v3CertificateBuilder(
-              new JcaX509CertificateHolder(by).getSubject(),
+              new JcaX509CertificateHolder(issuerCert).getSubject(),
               new BigInteger(SERIAL_BITS, random),
-              own.getNotBefore(),
-              own.getNotAfter(),
-              new JcaX509CertificateHolder(own).getSubject(),
-              own.getPublicKey());
+              subjectCert.getNotBefore(),
+              subjectCert.getNotAfter(),
+              new JcaX509CertificateHolder(subjectCert).getSubject(),
+              subjectCert.getPublicKey());
       builder.addExtension(
           Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
       builder.addExtension(
           Extension.subjectKeyIdentifier,
           false,
-          ids.createSubjectKeyIdentifier(own.getPublicKey()));
+          ids.createSubjectKeyIdentifier(subjectCert.getPublicKey()));
       builder.addExtension(
           Extension.authorityKeyIdentifier,
           false,
-          ids.createAuthorityKeyIdentifier(by.getPublicKey()));
+          ids.createAuthorityKeyIdentifier(issuerCert.getPublicKey()));
       return Pem.of(
-          builder.build(new JcaContentSignerBuilder(KeyPairs.algorithm(byKey)).build(byKey)));
+          builder.build(
+              new JcaContentSignerBuilder(KeyPairs.algorithm(signingKey)).build(signingKey)));
     } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
       throw new PkiException("the CA key cannot sign: " + e.getMessage(), e);
     }
@@ -181,7 +182,7 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
             NAME,
             new BigInteger(SERIAL_BITS, random),
             Date.from(from),
-            Date.from(from.plus(VALID)),
+            Date.from(from.plus(VALIDITY)),
             NAME,
             keys.getPublic());
     builder.addExtension(

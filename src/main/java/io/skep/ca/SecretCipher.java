@@ -55,13 +55,13 @@ public final class SecretCipher {
   }
 
   /** Like {@link #seal(String)}, but streams a text in chunks, so that it is never copied whole. */
-  void seal(Iterator<byte[]> parts, OutputStream file) throws IOException {
+  void seal(Iterator<byte[]> chunks, OutputStream file) throws IOException {
     try (OutputStream out = Base64.getEncoder().wrap(file)) {
       Cipher cipher = withNewNonce();
       out.write(cipher.getIV());
       // Not a CipherOutputStream, because that would hide the errors of its last write.
-      while (parts.hasNext()) {
-        out.write(Objects.requireNonNullElse(cipher.update(parts.next()), new byte[0]));
+      while (chunks.hasNext()) {
+        out.write(Objects.requireNonNullElse(cipher.update(chunks.next()), new byte[0]));
       }
       out.write(cipher.doFinal());
     } catch (GeneralSecurityException e) {

@@ -44,7 +44,7 @@ record SignRequest(
    * node's request.
    */
   static SignRequest node(String requestPem, Identity identity) {
-    String unit = identity.role().unit();
+    String unit = identity.role().organizationalUnit();
     String node = identity.node().value();
     return new SignRequest(
         identity.isManager() ? List.of(unit, node, "swarm-ca") : List.of(unit, node),

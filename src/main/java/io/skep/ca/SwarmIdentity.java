@@ -39,7 +39,7 @@ public record SwarmIdentity(
   }
 
   /** Returns why this client-supplied identity is invalid, if so. Never quotes a secret. */
-  public Optional<String> fault(Instant now) {
+  public Optional<String> validationError(Instant now) {
     if (Stream.of(id, rootCertificate, rootKey, workerToken, managerToken)
         .anyMatch(field -> field == null)) {
       return Optional.of(
@@ -53,7 +53,9 @@ public record SwarmIdentity(
       return Stream.of(workerToken, managerToken)
                   .distinct()
                   .filter(token -> token.equals(token.strip()))
-                  .filter(token -> JoinToken.parse(token).filter(it -> it.fits(root)).isPresent())
+                  .filter(
+                      token ->
+                          JoinToken.parse(token).filter(it -> it.matchesRoot(root)).isPresent())
                   .count()
               == 2
           ? Optional.empty()

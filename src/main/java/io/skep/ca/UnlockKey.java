@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public final class UnlockKey {
   private static final String PREFIX = "SWMKEY-1-";
-  private static final int BYTES = 32;
+  private static final int KEY_BYTES = 32;
 
   private final byte[] bytes;
 
@@ -21,7 +21,7 @@ public final class UnlockKey {
   }
 
   public static UnlockKey create(SecureRandom random) {
-    byte[] bytes = new byte[BYTES];
+    byte[] bytes = new byte[KEY_BYTES];
     random.nextBytes(bytes);
     return new UnlockKey(bytes);
   }
@@ -33,7 +33,7 @@ public final class UnlockKey {
     }
     try {
       byte[] bytes = Base64.getDecoder().decode(text.substring(PREFIX.length()));
-      return bytes.length == BYTES ? Optional.of(new UnlockKey(bytes)) : Optional.empty();
+      return bytes.length == KEY_BYTES ? Optional.of(new UnlockKey(bytes)) : Optional.empty();
     } catch (IllegalArgumentException notBase64) {
       return Optional.empty();
     }
@@ -44,7 +44,7 @@ public final class UnlockKey {
     return PREFIX + Base64.getEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  SecretCipher vault() {
+  SecretCipher cipher() {
     return SecretCipher.of(bytes);
   }
 

@@ -19,8 +19,8 @@ final class X509Errors {
   /** Translates a failed validation. Unknown reasons become "signed by unknown authority". */
   static CertificateException of(CertificateException refused, X509Certificate[] chain) {
     for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
-      if (isExpired(cause) || isEarly(cause)) {
-        return new CertificateException(period(chain), refused);
+      if (isExpired(cause) || isNotYetValid(cause)) {
+        return new CertificateException(validityMessage(chain), refused);
       }
     }
     return new CertificateException("x509: certificate signed by unknown authority", refused);
@@ -32,25 +32,25 @@ final class X509Errors {
             && path.getReason() == BasicReason.EXPIRED);
   }
 
-  private static boolean isEarly(Throwable cause) {
+  private static boolean isNotYetValid(Throwable cause) {
     return cause instanceof CertificateNotYetValidException
         || (cause instanceof CertPathValidatorException path
             && path.getReason() == BasicReason.NOT_YET_VALID);
   }
 
-  private static String period(X509Certificate[] chain) {
+  private static String validityMessage(X509Certificate[] chain) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    String words = "x509: certificate has expired or is not yet valid";
+    String message = "x509: certificate has expired or is not yet valid";
     for (X509Certificate certificate : chain) {
       Instant from = certificate.getNotBefore().toInstant();
       Instant to = certificate.getNotAfter().toInstant();
       if (now.isBefore(from)) {
-        return words + ": current time " + now + " is before " + from;
+        return message + ": current time " + now + " is before " + from;
       }
       if (now.isAfter(to)) {
-        return words + ": current time " + now + " is after " + to;
+        return message + ": current time " + now + " is after " + to;
       }
     }
-    return words;
+    return message;
   }
 }

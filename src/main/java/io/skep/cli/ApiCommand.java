@@ -56,9 +56,9 @@ final class ApiCommand implements Callable<Integer> {
           String.valueOf(response.getHeader("Content-Type")).matches(".*(json|event-stream).*");
       PrintWriter out = spec.commandLine().getOut();
       out = isJson || Terminal.isAttached() ? out : Terminal.raw(out);
-      char[] part = new char[8192];
-      for (int read = body.read(part); read >= 0; read = body.read(part)) {
-        out.write(part, 0, read);
+      char[] buffer = new char[8192];
+      for (int read = body.read(buffer); read >= 0; read = body.read(buffer)) {
+        out.write(buffer, 0, read);
         out.flush();
       }
       return 0;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class CliTraining {
   /** One response with all the fields that the commands read. */
-  private static final String ANSWER =
+  private static final String RESPONSE =
       """
       {"subject":"a","state":"b","reason":"c","because":[{"time":"2026-01-01T00:00:00Z","text":"d"}],"next":["e"],"number":1.5,
        "id":"f","changes":true,"endedAt":"2026-01-01T00:00:00Z","images":[{"name":"g","state":"done"}],
@@ -46,8 +46,8 @@ public final class CliTraining {
     Files.setPosixFilePermissions(
         Files.writeString(tools.resolve("docker"), "#!/bin/sh\necho '" + PROJECT + "'\n"),
         PosixFilePermissions.fromString("rwx------"));
-    Path folder = Files.createTempDirectory("skep");
-    Path socket = folder.resolve("s");
+    Path directory = Files.createTempDirectory("skep");
+    Path socket = directory.resolve("s");
     try (ServerSocketChannel server =
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
             .bind(UnixDomainSocketAddress.of(socket))) {
@@ -57,28 +57,28 @@ public final class CliTraining {
       run(socket, "deploy", "--yes", "--read-as=compose", "--compose-file=" + project, "a");
       run(socket, "deploy", "--yes", "--compose-file=" + project, "a");
     } finally {
-      Directories.delete(folder);
+      Directories.delete(directory);
     }
   }
 
   private static void run(Path socket, String... command) {
-    String[] words =
+    String[] arguments =
         Stream.concat(Stream.of(command), Stream.of("--host", "unix://" + socket))
             .toArray(String[]::new);
-    var _ = Main.commandLineFor(words).execute(words);
+    var _ = Main.commandLineFor(arguments).execute(arguments);
   }
 
   private static void serve(ServerSocketChannel server) {
-    byte[] answer =
+    byte[] response =
         ("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: "
-                + ANSWER.length()
+                + RESPONSE.length()
                 + "\r\n\r\n"
-                + ANSWER)
+                + RESPONSE)
             .getBytes(StandardCharsets.UTF_8);
     while (server.isOpen()) {
       try (SocketChannel client = server.accept()) {
         client.read(ByteBuffer.allocate(1 << 16));
-        client.write(ByteBuffer.wrap(answer));
+        client.write(ByteBuffer.wrap(response));
       } catch (IOException _) {
         // Either the training has ended, or the command reports the failure itself.
       }

@@ -52,7 +52,7 @@ public final class ClientJar {
 
   private static byte[] cacheable(byte[] bytes) {
     ClassModel model = CLASSES.parse(bytes);
-    ClassTransform newer =
+    ClassTransform upgradeVersion =
         (builder, part) ->
             builder.with(
                 part instanceof ClassFileVersion
@@ -62,6 +62,7 @@ public final class ClientJar {
         ? bytes
         : CLASSES.transformClass(
             model,
-            ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL).andThen(newer));
+            ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)
+                .andThen(upgradeVersion));
   }
 }

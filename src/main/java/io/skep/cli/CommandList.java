@@ -196,7 +196,7 @@ final class CommandList {
     }
   }
 
-  static String help() {
+  static String helpSection() {
     StringBuilder text = new StringBuilder();
     for (Group group : GROUPS) {
       text.append("%n%s:%n".formatted(group.title()));
@@ -206,7 +206,7 @@ final class CommandList {
   }
 
   /** Suggests the equivalent of another tool's command, which spelling alone would not find. */
-  static Optional<String> meantBy(String word) {
+  static Optional<String> equivalentOf(String word) {
     return Optional.ofNullable(
         switch (word) {
           case "status" -> "skep health";

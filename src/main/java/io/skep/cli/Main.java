@@ -40,7 +40,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     })
 public final class Main {
 
-  private static final int FAILED = 1;
+  private static final int EXIT_FAILURE = 1;
 
   @Option(
       names = {"-h", "--help"},
@@ -72,11 +72,11 @@ public final class Main {
     // In skep run, an @file argument belongs to the user's command, so don't expand it.
     boolean isRun = subcommand(arguments).equals("run");
     int status =
-        commandLineFor(arguments).setExpandAtFiles(!isRun).execute(Arguments.repaired(arguments));
+        commandLineFor(arguments).setExpandAtFiles(!isRun).execute(Arguments.repair(arguments));
     if (status == 0 && Terminal.hasLostOutput()) {
       System.err.println(
           "skep: the standard output could not be written in full; is the disk full?");
-      status = FAILED;
+      status = EXIT_FAILURE;
     }
     System.exit(status);
   }
@@ -84,12 +84,12 @@ public final class Main {
   /** Builds a parser with only the named command, because reading all annotations is slow. */
   static CommandLine commandLineFor(String... arguments) {
     String name = subcommand(arguments);
-    boolean isPlain =
+    boolean noGlobalHelp =
         Stream.of(arguments)
             .takeWhile(word -> !word.equals(name))
             .noneMatch(word -> word.matches("-h|--help"));
     var chosen = CommandList.ALL.stream().filter(command -> command.name().equals(name)).toList();
-    return commandLine(isPlain && !chosen.isEmpty() ? chosen : CommandList.ALL);
+    return commandLine(noGlobalHelp && !chosen.isEmpty() ? chosen : CommandList.ALL);
   }
 
   private static String subcommand(String[] arguments) {
@@ -101,7 +101,7 @@ public final class Main {
   }
 
   /** Passes on --host and --context given before the subcommand, which docker allows too. */
-  private @Nullable String inherited(ArgSpec argument) {
+  private @Nullable String globalOptionValue(ArgSpec argument) {
     return switch (argument instanceof OptionSpec option ? option.longestName() : "") {
       case "--host" -> host;
       case "--context" -> context;
@@ -125,14 +125,16 @@ public final class Main {
     UsageMessageSpec usage = skep.getCommandSpec().usageMessage();
     usage.sectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     usage.sectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
-    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_PARAMETER_LIST, _ -> CommandList.help());
+    usage
+        .sectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_PARAMETER_LIST, _ -> CommandList.helpSection());
     // In skep at, the arguments after the point in time belong to another command.
     Optional.ofNullable(skep.getSubcommands().get("at"))
         .ifPresent(at -> at.setStopAtPositional(true));
-    return skep.setDefaultValueProvider(main::inherited)
+    return skep.setDefaultValueProvider(main::globalOptionValue)
         .setUsageHelpLongOptionsMaxWidth(30)
-        .setExecutionExceptionHandler(Main::failed)
-        .setParameterExceptionHandler(Main::misused)
+        .setExecutionExceptionHandler(Main::onFailure)
+        .setParameterExceptionHandler(Main::onUsageError)
         .setExecutionStrategy(Main::run);
   }
 
@@ -147,8 +149,8 @@ public final class Main {
                         && CommandList.ALL.stream().noneMatch(it -> it.name().equals(word)))) {
       throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), parsed.unmatched());
     }
-    boolean asked = parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested();
-    if (!parsed.hasSubcommand() && !asked) {
+    boolean wantsHelpOrVersion = parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested();
+    if (!parsed.hasSubcommand() && !wantsHelpOrVersion) {
       parsed.commandSpec().commandLine().usage(System.out);
       return 0;
     }
@@ -167,32 +169,32 @@ public final class Main {
     }
   }
 
-  private static int failed(Exception e, CommandLine command, CommandLine.ParseResult parsed)
+  private static int onFailure(Exception e, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     if (!(e instanceof CommandFailed failure)) {
       throw e;
     }
     for (CommandSpec mixin : command.getCommandSpec().mixins().values()) {
       if (mixin.userObject() instanceof ApiClientOptions options) {
-        return say(command, NameHints.message(failure, options));
+        return printError(command, NameHints.message(failure, options));
       }
     }
-    return say(command, String.valueOf(failure.getMessage()));
+    return printError(command, String.valueOf(failure.getMessage()));
   }
 
-  private static int misused(ParameterException e, String[] arguments) {
+  private static int onUsageError(ParameterException e, String[] arguments) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    return say(command, words(e) + " (see '" + name + " --help')");
+    return printError(command, usageMessage(e) + " (see '" + name + " --help')");
   }
 
-  private static String words(ParameterException e) {
+  private static String usageMessage(ParameterException e) {
     if (e instanceof UnmatchedArgumentException unknown && !unknown.getUnmatched().isEmpty()) {
-      List<String> meant = suggestions(unknown);
+      List<String> candidates = suggestions(unknown);
       return "unknown command or option '"
           + unknown.getUnmatched().getFirst()
           + "'"
-          + (meant.isEmpty() ? "" : ", did you mean '" + meant.getFirst() + "'?");
+          + (candidates.isEmpty() ? "" : ", did you mean '" + candidates.getFirst() + "'?");
     }
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("wrong arguments");
   }
@@ -205,7 +207,7 @@ public final class Main {
       return List.of("-c"); // docker compose has -f where docker stack deploy has -c.
     }
     if (word.startsWith("--")) {
-      return Spelling.meant(word.split("=", 2)[0], optionNames(command.getCommandSpec()))
+      return Spelling.suggest(word.split("=", 2)[0], optionNames(command.getCommandSpec()))
           .map(List::of)
           .orElseGet(unknown::getSuggestions);
     }
@@ -214,8 +216,8 @@ public final class Main {
     }
     // Avoid picocli's suggestions, which are too loose: it offers "restore" for "reset".
     List<String> names = CommandList.ALL.stream().map(CommandList.Entry::name).toList();
-    return CommandList.meantBy(word)
-        .or(() -> Spelling.meant(word, names))
+    return CommandList.equivalentOf(word)
+        .or(() -> Spelling.suggest(word, names))
         .or(() -> names.stream().filter(name -> name.startsWith(word)).findFirst())
         .stream()
         .toList();
@@ -227,10 +229,10 @@ public final class Main {
         .toList();
   }
 
-  private static int say(CommandLine command, String words) {
+  private static int printError(CommandLine command, String message) {
     PrintWriter err = command.getErr();
-    err.println("skep: " + PlainText.line(words));
+    err.println("skep: " + PlainText.line(message));
     err.flush();
-    return FAILED;
+    return EXIT_FAILURE;
   }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     })
 final class UiCommand implements Runnable {
   private static final String LOOPBACK = "127.0.0.1";
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
 
@@ -50,16 +50,16 @@ final class UiCommand implements Runnable {
       // Over TLS, users sign in with their own credentials, so no one-time link is needed.
       print("https://" + daemon.uri().getRawAuthority() + "/ui/");
     } else {
-      print(link(port).toString());
+      print(createLink(port).toString());
     }
   }
 
   /** Forwards only the dashboard's port, never the daemon's socket, which needs no token. */
   private void forward(SshTunnel tunnel) {
-    if (port < 0 || port > LAST_PORT) {
+    if (port < 0 || port > MAX_PORT) {
       throw new CommandFailed("port: " + port + " (expected: 1 to 65535, or 0 for any)");
     }
-    URI link = link(0);
+    URI link = createLink(0);
     try {
       int local =
           tunnel.forward(
@@ -69,16 +69,16 @@ final class UiCommand implements Runnable {
       throw new CommandFailed("cannot forward the dashboard's port: " + e.getMessage());
     }
     spec.commandLine().getErr().println("The dashboard is open until you press Control-C.");
-    if (tunnel.awaitLoss()) {
-      String words = tunnel.lastWords().map(": "::concat).orElse("");
-      throw new CommandFailed("lost the connection to " + options.endpoint() + words);
+    if (tunnel.awaitDisconnect()) {
+      String detail = tunnel.exitMessage().map(": "::concat).orElse("");
+      throw new CommandFailed("lost the connection to " + options.endpoint() + detail);
     }
   }
 
-  private URI link(int remotePort) {
+  private URI createLink(int remotePort) {
     try (ApiClient api = options.connect()) {
-      JsonNode asked = PlainJson.MAPPER.createObjectNode().put("port", remotePort);
-      return URI.create(api.post("/skep/v1/ui/links", asked).path("url").asText());
+      JsonNode request = PlainJson.MAPPER.createObjectNode().put("port", remotePort);
+      return URI.create(api.post("/skep/v1/ui/links", request).path("url").asText());
     }
   }
 

@@ -38,13 +38,14 @@ final class ZshCompletion {
     command
         .subcommands()
         .forEach(
-            (name, below) ->
+            (name, subcommand) ->
                 text.append("    ")
                     .append(
                         quoted(
                             name
                                 + ":"
-                                + summary(below.getCommandSpec().usageMessage().description())))
+                                + summary(
+                                    subcommand.getCommandSpec().usageMessage().description())))
                     .append('\n'));
     text.append(
         """
@@ -56,7 +57,10 @@ final class ZshCompletion {
         }
         """
             .formatted(function));
-    command.subcommands().values().forEach(below -> addFunction(text, below.getCommandSpec()));
+    command
+        .subcommands()
+        .values()
+        .forEach(subcommand -> addFunction(text, subcommand.getCommandSpec()));
   }
 
   private static String option(String name, OptionSpec option) {

@@ -23,12 +23,12 @@ final class Acknowledgements {
   /**
    * When a batch is written.
    *
-   * @param pause the minimum time between two writes for the same subscription
-   * @param count the number of acknowledgements that triggers a write
-   * @param distance the span of acknowledged log indexes that triggers a write
-   * @param age the maximum time that an acknowledgement stays unwritten
+   * @param minInterval the minimum time between two writes for the same subscription
+   * @param maxCount the number of acknowledgements that triggers a write
+   * @param maxIndexSpan the span of acknowledged log indexes that triggers a write
+   * @param maxAge the maximum time that an acknowledgement stays unwritten
    */
-  record Limits(Duration pause, int count, long distance, Duration age) {
+  record Limits(Duration minInterval, int maxCount, long maxIndexSpan, Duration maxAge) {
     static final Limits DEFAULT = new Limits(Duration.ofSeconds(5), 32, 1_000, Duration.ofHours(1));
   }
 
@@ -36,92 +36,93 @@ final class Acknowledgements {
   interface Write extends Function<Acknowledge, CompletableFuture<CommandResult>> {}
 
   /** The acknowledgements since the last write: first and highest index, and their number. */
-  private record Received(long first, long highest, int count, long sinceNanos, Write write) {
-    Received and(long index, Write latest) {
-      return new Received(first, Math.max(highest, index), count + 1, sinceNanos, latest);
+  private record Batch(long first, long highest, int count, long sinceNanos, Write write) {
+    Batch add(long index, Write latest) {
+      return new Batch(first, Math.max(highest, index), count + 1, sinceNanos, latest);
     }
   }
 
-  private final Map<SubscriptionId, Received> received = new HashMap<>();
+  private final Map<SubscriptionId, Batch> batches = new HashMap<>();
   private final Limits limits;
-  private final Executor later;
-  private boolean waiting;
+  private final Executor delayedExecutor;
+  private boolean flushScheduled;
 
   Acknowledgements(Limits limits) {
     this.limits = limits;
-    this.later =
-        CompletableFuture.delayedExecutor(limits.pause().toMillis(), TimeUnit.MILLISECONDS);
+    this.delayedExecutor =
+        CompletableFuture.delayedExecutor(limits.minInterval().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Returns the highest index that was received and not written yet; 0 if there is none. */
-  synchronized long highest(SubscriptionId id) {
-    Received latest = received.get(id);
+  synchronized long highestUnwritten(SubscriptionId id) {
+    Batch latest = batches.get(id);
     return latest == null ? 0 : latest.highest();
   }
 
   /** Writes the acknowledgement now or later. */
-  CompletableFuture<CommandResult> take(SubscriptionId id, Acknowledge acknowledge, Write write) {
+  CompletableFuture<CommandResult> acknowledge(
+      SubscriptionId id, Acknowledge acknowledge, Write write) {
     if (acknowledge.atOnce()) {
-      long highest = Math.max(acknowledge.index(), highest(id));
-      return highest == 0 ? nothing() : written(id, highest, write);
+      long highest = Math.max(acknowledge.index(), highestUnwritten(id));
+      return highest == 0 ? noChange() : flush(id, highest, write);
     }
     synchronized (this) {
       long index = acknowledge.index();
-      Received before = received.get(id);
-      received.put(
+      Batch before = batches.get(id);
+      batches.put(
           id,
           before == null
-              ? new Received(index, index, 1, System.nanoTime(), write)
-              : before.and(index, write));
-      waitForMore();
+              ? new Batch(index, index, 1, System.nanoTime(), write)
+              : before.add(index, write));
+      scheduleFlush();
     }
-    return nothing();
+    return noChange();
   }
 
-  private static CompletableFuture<CommandResult> nothing() {
+  private static CompletableFuture<CommandResult> noChange() {
     return CompletableFuture.completedFuture(new CommandResult.Done(false));
   }
 
-  private void waitForMore() {
-    if (!waiting && !received.isEmpty()) {
-      waiting = true;
-      later.execute(this::writeDue);
+  private void scheduleFlush() {
+    if (!flushScheduled && !batches.isEmpty()) {
+      flushScheduled = true;
+      delayedExecutor.execute(this::flushDue);
     }
   }
 
-  private void writeDue() {
-    Map<SubscriptionId, Received> due;
+  private void flushDue() {
+    Map<SubscriptionId, Batch> due;
     synchronized (this) {
-      due = new HashMap<>(received);
+      due = new HashMap<>(batches);
       due.values().removeIf(each -> !isDue(each));
-      waiting = false;
-      waitForMore();
+      flushScheduled = false;
+      scheduleFlush();
     }
     due.forEach(
         (id, each) -> {
-          var _ = written(id, each.highest(), each.write());
+          var _ = flush(id, each.highest(), each.write());
         });
   }
 
-  private boolean isDue(Received each) {
-    return each.count() >= limits.count()
-        || each.highest() - each.first() >= limits.distance()
-        || System.nanoTime() - each.sinceNanos() >= limits.age().toNanos();
+  private boolean isDue(Batch each) {
+    return each.count() >= limits.maxCount()
+        || each.highest() - each.first() >= limits.maxIndexSpan()
+        || System.nanoTime() - each.sinceNanos() >= limits.maxAge().toNanos();
   }
 
   /** Writes the index, and drops it from the batch only afterwards, when the view has it. */
-  private CompletableFuture<CommandResult> written(SubscriptionId id, long index, Write write) {
+  private CompletableFuture<CommandResult> flush(SubscriptionId id, long index, Write write) {
     return write
         .apply(new Acknowledge(index, true))
-        .whenComplete((result, failure) -> forget(id, index));
+        .whenComplete((result, failure) -> discardUpTo(id, index));
   }
 
-  private synchronized void forget(SubscriptionId id, long upTo) {
-    received.computeIfPresent(
+  private synchronized void discardUpTo(SubscriptionId id, long upTo) {
+    batches.computeIfPresent(
         id,
-        (same, latest) ->
+        (key, latest) ->
             latest.highest() <= upTo
                 ? null
-                : new Received(upTo, latest.highest(), 1, System.nanoTime(), latest.write()));
+                : new Batch(upTo, latest.highest(), 1, System.nanoTime(), latest.write()));
   }
 }

@@ -58,89 +58,102 @@ public final class AddressReservations {
    *
    * @param commands how many commands in progress use it
    */
-  private record Held(String owner, int commands) {}
+  private record Reservation(String owner, int commands) {}
 
-  private final Map<AllocatedAddress, Held> reserved = new HashMap<>();
+  private final Map<AllocatedAddress, Reservation> reserved = new HashMap<>();
 
   /** Adds the addresses of the service to a command that sets its spec. */
-  public CompletableFuture<CommandResult> service(
+  public CompletableFuture<CommandResult> allocateForService(
       Supplier<SwarmView> views,
       ServiceId id,
       ServiceCommand command,
       @Nullable ServiceSpec spec,
       Instant now,
-      Function<ServiceCommand, CompletableFuture<CommandResult>> entity) {
+      Function<ServiceCommand, CompletableFuture<CommandResult>> send) {
     if (spec == null || isWithoutEndpoint(views.get(), id, spec)) {
-      return entity.apply(command);
+      return send.apply(command);
     }
     String owner = "service " + id;
-    ServiceAddresses got;
+    ServiceAddresses allocated;
     synchronized (reserved) {
       SwarmView view = views.get();
-      got = view.shared().addresses().allocate(id, spec, view.shared(), takenFrom(owner), now);
-      Optional<Rejection> full =
-          Endpoints.canBeReached(spec)
-              ? full(view, Endpoints.virtualNetworks(spec, view.shared()), got)
+      allocated =
+          view.shared()
+              .addresses()
+              .allocate(id, spec, view.shared(), reservedForOthers(owner), now);
+      Optional<Rejection> exhausted =
+          Endpoints.hasValidPorts(spec)
+              ? findExhaustedNetwork(
+                  view, Endpoints.virtualIpNetworks(spec, view.shared()), allocated)
               : Optional.empty();
-      if (full.isPresent()) {
-        return refused(full.get());
+      if (exhausted.isPresent()) {
+        return refused(exhausted.get());
       }
-      reserve(got.virtualIps(), owner);
+      reserve(allocated.virtualIps(), owner);
     }
-    return held(got.virtualIps(), entity.apply(new ServiceCommand.Addressed(command, got)));
+    return releaseWhenDone(
+        allocated.virtualIps(), send.apply(new ServiceCommand.Addressed(command, allocated)));
   }
 
   private static boolean isWithoutEndpoint(SwarmView view, ServiceId id, ServiceSpec spec) {
-    return Endpoints.needsNothing(spec) && view.shared().addresses().of(id).isEmpty();
+    return Endpoints.hasNoPortsOrNetworks(spec) && view.shared().addresses().of(id).isEmpty();
   }
 
-  private static Optional<Rejection> full(
-      SwarmView view, List<NetworkId> wanted, ServiceAddresses got) {
-    return wanted.stream()
-        .filter(id -> got.virtualIps().stream().noneMatch(vip -> vip.network().equals(id)))
+  private static Optional<Rejection> findExhaustedNetwork(
+      SwarmView view, List<NetworkId> networks, ServiceAddresses allocated) {
+    return networks.stream()
+        .filter(id -> allocated.virtualIps().stream().noneMatch(vip -> vip.network().equals(id)))
         .filter(id -> view.shared().addresses().of(id).isPresent())
         .findFirst()
-        .map(id -> noneLeft(view, id));
+        .map(id -> noAddressLeft(view, id));
   }
 
   /** Adds the addresses of the task to its assignment to a node. */
-  public CompletableFuture<CommandResult> task(
+  public CompletableFuture<CommandResult> allocateForTask(
       Supplier<SwarmView> views,
       TaskId id,
       TaskCommand command,
       Instant now,
-      Function<TaskCommand, CompletableFuture<CommandResult>> entity) {
+      Function<TaskCommand, CompletableFuture<CommandResult>> send) {
     if (!(command instanceof AssignTask assign)) {
-      return entity.apply(command);
+      return send.apply(command);
     }
     String owner = "task " + id;
-    List<AllocatedAddress> got = new ArrayList<>();
+    List<AllocatedAddress> allocated = new ArrayList<>();
     synchronized (reserved) {
       SwarmView view = views.get();
       Task task = view.task(id).map(Versioned::value).orElse(null);
       for (NetworkId network : task == null ? List.<NetworkId>of() : networks(view, task)) {
         Optional<AllocatedAddress> fixed =
-            task == null || OneOff.is(task.serviceId()) || !view.allows(Feature.CONTAINER_OPTIONS)
+            task == null
+                    || OneOff.isOneOff(task.serviceId())
+                    || !view.allows(Feature.CONTAINER_OPTIONS)
                 ? Optional.empty()
-                : FixedAddresses.in(view.shared(), task.spec(), network);
+                : FixedAddresses.inNetwork(view.shared(), task.spec(), network);
         Optional<AllocatedAddress> next =
             fixed
                 .or(
                     () ->
                         Optional.ofNullable(task)
                             .flatMap(it -> new SlotAddresses(view).inherited(it, network))
-                            .filter(takenFrom(owner).negate()))
-                .or(() -> view.shared().addresses().next(network, takenFrom(owner), now));
+                            .filter(reservedForOthers(owner).negate()))
+                .or(
+                    () ->
+                        view.shared()
+                            .addresses()
+                            .nextFreeAddress(network, reservedForOthers(owner), now));
         if (next.isEmpty() && !view.shared().ingress().equals(Optional.of(network))) {
-          return refused(noneLeft(view, network));
+          return refused(noAddressLeft(view, network));
         }
         // The ingress network may be full, because the routing mesh does not use its task
         // addresses.
-        got.add(next.orElseGet(() -> new AllocatedAddress(network, null)));
+        allocated.add(next.orElseGet(() -> new AllocatedAddress(network, null)));
       }
-      reserve(got, owner);
+      reserve(allocated, owner);
     }
-    return got.isEmpty() ? entity.apply(command) : held(got, entity.apply(assign.with(got)));
+    return allocated.isEmpty()
+        ? send.apply(command)
+        : releaseWhenDone(allocated, send.apply(assign.withAddresses(allocated)));
   }
 
   /** The networks in which the task needs an address of its own, in the order of its spec. */
@@ -154,7 +167,7 @@ public final class AddressReservations {
         : Endpoints.taskNetworks(task.spec(), service, view.shared()).stream()
             .filter(
                 network ->
-                    !OneOff.is(task.serviceId())
+                    !OneOff.isOneOff(task.serviceId())
                         || !view.shared().ingress().equals(Optional.of(network)))
             .filter(network -> view.shared().addresses().of(network).isPresent())
             .toList();
@@ -164,7 +177,7 @@ public final class AddressReservations {
    * Adds the swarm's default encryption and the subnets to a new overlay network. The admission
    * rule's lock keeps concurrent commands from getting the same subnets.
    */
-  static NetworkCommand network(SwarmView view, NetworkCommand command) {
+  static NetworkCommand allocateForNetwork(SwarmView view, NetworkCommand command) {
     return command instanceof CreateNetwork create
         ? new CreateNetwork(
             view.encryptsByDefault() ? create.spec().encryptedByDefault() : create.spec(),
@@ -180,7 +193,7 @@ public final class AddressReservations {
     return view.allows(Feature.HOST_MTU)
         ? view.nodes().values().stream()
             .mapToInt(node -> NodeDescription.mtu(node.value().description()))
-            .reduce(NetworkMtu.USUAL, Math::min)
+            .reduce(NetworkMtu.DEFAULT_MTU, Math::min)
         : 0;
   }
 
@@ -199,43 +212,44 @@ public final class AddressReservations {
   }
 
   /** Adds the address to the command that connects a standalone container. */
-  CompletableFuture<CommandResult> container(
+  CompletableFuture<CommandResult> allocateForContainer(
       Supplier<SwarmView> views,
       NetworkId id,
       AttachContainer command,
       Instant now,
-      Function<AttachContainer, CompletableFuture<CommandResult>> entity) {
+      Function<AttachContainer, CompletableFuture<CommandResult>> send) {
     ContainerEndpoint endpoint = command.endpoint();
     String owner = "container " + endpoint.container();
-    List<AllocatedAddress> got;
+    List<AllocatedAddress> allocated;
     synchronized (reserved) {
       SwarmView view = views.get();
       Versioned<Network> entry = view.shared().networks().get(id);
       if (entry == null || !entry.value().spec().attachable()) {
-        return entity.apply(command); // The entity refuses the command.
+        return send.apply(command); // The entity refuses the command.
       }
       Network network = entry.value();
-      ContainerEndpoint known = network.containers().get(endpoint.container());
-      String wanted = known == null ? endpoint.address() : known.ip();
+      ContainerEndpoint existing = network.containers().get(endpoint.container());
+      String requestedIp = existing == null ? endpoint.address() : existing.ip();
       Optional<AllocatedAddress> next =
-          wanted == null
-              ? view.shared().addresses().next(id, takenFrom(owner), now)
+          requestedIp == null
+              ? view.shared().addresses().nextFreeAddress(id, reservedForOthers(owner), now)
               : view.shared()
                   .addresses()
-                  .wanted(id, wanted)
-                  .or(() -> ofNeighbour(id, network, endpoint.node(), wanted))
-                  .filter(takenFrom(owner).negate());
+                  .addressIfFree(id, requestedIp)
+                  .or(() -> sharedOnSameNode(id, network, endpoint.node(), requestedIp))
+                  .filter(reservedForOthers(owner).negate());
       if (next.isEmpty()) {
         return refused(
-            wanted == null
-                ? noneLeft(view, id)
-                : new NetworkRejection.AddressTaken(network.name(), wanted));
+            requestedIp == null
+                ? noAddressLeft(view, id)
+                : new NetworkRejection.AddressTaken(network.name(), requestedIp));
       }
-      got = List.of(next.get());
-      reserve(got, owner);
+      allocated = List.of(next.get());
+      reserve(allocated, owner);
     }
-    String address = String.valueOf(got.getFirst().address());
-    return held(got, entity.apply(new AttachContainer(endpoint.at(address))));
+    String address = String.valueOf(allocated.getFirst().address());
+    return releaseWhenDone(
+        allocated, send.apply(new AttachContainer(endpoint.withAddress(address))));
   }
 
   /**
@@ -243,16 +257,16 @@ public final class AddressReservations {
    * because tools that replace a container create the new one before they remove the old one, and
    * the engine lets only one of them run.
    */
-  private static Optional<AllocatedAddress> ofNeighbour(
-      NetworkId id, Network network, NodeId node, String wanted) {
+  private static Optional<AllocatedAddress> sharedOnSameNode(
+      NetworkId id, Network network, NodeId node, String requestedIp) {
     return network.containers().values().stream()
-        .filter(other -> other.node().equals(node) && other.ip().equals(wanted))
+        .filter(other -> other.node().equals(node) && other.ip().equals(requestedIp))
         .map(other -> new AllocatedAddress(id, other.address()))
         .findFirst();
   }
 
   /** Matches addresses reserved for another owner, so a repeated command gets the same again. */
-  private Predicate<AllocatedAddress> takenFrom(String owner) {
+  private Predicate<AllocatedAddress> reservedForOthers(String owner) {
     return each -> reserved.containsKey(each) && !reserved.get(each).owner().equals(owner);
   }
 
@@ -263,15 +277,15 @@ public final class AddressReservations {
             each ->
                 reserved.merge(
                     each,
-                    new Held(owner, 1),
-                    (before, one) -> new Held(owner, before.commands() + 1)));
+                    new Reservation(owner, 1),
+                    (before, one) -> new Reservation(owner, before.commands() + 1)));
   }
 
   /**
    * Releases the reservation once the view holds the outcome. If the outcome is unknown, the
    * address stays reserved until the end of the Raft term, because the event may still be stored.
    */
-  private CompletableFuture<CommandResult> held(
+  private CompletableFuture<CommandResult> releaseWhenDone(
       List<AllocatedAddress> addresses, CompletableFuture<CommandResult> outcome) {
     return outcome.whenComplete(
         (result, failure) -> {
@@ -286,14 +300,17 @@ public final class AddressReservations {
   private void release(AllocatedAddress address) {
     reserved.computeIfPresent(
         address,
-        (key, held) -> held.commands() > 1 ? new Held(held.owner(), held.commands() - 1) : null);
+        (key, reservation) ->
+            reservation.commands() > 1
+                ? new Reservation(reservation.owner(), reservation.commands() - 1)
+                : null);
   }
 
   private static CompletableFuture<CommandResult> refused(Rejection why) {
     return CompletableFuture.completedFuture(new CommandResult.Refused(why));
   }
 
-  private static NoAddressLeft noneLeft(SwarmView view, NetworkId id) {
+  private static NoAddressLeft noAddressLeft(SwarmView view, NetworkId id) {
     String name =
         Optional.ofNullable(view.shared().networks().get(id))
             .map(network -> network.value().name())

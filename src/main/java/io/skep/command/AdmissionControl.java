@@ -23,43 +23,43 @@ public final class AdmissionControl {
   private final CommandLocks commandLocks;
 
   /** Set once a write has had an unknown outcome, so that the current view may be behind. */
-  private volatile boolean doubtful;
+  private volatile boolean hadUnknownOutcome;
 
   /**
    * Creates the admission control of one leader for one term.
    *
-   * @param maximumWaiting how many commands may wait for one lock
-   * @param starter runs the commands that had to wait
+   * @param maxWaiting how many commands may wait for one lock
+   * @param executor runs the commands that had to wait
    */
-  public AdmissionControl(CommandContext commandContext, int maximumWaiting, Executor starter) {
+  public AdmissionControl(CommandContext commandContext, int maxWaiting, Executor executor) {
     this.commandContext = commandContext;
-    this.commandLocks = new CommandLocks(maximumWaiting, starter);
+    this.commandLocks = new CommandLocks(maxWaiting, executor);
   }
 
   /**
    * Checks the rule, and passes the command on to the entity if the rule allows it.
    *
-   * @param entity sends the command to its entity; completes once the view holds the outcome
+   * @param send sends the command to its entity; completes once the view holds the outcome
    */
   public CompletableFuture<CommandResult> decide(
-      AdmissionRule rule, Supplier<? extends CompletionStage<CommandResult>> entity) {
+      AdmissionRule rule, Supplier<? extends CompletionStage<CommandResult>> send) {
     return rule.locks().isEmpty()
-        ? entity.get().toCompletableFuture()
-        : commandLocks.take(rule.locks(), () -> judged(rule, entity));
+        ? send.get().toCompletableFuture()
+        : commandLocks.runLocked(rule.locks(), () -> checkAndSend(rule, send));
   }
 
-  private CompletionStage<CommandResult> judged(
-      AdmissionRule rule, Supplier<? extends CompletionStage<CommandResult>> entity) {
-    return judged(rule)
+  private CompletionStage<CommandResult> checkAndSend(
+      AdmissionRule rule, Supplier<? extends CompletionStage<CommandResult>> send) {
+    return check(rule)
         .thenCompose(
             refusal ->
                 refusal
                     .<CompletionStage<CommandResult>>map(CompletableFuture::completedFuture)
-                    .orElseGet(entity))
+                    .orElseGet(send))
         .whenComplete(
             (commandResult, failure) -> {
               if (commandResult == null || commandResult instanceof CommandResult.Unavailable) {
-                doubtful = true;
+                hadUnknownOutcome = true;
               }
             });
   }
@@ -71,20 +71,20 @@ public final class AdmissionControl {
    * journal accepts writes again, and are then checked against a view that holds everything
    * committed.
    */
-  private CompletionStage<Optional<CommandResult>> judged(AdmissionRule rule) {
-    if (!doubtful) {
+  private CompletionStage<Optional<CommandResult>> check(AdmissionRule rule) {
+    if (!hadUnknownOutcome) {
       return CompletableFuture.completedFuture(refusal(rule, commandContext.view().current()));
     }
-    Optional<String> trouble = commandContext.trouble().get();
-    return trouble.isPresent()
-        ? CompletableFuture.completedFuture(trouble.map(CommandResult.Unavailable::new))
+    Optional<String> journalProblem = commandContext.journalProblem().get();
+    return journalProblem.isPresent()
+        ? CompletableFuture.completedFuture(journalProblem.map(CommandResult.Unavailable::new))
         : commandContext
             .view()
-            .reached(commandContext.committed().getAsLong())
+            .whenReached(commandContext.commitIndex().getAsLong())
             .thenApply(latest -> refusal(rule, latest));
   }
 
   private static Optional<CommandResult> refusal(AdmissionRule rule, SwarmView view) {
-    return rule.against(view).map(CommandResult.Refused::new);
+    return rule.check(view).map(CommandResult.Refused::new);
   }
 }

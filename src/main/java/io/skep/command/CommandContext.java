@@ -12,14 +12,14 @@ import java.util.function.UnaryOperator;
  * The parts of the leader that are needed to decide on commands.
  *
  * @param view this manager's view of the swarm's state
- * @param committed the index of the last committed event
- * @param trouble why the journal currently accepts no writes; empty if it does
+ * @param commitIndex the index of the last committed event
+ * @param journalProblem why the journal currently accepts no writes; empty if it does
  * @param limits the size and count limits for clients' commands
  * @param stamp adds the clock offset to a command's metadata, see {@link SwarmClock#stamp}
  */
 public record CommandContext(
     LiveView view,
-    LongSupplier committed,
-    Supplier<Optional<String>> trouble,
+    LongSupplier commitIndex,
+    Supplier<Optional<String>> journalProblem,
     Limits limits,
     UnaryOperator<Meta> stamp) {}

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class CommandLocks {
   private static final class Group {
     final String mode;
-    final List<Waiting> waiting = new ArrayList<>();
+    final List<Waiter> waiters = new ArrayList<>();
     int size;
 
     Group(String mode) {
@@ -32,38 +32,38 @@ final class CommandLocks {
     }
   }
 
-  private static final class Line {
+  private static final class LockQueue {
     final Deque<Group> groups = new ArrayDeque<>();
-    int waiting;
+    int waiterCount;
 
-    boolean isOpenFor(String mode) {
+    boolean isHeldOnlyIn(String mode) {
       return groups.size() == 1 && groups.element().mode.equals(mode);
     }
   }
 
   /** A command, with the number of queues in which its group is not at the head yet. */
-  private static final class Waiting {
-    final Runnable begin;
-    int behind;
+  private static final class Waiter {
+    final Runnable start;
+    int blockedCount;
 
-    Waiting(Runnable begin) {
-      this.begin = begin;
+    Waiter(Runnable start) {
+      this.start = start;
     }
   }
 
-  private final int maximumWaiting;
-  private final Executor starter;
-  private final Map<String, Line> lines = new HashMap<>();
+  private final int maxWaiting;
+  private final Executor executor;
+  private final Map<String, LockQueue> queues = new HashMap<>();
 
   /**
    * Creates the lock table.
    *
-   * @param maximumWaiting how many commands may wait for one lock; further ones fail as unavailable
-   * @param starter runs the commands that had to wait
+   * @param maxWaiting how many commands may wait for one lock; further ones fail as unavailable
+   * @param executor runs the commands that had to wait
    */
-  CommandLocks(int maximumWaiting, Executor starter) {
-    this.maximumWaiting = maximumWaiting;
-    this.starter = starter;
+  CommandLocks(int maxWaiting, Executor executor) {
+    this.maxWaiting = maxWaiting;
+    this.executor = executor;
   }
 
   /**
@@ -72,57 +72,59 @@ final class CommandLocks {
    *
    * @param locks the names of the locks, each with its mode
    */
-  CompletableFuture<CommandResult> take(
+  CompletableFuture<CommandResult> runLocked(
       Map<String, String> locks, Supplier<? extends CompletionStage<CommandResult>> command) {
-    CompletableFuture<CommandResult> answer = new CompletableFuture<>();
-    Waiting mine = new Waiting(() -> run(locks, command, answer));
-    boolean begins;
+    CompletableFuture<CommandResult> result = new CompletableFuture<>();
+    Waiter waiter = new Waiter(() -> run(locks, command, result));
+    boolean canStart;
     synchronized (this) {
-      String full = full(locks);
-      if (full != null) {
-        answer.complete(
+      String fullLock = findFullQueue(locks);
+      if (fullLock != null) {
+        result.complete(
             new CommandResult.Unavailable(
-                full + ": " + maximumWaiting + " commands wait for it already; try again"));
-        return answer;
+                fullLock + ": " + maxWaiting + " commands wait for it already; try again"));
+        return result;
       }
-      locks.forEach((name, mode) -> enter(name, mode, mine));
-      begins = mine.behind == 0;
+      locks.forEach((name, mode) -> enqueue(name, mode, waiter));
+      canStart = waiter.blockedCount == 0;
     }
-    if (begins) {
-      mine.begin.run();
+    if (canStart) {
+      waiter.start.run();
     }
-    return answer;
+    return result;
   }
 
-  private @Nullable String full(Map<String, String> locks) {
+  private @Nullable String findFullQueue(Map<String, String> locks) {
     for (Map.Entry<String, String> lock : locks.entrySet()) {
-      Line line = lines.get(lock.getKey());
-      if (line != null && line.waiting >= maximumWaiting && !line.isOpenFor(lock.getValue())) {
+      LockQueue queue = queues.get(lock.getKey());
+      if (queue != null
+          && queue.waiterCount >= maxWaiting
+          && !queue.isHeldOnlyIn(lock.getValue())) {
         return lock.getKey();
       }
     }
     return null;
   }
 
-  private void enter(String name, String mode, Waiting command) {
-    Line line = lines.computeIfAbsent(name, first -> new Line());
-    Group last = line.groups.peekLast();
+  private void enqueue(String name, String mode, Waiter command) {
+    LockQueue queue = queues.computeIfAbsent(name, first -> new LockQueue());
+    Group last = queue.groups.peekLast();
     if (last == null || !last.mode.equals(mode)) {
       last = new Group(mode);
-      line.groups.add(last);
+      queue.groups.add(last);
     }
     last.size++;
-    if (line.groups.size() > 1) {
-      last.waiting.add(command);
-      line.waiting++;
-      command.behind++;
+    if (queue.groups.size() > 1) {
+      last.waiters.add(command);
+      queue.waiterCount++;
+      command.blockedCount++;
     }
   }
 
   private void run(
       Map<String, String> locks,
       Supplier<? extends CompletionStage<CommandResult>> command,
-      CompletableFuture<CommandResult> answer) {
+      CompletableFuture<CommandResult> result) {
     CompletionStage<CommandResult> outcome;
     try {
       outcome = command.get();
@@ -132,26 +134,26 @@ final class CommandLocks {
     var _ =
         outcome.whenComplete(
             (done, failure) -> {
-              leave(locks).forEach(next -> starter.execute(next.begin));
-              answer.complete(
+              release(locks).forEach(next -> executor.execute(next.start));
+              result.complete(
                   failure == null ? done : new CommandResult.Unavailable(String.valueOf(failure)));
             });
   }
 
   /** Releases the locks, and returns the commands that can start as a result. */
-  private synchronized List<Waiting> leave(Map<String, String> locks) {
-    List<Waiting> next = new ArrayList<>();
+  private synchronized List<Waiter> release(Map<String, String> locks) {
+    List<Waiter> next = new ArrayList<>();
     for (String name : locks.keySet()) {
-      Line line = lines.get(name);
-      if (line != null && --line.groups.element().size == 0) {
-        line.groups.remove();
-        Group first = line.groups.peek();
+      LockQueue queue = queues.get(name);
+      if (queue != null && --queue.groups.element().size == 0) {
+        queue.groups.remove();
+        Group first = queue.groups.peek();
         if (first == null) {
-          lines.remove(name);
+          queues.remove(name);
         } else {
-          line.waiting -= first.waiting.size();
-          first.waiting.stream().filter(each -> --each.behind == 0).forEach(next::add);
-          first.waiting.clear();
+          queue.waiterCount -= first.waiters.size();
+          first.waiters.stream().filter(each -> --each.blockedCount == 0).forEach(next::add);
+          first.waiters.clear();
         }
       }
     }

@@ -79,7 +79,7 @@ public interface Commands {
    * Returns the highest index that a subscriber has acknowledged to this leader and that is not
    * stored yet; 0 if there is none.
    */
-  long acknowledged(SubscriptionId id);
+  long highestUnstoredAck(SubscriptionId id);
 
   /** Sends a command to a deployment. Refuses the start while the stack has an active one. */
   CompletionStage<CommandResult> deployment(DeploymentId id, DeploymentCommand command, Meta meta);

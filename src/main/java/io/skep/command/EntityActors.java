@@ -38,7 +38,7 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the persistent actor for each kind of entity. */
-record EntityActors(PersistenceId pid, ViewStates states) {
+record EntityActors(PersistenceId persistenceId, ViewStates states) {
   /**
    * Returns the behavior of an entity. Long-lived entities start from the view, because some of
    * their events may be archived. The others keep all their events while they exist, and replay
@@ -53,49 +53,53 @@ record EntityActors(PersistenceId pid, ViewStates states) {
 
   private Behavior<? extends EntityMessage<?>> of(EntityKind kind, String id) {
     return switch (kind) {
-      case SWARM -> object(new ClusterDecider(), SwarmView::cluster);
-      case NODE -> object(new NodeDecider(id), view -> view.nodes().get(new NodeId(id)));
+      case SWARM -> fromViewEntry(new ClusterDecider(), SwarmView::cluster);
+      case NODE -> fromViewEntry(new NodeDecider(id), view -> view.nodes().get(new NodeId(id)));
       case SERVICE ->
-          object(new ServiceDecider(id), view -> view.services().get(new ServiceId(id)));
+          fromViewEntry(new ServiceDecider(id), view -> view.services().get(new ServiceId(id)));
       case SECRET ->
-          object(new SecretDecider(id), view -> view.shared().secrets().get(new SecretId(id)));
+          fromViewEntry(
+              new SecretDecider(id), view -> view.shared().secrets().get(new SecretId(id)));
       case CONFIG ->
-          object(new ConfigDecider(id), view -> view.shared().configs().get(new ConfigId(id)));
+          fromViewEntry(
+              new ConfigDecider(id), view -> view.shared().configs().get(new ConfigId(id)));
       case NETWORK ->
-          object(new NetworkDecider(id), view -> view.shared().networks().get(new NetworkId(id)));
+          fromViewEntry(
+              new NetworkDecider(id), view -> view.shared().networks().get(new NetworkId(id)));
       case VOLUME ->
-          object(
+          fromViewEntry(
               new VolumeDecider(id), view -> view.shared().volumes().all().get(new VolumeId(id)));
       case SUBSCRIPTION ->
-          object(
+          fromViewEntry(
               new SubscriptionDecider(id),
               view -> view.shared().subscriptions().get(new SubscriptionId(id)));
       case ACCESS ->
-          resumed(
+          fromView(
               new PolicyDecider(),
               view -> Optional.of(view.policy()).filter(policy -> policy.ca() != null));
-      case TASK -> EventSourcedEntity.create(pid, new TaskDecider(id));
-      case DEPLOYMENT -> EventSourcedEntity.create(pid, new DeploymentDecider(id));
-      case MOVE -> EventSourcedEntity.create(pid, new MoveDecider(id));
-      case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
-      case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
-      case DATA -> EventSourcedEntity.create(pid, new SingleEventDecider<DataEvent>());
-      case EXEC -> EventSourcedEntity.create(pid, new EntryDecider());
-      case HISTORY -> EventSourcedEntity.create(pid, new RetentionDecider());
+      case TASK -> EventSourcedEntity.create(persistenceId, new TaskDecider(id));
+      case DEPLOYMENT -> EventSourcedEntity.create(persistenceId, new DeploymentDecider(id));
+      case MOVE -> EventSourcedEntity.create(persistenceId, new MoveDecider(id));
+      case REQUEST -> EventSourcedEntity.create(persistenceId, new RequestDecider());
+      case REFUSAL ->
+          EventSourcedEntity.create(persistenceId, new SingleEventDecider<CommandRefused>());
+      case DATA -> EventSourcedEntity.create(persistenceId, new SingleEventDecider<DataEvent>());
+      case EXEC -> EventSourcedEntity.create(persistenceId, new EntryDecider());
+      case HISTORY -> EventSourcedEntity.create(persistenceId, new RetentionDecider());
       case TERM -> throw new IllegalArgumentException("entity kind: " + kind + " has no commands");
     };
   }
 
-  private <C, E, S> Behavior<EntityMessage<C>> object(
+  private <C, E, S> Behavior<EntityMessage<C>> fromViewEntry(
       Decider<C, E, S> decider, Function<SwarmView, @Nullable Versioned<S>> entry) {
-    return resumed(decider, view -> Optional.ofNullable(entry.apply(view)).map(Versioned::value));
+    return fromView(decider, view -> Optional.ofNullable(entry.apply(view)).map(Versioned::value));
   }
 
-  private <C, E, S> Behavior<EntityMessage<C>> resumed(
+  private <C, E, S> Behavior<EntityMessage<C>> fromView(
       Decider<C, E, S> decider, Function<SwarmView, Optional<S>> state) {
     return states
-        .of(pid.id(), state)
-        .map(known -> EventSourcedEntity.create(pid, decider, known))
-        .orElseGet(() -> EventSourcedEntity.create(pid, decider));
+        .of(persistenceId.id(), state)
+        .map(known -> EventSourcedEntity.create(persistenceId, decider, known))
+        .orElseGet(() -> EventSourcedEntity.create(persistenceId, decider));
   }
 }

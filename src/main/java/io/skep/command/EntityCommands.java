@@ -69,40 +69,40 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public final class EntityCommands implements Commands {
   /** The entity id of the cluster object, of which there is only one. */
-  private static final String SWARM = "swarm";
+  private static final String SWARM_ID = "swarm";
 
   private final ActorRef<EntityRouter.Message> router;
-  private final FirstWrites first;
-  private final PendingAnswers open;
+  private final CreationFastPath creationFastPath;
+  private final PendingResults pendingResults;
   private final CommandContext commandContext;
   private final Quorum quorum;
-  private final AdmissionControl joint;
+  private final AdmissionControl admission;
   private final Quota quota;
   private final AddressReservations addresses;
   private final Acknowledgements acknowledgements;
-  private final UnaryOperator<CompletableFuture<CommandResult>> inTime;
+  private final UnaryOperator<CompletableFuture<CommandResult>> timeoutPolicy;
 
   private EntityCommands(
       ActorRef<EntityRouter.Message> router,
-      FirstWrites first,
-      PendingAnswers open,
+      CreationFastPath creationFastPath,
+      PendingResults pendingResults,
       CommandContext commandContext,
       Quorum quorum,
-      AdmissionControl joint,
+      AdmissionControl admission,
       Quota quota,
       AddressReservations addresses,
       Acknowledgements acknowledgements,
-      UnaryOperator<CompletableFuture<CommandResult>> inTime) {
+      UnaryOperator<CompletableFuture<CommandResult>> timeoutPolicy) {
     this.router = router;
-    this.first = first;
-    this.open = open;
+    this.creationFastPath = creationFastPath;
+    this.pendingResults = pendingResults;
     this.commandContext = commandContext;
     this.quorum = quorum;
-    this.joint = joint;
+    this.admission = admission;
     this.quota = quota;
     this.addresses = addresses;
     this.acknowledgements = acknowledgements;
-    this.inTime = inTime;
+    this.timeoutPolicy = timeoutPolicy;
   }
 
   /**
@@ -110,27 +110,27 @@ public final class EntityCommands implements Commands {
    * next command from the view need this: after a timeout, a command could still be executed in
    * addition to the one that replaced it.
    *
-   * @param open the pending results, which are completed when the router stops
+   * @param pendingResults the pending results, which are completed when the router stops
    * @param quorum reports which managers respond
-   * @param maximumWaiting how many commands may wait for one lock, such as for a port; further ones
+   * @param maxWaiting how many commands may wait for one lock, such as for a port; further ones
    *     fail as unavailable
    */
-  public static EntityCommands patient(
+  public static EntityCommands withoutTimeout(
       ActorRef<EntityRouter.Message> router,
-      FirstWrites first,
-      PendingAnswers open,
+      CreationFastPath creationFastPath,
+      PendingResults pendingResults,
       CommandContext commandContext,
       Quorum quorum,
-      int maximumWaiting) {
-    AdmissionControl joint =
-        new AdmissionControl(commandContext, maximumWaiting, ForkJoinPool.commonPool());
+      int maxWaiting) {
+    AdmissionControl admission =
+        new AdmissionControl(commandContext, maxWaiting, ForkJoinPool.commonPool());
     return new EntityCommands(
         router,
-        first,
-        open,
+        creationFastPath,
+        pendingResults,
         commandContext,
         quorum,
-        joint,
+        admission,
         new Quota(commandContext.limits(), commandContext.view()::current),
         new AddressReservations(),
         new Acknowledgements(Acknowledgements.Limits.DEFAULT),
@@ -138,68 +138,70 @@ public final class EntityCommands implements Commands {
   }
 
   /** Returns a variant whose commands time out as unavailable; they may still be executed. */
-  public EntityCommands within(Duration timeout) {
-    AnswerTimeouts<CommandResult> answerTimeouts =
-        new AnswerTimeouts<>(
+  public EntityCommands withTimeout(Duration timeout) {
+    ResultTimeouts<CommandResult> timeouts =
+        new ResultTimeouts<>(
             timeout,
             () ->
                 new CommandResult.Unavailable(
                     "no answer within " + timeout.toMillis() + " ms; it may still be carried out"));
     return new EntityCommands(
         router,
-        first,
-        open,
+        creationFastPath,
+        pendingResults,
         commandContext,
         quorum,
-        joint,
+        admission,
         quota,
         addresses,
         acknowledgements,
-        answerTimeouts::of);
+        timeouts::withTimeout);
   }
 
   @Override
   public CompletionStage<CommandResult> cluster(ClusterCommand command, Meta meta) {
-    return route(EntityKind.SWARM, SWARM, command, meta);
+    return route(EntityKind.SWARM, SWARM_ID, command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> node(NodeId id, NodeCommand command, Meta meta) {
     AdmissionRule rule = ManagerRules.of(commandContext.view().current(), id, command, quorum);
-    return jointly(rule, EntityKind.NODE, id.value(), command, meta);
+    return admitAndSend(rule, EntityKind.NODE, id.value(), command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta) {
     AdmissionRule rule = ServiceRules.of(view(), id, command);
-    return admitted(
+    return admit(
         rule,
         EntityKind.SERVICE,
         id.value(),
         command,
         () ->
-            addresses.service(
+            addresses.allocateForService(
                 this::view,
                 id,
                 command,
                 ServiceRules.specAfter(view(), id, command),
                 meta.time(),
-                with ->
-                    seen(
+                prepared ->
+                    sendAndAwaitView(
                         EntityKind.SERVICE,
                         id.value(),
-                        ServiceRules.inFormat(view(), with),
+                        ServiceRules.forStorageFormat(view(), prepared),
                         meta)));
   }
 
   @Override
   public CompletionStage<CommandResult> secret(SecretId id, PayloadCommand command, Meta meta) {
-    return jointly(PayloadUseRules.of(id, command), EntityKind.SECRET, id.value(), command, meta);
+    return admitAndSend(
+        PayloadUseRules.of(id, command), EntityKind.SECRET, id.value(), command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> config(ConfigId id, PayloadCommand command, Meta meta) {
-    return jointly(PayloadUseRules.of(id, command), EntityKind.CONFIG, id.value(), command, meta);
+    return admitAndSend(
+        PayloadUseRules.of(id, command), EntityKind.CONFIG, id.value(), command, meta);
   }
 
   @Override
@@ -208,93 +210,95 @@ public final class EntityCommands implements Commands {
     if (command instanceof ObserveContainer) {
       return ifAllowed(
           Feature.CONTAINER_NAMES,
-          () -> jointly(rule, EntityKind.NETWORK, id.value(), command, meta));
+          () -> admitAndSend(rule, EntityKind.NETWORK, id.value(), command, meta));
     }
-    return admitted(
+    return admit(
         rule,
         EntityKind.NETWORK,
         id.value(),
         command,
         () ->
             command instanceof AttachContainer attach
-                ? addresses.container(
+                ? addresses.allocateForContainer(
                     this::view,
                     id,
                     attach,
                     meta.time(),
-                    with -> seen(EntityKind.NETWORK, id.value(), with, meta))
-                : seen(
+                    prepared -> sendAndAwaitView(EntityKind.NETWORK, id.value(), prepared, meta))
+                : sendAndAwaitView(
                     EntityKind.NETWORK,
                     id.value(),
-                    AddressReservations.network(view(), command),
+                    AddressReservations.allocateForNetwork(view(), command),
                     meta));
   }
 
   @Override
   public CompletionStage<CommandResult> volume(VolumeId id, VolumeCommand command, Meta meta) {
-    return jointly(VolumeRules.of(id, command), EntityKind.VOLUME, id.value(), command, meta);
+    return admitAndSend(VolumeRules.of(id, command), EntityKind.VOLUME, id.value(), command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> subscription(
       SubscriptionId id, SubscriptionCommand command, Meta meta) {
-    return command instanceof Acknowledge received
-        ? inTime(
-            acknowledgements.take(
-                id, received, with -> seen(EntityKind.SUBSCRIPTION, id.value(), with, meta)))
-        : jointly(
+    return command instanceof Acknowledge acknowledge
+        ? applyTimeout(
+            acknowledgements.acknowledge(
+                id,
+                acknowledge,
+                prepared -> sendAndAwaitView(EntityKind.SUBSCRIPTION, id.value(), prepared, meta)))
+        : admitAndSend(
             SubscriptionRules.of(id, command), EntityKind.SUBSCRIPTION, id.value(), command, meta);
   }
 
   @Override
-  public long acknowledged(SubscriptionId id) {
-    return acknowledgements.highest(id);
+  public long highestUnstoredAck(SubscriptionId id) {
+    return acknowledgements.highestUnwritten(id);
   }
 
   @Override
   public CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta) {
-    return jointly(MoveRules.of(id, command), EntityKind.MOVE, id.value(), command, meta);
+    return admitAndSend(MoveRules.of(id, command), EntityKind.MOVE, id.value(), command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> deployment(
       DeploymentId id, DeploymentCommand command, Meta meta) {
-    return jointly(
+    return admitAndSend(
         DeploymentRules.of(id, command), EntityKind.DEPLOYMENT, id.value(), command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
-    return jointly(DataRules.of(event), EntityKind.DATA, id, event, meta);
+    return admitAndSend(DataRules.of(event), EntityKind.DATA, id, event, meta);
   }
 
   private SwarmView view() {
     return commandContext.view().current();
   }
 
-  private CompletionStage<CommandResult> jointly(
+  private CompletionStage<CommandResult> admitAndSend(
       AdmissionRule rule, EntityKind kind, String id, Object command, Meta meta) {
-    return admitted(rule, kind, id, command, () -> seen(kind, id, command, meta));
+    return admit(rule, kind, id, command, () -> sendAndAwaitView(kind, id, command, meta));
   }
 
-  private CompletionStage<CommandResult> admitted(
+  private CompletionStage<CommandResult> admit(
       AdmissionRule rule,
       EntityKind kind,
       String id,
       Object command,
-      Supplier<CompletableFuture<CommandResult>> entity) {
-    return inTime(quota.admit(kind, id, command, () -> joint.decide(rule, entity)));
+      Supplier<CompletableFuture<CommandResult>> send) {
+    return applyTimeout(quota.admit(kind, id, command, () -> admission.decide(rule, send)));
   }
 
   @Override
   public CompletionStage<CommandResult> task(TaskId id, TaskCommand command, Meta meta) {
-    return inTime(
-        addresses.task(
+    return applyTimeout(
+        addresses.allocateForTask(
             this::view,
             id,
             command,
             meta.time(),
-            with -> seen(EntityKind.TASK, id.value(), with, meta)));
+            prepared -> sendAndAwaitView(EntityKind.TASK, id.value(), prepared, meta)));
   }
 
   @Override
@@ -313,8 +317,9 @@ public final class EntityCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
     return event instanceof HistoryRemoved
-        ? route(EntityKind.HISTORY, event.entity(), event, meta)
-        : ifAllowed(Feature.ARCHIVE, () -> route(EntityKind.HISTORY, event.entity(), event, meta));
+        ? route(EntityKind.HISTORY, event.entityId(), event, meta)
+        : ifAllowed(
+            Feature.ARCHIVE, () -> route(EntityKind.HISTORY, event.entityId(), event, meta));
   }
 
   @Override
@@ -338,44 +343,48 @@ public final class EntityCommands implements Commands {
 
   private CompletionStage<CommandResult> route(
       EntityKind kind, String id, Object command, Meta meta) {
-    return inTime(quota.admit(kind, id, command, () -> seen(kind, id, command, meta)));
+    return applyTimeout(
+        quota.admit(kind, id, command, () -> sendAndAwaitView(kind, id, command, meta)));
   }
 
   /** Sends the command; completes once the view holds the outcome, without a timeout. */
-  private CompletableFuture<CommandResult> seen(
+  private CompletableFuture<CommandResult> sendAndAwaitView(
       EntityKind kind, String id, Object command, Meta meta) {
-    Optional<Rejection> tooNew = FormatRules.against(view(), command);
+    Optional<Rejection> tooNew = FormatRules.check(view(), command);
     if (tooNew.isPresent()) {
       return CompletableFuture.completedFuture(new CommandResult.Refused(tooNew.get()));
     }
-    CompletableFuture<CommandResult> answer = open.open();
+    CompletableFuture<CommandResult> result = pendingResults.register();
     EntityRouter.Route route =
-        new EntityRouter.Route(kind, id, command, commandContext.stamp().apply(meta), answer);
-    if (!first.took(view(), route)) {
+        new EntityRouter.Route(kind, id, command, commandContext.stamp().apply(meta), result);
+    if (!creationFastPath.tryCreate(view(), route)) {
       router.tell(route);
     }
     // The callbacks of a service command only pass the result on, so they need no thread pool.
-    LiveView.Waking waking =
-        kind == EntityKind.SERVICE ? LiveView.Waking.AT_ONCE : LiveView.Waking.IN_A_POOL;
-    return answer
+    LiveView.CompletionThread waking =
+        kind == EntityKind.SERVICE
+            ? LiveView.CompletionThread.FEEDER
+            : LiveView.CompletionThread.POOL;
+    return result
         .thenCompose(
             commandResult ->
-                isEffective(commandResult)
+                mayHaveWritten(commandResult)
                     ? commandContext
                         .view()
-                        .reached(commandContext.committed().getAsLong(), waking)
+                        .whenReached(commandContext.commitIndex().getAsLong(), waking)
                         .thenApply(now -> commandResult)
                     : CompletableFuture.completedFuture(commandResult))
-        .exceptionally(ended -> new CommandResult.Unavailable(String.valueOf(ended.getMessage())));
+        .exceptionally(
+            failure -> new CommandResult.Unavailable(String.valueOf(failure.getMessage())));
   }
 
   /** An unavailable command may have written events too, because its outcome is unknown. */
-  private static boolean isEffective(CommandResult commandResult) {
+  private static boolean mayHaveWritten(CommandResult commandResult) {
     return commandResult instanceof CommandResult.Unavailable
         || (commandResult instanceof CommandResult.Done done && done.changed());
   }
 
-  private CompletionStage<CommandResult> inTime(CompletableFuture<CommandResult> outcome) {
-    return inTime.apply(outcome);
+  private CompletionStage<CommandResult> applyTimeout(CompletableFuture<CommandResult> outcome) {
+    return timeoutPolicy.apply(outcome);
   }
 }

@@ -56,71 +56,72 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private record Sweep() implements Message {}
 
   /** A running entity actor, with its commands in flight and those queued while it stops. */
-  private static final class Resident {
+  private static final class ActiveEntity {
     final String key;
     final ActorRef<EntityMessage<Object>> actor;
-    final SequencedMap<Long, Route> open = new LinkedHashMap<>();
-    final Queue<Route> waiting = new ArrayDeque<>();
-    boolean used = true;
-    boolean ending;
+    final SequencedMap<Long, Route> inFlight = new LinkedHashMap<>();
+    final Queue<Route> queued = new ArrayDeque<>();
+    boolean usedSinceSweep = true;
+    boolean stopping;
 
-    Resident(String key, ActorRef<EntityMessage<Object>> actor) {
+    ActiveEntity(String key, ActorRef<EntityMessage<Object>> actor) {
       this.key = key;
       this.actor = actor;
     }
   }
 
   /** Above this number of idle entities, the least recently used are passivated early. */
-  private static final int MOST_IDLE = 20_000;
+  private static final int MAX_IDLE_ENTITIES = 20_000;
 
-  private final int maximumWaiting;
-  private final SequencedSet<Resident> idle = new LinkedHashSet<>();
-  private final PendingAnswers open;
+  private final int maxPending;
+  private final SequencedSet<ActiveEntity> idle = new LinkedHashSet<>();
+  private final PendingResults pendingResults;
   private final ViewStates states;
-  private final FirstWrites first;
-  private final ActorRef<Decided> answers;
-  private final Map<String, Resident> residents = new HashMap<>();
-  private final Map<Long, Resident> byOrder = new HashMap<>();
-  private final Map<ActorRef<?>, Resident> byActor = new HashMap<>();
+  private final CreationFastPath creationFastPath;
+  private final ActorRef<Decided> replyAdapter;
+  private final Map<String, ActiveEntity> entities = new HashMap<>();
+  private final Map<Long, ActiveEntity> byCommandNumber = new HashMap<>();
+  private final Map<ActorRef<?>, ActiveEntity> byActor = new HashMap<>();
   private long lastNumber;
 
   private EntityRouter(
       ActorContext<Message> context,
-      int maximumWaiting,
-      PendingAnswers open,
+      int maxPending,
+      PendingResults pendingResults,
       ViewStates states,
-      FirstWrites first) {
+      CreationFastPath creationFastPath) {
     super(context);
-    this.first = first;
+    this.creationFastPath = creationFastPath;
     this.states = states;
-    this.maximumWaiting = maximumWaiting;
-    this.open = open;
-    this.answers = context.messageAdapter(Decided.class, Answered::new);
+    this.maxPending = maxPending;
+    this.pendingResults = pendingResults;
+    this.replyAdapter = context.messageAdapter(Decided.class, Answered::new);
   }
 
   /**
    * Creates the router.
    *
-   * @param idle how long an unused entity stays active; up to twice as long, and shorter if more
-   *     than 20,000 are idle
-   * @param maximumWaiting how many commands may be pending for one entity; further ones fail as
+   * @param idleTimeout how long an unused entity stays active; up to twice as long, and shorter if
+   *     more than 20,000 are idle
+   * @param maxPending how many commands may be pending for one entity; further ones fail as
    *     unavailable
-   * @param open the pending results, which are completed when this router stops
+   * @param pendingResults the pending results, which are completed when this router stops
    * @param states supplies the initial states of entities
-   * @param first is notified of which entities have an actor
+   * @param creationFastPath is notified of which entities have an actor
    */
   public static Behavior<Message> create(
-      Duration idle,
-      int maximumWaiting,
-      PendingAnswers open,
+      Duration idleTimeout,
+      int maxPending,
+      PendingResults pendingResults,
       ViewStates states,
-      FirstWrites first) {
+      CreationFastPath creationFastPath) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startTimerWithFixedDelay(new Sweep(), idle);
-                  return new EntityRouter(context, maximumWaiting, open, states, first);
+                  timers.startTimerWithFixedDelay(new Sweep(), idleTimeout);
+                  return new EntityRouter(
+                      context, maxPending, pendingResults, states, creationFastPath);
                 }));
   }
 
@@ -128,61 +129,61 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Route.class, this::route)
-        .onMessage(Answered.class, this::answer)
+        .onMessage(Answered.class, this::onDecided)
         .onMessage(Sweep.class, sweep -> passivateIdle())
-        .onSignal(ChildFailed.class, failed -> ended(failed.getRef(), failed.getCause()))
-        .onSignal(Terminated.class, ended -> ended(ended.getRef(), null))
-        .onSignal(PostStop.class, stopped -> stopped())
+        .onSignal(ChildFailed.class, failed -> onEntityStopped(failed.getRef(), failed.getCause()))
+        .onSignal(Terminated.class, terminated -> onEntityStopped(terminated.getRef(), null))
+        .onSignal(PostStop.class, stopped -> onRouterStopped())
         .build();
   }
 
   private Behavior<Message> route(Route route) {
     String key = route.kind().persistenceId(route.id());
-    Resident resident = residents.computeIfAbsent(key, missing -> start(missing, route));
-    resident.used = true;
-    if (resident.open.size() + resident.waiting.size() >= maximumWaiting) {
+    ActiveEntity entity = entities.computeIfAbsent(key, missing -> start(missing, route));
+    entity.usedSinceSweep = true;
+    if (entity.inFlight.size() + entity.queued.size() >= maxPending) {
       route
           .answer()
           .complete(
               new CommandResult.Unavailable(
-                  key + ": " + maximumWaiting + " commands are under way already"));
-    } else if (resident.ending) {
-      resident.waiting.add(route);
+                  key + ": " + maxPending + " commands are under way already"));
+    } else if (entity.stopping) {
+      entity.queued.add(route);
     } else {
-      order(resident, route);
+      forward(entity, route);
     }
     return this;
   }
 
   @SuppressWarnings("unchecked") // the kind determines both the command type and the behavior
-  private Resident start(String key, Route route) {
+  private ActiveEntity start(String key, Route route) {
     Behavior<EntityMessage<Object>> behavior =
         (Behavior<EntityMessage<Object>>) EntityActors.behavior(route.kind(), route.id(), states);
-    first.starting(key);
+    creationFastPath.onActorStarting(key);
     ActorRef<EntityMessage<Object>> actor =
         getContext().spawnAnonymous(behavior, DispatcherSelector.sameAsParent());
     getContext().watch(actor);
-    Resident resident = new Resident(key, actor);
-    byActor.put(actor, resident);
-    return resident;
+    ActiveEntity entity = new ActiveEntity(key, actor);
+    byActor.put(actor, entity);
+    return entity;
   }
 
-  private void order(Resident resident, Route route) {
+  private void forward(ActiveEntity entity, Route route) {
     long number = ++lastNumber;
-    idle.remove(resident);
-    resident.open.put(number, route);
-    byOrder.put(number, resident);
-    resident.actor.tell(new Order<>(number, route.command(), route.meta(), answers));
+    idle.remove(entity);
+    entity.inFlight.put(number, route);
+    byCommandNumber.put(number, entity);
+    entity.actor.tell(new Order<>(number, route.command(), route.meta(), replyAdapter));
   }
 
-  private Behavior<Message> answer(Answered answered) {
-    Resident resident = byOrder.remove(answered.decided().number());
-    if (resident != null) {
-      Route route = resident.open.remove(answered.decided().number());
+  private Behavior<Message> onDecided(Answered answered) {
+    ActiveEntity entity = byCommandNumber.remove(answered.decided().number());
+    if (entity != null) {
+      Route route = entity.inFlight.remove(answered.decided().number());
       if (route != null) {
         route.answer().complete(answered.decided().outcome());
       }
-      if (resident.open.isEmpty() && idle.add(resident) && idle.size() > MOST_IDLE) {
+      if (entity.inFlight.isEmpty() && idle.add(entity) && idle.size() > MAX_IDLE_ENTITIES) {
         passivate(idle.getFirst());
       }
     }
@@ -190,59 +191,59 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   }
 
   private Behavior<Message> passivateIdle() {
-    for (Resident resident : residents.values()) {
-      if (!resident.used && !resident.ending && resident.open.isEmpty()) {
-        passivate(resident);
+    for (ActiveEntity entity : entities.values()) {
+      if (!entity.usedSinceSweep && !entity.stopping && entity.inFlight.isEmpty()) {
+        passivate(entity);
       }
-      resident.used = false;
+      entity.usedSinceSweep = false;
     }
     return this;
   }
 
-  private void passivate(Resident resident) {
-    idle.remove(resident);
-    resident.ending = true;
-    resident.actor.tell(new Passivate<>());
+  private void passivate(ActiveEntity entity) {
+    idle.remove(entity);
+    entity.stopping = true;
+    entity.actor.tell(new Passivate<>());
   }
 
-  private Behavior<Message> ended(ActorRef<Void> actor, @Nullable Throwable why) {
-    Resident gone = byActor.remove(actor);
-    if (gone == null) {
+  private Behavior<Message> onEntityStopped(ActorRef<Void> actor, @Nullable Throwable cause) {
+    ActiveEntity entity = byActor.remove(actor);
+    if (entity == null) {
       return this;
     }
-    residents.remove(gone.key);
-    first.stopped(gone.key);
-    idle.remove(gone);
-    gone.open.keySet().forEach(byOrder::remove);
-    List<Route> waiting = new ArrayList<>();
-    CommandResult outcome = failed(why);
-    if (outcome instanceof CommandResult.Refused && !gone.open.isEmpty()) {
+    entities.remove(entity.key);
+    creationFastPath.onActorStopped(entity.key);
+    idle.remove(entity);
+    entity.inFlight.keySet().forEach(byCommandNumber::remove);
+    List<Route> toResend = new ArrayList<>();
+    CommandResult outcome = resultOfFailedWrite(cause);
+    if (outcome instanceof CommandResult.Refused && !entity.inFlight.isEmpty()) {
       // The journal refused only the first write. The later commands never ran, so they are resent.
-      waiting.addAll(gone.open.values());
-      waiting.removeFirst().answer().complete(outcome);
+      toResend.addAll(entity.inFlight.values());
+      toResend.removeFirst().answer().complete(outcome);
     } else {
-      gone.open.values().forEach(route -> route.answer().complete(outcome));
+      entity.inFlight.values().forEach(route -> route.answer().complete(outcome));
     }
-    waiting.addAll(gone.waiting);
-    waiting.forEach(this::route);
+    toResend.addAll(entity.queued);
+    toResend.forEach(this::route);
     return this;
   }
 
-  private Behavior<Message> stopped() {
-    open.close();
+  private Behavior<Message> onRouterStopped() {
+    pendingResults.close();
     return this;
   }
 
   /** The outcome of a command whose write has failed. */
-  static CommandResult failed(@Nullable Throwable why) {
-    Throwable root = root(why);
+  static CommandResult resultOfFailedWrite(@Nullable Throwable cause) {
+    Throwable root = rootCause(cause);
     return root instanceof Rejection refusal
         ? new CommandResult.Refused(refusal)
         : new CommandResult.Unavailable(reason(root));
   }
 
-  private static @Nullable Throwable root(@Nullable Throwable why) {
-    Throwable root = why;
+  private static @Nullable Throwable rootCause(@Nullable Throwable cause) {
+    Throwable root = cause;
     while (root != null && root.getCause() != null) {
       root = root.getCause();
     }

@@ -25,7 +25,7 @@ final class Quota {
   private final Supplier<SwarmView> views;
 
   /** The number of commands in progress that hold a reservation, by persistence id. */
-  private final Map<String, Integer> underWay = new HashMap<>();
+  private final Map<String, Integer> inProgress = new HashMap<>();
 
   private @Nullable Usage usage;
 
@@ -60,13 +60,13 @@ final class Quota {
   private synchronized Optional<Exceeded> reserve(EntityKind kind, String id, Demand demand) {
     Optional<Exceeded> refusal = usage().reserve(kind, id, demand);
     if (refusal.isEmpty()) {
-      underWay.merge(kind.persistenceId(id), 1, Integer::sum);
+      inProgress.merge(kind.persistenceId(id), 1, Integer::sum);
     }
     return refusal;
   }
 
   private synchronized void release(EntityKind kind, String id) {
-    if (underWay.computeIfPresent(
+    if (inProgress.computeIfPresent(
             kind.persistenceId(id), (key, count) -> count > 1 ? count - 1 : null)
         == null) {
       usage().measure(views.get(), kind, id);

@@ -32,35 +32,35 @@ public final class SwarmClock implements InstantSource {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmClock.class);
 
   /** Smaller differences are measurement errors, not clock steps. */
-  private static final long SMALLEST_STEP = 1_000;
+  private static final long MIN_STEP_MILLIS = 1_000;
 
   /** How far apart two events must arrive to show that they are live, not a catch-up. */
-  private static final long FRESH_APART = 2_000;
+  private static final long MIN_ARRIVAL_GAP_MILLIS = 2_000;
 
   /** With a larger backlog, events are old even if they are read as fast as they were written. */
-  private static final long MOST_UNREAD = 1_000;
+  private static final long MAX_BACKLOG_EVENTS = 1_000;
 
-  private static final int ARRIVALS = 16;
+  private static final int MAX_ARRIVALS = 16;
 
   /** For how long after a step a command may still arrive with a time from before the step. */
-  private static final long LATE_COMMANDS = 60_000;
+  private static final long LATE_COMMAND_WINDOW_MILLIS = 60_000;
 
   private final InstantSource wall;
   private final LongSupplier nanos;
-  private final LongConsumer keeper;
+  private final LongConsumer baseSaver;
   private final Deque<Arrival> arrivals = new ArrayDeque<>();
   private @Nullable Long base;
-  private @Nullable Long keptBase;
-  private boolean leads;
+  private @Nullable Long savedBase;
+  private boolean isLeader;
   private long offset;
-  private @Nullable Step step;
-  private @Nullable SwarmView shifted;
+  private @Nullable Step lastStep;
+  private @Nullable SwarmView shiftedView;
 
   private record Arrival(long at, long base) {
     /** Whether the two events arrived about as far apart as they occurred, unlike in a catch-up. */
-    boolean keepsPaceWith(Arrival earlier) {
-      long apart = at - earlier.at;
-      return apart >= FRESH_APART && Math.abs(base - earlier.base) <= apart / 4;
+    boolean isLiveAfter(Arrival earlier) {
+      long gap = at - earlier.at;
+      return gap >= MIN_ARRIVAL_GAP_MILLIS && Math.abs(base - earlier.base) <= gap / 4;
     }
   }
 
@@ -70,16 +70,16 @@ public final class SwarmClock implements InstantSource {
    * Creates the clock of a manager that has just started.
    *
    * @param nanos the monotonic time, in nanoseconds
-   * @param known the base saved by an earlier process with the same monotonic clock
-   * @param keeper saves the base whenever it changes
+   * @param knownBase the base saved by an earlier process with the same monotonic clock
+   * @param baseSaver saves the base whenever it changes
    */
   public SwarmClock(
-      InstantSource wall, LongSupplier nanos, OptionalLong known, LongConsumer keeper) {
+      InstantSource wall, LongSupplier nanos, OptionalLong knownBase, LongConsumer baseSaver) {
     this.wall = wall;
     this.nanos = nanos;
-    this.keeper = keeper;
-    this.base = known.isPresent() ? known.getAsLong() : null;
-    this.keptBase = base;
+    this.baseSaver = baseSaver;
+    this.base = knownBase.isPresent() ? knownBase.getAsLong() : null;
+    this.savedBase = base;
   }
 
   /** Creates a clock that saves no base for the next process. */
@@ -96,77 +96,77 @@ public final class SwarmClock implements InstantSource {
   /**
    * Learns the steady time from events that have just arrived.
    *
-   * @param length the index of the last event in this manager's log
+   * @param lastIndex the index of the last event in this manager's log
    */
-  public synchronized void observe(List<LoggedEvent> events, long length) {
+  public synchronized void observe(List<LoggedEvent> events, long lastIndex) {
     Meta last =
         events.reversed().stream()
             .filter(ClockShift::hasClock)
             .map(event -> event.recorded().meta())
             .findFirst()
             .orElse(null);
-    if (leads || last == null || length - events.getLast().index() > MOST_UNREAD) {
+    if (isLeader || last == null || lastIndex - events.getLast().index() > MAX_BACKLOG_EVENTS) {
       return;
     }
     long now = monotonic();
     long steady = last.time().toEpochMilli() - Objects.requireNonNullElse(last.clockOffset(), 0L);
     Arrival arrival = new Arrival(now, steady - now);
-    if (arrivals.stream().anyMatch(arrival::keepsPaceWith)) {
+    if (arrivals.stream().anyMatch(arrival::isLiveAfter)) {
       // An event arrives after it occurred, so the highest base is the most accurate.
       setBase(arrivals.stream().mapToLong(Arrival::base).reduce(arrival.base(), Math::max));
     }
-    if (arrivals.isEmpty() || now - arrivals.getLast().at() >= FRESH_APART / 4) {
+    if (arrivals.isEmpty() || now - arrivals.getLast().at() >= MIN_ARRIVAL_GAP_MILLIS / 4) {
       arrivals.addLast(arrival);
     }
-    if (arrivals.size() > ARRIVALS) {
+    if (arrivals.size() > MAX_ARRIVALS) {
       arrivals.removeFirst();
     }
   }
 
   /** Starts a term as leader; the view must have all events of earlier terms. */
-  public synchronized void lead(SwarmView view) {
-    leads = true;
+  public synchronized void becomeLeader(SwarmView view) {
+    isLeader = true;
     arrivals.clear();
-    step = null;
+    lastStep = null;
     offset = view.clockOffset();
     long now = monotonic();
-    long own = wall.millis() - offset - now;
-    long least = ClockShift.latest(view).toEpochMilli() - offset - now;
-    long learned = Math.max(least, Objects.requireNonNullElse(base, own));
-    setBase(Math.abs(learned - own) > SMALLEST_STEP ? learned : own);
+    long ownBase = wall.millis() - offset - now;
+    long minBase = ClockShift.latestTimestamp(view).toEpochMilli() - offset - now;
+    long learnedBase = Math.max(minBase, Objects.requireNonNullElse(base, ownBase));
+    setBase(Math.abs(learnedBase - ownBase) > MIN_STEP_MILLIS ? learnedBase : ownBase);
   }
 
   /** Ends the term as leader. */
-  public synchronized void follow() {
-    leads = false;
-    shifted = null;
+  public synchronized void becomeFollower() {
+    isLeader = false;
+    shiftedView = null;
   }
 
   private void setBase(long next) {
     base = next;
-    if (keptBase == null || Math.abs(next - keptBase) > SMALLEST_STEP / 2) {
-      keptBase = next;
-      keeper.accept(next);
+    if (savedBase == null || Math.abs(next - savedBase) > MIN_STEP_MILLIS / 2) {
+      savedBase = next;
+      baseSaver.accept(next);
     }
   }
 
   /** Returns the current time on a clock with this offset, such as that of a view. */
-  public synchronized Instant instant(long wanted) {
+  public synchronized Instant instant(long targetOffset) {
     Instant now = read();
-    return now.plusMillis(wanted - offset);
+    return now.plusMillis(targetOffset - offset);
   }
 
   /** Returns the view shifted to the wall clock, even if no event was written since a step. */
-  public synchronized SwarmView present(SwarmView view) {
+  public synchronized SwarmView shiftToWallClock(SwarmView view) {
     var _ = read();
     if (view.clockOffset() == offset) {
-      shifted = null;
+      shiftedView = null;
       return view;
     }
-    SwarmView last = shifted;
+    SwarmView last = shiftedView;
     if (last == null || last.index() != view.index() || last.clockOffset() != offset) {
-      last = ClockShift.to(view, offset);
-      shifted = last;
+      last = ClockShift.shiftTo(view, offset);
+      shiftedView = last;
     }
     return last;
   }
@@ -174,14 +174,14 @@ public final class SwarmClock implements InstantSource {
   /** Returns the metadata with the offset that the clock had at its time; 0 is stored as null. */
   public synchronized Meta stamp(Meta meta) {
     Long given = meta.clockOffset();
-    long its = given != null ? given : offsetAt(meta.time());
-    return meta.at(meta.time(), its == 0 ? null : its);
+    long metaOffset = given != null ? given : offsetAt(meta.time());
+    return meta.withTime(meta.time(), metaOffset == 0 ? null : metaOffset);
   }
 
   private long offsetAt(Instant time) {
     Instant now = read();
-    Step last = step;
-    if (last == null || monotonic() - last.at() > LATE_COMMANDS) {
+    Step last = lastStep;
+    if (last == null || monotonic() - last.at() > LATE_COMMAND_WINDOW_MILLIS) {
       return offset;
     }
     long age = Duration.between(time, now).toMillis();
@@ -195,19 +195,19 @@ public final class SwarmClock implements InstantSource {
     long before = monotonic();
     Instant now = wall.instant();
     long after = monotonic();
-    Long known = base;
+    Long knownBase = base;
     // A thread that was delayed between the readings would see a step where there is none.
-    if (after - before > SMALLEST_STEP / 10) {
-      return known == null ? now : Instant.ofEpochMilli(after + known + offset);
+    if (after - before > MIN_STEP_MILLIS / 10) {
+      return knownBase == null ? now : Instant.ofEpochMilli(after + knownBase + offset);
     }
-    long by = known == null ? 0 : now.toEpochMilli() - (before + known + offset);
-    if (Math.abs(by) > SMALLEST_STEP) {
+    long jump = knownBase == null ? 0 : now.toEpochMilli() - (before + knownBase + offset);
+    if (Math.abs(jump) > MIN_STEP_MILLIS) {
       LOG.warn(
           "the leader's clock has moved {} by {} s; delays keep their length",
-          by < 0 ? "back" : "forward",
-          Math.round(Math.abs(by) / 1000.0));
-      step = new Step(before, offset);
-      offset += by;
+          jump < 0 ? "back" : "forward",
+          Math.round(Math.abs(jump) / 1000.0));
+      lastStep = new Step(before, offset);
+      offset += jump;
     }
     return now;
   }

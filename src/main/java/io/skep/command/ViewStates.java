@@ -12,18 +12,20 @@ import java.util.function.Predicate;
  * Supplies the initial states of entities from the view. The view is built by the entities' own
  * deciders, so it has the same states that replaying their events would yield.
  *
- * @param committed the index of the last committed event
- * @param shortened tests by persistence id whether some events of an entity have been archived
+ * @param commitIndex the index of the last committed event
+ * @param hasArchivedEvents tests by persistence id whether some events of an entity have been
+ *     archived
  */
-public record ViewStates(LiveView view, LongSupplier committed, Predicate<String> shortened) {
+public record ViewStates(
+    LiveView view, LongSupplier commitIndex, Predicate<String> hasArchivedEvents) {
   /**
    * Returns the source of an entity's state; empty if the entity must replay its events, which a
    * new or removed one does because it is not in the view, unless its events are archived.
    */
-  <S> Optional<KnownState<S>> of(String persistenceId, Function<SwarmView, Optional<S>> object) {
-    if (object.apply(view.current()).isEmpty() && !shortened.test(persistenceId)) {
+  <S> Optional<KnownState<S>> of(String persistenceId, Function<SwarmView, Optional<S>> lookup) {
+    if (lookup.apply(view.current()).isEmpty() && !hasArchivedEvents.test(persistenceId)) {
       return Optional.empty();
     }
-    return Optional.of(() -> view.reached(committed.getAsLong()).thenApply(object));
+    return Optional.of(() -> view.whenReached(commitIndex.getAsLong()).thenApply(lookup));
   }
 }

@@ -10,10 +10,10 @@ import java.util.Set;
 
 /** Computes the extra DNS aliases of Compose services: container names and link aliases. */
 final class Aliases {
-  private record Place(String network, String name) {}
+  private record Alias(String network, String name) {}
 
   private final Map<String, Map<String, Set<String>>> byService = new HashMap<>();
-  private final Map<Place, String> holders = new HashMap<>();
+  private final Map<Alias, String> owners = new HashMap<>();
 
   Aliases(Project project) {
     if (!project.isCompose()) {
@@ -22,18 +22,18 @@ final class Aliases {
     Value services = project.model().get("services");
     for (Value service : services.entries()) {
       for (String network : networks(service)) {
-        holders.put(new Place(network, service.key()), service.key());
+        owners.put(new Alias(network, service.key()), service.key());
         String container =
             service.get("container_name").textOr(project.stack() + "-" + service.key() + "-1");
         if (!container.equals(service.key())) {
-          add(service.key(), new Place(network, container));
+          add(service.key(), new Alias(network, container));
         }
       }
       service.get("container_name").text();
-      service.get("external_links").items().forEach(Aliases::external);
+      service.get("external_links").items().forEach(Aliases::checkExternalLink);
     }
     for (Value service : services.entries()) {
-      service.get("links").items().forEach(link -> link(services, service, link));
+      service.get("links").items().forEach(link -> addLink(services, service, link));
     }
   }
 
@@ -42,16 +42,16 @@ final class Aliases {
     return List.copyOf(byService.getOrDefault(service, Map.of()).getOrDefault(network, Set.of()));
   }
 
-  private void add(String service, Place place) {
-    holders.putIfAbsent(place, service);
+  private void add(String service, Alias alias) {
+    owners.putIfAbsent(alias, service);
     byService
         .computeIfAbsent(service, _ -> new HashMap<>())
-        .computeIfAbsent(place.network(), _ -> new LinkedHashSet<>())
-        .add(place.name());
+        .computeIfAbsent(alias.network(), _ -> new LinkedHashSet<>())
+        .add(alias.name());
   }
 
   /** Adds a link's alias, which must be unique in the network because all members see it. */
-  private void link(Value services, Value service, Value link) {
+  private void addLink(Value services, Value service, Value link) {
     String[] parts = link.text().split(":", 2);
     if (!services.has(parts[0])) {
       link.refuse("a service of the stack, in an enabled profile");
@@ -63,17 +63,17 @@ final class Aliases {
     List<String> shared = new ArrayList<>(networks(service));
     shared.retainAll(networks(services.get(parts[0])));
     for (String network : shared) {
-      Place place = new Place(network, parts[1]);
-      String holder = holders.getOrDefault(place, parts[0]);
-      if (holder.equals(parts[0])) {
-        add(parts[0], place);
+      Alias alias = new Alias(network, parts[1]);
+      String owner = owners.getOrDefault(alias, parts[0]);
+      if (owner.equals(parts[0])) {
+        add(parts[0], alias);
       } else {
-        link.refuse("an alias that does not also stand for " + PlainText.quoted(holder));
+        link.refuse("an alias that does not also stand for " + PlainText.quoted(owner));
       }
     }
   }
 
-  private static void external(Value link) {
+  private static void checkExternalLink(Value link) {
     String[] parts = link.text().split(":", 2);
     if (parts.length > 1 && !parts[1].equals(parts[0])) {
       link.refuse("no alias", KnownDifference.EXTERNAL_ALIAS);

@@ -16,17 +16,17 @@ final class ClusterVolumes {
 
   private ClusterVolumes() {}
 
-  static boolean is(Value declared) {
+  static boolean isCluster(Value declared) {
     return declared.has(KEY);
   }
 
   static List<VolumeSpec> declared(Project project) {
     Map<String, VolumeSpec> volumes = new TreeMap<>();
     for (Value declared : project.model().get("volumes").entries()) {
-      if (!is(declared)) {
+      if (!isCluster(declared)) {
         continue;
       }
-      String name = project.name(declared);
+      String name = project.fullName(declared);
       if (declared.get("external").flag()) {
         declared.get(KEY).ignore("the volume is external");
         declared.skip();
@@ -47,21 +47,22 @@ final class ClusterVolumes {
   }
 
   private static ClusterVolumeSpec spec(Project project, Value spec) {
-    Value places = spec.get("accessibility_requirements");
+    Value requirements = spec.get("accessibility_requirements");
     Value capacity = spec.get("capacity_range");
     return new ClusterVolumeSpec(
         spec.get("group").textOrNull(),
         mode(spec.get("access_mode")),
-        places.ifSet(
+        requirements.ifSet(
             _ ->
                 new ClusterVolumeSpec.Requirements(
-                    topologies(places.get("requisite")), topologies(places.get("preferred")))),
+                    topologies(requirements.get("requisite")),
+                    topologies(requirements.get("preferred")))),
         capacity.ifSet(
             _ ->
                 new ClusterVolumeSpec.CapacityRange(
                     capacity.get("required_bytes").bytes(), capacity.get("limit_bytes").bytes())),
         spec.get("secrets").items().stream().map(each -> credential(project, each)).toList(),
-        word(spec.get("availability"), "active", "pause", "drain"));
+        choice(spec.get("availability"), "active", "pause", "drain"));
   }
 
   /** Defaults to a mounted file system, because few programs can use a raw block device. */
@@ -75,8 +76,8 @@ final class ClusterVolumes {
       block.refuse("{}");
     }
     return new AccessMode(
-        word(mode.get("scope"), "single", "multi"),
-        word(mode.get("sharing"), "none", "readonly", "onewriter", "all"),
+        choice(mode.get("scope"), "single", "multi"),
+        choice(mode.get("sharing"), "none", "readonly", "onewriter", "all"),
         isBlock
             ? null
             : new AccessMode.MountVolume(
@@ -85,8 +86,8 @@ final class ClusterVolumes {
   }
 
   /** Returns the value, which must be one of the choices; the first choice is the default. */
-  private static String word(Value value, String... words) {
-    return Objects.requireNonNullElse(value.oneOf(words), words[0]);
+  private static String choice(Value value, String... choices) {
+    return Objects.requireNonNullElse(value.oneOf(choices), choices[0]);
   }
 
   private static List<Topology> topologies(Value list) {
@@ -115,6 +116,6 @@ final class ClusterVolumes {
     Value secrets = project.model().get("secrets");
     return new ClusterVolumeSpec.Credential(
         item.get("key").required("the driver's name for the secret"),
-        secrets.has(secret) ? project.name(secrets.get(secret)) : secret);
+        secrets.has(secret) ? project.fullName(secrets.get(secret)) : secret);
   }
 }

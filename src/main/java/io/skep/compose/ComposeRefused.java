@@ -1,6 +1,6 @@
 package io.skep.compose;
 
-import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackInterpretation;
 import java.io.Serial;
 import java.util.List;
 import java.util.Optional;
@@ -11,16 +11,16 @@ public final class ComposeRefused extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
   private final String[] problems;
-  private final transient @Nullable StackReading reading;
+  private final transient @Nullable StackInterpretation reading;
 
-  ComposeRefused(List<String> problems, @Nullable StackReading reading) {
+  ComposeRefused(List<String> problems, @Nullable StackInterpretation reading) {
     super(String.join("; ", problems));
     this.problems = problems.toArray(String[]::new);
     this.reading = reading;
   }
 
   /** The format in which the file was read, and why; empty if it was refused before that. */
-  public Optional<StackReading> reading() {
+  public Optional<StackInterpretation> reading() {
     return Optional.ofNullable(reading);
   }
 

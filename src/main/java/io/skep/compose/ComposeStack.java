@@ -11,7 +11,7 @@ import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
-import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackInterpretation;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
 import java.util.List;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param warnings one line for each key that has no effect, or an unexpected one
  * @param reading the format in which the file was read, and why
  */
-public record ComposeStack(StackSpec spec, List<String> warnings, StackReading reading) {
+public record ComposeStack(StackSpec spec, List<String> warnings, StackInterpretation reading) {
   public ComposeStack {
     warnings = List.copyOf(warnings);
   }
@@ -48,7 +48,7 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
    */
   public static ComposeStack of(String stack, JsonNode body, DeployedStack deployed) {
     Findings findings = new Findings();
-    checkEnvelope(stack, body, findings);
+    checkRequest(stack, body, findings);
     findings.throwIfRefused(null);
     Value model = new Value(body.path("compose"), findings);
     model.get("name").text();
@@ -59,21 +59,21 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
             Optional.ofNullable(model.get(FileFormat.KEY).oneOf("stack", "compose"))
                 .flatMap(FileFormat::named),
             deployed,
-            () -> runsAsEarlier(stack, body.path("compose"), deployed));
+            () -> hasLegacyTraits(stack, body.path("compose"), deployed));
     Project project = new Project(stack, model, choice.format(), deployed);
     Networks networks = new Networks(project);
     StackSpec spec =
         new StackSpec(
             stack,
-            EarlierConversion.addTo(
+            LegacyConversion.addTo(
                 new Services(project, networks).read(), project, body.path("compose")),
-            networks.used(),
+            networks.networksToCreate(),
             Payloads.declared(project, "secrets", body.path("secrets")),
             Payloads.declared(project, "configs", body.path("configs")),
             ClusterVolumes.declared(project));
     model.forEachUnread((value, known) -> UnsupportedKeys.report(project, value, known));
-    StackReading reading =
-        new StackReading(choice.format().word(), choice.reason(), findings.harmless());
+    StackInterpretation reading =
+        new StackInterpretation(choice.format().id(), choice.reason(), findings.harmlessWarnings());
     findings.throwIfRefused(reading);
     return new ComposeStack(spec, findings.warnings(), reading);
   }
@@ -84,7 +84,7 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
    */
   public static void requirePortsWithin(Limits limits, JsonNode body, DeployedStack deployed) {
     Findings findings = new Findings();
-    LongSupplier before =
+    LongSupplier deployedMaxPorts =
         () ->
             deployed.services().values().stream()
                 .mapToLong(
@@ -99,27 +99,27 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
         .forEachEntry(
             (name, service) ->
                 limits
-                    .checkGrowth(Limit.PORTS, "ports", Ports.count(service), before)
+                    .checkGrowth(Limit.PORTS, "ports", Ports.count(service), deployedMaxPorts)
                     .ifPresent(why -> findings.refuse("services." + name, why.message())));
     findings.throwIfRefused(null);
   }
 
   /** Whether a deployed service has a trait that only Skep 0.3.0's Compose format gives it. */
-  private static boolean runsAsEarlier(String stack, JsonNode model, DeployedStack deployed) {
+  private static boolean hasLegacyTraits(String stack, JsonNode model, DeployedStack deployed) {
     Function<FileFormat, List<StackService>> read =
         format -> {
           Project project = new Project(stack, new Value(model, new Findings()), format, deployed);
           return new Services(project, new Networks(project)).read();
         };
-    List<StackService> earlier = read.apply(FileFormat.EARLIER_COMPOSE);
-    List<StackService> plain = read.apply(FileFormat.STACK);
-    return IntStream.range(0, earlier.size())
+    List<StackService> asLegacy = read.apply(FileFormat.EARLIER_COMPOSE);
+    List<StackService> asStack = read.apply(FileFormat.STACK);
+    return IntStream.range(0, asLegacy.size())
         .anyMatch(
             i ->
-                Stream.ofNullable(deployed.services().get(earlier.get(i).name()))
-                    .flatMap(present -> traits(present).stream())
-                    .filter(traits(earlier.get(i).spec())::contains)
-                    .anyMatch(trait -> !traits(plain.get(i).spec()).contains(trait)));
+                Stream.ofNullable(deployed.services().get(asLegacy.get(i).name()))
+                    .flatMap(current -> traits(current).stream())
+                    .filter(traits(asLegacy.get(i).spec())::contains)
+                    .anyMatch(trait -> !traits(asStack.get(i).spec()).contains(trait)));
   }
 
   /** Lists the parts of a spec that differ between the stack and 0.3.0 Compose formats. */
@@ -141,13 +141,15 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackReading r
                     .anyMatch(network -> network.aliases() != null));
   }
 
-  private static void checkEnvelope(String stack, JsonNode body, Findings findings) {
-    JsonNode asked = body.path(FormatChoice.FIELD);
-    if (body.hasNonNull(FormatChoice.FIELD)
-        && !(asked.isTextual() && asked.asText().matches("|compose|stack"))) {
+  private static void checkRequest(String stack, JsonNode body, Findings findings) {
+    JsonNode requestedFormat = body.path(FormatChoice.REQUEST_FIELD);
+    if (body.hasNonNull(FormatChoice.REQUEST_FIELD)
+        && !(requestedFormat.isTextual() && requestedFormat.asText().matches("|compose|stack"))) {
       findings.refuse(
-          FormatChoice.FIELD,
-          (asked.isTextual() ? PlainText.quoted(asked.asText()) : type(asked))
+          FormatChoice.REQUEST_FIELD,
+          (requestedFormat.isTextual()
+                  ? PlainText.quoted(requestedFormat.asText())
+                  : type(requestedFormat))
               + " (expected: compose or stack)");
     }
     if (!stack.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}")) {

@@ -25,10 +25,10 @@ final class Containers {
       options.read(project, service);
       new Sharing(project).addTo(options, service);
     }
-    if (project.hasComposeRules(service)) {
+    if (project.hasComposeSemantics(service)) {
       labels.put(ComposeService.LABEL, service.key());
     } else {
-      warnOfOwnName(service);
+      warnOfSelfCheck(service);
     }
     Devices.addTo(labels, service);
     List<String> added = Security.capabilities(service.get("cap_add"));
@@ -39,13 +39,13 @@ final class Containers {
     List<String> entrypoint = service.get("entrypoint").texts();
     List<String> command = service.get("command").texts();
     // A spec cannot have an empty entrypoint, but the command can take its place.
-    boolean cleared = service.get("entrypoint").isList() && entrypoint.isEmpty();
-    if (cleared && project.format() != FileFormat.STACK && !command.isEmpty()) {
+    boolean isEntrypointCleared = service.get("entrypoint").isList() && entrypoint.isEmpty();
+    if (isEntrypointCleared && project.format() != FileFormat.STACK && !command.isEmpty()) {
       entrypoint = command;
       command = List.of();
-    } else if (cleared && project.isCompose()) {
+    } else if (isEntrypointCleared && project.isCompose()) {
       options.put(ContainerOption.ENTRYPOINT, service.get("entrypoint"), "none");
-    } else if (cleared) {
+    } else if (isEntrypointCleared) {
       service.get("entrypoint").ignore("the image's entrypoint stays unless another is named");
     }
     Value score = service.get("oom_score_adj");
@@ -53,11 +53,11 @@ final class Containers {
     options.addTo(labels);
     Value hostname = service.get("hostname");
     return new ContainerSpec(
-        ImageName.familiar(reference(service.get("image").text())),
+        ImageName.familiar(imageReference(service.get("image").text())),
         labels,
         Omitted.ifEmpty(entrypoint),
         Omitted.ifEmpty(command),
-        hostname.text().isEmpty() ? null : templates.text(hostname, hostname.text()),
+        hostname.text().isEmpty() ? null : templates.escape(hostname, hostname.text()),
         Omitted.ifEmpty(environment(service.get("environment"), templates)),
         service.get("working_dir").textOrNull(),
         service.get("user").textOrNull(),
@@ -68,10 +68,11 @@ final class Containers {
         service.get("tty").flag(),
         service.get("stdin_open").flag(),
         service.get("read_only").flag(),
-        Omitted.ifEmpty(mounts.stream().map(templates::mount).toList()),
+        Omitted.ifEmpty(mounts.stream().map(templates::escapeMount).toList()),
         service.get("stop_grace_period").ifSet(Value::nanos),
         service.get("healthcheck").ifSet(Containers::healthcheck),
-        Omitted.ifEmpty(service.get("extra_hosts").items().stream().map(Containers::host).toList()),
+        Omitted.ifEmpty(
+            service.get("extra_hosts").items().stream().map(Containers::extraHost).toList()),
         dns(service),
         Omitted.ifEmpty(Payloads.secretsOf(project, service)),
         Omitted.ifEmpty(Payloads.configsOf(project, service)),
@@ -84,7 +85,7 @@ final class Containers {
   }
 
   /** Adds {@code sha256:} to a bare image ID, which an engine accepts but a spec does not. */
-  static String reference(String image) {
+  static String imageReference(String image) {
     return image.matches("[0-9a-f]{64}") ? "sha256:" + image : image;
   }
 
@@ -92,17 +93,17 @@ final class Containers {
     return variables.entries().stream()
         .map(
             each ->
-                each.isSet() ? each.key() + "=" + templates.text(each, each.text()) : each.key())
+                each.isSet() ? each.key() + "=" + templates.escape(each, each.text()) : each.key())
         .sorted()
         .toList();
   }
 
   /** Warns of a health check on the service's own name, which covers only healthy tasks. */
-  private static void warnOfOwnName(Value service) {
+  private static void warnOfSelfCheck(Value service) {
     Value test = service.get("healthcheck").get("test");
-    Pattern own =
+    Pattern ownHost =
         Pattern.compile("(//|@|-h ?|--host[= ])" + Pattern.quote(service.key()) + "([:/\\s\"']|$)");
-    if (own.matcher(String.join(" ", test.texts())).find()
+    if (ownHost.matcher(String.join(" ", test.texts())).find()
         && !service.get("hostname").text().equals(service.key())) {
       test.warn("a task cannot reach its own service before it is healthy; use localhost");
     }
@@ -120,7 +121,7 @@ final class Containers {
     return check.get("disable").flag() ? new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0) : read;
   }
 
-  private static String host(Value entry) {
+  private static String extraHost(Value entry) {
     String[] parts = entry.text().split("[=:]", 2);
     if (parts.length < 2) {
       entry.refuse("NAME=ADDRESS");

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 
 /** Converts the {@code depends_on} keys of a Compose file into an acyclic graph. */
 final class Dependencies {
-  private static final int MOST = 10_000;
+  private static final int MAX_EDGES = 10_000;
 
   private final Project project;
   private final Value services;
   private final Map<String, Map<String, Dependency>> graph = new HashMap<>();
-  private final Set<String> awaited = new HashSet<>();
-  private final Set<String> watched = new HashSet<>();
+  private final Set<String> completionRequired = new HashSet<>();
+  private final Set<String> healthRequired = new HashSet<>();
 
   private record Edge(
       String from,
@@ -32,7 +32,7 @@ final class Dependencies {
       boolean required,
       Value origin) {
     /** Whether the edge fits the short syntax, which {@code docker stack deploy} never checks. */
-    boolean isShort() {
+    boolean isShortSyntax() {
       return condition == Condition.STARTED && !restart;
     }
   }
@@ -42,13 +42,13 @@ final class Dependencies {
     this.services = project.model().get("services");
     List<Edge> edges =
         services.entries().stream()
-            .flatMap(each -> Stream.concat(edges(each), implied(each)))
+            .flatMap(each -> Stream.concat(edges(each), impliedEdges(each)))
             .toList();
-    if (edges.size() > MOST) {
-      services.refuse(edges.size() + " entries in depends_on", "at most " + MOST);
+    if (edges.size() > MAX_EDGES) {
+      services.refuse(edges.size() + " entries in depends_on", "at most " + MAX_EDGES);
     } else {
       // Add short-syntax edges last: if one of them closes a cycle, it is only dropped.
-      edges.stream().sorted(Comparator.comparing(Edge::isShort)).forEach(this::add);
+      edges.stream().sorted(Comparator.comparing(Edge::isShortSyntax)).forEach(this::add);
     }
   }
 
@@ -58,12 +58,12 @@ final class Dependencies {
 
   /** Whether another service waits for this one to complete. */
   boolean mustComplete(Value service) {
-    return awaited.contains(service.key());
+    return completionRequired.contains(service.key());
   }
 
   /** Whether another service waits for this one to be healthy. */
   boolean mustBeHealthy(Value service) {
-    return watched.contains(service.key());
+    return healthRequired.contains(service.key());
   }
 
   private static Stream<Edge> edges(Value service) {
@@ -75,7 +75,7 @@ final class Dependencies {
   }
 
   /** The edges implied by links, and by shared namespaces or volumes, which also restart. */
-  private Stream<Edge> implied(Value service) {
+  private Stream<Edge> impliedEdges(Value service) {
     if (!project.isCompose()) {
       return Stream.empty();
     }
@@ -118,7 +118,7 @@ final class Dependencies {
     // Ignore restart on a link: Compose sets it by itself, and the author did not ask for it.
     boolean restart =
         entry.get("restart").flag()
-            && !(condition == Condition.STARTED && service.lists("links", entry.key()));
+            && !(condition == Condition.STARTED && service.listContains("links", entry.key()));
     Value required = entry.get("required");
     return new Edge(
         service.key(),
@@ -139,11 +139,11 @@ final class Dependencies {
       }
       return;
     }
-    List<String> back = way(edge.to(), edge.from());
-    if (!back.isEmpty()) {
+    List<String> pathBack = shortestPath(edge.to(), edge.from());
+    if (!pathBack.isEmpty()) {
       reject(
           edge,
-          "it closes the cycle " + edge.from() + " -> " + String.join(" -> ", back),
+          "it closes the cycle " + edge.from() + " -> " + String.join(" -> ", pathBack),
           "no cycle");
       return;
     }
@@ -151,42 +151,42 @@ final class Dependencies {
         .computeIfAbsent(edge.from(), _ -> new TreeMap<>())
         .merge(
             edge.to(),
-            new Dependency(project.service(edge.to()), edge.condition(), edge.restart()),
+            new Dependency(project.serviceName(edge.to()), edge.condition(), edge.restart()),
             (one, other) ->
                 new Dependency(
                     one.service(),
                     one.condition() == Condition.STARTED ? other.condition() : one.condition(),
                     one.restart() || other.restart()));
     if (edge.condition() == Condition.COMPLETED) {
-      awaited.add(edge.to());
+      completionRequired.add(edge.to());
     } else if (edge.condition() == Condition.HEALTHY) {
-      watched.add(edge.to());
+      healthRequired.add(edge.to());
     }
     if (!edge.required()) {
       edge.origin().get("required").ignore("the service is part of the stack, so it must succeed");
     }
   }
 
-  private static void reject(Edge edge, String fault, String expected) {
-    if (edge.isShort()) {
-      edge.origin().warn("ignored: " + fault);
+  private static void reject(Edge edge, String problem, String expected) {
+    if (edge.isShortSyntax()) {
+      edge.origin().warn("ignored: " + problem);
     } else {
-      edge.origin().refuse(fault, expected);
+      edge.origin().refuse(problem, expected);
     }
   }
 
   /** Returns the shortest dependency path, including both ends; empty if there is none. */
-  private List<String> way(String from, String to) {
+  private List<String> shortestPath(String from, String to) {
     Map<String, String> previous = new HashMap<>();
-    Deque<String> open = new ArrayDeque<>(List.of(from));
-    while (!open.isEmpty()) {
-      String at = open.remove();
-      if (at.equals(to)) {
-        return Stream.iterate(at, Objects::nonNull, previous::get).toList().reversed();
+    Deque<String> queue = new ArrayDeque<>(List.of(from));
+    while (!queue.isEmpty()) {
+      String current = queue.remove();
+      if (current.equals(to)) {
+        return Stream.iterate(current, Objects::nonNull, previous::get).toList().reversed();
       }
-      for (String next : graph.getOrDefault(at, Map.of()).keySet()) {
-        if (previous.putIfAbsent(next, at) == null) {
-          open.add(next);
+      for (String next : graph.getOrDefault(current, Map.of()).keySet()) {
+        if (previous.putIfAbsent(next, current) == null) {
+          queue.add(next);
         }
       }
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The current state of a stack in the swarm, which decides how its Compose files are read.
  *
  * @param services the specs by full service name; empty for a new stack
- * @param formats the {@link FileFormat#word} of each retained deployment that was not rolled back,
+ * @param formats the {@link FileFormat#id} of each retained deployment that was not rolled back,
  *     newest first; an empty string for a deployment made by Skep 0.3.0
  */
 public record DeployedStack(
@@ -25,13 +25,13 @@ public record DeployedStack(
     this(services, formats, SwarmFacts.ANY);
   }
 
-  boolean isOfCompose() {
+  boolean hasComposeLabel() {
     return services.values().stream()
         .anyMatch(spec -> spec.label(FileFormat.LABEL).orElse("").equals("compose"));
   }
 
   /** The newest format other than Compose, which is the only one that labels its services. */
-  Optional<String> lastUnlabelled() {
-    return formats.stream().filter(word -> !word.equals(FileFormat.COMPOSE.word())).findFirst();
+  Optional<String> lastNonComposeFormat() {
+    return formats.stream().filter(word -> !word.equals(FileFormat.COMPOSE.id())).findFirst();
   }
 }

@@ -22,18 +22,18 @@ public enum FileFormat {
   /** The label of each service that was read as {@link #COMPOSE}. */
   public static final String LABEL = ComposeService.FORMAT_LABEL;
 
-  private final String word;
+  private final String id;
 
-  FileFormat(String word) {
-    this.word = word;
+  FileFormat(String id) {
+    this.id = id;
   }
 
   /** The format's name in files, requests and deployment plans. */
-  public String word() {
-    return word;
+  public String id() {
+    return id;
   }
 
-  public static Optional<FileFormat> named(String word) {
-    return Stream.of(values()).filter(format -> format.word.equals(word)).findFirst();
+  public static Optional<FileFormat> named(String id) {
+    return Stream.of(values()).filter(format -> format.id.equals(id)).findFirst();
   }
 }

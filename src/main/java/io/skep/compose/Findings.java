@@ -1,7 +1,7 @@
 package io.skep.compose;
 
 import io.skep.model.display.PlainText;
-import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackInterpretation;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the warnings and errors (problems) found while converting one Compose file. */
 final class Findings {
-  private static final int MOST = 500;
+  private static final int MAX_LINES = 500;
 
   private final Set<String> warnings = new LinkedHashSet<>();
-  private final Set<String> notes = new LinkedHashSet<>();
+  private final Set<String> harmless = new LinkedHashSet<>();
   private final Map<String, String> problems = new LinkedHashMap<>();
 
   void warn(String path, String text) {
@@ -24,8 +24,8 @@ final class Findings {
   }
 
   /** Adds a harmless warning, about something that does not change a service's behaviour. */
-  void note(String path, String text) {
-    notes.add(path + ": " + text);
+  void warnHarmless(String path, String text) {
+    harmless.add(path + ": " + text);
   }
 
   /** Adds an error. Only the first for a key counts, because later ones follow from it. */
@@ -35,19 +35,19 @@ final class Findings {
 
   /** Returns all warnings, the harmless ones last. */
   List<String> warnings() {
-    return Stream.concat(lines(warnings).stream(), lines(notes).stream()).toList();
+    return Stream.concat(lines(warnings).stream(), lines(harmless).stream()).toList();
   }
 
   /** Whether any key below this path has an error. */
-  boolean refusesBelow(String path) {
+  boolean hasErrorBelow(String path) {
     return problems.keySet().stream().anyMatch(each -> each.startsWith(path + "."));
   }
 
-  Set<String> harmless() {
-    return Set.copyOf(lines(notes));
+  Set<String> harmlessWarnings() {
+    return Set.copyOf(lines(harmless));
   }
 
-  void throwIfRefused(@Nullable StackReading reading) {
+  void throwIfRefused(@Nullable StackInterpretation reading) {
     if (!problems.isEmpty()) {
       throw new ComposeRefused(lines(problems.values()), reading);
     }
@@ -55,7 +55,9 @@ final class Findings {
 
   private static List<String> lines(Collection<String> all) {
     Stream<String> rest =
-        all.size() > MOST ? Stream.of("and " + (all.size() - MOST) + " more") : Stream.empty();
-    return Stream.concat(all.stream().limit(MOST).map(PlainText::line), rest).toList();
+        all.size() > MAX_LINES
+            ? Stream.of("and " + (all.size() - MAX_LINES) + " more")
+            : Stream.empty();
+    return Stream.concat(all.stream().limit(MAX_LINES).map(PlainText::line), rest).toList();
   }
 }

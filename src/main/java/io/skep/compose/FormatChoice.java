@@ -13,72 +13,74 @@ import java.util.function.BooleanSupplier;
  * @param reason a clause that follows "because", shown to the user
  */
 record FormatChoice(FileFormat format, String reason) {
-  static final String FIELD = "readAs";
+  static final String REQUEST_FIELD = "readAs";
 
-  private static final String KEPT = "the stack was deployed that way";
+  private static final String AS_DEPLOYED = "the stack was deployed that way";
 
   /**
    * Chooses the format for a deploy request.
    *
    * @param declared the format that the file itself names
-   * @param runsAsEarlier whether a deployed service has a trait that only Skep 0.3.0's reading of
+   * @param hasLegacyTraits whether a deployed service has a trait that only Skep 0.3.0's reading of
    *     the file gives it
    */
   static FormatChoice of(
       JsonNode body,
       Optional<FileFormat> declared,
       DeployedStack deployed,
-      BooleanSupplier runsAsEarlier) {
+      BooleanSupplier hasLegacyTraits) {
     JsonNode model = body.path("compose");
-    Optional<FileFormat> asked = FileFormat.named(body.path(FIELD).asText());
-    if (asked.isPresent()) {
-      return new FormatChoice(asked.get(), "--read-as says so");
+    Optional<FileFormat> requested = FileFormat.named(body.path(REQUEST_FIELD).asText());
+    if (requested.isPresent()) {
+      return new FormatChoice(requested.get(), "--read-as says so");
     }
     boolean takesOver = body.path("takeOver").asBoolean();
     if (deployed.services().isEmpty() && !deployed.swarm().readsAsCompose() && !takesOver) {
       boolean needsCompose =
-          declared.map(FileFormat.COMPOSE::equals).orElseGet(() -> FormatSigns.needsCompose(model));
+          declared
+              .map(FileFormat.COMPOSE::equals)
+              .orElseGet(() -> FormatDetection.needsCompose(model));
       return new FormatChoice(
           needsCompose ? FileFormat.EARLIER_COMPOSE : FileFormat.STACK,
           "the swarm has the defaults of Skep 0.3.0");
     }
-    boolean unlabelled = !deployed.services().isEmpty() && !deployed.isOfCompose();
-    String last = deployed.lastUnlabelled().orElse(null);
+    boolean isDeployedWithoutLabel = !deployed.services().isEmpty() && !deployed.hasComposeLabel();
+    String last = deployed.lastNonComposeFormat().orElse(null);
     if (declared.isPresent()) {
       // Skep 0.3.0 had this key too, and a stack deployed with it keeps that meaning.
       return declared.get() == FileFormat.COMPOSE
-              && unlabelled
-              && !FileFormat.STACK.word().equals(last)
-          ? new FormatChoice(FileFormat.EARLIER_COMPOSE, KEPT)
+              && isDeployedWithoutLabel
+              && !FileFormat.STACK.id().equals(last)
+          ? new FormatChoice(FileFormat.EARLIER_COMPOSE, AS_DEPLOYED)
           : new FormatChoice(declared.get(), FileFormat.KEY + " says so");
     }
-    if (!unlabelled) {
-      return deployed.isOfCompose()
-          ? new FormatChoice(FileFormat.COMPOSE, KEPT)
-          : ofNew(model, takesOver);
+    if (!isDeployedWithoutLabel) {
+      return deployed.hasComposeLabel()
+          ? new FormatChoice(FileFormat.COMPOSE, AS_DEPLOYED)
+          : forNewStack(model, takesOver);
     }
     // Skep 0.3.0 chose by the files and recorded no format, so last is empty. If no deployment is
     // retained, last is null, and the services must confirm the guess.
-    boolean isEarlier =
+    boolean isLegacy =
         last == null
-            ? FormatSigns.needsCompose(model) && runsAsEarlier.getAsBoolean()
+            ? FormatDetection.needsCompose(model) && hasLegacyTraits.getAsBoolean()
             : last.isEmpty()
-                ? FormatSigns.needsCompose(model)
-                : last.equals(FileFormat.EARLIER_COMPOSE.word());
-    return new FormatChoice(isEarlier ? FileFormat.EARLIER_COMPOSE : FileFormat.STACK, KEPT);
+                ? FormatDetection.needsCompose(model)
+                : last.equals(FileFormat.EARLIER_COMPOSE.id());
+    return new FormatChoice(isLegacy ? FileFormat.EARLIER_COMPOSE : FileFormat.STACK, AS_DEPLOYED);
   }
 
-  private static FormatChoice ofNew(JsonNode model, boolean takesOver) {
-    if (FormatSigns.needsStack(model)) {
+  private static FormatChoice forNewStack(JsonNode model, boolean takesOver) {
+    if (FormatDetection.needsStack(model)) {
       return new FormatChoice(FileFormat.STACK, "Compose refuses it");
     }
     if (takesOver) {
       return new FormatChoice(FileFormat.COMPOSE, "it takes over a project of Compose");
     }
-    if (FormatSigns.needsCompose(model) && !FormatSigns.isOrderedStack(model)) {
+    if (FormatDetection.needsCompose(model) && !FormatDetection.isStackWithConditions(model)) {
       return new FormatChoice(FileFormat.COMPOSE, "only Compose takes it");
     }
-    return FormatSigns.ofSwarm(model)
+    return FormatDetection.swarmEvidence(model)
         .map(sign -> new FormatChoice(FileFormat.STACK, "it has " + PlainText.line(sign)))
         .orElse(new FormatChoice(FileFormat.COMPOSE, "nothing shows that it is written for Swarm"));
   }

@@ -5,7 +5,7 @@ final class HostWarnings {
   private HostWarnings() {}
 
   /** Warns an overlay-only service with NET_ADMIN that its default route is not on eth0. */
-  static void ofDefaultRoute(Value service) {
+  static void checkDefaultRoute(Value service) {
     Value added = service.get("cap_add");
     if (service.get("privileged").flag()) {
       service.get("privileged").report(KnownDifference.DEFAULT_ROUTE);
@@ -16,7 +16,7 @@ final class HostWarnings {
   }
 
   /** Warns of a docker.sock mount: a proxy would dial overlay addresses, unreachable here. */
-  static void ofHostNetwork(Value service) {
+  static void checkHostNetwork(Value service) {
     if (service.get("volumes").items().stream()
         .anyMatch(mount -> mount.get("source").text().endsWith("/docker.sock"))) {
       service.get("network_mode").report(KnownDifference.HOST_PROXY);

@@ -25,7 +25,7 @@ final class Https {
   private static final Pattern ENTRY = Pattern.compile("([^:/]+):(\\d{1,5})");
 
   private final Project project;
-  private final Map<String, String> owners = new HashMap<>();
+  private final Map<String, String> serviceByDomain = new HashMap<>();
 
   Https(Project project) {
     this.project = project;
@@ -39,7 +39,7 @@ final class Https {
       Value service, Map<String, String> labels, List<NetworkAttachment> networks) {
     service.keys().stream()
         .filter(name -> name.startsWith("x-") && !name.equals(TraefikRouters.KEY))
-        .filter(name -> Spelling.meant(name, Set.of(TraefikRouters.KEY)).isPresent())
+        .filter(name -> Spelling.suggest(name, Set.of(TraefikRouters.KEY)).isPresent())
         .forEach(name -> service.get(name).ignore("did you mean " + TraefikRouters.KEY + "?"));
     if (!service.has(TraefikRouters.KEY)) {
       return networks;
@@ -77,7 +77,7 @@ final class Https {
       key.refuse(PlainText.quoted(entry), EXPECTED + ", with the port of the container");
       return;
     }
-    String owner = owners.putIfAbsent(domain, service.key());
+    String owner = serviceByDomain.putIfAbsent(domain, service.key());
     if (owner != null) {
       key.refuse(domain + " is also named by the service " + owner, "each domain once");
     }

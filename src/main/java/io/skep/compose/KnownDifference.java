@@ -312,7 +312,7 @@ public enum KnownDifference {
     SILENT
   }
 
-  private record Subject(Verdict verdict, String keys) {}
+  private record VerdictAndKeys(Verdict verdict, String keys) {}
 
   private final Verdict verdict;
   private final String keys;
@@ -320,7 +320,7 @@ public enum KnownDifference {
   private final String text;
   private final String fields;
 
-  KnownDifference(Subject subject, String when, String text, String... fields) {
+  KnownDifference(VerdictAndKeys subject, String when, String text, String... fields) {
     this.verdict = subject.verdict();
     this.keys = subject.keys();
     this.when = when;
@@ -328,24 +328,24 @@ public enum KnownDifference {
     this.fields = String.join(" ", fields);
   }
 
-  private static Subject refused(String keys) {
-    return new Subject(Verdict.REFUSED, keys);
+  private static VerdictAndKeys refused(String keys) {
+    return new VerdictAndKeys(Verdict.REFUSED, keys);
   }
 
-  private static Subject ignored(String keys) {
-    return new Subject(Verdict.IGNORED, keys);
+  private static VerdictAndKeys ignored(String keys) {
+    return new VerdictAndKeys(Verdict.IGNORED, keys);
   }
 
-  private static Subject harmless(String keys) {
-    return new Subject(Verdict.HARMLESS, keys);
+  private static VerdictAndKeys harmless(String keys) {
+    return new VerdictAndKeys(Verdict.HARMLESS, keys);
   }
 
-  private static Subject warned(String keys) {
-    return new Subject(Verdict.WARNED, keys);
+  private static VerdictAndKeys warned(String keys) {
+    return new VerdictAndKeys(Verdict.WARNED, keys);
   }
 
-  private static Subject silent(String keys) {
-    return new Subject(Verdict.SILENT, keys);
+  private static VerdictAndKeys silent(String keys) {
+    return new VerdictAndKeys(Verdict.SILENT, keys);
   }
 
   public Verdict verdict() {
@@ -354,7 +354,7 @@ public enum KnownDifference {
 
   /** The keys that cause it, as paths in the Compose schema; none if it affects every stack. */
   public List<String> keys() {
-    return words(keys);
+    return splitAtSpaces(keys);
   }
 
   /** Describes the values for which the keys cause the difference; empty for all values. */
@@ -369,15 +369,15 @@ public enum KnownDifference {
 
   /** The {@code docker inspect} fields that differ, as KIND.PATH[=VALUE]; * matches any text. */
   public List<String> fields() {
-    return words(fields);
+    return splitAtSpaces(fields);
   }
 
-  private static List<String> words(String text) {
+  private static List<String> splitAtSpaces(String text) {
     return text.isEmpty() ? List.of() : List.of(text.split(" "));
   }
 
   /** Returns the entry for a key that no converter has read, matched by its last segment. */
-  static Optional<KnownDifference> ofUnread(String key) {
+  static Optional<KnownDifference> forUnreadKey(String key) {
     return Stream.of(values())
         .filter(each -> each.verdict() != Verdict.WARNED && each.verdict() != Verdict.SILENT)
         .filter(each -> each.when.isEmpty() || each == IPV6_ADDRESS)

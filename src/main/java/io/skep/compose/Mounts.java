@@ -51,7 +51,7 @@ final class Mounts {
   /** Skips the local volumes that no service mounts, because only a mount creates one. */
   void skipUnused() {
     project.model().get("volumes").entries().stream()
-        .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.is(volume))
+        .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.isCluster(volume))
         .forEach(Value::skipUnused);
   }
 
@@ -65,7 +65,7 @@ final class Mounts {
             other.equals(mount)
                 || (project.format() != FileFormat.STACK
                     && Objects.equals(other.target(), mount.target())))) {
-      origin.note("replaces an earlier mount at " + mount.target());
+      origin.warnHarmless("replaces an earlier mount at " + mount.target());
     }
     mounts.add(mount);
   }
@@ -106,8 +106,8 @@ final class Mounts {
     Value options = volume.get(type);
     VolumeOptions volumeOptions = null;
     if (source != null && type.matches("volume|cluster") && !source.startsWith("group:")) {
-      Value declared = project.declared("volumes", source, volume.get("source"));
-      if (type.equals("volume") && ClusterVolumes.is(declared)) {
+      Value declared = project.declaration("volumes", source, volume.get("source"));
+      if (type.equals("volume") && ClusterVolumes.isCluster(declared)) {
         volume
             .get("type")
             .refuse(
@@ -116,7 +116,7 @@ final class Mounts {
         used.add(source);
         volumeOptions = volumeOptions(options, declared);
       }
-      source = project.name(declared);
+      source = project.fullName(declared);
     } else if (type.equals("volume") && !options.isBlank()) {
       options.ignore("the volume has no name");
     } else if (type.matches("bind|image|cluster")) {
@@ -142,7 +142,8 @@ final class Mounts {
   private VolumeOptions volumeOptions(Value options, Value declared) {
     Map<String, String> labels = options.get("labels").mapping();
     labels.putAll(project.labels(declared));
-    if (project.hasNewRules() && !project.name(declared).equals(project.scoped(declared.key()))) {
+    if (project.usesV05Rules()
+        && !project.fullName(declared).equals(project.withStackPrefix(declared.key()))) {
       // Nodes normally derive this label from the name, but a custom name does not have the key.
       labels.put(ComposeLabels.VOLUME, declared.key());
     }
@@ -161,19 +162,19 @@ final class Mounts {
   private @Nullable BindOptions bindOptions(Value volume, Value bind) {
     // Compose creates a missing source unless the key is false; Skep 0.4.0 also required a "bind"
     // section. Never create a socket's path, because a directory there would block its server.
-    Value creates = bind.get("create_host_path");
-    boolean isCreated =
-        (creates.isSet() ? creates.flag() : bind.isSet() || project.hasNewRules())
+    Value createHostPath = bind.get("create_host_path");
+    boolean createsSource =
+        (createHostPath.isSet() ? createHostPath.flag() : bind.isSet() || project.usesV05Rules())
             && project.format() == FileFormat.COMPOSE
             && !volume.get("source").text().endsWith(".sock");
     String propagation = bind.get("propagation").textOrNull();
     String recursive = bind.get("recursive").oneOf("enabled", "disabled", "writable", "readonly");
-    return propagation == null && recursive == null && !isCreated
+    return propagation == null && recursive == null && !createsSource
         ? null
         : new BindOptions(
             propagation,
             "disabled".equals(recursive),
-            isCreated,
+            createsSource,
             "writable".equals(recursive),
             "readonly".equals(recursive));
   }
@@ -183,23 +184,25 @@ final class Mounts {
     List<String> options = parts.length > 1 ? List.of(parts[1].split(",")) : List.of();
     long size = 0;
     long mode = 0;
-    List<List<String>> kept = new ArrayList<>();
+    List<List<String>> extraOptions = new ArrayList<>();
     if (options.contains("exec")) {
-      kept.add(List.of("exec"));
+      extraOptions.add(List.of("exec"));
     }
     for (String option : options) {
       if (option.startsWith("size=")) {
         size = item.bytes(option.substring("size=".length()));
       } else if (option.startsWith("mode=")) {
         mode = item.mode(option.substring("mode=".length()));
-      } else if (project.hasNewRules() && TmpfsOptions.isFurther(option)) {
-        kept.add(List.of(option.split("=", 2)));
+      } else if (project.usesV05Rules() && TmpfsOptions.isExtendedOption(option)) {
+        extraOptions.add(List.of(option.split("=", 2)));
       } else if (!option.matches("|r[ow]|exec|noexec|nosuid|nodev")) {
         item.warn(PlainText.quoted(option) + ": " + KnownDifference.TMPFS_OPTION.text());
       }
     }
     return tmpfs(
-        parts[0], options.contains("ro"), new TmpfsOptions(size, mode, Omitted.ifEmpty(kept)));
+        parts[0],
+        options.contains("ro"),
+        new TmpfsOptions(size, mode, Omitted.ifEmpty(extraOptions)));
   }
 
   private static Mount tmpfs(String target, boolean readOnly, TmpfsOptions options) {

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the top-level networks of a Compose file into requests to create overlay networks. */
 final class NetworkDeclarations {
-  private static final String OF_BRIDGE = "com.docker.network.bridge.";
+  private static final String BRIDGE_OPTION_PREFIX = "com.docker.network.bridge.";
 
   private final Project project;
   private final Value declarations;
 
   /** The fixed IPv4 addresses, by network key and then service key. */
-  private final Map<String, Map<String, String>> fixed = new HashMap<>();
+  private final Map<String, Map<String, String>> fixedAddresses = new HashMap<>();
 
   NetworkDeclarations(Project project) {
     this.project = project;
@@ -39,7 +39,7 @@ final class NetworkDeclarations {
         .noneMatch(pool -> contains(pool, address.text()))) {
       address.refuse("an address in a subnet of the network's ipam.config");
     }
-    Map<String, String> others = fixed.computeIfAbsent(network, _ -> new TreeMap<>());
+    Map<String, String> others = fixedAddresses.computeIfAbsent(network, _ -> new TreeMap<>());
     if (others.containsValue(address.text())) {
       address.refuse("an address that no other service has");
     }
@@ -47,21 +47,21 @@ final class NetworkDeclarations {
   }
 
   /** Refuses an IPv6 address other than the one that Skep derives from the IPv4 address. */
-  void requireMatch(String network, Value ipv4, Value ipv6) {
+  void checkIpv6(String network, Value ipv4, Value ipv6) {
     List<Value> pools = declarations.get(network).get("ipam").get("config").items();
-    boolean isKnown =
+    boolean canDerive =
         declarations.get(network).get("enable_ipv6").flag()
             && pools.stream().anyMatch(pool -> contains(pool, ipv4.text()))
             && pools.stream().allMatch(pool -> StrictAddresses.isBlock(pool.get("subnet").text()));
-    String given =
-        isKnown
+    String derived =
+        canDerive
             ? DualStack.ipv6(pools.stream().map(pool -> pool(network, pool)).toList(), ipv4.text())
             : "";
-    if (given.isEmpty()) {
+    if (derived.isEmpty()) {
       ipv6.refuse("none, unless the file declares the network with enable_ipv6 and both subnets");
     } else if (!StrictAddresses.isAddress(ipv6.text())
-        || !InetAddress.ofLiteral(given).equals(InetAddress.ofLiteral(ipv6.text()))) {
-      ipv6.refuse(given + ", which has the place of ipv4_address in its subnet");
+        || !InetAddress.ofLiteral(derived).equals(InetAddress.ofLiteral(ipv6.text()))) {
+      ipv6.refuse(derived + ", which has the place of ipv4_address in its subnet");
     }
   }
 
@@ -89,7 +89,7 @@ final class NetworkDeclarations {
               }
             });
       } else {
-        requests.put(project.network(network), request(network));
+        requests.put(project.networkName(network), request(network));
       }
     }
     return List.copyOf(requests.values());
@@ -106,7 +106,7 @@ final class NetworkDeclarations {
           .forEach(gateway -> gateway.report(KnownDifference.GATEWAY));
     }
     return new NetworkRequest(
-        project.network(network),
+        project.networkName(network),
         driver(network.get("driver")),
         null,
         ipam(network),
@@ -137,11 +137,12 @@ final class NetworkDeclarations {
 
   /** Drops bridge options, and refuses those that restrict traffic: an overlay would not. */
   private Map<String, String> options(Value options) {
-    Map<String, String> kept = options.mapping();
+    Map<String, String> driverOptions = options.mapping();
     for (Value option : options.entries()) {
-      if (project.isCompose() && option.key().startsWith(OF_BRIDGE)) {
-        kept.remove(option.key());
-        String setting = option.key().substring(OF_BRIDGE.length()) + "=" + option.text();
+      if (project.isCompose() && option.key().startsWith(BRIDGE_OPTION_PREFIX)) {
+        driverOptions.remove(option.key());
+        String setting =
+            option.key().substring(BRIDGE_OPTION_PREFIX.length()) + "=" + option.text();
         if (setting.startsWith("name=")) {
           option.report(KnownDifference.BRIDGE_NAME);
         } else if (!setting.matches(
@@ -150,7 +151,7 @@ final class NetworkDeclarations {
         }
       }
     }
-    return kept;
+    return driverOptions;
   }
 
   private NetworkRequest.@Nullable Ipam ipam(Value network) {
@@ -166,12 +167,12 @@ final class NetworkDeclarations {
 
   private IpamPool pool(String network, Value pool) {
     Map<String, String> reserved = pool.get("aux_addresses").mapping();
-    fixed
+    fixedAddresses
         .getOrDefault(network, Map.of())
         .forEach(
             (service, address) -> {
               if (contains(pool, address)) {
-                reserved.put(project.service(service), address);
+                reserved.put(project.serviceName(service), address);
               }
             });
     return new IpamPool(

@@ -32,9 +32,9 @@ final class Networks {
   List<NetworkAttachment> attachments(Value service, Options options) {
     Value mode = service.get("network_mode");
     if (!mode.text().isEmpty() && project.isCompose()) {
-      return inMode(service, mode, options);
+      return forNetworkMode(service, mode, options);
     }
-    if (mode.text().matches("(?s)none|.*:.*") && !isDeployed(service)) {
+    if (mode.text().matches("(?s)none|.*:.*") && !isDeployedAsStack(service)) {
       mode.refuse("--read-as compose; otherwise the service would join the stack's networks");
     } else if (!mode.isBlank() && !mode.text().equals("host")) {
       mode.ignore("the service joins the networks of the stack; --read-as compose honours it");
@@ -42,37 +42,38 @@ final class Networks {
       requireNoNetworks(service, mode);
       return List.of(new NetworkAttachment("host", null, null));
     }
-    if (project.isCompose() && leavesByGateway(service)) {
-      HostWarnings.ofDefaultRoute(service);
+    if (project.isCompose() && usesGateway(service)) {
+      HostWarnings.checkDefaultRoute(service);
     }
-    return joined(service).stream()
+    return networksOf(service).stream()
         .flatMap(network -> attachment(service, network, options))
         .sorted(Comparator.comparing(NetworkAttachment::target))
         .toList();
   }
 
   /** Whether the service's outbound traffic goes through its node's gateway network. */
-  private boolean leavesByGateway(Value service) {
-    return joined(service).stream().noneMatch(each -> isLocal(each.key())) && !isClosedIn(service);
+  private boolean usesGateway(Value service) {
+    return networksOf(service).stream().noneMatch(each -> isHostLocal(each.key()))
+        && !isInternalOnly(service);
   }
 
-  private boolean isClosedIn(Value service) {
-    return joined(service).stream()
+  private boolean isInternalOnly(Value service) {
+    return networksOf(service).stream()
         .allMatch(each -> declared.get(each.key()).get("internal").flag());
   }
 
   /** Whether the service is already deployed from a stack file, which ignores network_mode. */
-  private boolean isDeployed(Value service) {
+  private boolean isDeployedAsStack(Value service) {
     return project.format() == FileFormat.STACK
-        && !project.deployed().isOfCompose()
-        && project.deployed().services().containsKey(project.service(service.key()));
+        && !project.deployed().hasComposeLabel()
+        && project.deployed().services().containsKey(project.serviceName(service.key()));
   }
 
-  private List<NetworkAttachment> inMode(Value service, Value mode, Options options) {
+  private List<NetworkAttachment> forNetworkMode(Value service, Value mode, Options options) {
     requireNoNetworks(service, mode);
     String name = mode.text().equals("default") ? "bridge" : mode.text();
     if (name.equals("host")) {
-      HostWarnings.ofHostNetwork(service);
+      HostWarnings.checkHostNetwork(service);
     }
     if (name.equals("none")) {
       options.put(ContainerOption.NETWORK, mode, name);
@@ -96,7 +97,7 @@ final class Networks {
     }
   }
 
-  private static List<Value> joined(Value service) {
+  private static List<Value> networksOf(Value service) {
     List<Value> joined = service.get("networks").entries();
     return joined.isEmpty() ? List.of(service.get("networks").get("default")) : joined;
   }
@@ -105,8 +106,10 @@ final class Networks {
     String key = network.key();
     used.add(key);
     String name =
-        project.network(
-            key.equals("default") ? declared.get(key) : project.declared("networks", key, network));
+        project.networkName(
+            key.equals("default")
+                ? declared.get(key)
+                : project.declaration("networks", key, network));
     List<String> names = new ArrayList<>(network.get("aliases").texts());
     if (!BUILT_IN.contains(name)) {
       names.add(service.key());
@@ -114,7 +117,7 @@ final class Networks {
           .filter(each -> !names.contains(each))
           .forEach(names::add);
     }
-    if (isLocal(key)) {
+    if (isHostLocal(key)) {
       String address = network.get("ipv4_address").text();
       options.add(
           ContainerOption.LOCAL_NETWORKS, network, new LocalNetwork(name, address, names).text());
@@ -126,14 +129,14 @@ final class Networks {
       network.get("driver_opts").report(KnownDifference.ENDPOINT_OPTIONS);
     }
     if (hasFixedAddress(network)) {
-      fix(service, network, options);
+      setFixedAddress(service, network, options);
     }
     return Stream.of(
         new NetworkAttachment(
             name, Omitted.ifEmpty(names), Omitted.ifEmpty(network.get("driver_opts").mapping())));
   }
 
-  private void fix(Value service, Value network, Options options) {
+  private void setFixedAddress(Value service, Value network, Options options) {
     Value address = network.get("ipv4_address");
     Value deploy = service.get("deploy");
     if (Math.max(deploy.get("replicas").count(), service.get("scale").count()) > 1
@@ -146,7 +149,7 @@ final class Networks {
     address.report(KnownDifference.FIXED_ADDRESS);
     declarations.reserve(network.key(), service.key(), address);
     if (!network.get("ipv6_address").text().isEmpty()) {
-      declarations.requireMatch(network.key(), address, network.get("ipv6_address"));
+      declarations.checkIpv6(network.key(), address, network.get("ipv6_address"));
     }
   }
 
@@ -155,20 +158,21 @@ final class Networks {
   }
 
   /** Whether a network is external and not in the swarm, and so belongs to the host's engine. */
-  private boolean isLocal(String key) {
+  private boolean isHostLocal(String key) {
     return project.isCompose()
         && declared.get(key).get("external").flag()
-        && !project.deployed().swarm().hasNetwork().test(project.network(declared.get(key)));
+        && !project.deployed().swarm().hasNetwork().test(project.networkName(declared.get(key)));
   }
 
   /** Whether a service's networks work only while it stays on one node. */
-  boolean bindsToHost(Value service) {
+  boolean isTiedToHost(Value service) {
     if (!project.isCompose()) {
       return false;
     }
     String mode = service.get("network_mode").text();
     return mode.isEmpty()
-        ? joined(service).stream().anyMatch(each -> isLocal(each.key()) || hasFixedAddress(each))
+        ? networksOf(service).stream()
+            .anyMatch(each -> isHostLocal(each.key()) || hasFixedAddress(each))
         : !BUILT_IN.contains(mode) && !project.deployed().swarm().hasNetwork().test(mode);
   }
 
@@ -176,7 +180,7 @@ final class Networks {
    * Whether Compose would publish a service's ports; warns if not. Publishing them anyway would, in
    * a swarm, also open a route out of internal networks.
    */
-  boolean publishes(Value service) {
+  boolean publishesPorts(Value service) {
     Value ports = service.get("ports");
     if (!project.isCompose() || ports.isBlank()) {
       return true;
@@ -186,7 +190,7 @@ final class Networks {
       ports.ignoreHarmless("Compose publishes no ports with this network_mode");
       return false;
     }
-    if (mode.isEmpty() && project.hasComposeRules(service) && isClosedIn(service)) {
+    if (mode.isEmpty() && project.hasComposeSemantics(service) && isInternalOnly(service)) {
       ports.ignore("Compose publishes no ports of a service that has only internal networks");
       return false;
     }
@@ -194,7 +198,7 @@ final class Networks {
   }
 
   /** Returns the networks to create for the attachments converted so far. */
-  List<NetworkRequest> used() {
+  List<NetworkRequest> networksToCreate() {
     return declarations.requests(used);
   }
 }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 final class Options {
   private static final Pattern EXPOSED =
       Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?(?:/(tcp|udp|sctp))?");
-  private static final int MOST_EXPOSED = 1_000;
+  private static final int MAX_EXPOSED_PORTS = 1_000;
 
   private final Map<ContainerOption, String> values = new EnumMap<>(ContainerOption.class);
 
@@ -43,12 +43,12 @@ final class Options {
     for (Value rule : service.get("device_cgroup_rules").items()) {
       add(ContainerOption.DEVICE_CGROUP_RULE, rule, rule.text());
     }
-    expose(project, service);
-    pull(service.get("pull_policy"));
+    readExposedPorts(project, service);
+    readPullPolicy(service.get("pull_policy"));
   }
 
-  private void pull(Value policy) {
-    String word =
+  private void readPullPolicy(Value policy) {
+    String normalized =
         switch (policy.text()) {
           case "", "always", "missing", "never" -> policy.text();
           case "if_not_present" -> "missing";
@@ -57,7 +57,7 @@ final class Options {
             yield "missing";
           }
           case String text when text.matches("refresh|daily|weekly|every_\\w+") -> {
-            policy.note("each deployment follows the tag, as with always");
+            policy.warnHarmless("each deployment follows the tag, as with always");
             yield "always";
           }
           default -> {
@@ -65,18 +65,18 @@ final class Options {
             yield "";
           }
         };
-    put(ContainerOption.PULL, policy, word);
+    put(ContainerOption.PULL, policy, normalized);
   }
 
   /** Sets the exposed ports, which open nothing but tell proxies like Traefik the port. */
-  private void expose(Project project, Value service) {
+  private void readExposedPorts(Project project, Value service) {
     Value list = service.get("expose");
     Set<String> ports = new LinkedHashSet<>();
     for (Value item : list.items()) {
       Matcher range = EXPOSED.matcher(item.text());
       if (!range.matches()) {
         item.refuse("a port, or a range such as 8000-8009/tcp");
-      } else if (ports.size() <= MOST_EXPOSED) {
+      } else if (ports.size() <= MAX_EXPOSED_PORTS) {
         int first = Integer.parseInt(range.group(1));
         String protocol = "/" + (range.group(3) == null ? "tcp" : range.group(3));
         IntStream.rangeClosed(
@@ -84,7 +84,7 @@ final class Options {
             .forEach(port -> ports.add(port + protocol));
       }
     }
-    if ((project.hasNewRules() || !service.get("labels").isBlank())
+    if ((project.usesV05Rules() || !service.get("labels").isBlank())
         && service.get("network_mode").isBlank()) {
       // Also expose the targets of published ports, because the engine does not see the routing
       // mesh. Skep 0.4.0 did so only for services with labels, but some proxies use variables.
@@ -95,7 +95,7 @@ final class Options {
                 + port.get("protocol").textOr("tcp").toLowerCase(Locale.ROOT));
       }
     }
-    if (ports.size() > MOST_EXPOSED
+    if (ports.size() > MAX_EXPOSED_PORTS
         || !project.deployed().swarm().features().test(Feature.CONTAINER_OPTIONS)) {
       list.ignoreHarmless("services in a network reach all ports of each other");
     } else {
@@ -109,7 +109,7 @@ final class Options {
 
   /** Sets an option, unless the text is empty. */
   void put(ContainerOption option, Value origin, String text) {
-    if (option.takes(text)) {
+    if (option.accepts(text)) {
       values.put(option, text);
     } else if (!text.isEmpty()) {
       origin.refuse(PlainText.quoted(text), option.expected());
@@ -119,7 +119,7 @@ final class Options {
   /** Appends an item to an option that is a comma-separated list. */
   void add(ContainerOption option, Value origin, String item) {
     String before = values.get(option);
-    put(option, origin, before == null || !option.takes(item) ? item : before + "," + item);
+    put(option, origin, before == null || !option.accepts(item) ? item : before + "," + item);
   }
 
   void addTo(Map<String, String> labels) {

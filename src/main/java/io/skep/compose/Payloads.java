@@ -24,14 +24,14 @@ import java.util.stream.Stream;
 final class Payloads {
   private static final long READABLE_BY_ALL = 0444;
   private static final long EXECUTABLE_BY_ALL = 0555;
-  private static final String SECRETS = "/run/secrets/";
+  private static final String SECRETS_DIRECTORY = "/run/secrets/";
 
   private Payloads() {}
 
   static List<StackPayload> declared(Project project, String section, JsonNode contents) {
     Map<String, StackPayload> payloads = new TreeMap<>();
     for (Value declared : project.model().get(section).entries()) {
-      String name = project.payload(declared);
+      String name = project.payloadName(declared);
       if (declared.get("external").flag()) {
         declared.forEachUnread((setting, _) -> setting.ignore("the object is external"));
         continue;
@@ -60,24 +60,24 @@ final class Payloads {
 
   private static void reportUnsent(Project project, String section, Value declared) {
     Value file = declared.get("file");
-    String why = declared.get(PayloadFile.UNSENT).text();
+    String reason = declared.get(PayloadFile.UNSENT).text();
     boolean isUsed =
         project.model().get("services").entries().stream()
             .flatMap(service -> service.get(section).items().stream())
             .anyMatch(item -> item.get("source").text().equals(declared.key()));
     if (!isUsed) {
-      file.ignoreHarmless("it %s, and no service uses it".formatted(why));
-    } else if (isMounted(project, declared)) {
-      file.warn(why + "; " + KnownDifference.MOUNTED_FILE.text());
+      file.ignoreHarmless("it %s, and no service uses it".formatted(reason));
+    } else if (isBindMounted(project, declared)) {
+      file.warn(reason + "; " + KnownDifference.MOUNTED_FILE.text());
     } else {
-      file.refuse("a file that a swarm can store, but it " + why + "; use a bind mount");
+      file.refuse("a file that a swarm can store, but it " + reason + "; use a bind mount");
     }
     declared.skip();
   }
 
   /** Whether the file is bind-mounted, as under Compose, because a swarm cannot store it. */
-  private static boolean isMounted(Project project, Value declared) {
-    return project.hasNewRules() && declared.has(PayloadFile.UNSENT);
+  private static boolean isBindMounted(Project project, Value declared) {
+    return project.usesV05Rules() && declared.has(PayloadFile.UNSENT);
   }
 
   /** Returns the bind mounts for a service's secrets and configs that a swarm cannot store. */
@@ -86,9 +86,9 @@ final class Payloads {
     for (String section : List.of("secrets", "configs")) {
       for (Value item : service.get(section).items()) {
         Value declared = declaration(project, section, item);
-        if (isMounted(project, declared)) {
+        if (isBindMounted(project, declared)) {
           String target = item.get("target").textOr(item.get("source").text());
-          String directory = section.equals("secrets") ? SECRETS : "/";
+          String directory = section.equals("secrets") ? SECRETS_DIRECTORY : "/";
           mounts.add(
               Mount.bind(
                   declared.get("file").required("a path"),
@@ -122,8 +122,8 @@ final class Payloads {
 
   static List<SecretReference> secretsOf(Project project, Value service) {
     // Compose, whose output has no version key, expands the default target to a full path.
-    String implied = project.model().has("version") ? "" : SECRETS;
-    return stored(
+    String implied = project.model().has("version") ? "" : SECRETS_DIRECTORY;
+    return storedReferences(
             project,
             "secrets",
             service,
@@ -134,7 +134,7 @@ final class Payloads {
   }
 
   static List<ConfigReference> configsOf(Project project, Value service) {
-    return stored(
+    return storedReferences(
             project,
             "configs",
             service,
@@ -145,7 +145,7 @@ final class Payloads {
   }
 
   /** Returns a service's references to the secrets or configs that the swarm stores. */
-  private static <T> Stream<T> stored(
+  private static <T> Stream<T> storedReferences(
       Project project,
       String section,
       Value service,
@@ -154,27 +154,28 @@ final class Payloads {
     List<T> all = new ArrayList<>();
     for (Value item : service.get(section).items()) {
       Value declared = declaration(project, section, item);
-      if (!isMounted(project, declared)) {
-        boolean isExecutable = project.hasNewRules() && declared.get(PayloadFile.EXECUTABLE).flag();
+      if (!isBindMounted(project, declared)) {
+        boolean isExecutable =
+            project.usesV05Rules() && declared.get(PayloadFile.EXECUTABLE).flag();
         FileTarget file =
             file(item, impliedDirectory, isExecutable ? EXECUTABLE_BY_ALL : READABLE_BY_ALL);
-        all.add(reference.apply(file, project.payload(declared)));
+        all.add(reference.apply(file, project.payloadName(declared)));
       }
     }
     return all.stream();
   }
 
   private static Value declaration(Project project, String section, Value reference) {
-    return project.declared(section, reference.get("source").text(), reference);
+    return project.declaration(section, reference.get("source").text(), reference);
   }
 
-  private static FileTarget file(Value reference, String impliedDirectory, long usualMode) {
+  private static FileTarget file(Value reference, String impliedDirectory, long defaultMode) {
     String source = reference.get("source").text();
     String target = reference.get("target").textOr(source);
     return new FileTarget(
         target.equals(impliedDirectory + source) ? source : target,
         reference.get("uid").textOr("0"),
         reference.get("gid").textOr("0"),
-        reference.get("mode").isSet() ? reference.get("mode").mode() : usualMode);
+        reference.get("mode").isSet() ? reference.get("mode").mode() : defaultMode);
   }
 }

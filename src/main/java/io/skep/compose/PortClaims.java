@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 final class PortClaims {
   private record Port(long number, String protocol) {}
 
-  private record Claim(String service, long target, boolean inHostMode) {}
+  private record Claim(String serviceName, long target, boolean inHostMode) {}
 
   private final Project project;
   private final Map<Port, Claim> claims = new HashMap<>();
@@ -26,11 +26,11 @@ final class PortClaims {
   /** Claims the file's single ports first, and then the ports of the deployed services. */
   PortClaims(Project project, Networks networks) {
     this.project = project;
-    if (!project.hasNewRules()) {
+    if (!project.usesV05Rules()) {
       return;
     }
     for (Value service : project.model().get("services").entries()) {
-      if (networks.publishes(service)) {
+      if (networks.publishesPorts(service)) {
         service.get("ports").items().forEach(item -> claimSingle(service, item));
       }
     }
@@ -40,11 +40,12 @@ final class PortClaims {
   private void claimSingle(Value service, Value item) {
     Value published = item.get("published");
     if (published.text().matches("[1-9]\\d{0,4}")) {
-      Claim own = claim(service, item);
+      Claim own = claimOf(service, item);
       Claim first = claims.computeIfAbsent(port(item, Long.parseLong(published.text())), _ -> own);
       // Two services may share a port in host mode, because they can be on different nodes.
-      if (!first.service().equals(own.service()) && !(first.inHostMode() && own.inHostMode())) {
-        published.refuse("not that of " + first.service(), KnownDifference.SHARED_PORT);
+      if (!first.serviceName().equals(own.serviceName())
+          && !(first.inHostMode() && own.inHostMode())) {
+        published.refuse("not that of " + first.serviceName(), KnownDifference.SHARED_PORT);
       }
     }
   }
@@ -60,7 +61,7 @@ final class PortClaims {
 
   /** Returns the port in the range that the service already has, or else the first free one. */
   OptionalLong choose(Value service, Value item, int first, int last) {
-    Claim own = claim(service, item);
+    Claim own = claimOf(service, item);
     OptionalLong chosen =
         LongStream.concat(
                 LongStream.rangeClosed(first, last)
@@ -75,10 +76,10 @@ final class PortClaims {
     return !claims.containsKey(port) && !project.deployed().swarm().ports().contains(port.number());
   }
 
-  private Claim claim(Value service, Value item) {
+  private Claim claimOf(Value service, Value item) {
     return new Claim(
-        project.service(service.key()),
-        item.get("target").number(1, Ports.LAST),
+        project.serviceName(service.key()),
+        item.get("target").number(1, Ports.MAX_PORT),
         item.get("mode").text().equalsIgnoreCase("host"));
   }
 

@@ -20,10 +20,10 @@ import java.util.stream.IntStream;
 
 /** Converts the {@code ports} in a Compose file, and their host addresses into service labels. */
 final class Ports {
-  static final int LAST = 65_535;
-  private static final int MOST = 3 * LAST;
+  static final int MAX_PORT = 65_535;
+  private static final int MAX_PORTS_PER_STACK = 3 * MAX_PORT;
   private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?");
-  private static final Set<String> ANYWHERE = Set.of("0.0.0.0", "::");
+  private static final Set<String> ALL_INTERFACES = Set.of("0.0.0.0", "::");
 
   private final Project project;
   private final PortClaims claims;
@@ -53,19 +53,19 @@ final class Ports {
   /** Returns a service's ports, and adds the labels for their host addresses. */
   List<PortConfig> read(Value service, Map<String, String> labels) {
     Value list = service.get("ports");
-    PublishLabels own = PublishLabels.of(labels);
+    PublishLabels explicitLabels = PublishLabels.of(labels);
     Map<PortConfig, Set<String>> addresses = new LinkedHashMap<>();
     for (Value item : list.items()) {
       Set<String> address = address(item.get("host_ip"));
       for (PortConfig port : expand(service, item)) {
-        boolean labelled = !own.scope(port).equals(PublishScope.ANY);
+        boolean labelled = !explicitLabels.scope(port).equals(PublishScope.ANY);
         if (labelled) {
           item.get("host_ip").ignore("a label " + PublishLabels.ADDRESS + " takes precedence");
         }
         addresses.computeIfAbsent(port, _ -> new TreeSet<>()).addAll(labelled ? Set.of() : address);
       }
     }
-    labels.putAll(labels(list, addresses));
+    labels.putAll(addressLabels(list, addresses));
     return addresses.keySet().stream()
         .sorted(Comparator.comparingLong(PortConfig::publishedPort))
         .toList();
@@ -73,7 +73,7 @@ final class Ports {
 
   private List<PortConfig> expand(Value service, Value item) {
     item.get("target").required("a port of the container");
-    long target = item.get("target").number(1, LAST);
+    long target = item.get("target").number(1, MAX_PORT);
     String name = item.get("name").textOrNull();
     String protocol =
         Objects.requireNonNullElse(item.get("protocol").oneOf("tcp", "udp", "sctp"), "tcp");
@@ -82,11 +82,11 @@ final class Ports {
     Matcher range = RANGE.matcher(published.textOr("0"));
     int first = range.matches() ? Integer.parseInt(range.group(1)) : -1;
     int last = first < 0 || range.group(2) == null ? first : Integer.parseInt(range.group(2));
-    if (first < 0 || last < first || last > LAST) {
-      published.refuse("a port up to " + LAST + ", or a range such as 8000-8009");
+    if (first < 0 || last < first || last > MAX_PORT) {
+      published.refuse("a port up to " + MAX_PORT + ", or a range such as 8000-8009");
       return List.of();
     }
-    if (last > first && project.hasNewRules()) {
+    if (last > first && project.usesV05Rules()) {
       OptionalLong chosen = claims.choose(service, item, first, last);
       if (chosen.isEmpty()) {
         published.refuse("a range with a free port");
@@ -95,8 +95,8 @@ final class Ports {
       published.report(KnownDifference.PORT_RANGE);
       return List.of(new PortConfig(name, protocol, target, chosen.getAsLong(), mode));
     }
-    if (count + last - first >= MOST) {
-      published.refuse("at most " + MOST + " ports in a stack");
+    if (count + last - first >= MAX_PORTS_PER_STACK) {
+      published.refuse("at most " + MAX_PORTS_PER_STACK + " ports in a stack");
       return List.of();
     }
     count += last - first + 1;
@@ -107,7 +107,7 @@ final class Ports {
 
   private static Set<String> address(Value address) {
     if (address.text().isEmpty()) {
-      return ANYWHERE;
+      return ALL_INTERFACES;
     }
     String text = address.text().replaceAll("^\\[(.+)]$", "$1");
     if (PublishLabels.of(Map.of(PublishLabels.ADDRESS, text))
@@ -120,25 +120,26 @@ final class Ports {
     return Set.of(text);
   }
 
-  private static Map<String, String> labels(Value list, Map<PortConfig, Set<String>> addresses) {
-    String anywhere = text(ANYWHERE);
-    Set<String> ofPicked = new TreeSet<>();
+  private static Map<String, String> addressLabels(
+      Value list, Map<PortConfig, Set<String>> addresses) {
+    String allInterfaces = joinAddresses(ALL_INTERFACES);
+    Set<String> dynamicPortIps = new TreeSet<>();
     Map<String, TreeMap<Long, String>> byProtocol = new TreeMap<>();
     addresses.forEach(
-        (port, wanted) -> {
-          if (wanted.size() > 1 && "ingress".equals(port.publishMode()) && wanted.remove("::1")) {
+        (port, hostIps) -> {
+          if (hostIps.size() > 1 && "ingress".equals(port.publishMode()) && hostIps.remove("::1")) {
             list.warn("::1 is ignored: only ports in host mode can have this address");
           }
-          if ("ingress".equals(port.publishMode()) && wanted.remove("::1")) {
+          if ("ingress".equals(port.publishMode()) && hostIps.remove("::1")) {
             list.refuse(
                 "::1", "an address of the routing mesh; " + KnownDifference.LOOPBACK_V6.text());
           }
-          if (wanted.isEmpty()) {
+          if (hostIps.isEmpty()) {
             return;
           }
-          String text = text(wanted);
+          String text = joinAddresses(hostIps);
           if (port.publishedPort() == 0) {
-            ofPicked.add(text);
+            dynamicPortIps.add(text);
           } else if (!byProtocol
               .computeIfAbsent(port.protocol(), _ -> new TreeMap<>())
               .computeIfAbsent(port.publishedPort(), _ -> text)
@@ -147,17 +148,18 @@ final class Ports {
                 "port " + port.publishedPort() + " twice", "the same target on all addresses");
           }
         });
-    if (ofPicked.size() > 1) {
+    if (dynamicPortIps.size() > 1) {
       list.refuse(
-          String.join(" and ", ofPicked), "one address for all ports that name no published port");
+          String.join(" and ", dynamicPortIps),
+          "one address for all ports that name no published port");
     }
     // A port that the swarm picks has no number yet, so only the label for all ports covers it.
-    String general = ofPicked.stream().findFirst().orElse(anywhere);
+    String defaultAddress = dynamicPortIps.stream().findFirst().orElse(allInterfaces);
     Map<String, String> labels = new TreeMap<>();
     byProtocol.forEach((protocol, ports) -> addRanges(labels, protocol, ports));
-    labels.values().removeIf(general::equals);
-    if (!general.equals(anywhere)) {
-      labels.put(PublishLabels.ADDRESS, general);
+    labels.values().removeIf(defaultAddress::equals);
+    if (!defaultAddress.equals(allInterfaces)) {
+      labels.put(PublishLabels.ADDRESS, defaultAddress);
     }
     return labels;
   }
@@ -183,7 +185,8 @@ final class Ports {
         });
   }
 
-  private static String text(Set<String> addresses) {
-    return String.join(",", new TreeSet<>(addresses.containsAll(ANYWHERE) ? ANYWHERE : addresses));
+  private static String joinAddresses(Set<String> addresses) {
+    return String.join(
+        ",", new TreeSet<>(addresses.containsAll(ALL_INTERFACES) ? ALL_INTERFACES : addresses));
   }
 }

@@ -20,20 +20,20 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /** Whether the format is Compose, with the conversion rules of Skep 0.5.0 and later. */
-  boolean hasNewRules() {
-    return isCompose() && rules == Rules.OF_0_5;
+  boolean usesV05Rules() {
+    return isCompose() && rules == Rules.V0_5;
   }
 
-  Optional<ServiceSpec> present(Value service) {
-    return Optional.ofNullable(deployed.services().get(service(service.key())));
+  Optional<ServiceSpec> deployedSpec(Value service) {
+    return Optional.ofNullable(deployed.services().get(serviceName(service.key())));
   }
 
-  String scoped(String key) {
+  String withStackPrefix(String key) {
     return stack + "_" + key;
   }
 
-  String service(String key) {
-    return isCompose() ? ComposeService.fullName(stack, key) : scoped(key);
+  String serviceName(String key) {
+    return isCompose() ? ComposeService.fullName(stack, key) : withStackPrefix(key);
   }
 
   boolean isCompose() {
@@ -44,37 +44,39 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
    * Whether a service follows Compose for restarts, health checks and templates. A service with
    * rolling updates, another mode, or deploy labels for automation follows Swarm instead.
    */
-  boolean hasComposeRules(Value service) {
+  boolean hasComposeSemantics(Value service) {
     Value deploy = service.get("deploy");
     return isCompose()
         && deploy.get("mode").text().matches("|replicated")
         && Stream.of("update_config", "rollback_config").allMatch(key -> deploy.get(key).isBlank())
         && (deploy.get("labels").isBlank()
-            || FormatSigns.areAboutData(deploy.get("labels").mapping().keySet()));
+            || FormatDetection.areDataLabels(deploy.get("labels").mapping().keySet()));
   }
 
   /** Whether a service is evidently written for a swarm. */
   boolean isForSwarm(Value service) {
     Value deploy = service.get("deploy");
-    return !hasComposeRules(service)
+    return !hasComposeSemantics(service)
         || deploy.get("replicas").isSet()
         || !deploy.get("placement").isBlank();
   }
 
   /** Returns the full name of a declared network, volume, secret or config. */
-  String name(Value declared) {
+  String fullName(Value declared) {
     Value name = declared.get("name");
     if (declared.get("external").flag()) {
       return name.textOr(declared.key());
     }
     boolean generated = name.text().equals(model.get("name").textOr(stack) + "_" + declared.key());
-    return generated ? scoped(declared.key()) : name.textOr(scoped(declared.key()));
+    return generated
+        ? withStackPrefix(declared.key())
+        : name.textOr(withStackPrefix(declared.key()));
   }
 
   /** Returns a network's full name. Swarm networks allow no dots and limit the length. */
-  String network(Value declared) {
-    String name = name(declared);
-    String prefix = name.startsWith(scoped("")) ? scoped("") : "";
+  String networkName(Value declared) {
+    String name = fullName(declared);
+    String prefix = name.startsWith(withStackPrefix("")) ? withStackPrefix("") : "";
     String dashed =
         ComposeService.shortened(
             prefix + name.substring(prefix.length()).replace('.', '-'),
@@ -86,14 +88,14 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /** Returns the full name of a secret or config, shortened to fit the length limit. */
-  String payload(Value declared) {
+  String payloadName(Value declared) {
     return isCompose() && !declared.get("external").flag()
-        ? ComposeService.shortened(name(declared), MAX_PAYLOAD_NAME_LENGTH)
-        : name(declared);
+        ? ComposeService.shortened(fullName(declared), MAX_PAYLOAD_NAME_LENGTH)
+        : fullName(declared);
   }
 
   /** Returns the top-level declaration that a service refers to; reports it if missing. */
-  Value declared(String section, String key, Value reference) {
+  Value declaration(String section, String key, Value reference) {
     if (!model.get(section).has(key)) {
       reference.refuse(
           PlainText.quoted(key) + " is not declared", "a key of the top-level " + section);

@@ -24,8 +24,9 @@ final class Restarts {
           policy.get("max_attempts").ifSet(Value::count),
           policy.get("window").ifSet(Value::nanos));
     }
-    if (restart.text().isEmpty() && !mustComplete && project.hasComposeRules(service)) {
-      return usual(isServer(service) || dependencies.mustBeHealthy(service), restart);
+    if (restart.text().isEmpty() && !mustComplete && project.hasComposeSemantics(service)) {
+      return defaultPolicy(
+          looksLikeServer(service) || dependencies.mustBeHealthy(service), restart);
     }
     return switch (restart.text()) {
       case "", "no" -> mustComplete || project.honours(restart) ? NEVER : null;
@@ -49,7 +50,7 @@ final class Restarts {
    * Returns the policy for a service that sets none. Compose never restarts such a service, and a
    * seed or migration job must not run twice, so only an evident server restarts on failure.
    */
-  private static RestartPolicy usual(boolean isServer, Value restart) {
+  private static RestartPolicy defaultPolicy(boolean isServer, Value restart) {
     if (isServer) {
       return ON_FAILURE;
     }
@@ -59,7 +60,7 @@ final class Restarts {
     return NEVER;
   }
 
-  private static boolean isServer(Value service) {
+  private static boolean looksLikeServer(Value service) {
     Value check = service.get("healthcheck");
     return Stream.of("ports", "expose").anyMatch(key -> !service.get(key).isBlank())
         || Stream.of(service.get("deploy").get("replicas"), service.get("scale"))

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the resource limits, reservations and placement of a service in a Compose file. */
 final class Scheduling {
-  private static final long MOST_CPUS = 1_000_000;
+  private static final long MAX_CPUS = 1_000_000;
   private static final long DEFAULT_PERIOD_MICROS = 100_000;
 
   private Scheduling() {}
@@ -52,11 +52,11 @@ final class Scheduling {
    * reservations keeps them.
    */
   private static boolean isScheduledByReservations(Project project, Value service) {
-    return !project.hasNewRules()
+    return !project.usesV05Rules()
         || !project.deployed().swarm().defaults().test(Default.COMPOSE_RESERVATIONS)
         || project.isForSwarm(service)
         || project
-            .present(service)
+            .deployedSpec(service)
             .map(ServiceSpec::taskTemplate)
             .map(TaskSpec::resources)
             .map(ResourceRequirements::reservations)
@@ -65,18 +65,18 @@ final class Scheduling {
   }
 
   /** Converts Compose's limit on memory plus swap into the spec's limit on swap alone. */
-  private static @Nullable Long swap(Value sum, long memory) {
-    if (sum.text().equals("-1")) {
+  private static @Nullable Long swap(Value memoryAndSwap, long memory) {
+    if (memoryAndSwap.text().equals("-1")) {
       return memory > 0 ? Long.valueOf(-1) : null;
     }
-    if (sum.bytes() > 0 && (memory == 0 || sum.bytes() < memory)) {
-      sum.refuse("a mem_limit beside it, and at least that much");
+    if (memoryAndSwap.bytes() > 0 && (memory == 0 || memoryAndSwap.bytes() < memory)) {
+      memoryAndSwap.refuse("a mem_limit beside it, and at least that much");
     }
-    return sum.bytes() > 0 ? Long.valueOf(sum.bytes() - memory) : null;
+    return memoryAndSwap.bytes() > 0 ? Long.valueOf(memoryAndSwap.bytes() - memory) : null;
   }
 
   private static @Nullable ResourceLimits limits(Value service, Value limits) {
-    Function<Value, Long> processes = value -> value.number(-1, Long.MAX_VALUE);
+    Function<Value, Long> pidsLimit = value -> value.number(-1, Long.MAX_VALUE);
     long cpus = nanoCpus(limits.get("cpus").or(service.get("cpus"), Scheduling::nanoCpus));
     long quota = service.get("cpu_quota").number(-1, Integer.MAX_VALUE);
     long period = service.get("cpu_period").number(0, Integer.MAX_VALUE);
@@ -91,7 +91,7 @@ final class Scheduling {
         new ResourceLimits(
             cpus,
             limits.get("memory").or(service.get("mem_limit"), Value::bytes).bytes(),
-            processes.apply(limits.get("pids").or(service.get("pids_limit"), processes)));
+            pidsLimit.apply(limits.get("pids").or(service.get("pids_limit"), pidsLimit)));
     return limits.isSet() || !read.equals(new ResourceLimits(0, 0, 0)) ? read : null;
   }
 
@@ -111,7 +111,7 @@ final class Scheduling {
   }
 
   private static long nanoCpus(Value cpus) {
-    return cpus.decimal(MOST_CPUS).movePointRight(9).longValue();
+    return cpus.decimal(MAX_CPUS).movePointRight(9).longValue();
   }
 
   static Placement placement(Value service, List<String> constraints) {

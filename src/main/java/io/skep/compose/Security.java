@@ -36,7 +36,7 @@ final class Security {
             .toList();
   }
 
-  static Privileges privileges(Project project, Value service, Options others) {
+  static Privileges privileges(Project project, Value service, Options containerOptions) {
     List<String> options = new ArrayList<>();
     if (project.honours(service.get("security_opt"))) {
       for (Value item : service.get("security_opt").items()) {
@@ -46,9 +46,10 @@ final class Security {
         } else if (!project.isCompose()) {
           item.ignore("only no-new-privileges, label, and unconfined seccomp or apparmor apply");
         } else if (option.startsWith("apparmor:")) {
-          others.put(ContainerOption.APPARMOR, item, option.substring("apparmor:".length()));
+          containerOptions.put(
+              ContainerOption.APPARMOR, item, option.substring("apparmor:".length()));
         } else if (option.equals("systempaths:unconfined")) {
-          others.put(ContainerOption.SYSTEMPATHS, item, "unconfined");
+          containerOptions.put(ContainerOption.SYSTEMPATHS, item, "unconfined");
         } else {
           item.refuse(
               "no-new-privileges, label, apparmor, or unconfined seccomp or systempaths",

@@ -28,7 +28,7 @@ final class Services {
   private final Project project;
   private final Networks networks;
   private final Mounts mounts;
-  private final OneHost oneHost;
+  private final HostPinning hostPinning;
   private final Ports ports;
   private final Https https;
 
@@ -38,7 +38,7 @@ final class Services {
     this.ports = new Ports(project, networks);
     this.mounts = new Mounts(project);
     this.https = new Https(project);
-    this.oneHost = new OneHost(project, networks);
+    this.hostPinning = new HostPinning(project, networks);
   }
 
   List<StackService> read() {
@@ -48,7 +48,7 @@ final class Services {
     }
     Set<String> names = new HashSet<>();
     services.entries().stream()
-        .filter(each -> !names.add(project.service(each.key())))
+        .filter(each -> !names.add(project.serviceName(each.key())))
         .forEach(each -> each.refuse("a second name with dots or dashes there", "another name"));
     Dependencies dependencies = new Dependencies(project);
     List<StackService> read =
@@ -63,22 +63,23 @@ final class Services {
     // Compose has already applied these keys, but still prints them.
     service.get("profiles").skip();
     service.get("label_file").skip();
-    if (project.service(service.key()).length() < project.scoped(service.key()).length()) {
+    if (project.serviceName(service.key()).length()
+        < project.withStackPrefix(service.key()).length()) {
       service.report(KnownDifference.LONG_NAME);
     }
     Value deploy = service.get("deploy");
     Map<String, String> labels = project.labels(deploy);
     labels.put(StackSpec.IMAGE, image(service));
     if (project.format() == FileFormat.COMPOSE) {
-      labels.put(FileFormat.LABEL, FileFormat.COMPOSE.word());
+      labels.put(FileFormat.LABEL, FileFormat.COMPOSE.id());
     }
-    if (project.hasNewRules()) {
+    if (project.usesV05Rules()) {
       labels.put(ComposeService.RULES_LABEL, Rules.LABEL_VALUE);
       Optional.ofNullable(service.get("container_name").textOrNull())
           .ifPresent(name -> labels.put(ComposeService.CONTAINER_NAME_LABEL, name));
     }
     List<PortConfig> published =
-        networks.publishes(service) ? ports.read(service, labels) : List.of();
+        networks.publishesPorts(service) ? ports.read(service, labels) : List.of();
     Options options = new Options();
     List<NetworkAttachment> attachments =
         https.read(service, labels, networks.attachments(service, options));
@@ -90,13 +91,13 @@ final class Services {
             null,
             resources,
             Restarts.read(project, service, dependencies),
-            Scheduling.placement(service, oneHost.constraints(service)),
+            Scheduling.placement(service, hostPinning.constraints(service)),
             Omitted.ifEmpty(attachments),
             service.get("logging").ifSet(Services::logDriver),
             0,
             null);
     return new ServiceSpec(
-        project.service(service.key()),
+        project.serviceName(service.key()),
         labels,
         task,
         mode(service, dependencies.mustComplete(service)),
@@ -112,7 +113,7 @@ final class Services {
     Value build = service.get("build");
     build.skip();
     if (!build.isSet()) {
-      return Containers.reference(
+      return Containers.imageReference(
           service.get("image").required("an image that the nodes can pull"));
     }
     Value images = project.model().get("x-skep-images");
@@ -129,14 +130,15 @@ final class Services {
   }
 
   private static ServiceMode mode(Value service, boolean mustComplete) {
-    Value named = service.get("deploy").get("mode");
+    Value modeKey = service.get("deploy").get("mode");
     Value replicas = service.get("deploy").get("replicas").or(service.get("scale"), Value::count);
     String mode =
         Objects.requireNonNullElse(
-            named.oneOf("replicated", "global", "replicated-job", "global-job"),
+            modeKey.oneOf("replicated", "global", "replicated-job", "global-job"),
             mustComplete ? "replicated-job" : "replicated");
     if (mustComplete && !mode.endsWith("-job")) {
-      named.refuse("replicated-job or global-job, since another service waits for it to complete");
+      modeKey.refuse(
+          "replicated-job or global-job, since another service waits for it to complete");
     }
     if (mode.startsWith("global") && replicas.isSet()) {
       replicas.refuse("no number of replicas in the mode " + mode);

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Converts the Compose keys that share another container's namespaces or volumes. */
 record Sharing(Project project) {
   /** A reference to another container. The service key is empty if it is outside the stack. */
-  record Reference(Value origin, ContainerOption option, String service, String value) {}
+  record Reference(Value origin, ContainerOption option, String service, String optionValue) {}
 
   List<Reference> references(Value service) {
     List<Reference> all = new ArrayList<>();
@@ -25,7 +25,7 @@ record Sharing(Project project) {
           reference(
               item,
               ContainerOption.VOLUMES_FROM,
-              other.contains(":") ? other : ContainerOption.SERVICE + other,
+              other.contains(":") ? other : ContainerOption.SERVICE_PREFIX + other,
               item.text().substring(other.length())));
     }
     return all;
@@ -40,7 +40,9 @@ record Sharing(Project project) {
   private Reference reference(Value origin, ContainerOption option, String other, String suffix) {
     String name = other.substring(other.indexOf(':') + 1);
     Optional<String> service =
-        other.startsWith(ContainerOption.SERVICE) ? Optional.of(name) : withContainerName(name);
+        other.startsWith(ContainerOption.SERVICE_PREFIX)
+            ? Optional.of(name)
+            : serviceOfContainer(name);
     if (service.isPresent() && !project.model().get("services").has(service.get())) {
       origin.refuse(
           "no service " + PlainText.quoted(name), "a service of the stack, in an enabled profile");
@@ -49,10 +51,11 @@ record Sharing(Project project) {
         origin,
         option,
         service.orElse(""),
-        service.map(key -> ContainerOption.SERVICE + project.service(key)).orElse(other) + suffix);
+        service.map(key -> ContainerOption.SERVICE_PREFIX + project.serviceName(key)).orElse(other)
+            + suffix);
   }
 
-  private Optional<String> withContainerName(String name) {
+  private Optional<String> serviceOfContainer(String name) {
     return project.model().get("services").entries().stream()
         .filter(each -> each.get("container_name").text().equals(name))
         .map(Value::key)
@@ -60,17 +63,17 @@ record Sharing(Project project) {
   }
 
   void addTo(Options options, Value service) {
-    options.put(ContainerOption.PID, service.get("pid"), own(service.get("pid")));
-    options.put(ContainerOption.IPC, service.get("ipc"), own(service.get("ipc")));
+    options.put(ContainerOption.PID, service.get("pid"), unlessReference(service.get("pid")));
+    options.put(ContainerOption.IPC, service.get("ipc"), unlessReference(service.get("ipc")));
     for (Reference each : references(service)) {
-      options.add(each.option(), each.origin(), each.value());
+      options.add(each.option(), each.origin(), each.optionValue());
       if (each.service().isEmpty()) {
         each.origin().warn("that container must run on the service's node");
       }
     }
   }
 
-  private static String own(Value mode) {
+  private static String unlessReference(Value mode) {
     return mode.text().contains(":") ? "" : mode.text();
   }
 }

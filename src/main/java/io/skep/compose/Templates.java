@@ -12,35 +12,35 @@ import org.jspecify.annotations.Nullable;
  * Compose has no templates, and programs often receive their own in environment variables.
  */
 record Templates(Project project, Value service) {
-  private static final String ESCAPE = "{{\"{{\"}}";
+  private static final String ESCAPED_BRACES = "{{\"{{\"}}";
 
   /** Escapes a string in which nodes expand templates, unless it is meant for Swarm. */
-  String text(Value origin, String text) {
+  String escape(Value origin, String text) {
     if (!text.contains("{{")) {
       return text;
     }
-    boolean ofSwarm = FormatSigns.hasSwarmTemplate(text);
-    if (!project.isCompose() || (ofSwarm && project.isForSwarm(service))) {
-      if (!ofSwarm && !text.contains(ESCAPE)) {
+    boolean isSwarmTemplate = FormatDetection.hasSwarmTemplate(text);
+    if (!project.isCompose() || (isSwarmTemplate && project.isForSwarm(service))) {
+      if (!isSwarmTemplate && !text.contains(ESCAPED_BRACES)) {
         origin.warn(
             "{{ begins a template of Swarm; to keep it, write %s or use --read-as compose"
-                .formatted(ESCAPE));
+                .formatted(ESCAPED_BRACES));
       }
       return text;
     }
-    if (ofSwarm) {
+    if (isSwarmTemplate) {
       origin.warn("the template stays text, as under Compose; --read-as stack expands it");
     }
-    return text.replace("{{", ESCAPE);
+    return text.replace("{{", ESCAPED_BRACES);
   }
 
-  Mount mount(Mount mount) {
+  Mount escapeMount(Mount mount) {
     VolumeOptions volume = mount.volumeOptions();
     LogDriver driver = volume == null ? null : volume.driverConfig();
     return new Mount(
         mount.type(),
-        ofMount(mount.source()),
-        ofMount(mount.target()),
+        escapeMountField(mount.source()),
+        escapeMountField(mount.target()),
         mount.readOnly(),
         mount.consistency(),
         mount.bindOptions(),
@@ -48,24 +48,26 @@ record Templates(Project project, Value service) {
             ? null
             : new VolumeOptions(
                 volume.noCopy(),
-                ofMount(volume.labels()),
+                escapeMountField(volume.labels()),
                 volume.subpath(),
-                driver == null ? null : new LogDriver(driver.name(), ofMount(driver.options()))),
+                driver == null
+                    ? null
+                    : new LogDriver(driver.name(), escapeMountField(driver.options()))),
         mount.imageOptions(),
         mount.tmpfsOptions(),
         mount.clusterOptions());
   }
 
-  private @Nullable String ofMount(@Nullable String text) {
-    return text == null ? null : text(service.get("volumes"), text);
+  private @Nullable String escapeMountField(@Nullable String text) {
+    return text == null ? null : escape(service.get("volumes"), text);
   }
 
-  private @Nullable Map<String, String> ofMount(@Nullable Map<String, String> values) {
+  private @Nullable Map<String, String> escapeMountField(@Nullable Map<String, String> values) {
     if (values == null) {
       return null;
     }
     Map<String, String> escaped = new TreeMap<>();
-    values.forEach((key, value) -> escaped.put(key, text(service.get("volumes"), value)));
+    values.forEach((key, value) -> escaped.put(key, escape(service.get("volumes"), value)));
     return escaped;
   }
 }

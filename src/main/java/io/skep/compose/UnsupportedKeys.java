@@ -35,7 +35,7 @@ final class UnsupportedKeys {
       Set.of("volumes_from", "device_cgroup_rules", "runtime", "cgroup", "uts");
 
   /** Errors that are only warnings in a stack file, where these keys promise no effect. */
-  private static final Set<KnownDifference> MILDER_IN_STACKS =
+  private static final Set<KnownDifference> WARNED_IN_STACKS =
       Set.of(
           KnownDifference.MAC_ADDRESS,
           KnownDifference.IPV6_ADDRESS,
@@ -58,22 +58,23 @@ final class UnsupportedKeys {
 
   private UnsupportedKeys() {}
 
-  static void report(Project project, Value value, Set<String> known) {
+  static void report(Project project, Value value, Set<String> knownKeys) {
     String key = value.key();
-    KnownDifference difference = KnownDifference.ofUnread(key).orElse(null);
-    boolean isOfStacks =
+    KnownDifference difference = KnownDifference.forUnreadKey(key).orElse(null);
+    boolean isComposeOnly =
         HARMLESS_IN_STACKS.containsKey(key)
             || IGNORED_IN_STACKS.contains(key)
             || REFUSED_IN_STACKS.contains(key);
-    if (difference == null && !isOfStacks && !NOT_PRINTED.containsKey(key)) {
-      value.refuse("unknown key", Spelling.meant(key, known).orElse("a key that Skep supports"));
+    if (difference == null && !isComposeOnly && !NOT_PRINTED.containsKey(key)) {
+      value.refuse(
+          "unknown key", Spelling.suggest(key, knownKeys).orElse("a key that Skep supports"));
     } else if (value.isBlank()) {
       value.skip();
-    } else if (isOfStacks) {
+    } else if (isComposeOnly) {
       reportInStack(value);
     } else if (difference == null) {
       value.refuse("no " + key + "; " + NOT_PRINTED.get(key));
-    } else if (!project.isCompose() && MILDER_IN_STACKS.contains(difference)) {
+    } else if (!project.isCompose() && WARNED_IN_STACKS.contains(difference)) {
       value.ignore(difference.text());
     } else {
       value.report(difference);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * reported as an error, and then reads as absent.
  */
 final class Value {
-  private static final int SHOWN = 80;
+  private static final int MAX_SHOWN_CHARS = 80;
   private static final Pattern DECIMAL =
       Pattern.compile("(\\d{1,19}(\\.\\d{0,19})?|\\.\\d{1,19})([eE]-?\\d)?");
   private static final Pattern SIZE =
@@ -36,8 +36,8 @@ final class Value {
   private final String key;
   private final String path;
   private final Findings findings;
-  private final Map<String, Value> asked = new LinkedHashMap<>();
-  private boolean settled;
+  private final Map<String, Value> readChildren = new LinkedHashMap<>();
+  private boolean skipped;
 
   Value(JsonNode model, Findings findings) {
     this(model, "", "", findings);
@@ -51,7 +51,7 @@ final class Value {
   }
 
   String key() {
-    return literal(key);
+    return unescape(key);
   }
 
   /** Whether there is a value other than null. */
@@ -77,7 +77,7 @@ final class Value {
   }
 
   /** Whether a child list of NAME or NAME:ALIAS has the name. Does not mark the list as read. */
-  boolean lists(String list, String name) {
+  boolean listContains(String list, String name) {
     return json.path(list)
         .valueStream()
         .anyMatch(item -> item.asText().split(":", 2)[0].equals(name));
@@ -85,7 +85,7 @@ final class Value {
 
   Value get(String name) {
     expect(isMapping(), "a mapping, as docker compose config prints it");
-    return asked.computeIfAbsent(
+    return readChildren.computeIfAbsent(
         name,
         _ -> new Value(json.path(name), name, path.isEmpty() ? name : path + "." + name, findings));
   }
@@ -103,14 +103,14 @@ final class Value {
     return IntStream.range(0, json.size())
         .mapToObj(
             i ->
-                asked.computeIfAbsent(
+                readChildren.computeIfAbsent(
                     "[" + i + "]", index -> new Value(json.path(i), index, path + index, findings)))
         .toList();
   }
 
   /** Returns this value if set, else its synonym. Reports an error if the two disagree. */
-  Value or(Value synonym, Function<Value, Long> meaning) {
-    if (isSet() && synonym.isSet() && !meaning.apply(this).equals(meaning.apply(synonym))) {
+  Value or(Value synonym, Function<Value, Long> parser) {
+    if (isSet() && synonym.isSet() && !parser.apply(this).equals(parser.apply(synonym))) {
       synonym.refuse("the same as " + path + ", or only one of the two");
     }
     return isSet() ? this : synonym;
@@ -122,7 +122,7 @@ final class Value {
 
   /** Returns the text; empty if there is none. */
   String text() {
-    return expect(json.isValueNode(), "a string") ? literal(json.asText()) : "";
+    return expect(json.isValueNode(), "a string") ? unescape(json.asText()) : "";
   }
 
   String textOr(String otherwise) {
@@ -140,9 +140,9 @@ final class Value {
     return text();
   }
 
-  @Nullable String oneOf(String... words) {
-    if (!text().isEmpty() && !List.of(words).contains(text().toLowerCase(Locale.ROOT))) {
-      refuse("one of " + String.join(", ", words));
+  @Nullable String oneOf(String... choices) {
+    if (!text().isEmpty() && !List.of(choices).contains(text().toLowerCase(Locale.ROOT))) {
+      refuse("one of " + String.join(", ", choices));
     }
     return text().isEmpty() ? null : text().toLowerCase(Locale.ROOT);
   }
@@ -165,23 +165,22 @@ final class Value {
     return number(0, Long.MAX_VALUE);
   }
 
-  long number(long least, long most) {
-    String expected =
-        "a whole number from " + least + (most == Long.MAX_VALUE ? " on" : " to " + most);
+  long number(long min, long max) {
+    String expected = "a whole number from " + min + (max == Long.MAX_VALUE ? " on" : " to " + max);
     try {
       long number = isSet() ? Long.parseLong(json.asText()) : 0;
-      return expect(number >= least && number <= most, expected) ? number : 0;
+      return expect(number >= min && number <= max, expected) ? number : 0;
     } catch (NumberFormatException e) {
       refuse(expected);
       return 0;
     }
   }
 
-  BigDecimal decimal(long most) {
+  BigDecimal decimal(long max) {
     String text = json.asText();
-    boolean sound =
-        DECIMAL.matcher(text).matches() && new BigDecimal(text).doubleValue() <= (double) most;
-    return expect(sound, "a number from 0 to " + most) ? new BigDecimal(text) : BigDecimal.ZERO;
+    boolean valid =
+        DECIMAL.matcher(text).matches() && new BigDecimal(text).doubleValue() <= (double) max;
+    return expect(valid, "a number from 0 to " + max) ? new BigDecimal(text) : BigDecimal.ZERO;
   }
 
   long nanos() {
@@ -218,7 +217,7 @@ final class Value {
   }
 
   void refuse(String expected) {
-    refuse(shown(), expected);
+    refuse(describe(), expected);
   }
 
   void refuse(String found, String expected) {
@@ -248,8 +247,8 @@ final class Value {
   }
 
   /** Like {@link #warn}, for a finding that does not change behaviour; it is shown last. */
-  void note(String text) {
-    findings.note(path, text);
+  void warnHarmless(String text) {
+    findings.warnHarmless(path, text);
   }
 
   /** Warns that this value has no effect, if there is one. */
@@ -259,19 +258,19 @@ final class Value {
 
   /** Like {@link #ignore}, for a value without which the service behaves the same. */
   void ignoreHarmless(String reason) {
-    ignore(reason, this::note);
+    ignore(reason, this::warnHarmless);
   }
 
   private void ignore(String reason, Consumer<String> report) {
     skip();
     if (isSet()) {
-      report.accept((isMapping() ? "" : shown() + " is ") + "ignored: " + reason);
+      report.accept((isMapping() ? "" : describe() + " is ") + "ignored: " + reason);
     }
   }
 
   /** Prevents the keys below this value from being reported as unread. */
   void skip() {
-    settled = true;
+    skipped = true;
   }
 
   void skipUnused() {
@@ -286,26 +285,26 @@ final class Value {
 
   /** Visits each key that was never read, along with the sibling keys that were. */
   void forEachUnread(BiConsumer<Value, Set<String>> visitor) {
-    if (settled) {
+    if (skipped) {
       return;
     }
-    asked.values().forEach(value -> value.forEachUnread(visitor));
-    Set<String> known = new TreeSet<>(asked.keySet());
+    readChildren.values().forEach(value -> value.forEachUnread(visitor));
+    Set<String> known = new TreeSet<>(readChildren.keySet());
     json.propertyStream()
         .map(Map.Entry::getKey)
         .filter(name -> !known.contains(name) && !name.startsWith("x-"))
         .forEach(name -> visitor.accept(get(name), known));
   }
 
-  private boolean expect(boolean sound, String expected) {
-    if (isSet() && !sound && !settled) {
+  private boolean expect(boolean valid, String expected) {
+    if (isSet() && !valid && !skipped) {
       refuse(expected);
     }
-    return isSet() && sound;
+    return isSet() && valid;
   }
 
   /** Formats the value for an error. Errors are stored, so likely passwords are hidden. */
-  private String shown() {
+  private String describe() {
     if (!isSet()) {
       return "missing";
     }
@@ -316,11 +315,11 @@ final class Value {
       return isMapping() ? "a mapping" : isList() ? "a list" : "a single value";
     }
     String text = json.toString();
-    return text.length() > SHOWN ? text.substring(0, SHOWN) + "..." : text;
+    return text.length() > MAX_SHOWN_CHARS ? text.substring(0, MAX_SHOWN_CHARS) + "..." : text;
   }
 
   /** Unescapes dollar signs, which Compose doubles so that its output can be parsed again. */
-  private static String literal(String text) {
+  private static String unescape(String text) {
     return text.replace("$$", "$");
   }
 }

@@ -15,45 +15,45 @@ final class CarrierWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(CarrierWatchdog.class);
 
   /** The JVM's default limit on carrier threads. */
-  private static final int MOST_CARRIERS = 256;
+  private static final int MAX_CARRIERS = 256;
 
   private CarrierWatchdog() {}
 
   /** Runs until interrupted. The interval is also the timeout of each probe. */
-  static Thread start(Duration patience) {
-    return Thread.ofPlatform().daemon().name("carrier-watchdog").start(() -> watch(patience));
+  static Thread start(Duration interval) {
+    return Thread.ofPlatform().daemon().name("carrier-watchdog").start(() -> watch(interval));
   }
 
-  private static void watch(Duration patience) {
+  private static void watch(Duration interval) {
     try {
       while (true) {
-        if (!virtualThreadRuns(patience)) {
-          addCarriers(patience);
+        if (!canRunVirtualThread(interval)) {
+          addCarriers(interval);
         }
-        Thread.sleep(patience);
+        Thread.sleep(interval);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static boolean virtualThreadRuns(Duration patience) throws InterruptedException {
-    return Thread.startVirtualThread(() -> {}).join(patience);
+  private static boolean canRunVirtualThread(Duration interval) throws InterruptedException {
+    return Thread.startVirtualThread(() -> {}).join(interval);
   }
 
-  private static void addCarriers(Duration patience) throws InterruptedException {
+  private static void addCarriers(Duration interval) throws InterruptedException {
     var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
-    int usual = scheduler.getParallelism();
+    int normalParallelism = scheduler.getParallelism();
     try {
       do {
-        scheduler.setParallelism(Math.min(MOST_CARRIERS, 4 * scheduler.getParallelism()));
+        scheduler.setParallelism(Math.min(MAX_CARRIERS, 4 * scheduler.getParallelism()));
         // The pool starts a carrier only for new work, so submit a probe. The second probe queues
         // behind all work that was stalled.
-        var _ = virtualThreadRuns(patience);
-        Thread.sleep(patience);
-      } while (!virtualThreadRuns(patience));
+        var _ = canRunVirtualThread(interval);
+        Thread.sleep(interval);
+      } while (!canRunVirtualThread(interval));
     } finally {
-      scheduler.setParallelism(usual);
+      scheduler.setParallelism(normalParallelism);
     }
     // Logged only after the stall, because logging may load classes.
     LOG.info("virtual threads were stalled, and went on with additional carrier threads");

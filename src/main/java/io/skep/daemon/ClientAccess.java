@@ -18,10 +18,10 @@ import io.skep.api.http.ApiServer;
 import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.Router;
-import io.skep.api.inventory.ImageQuestions;
+import io.skep.api.inventory.ImageQueries;
 import io.skep.api.inventory.NodeInventories;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.run.RunOrders;
+import io.skep.api.run.RunLeaderRequests;
 import io.skep.api.run.RunRoutes;
 import io.skep.api.ui.DetailRoutes;
 import io.skep.api.ui.OverviewRoute;
@@ -29,7 +29,7 @@ import io.skep.api.ui.RunsRoute;
 import io.skep.api.ui.TimelineRoute;
 import io.skep.api.ui.UiRoutes;
 import io.skep.api.usage.HostsRoute;
-import io.skep.api.usage.UsageQuestions;
+import io.skep.api.usage.UsageQueries;
 import io.skep.api.usage.UsageRoutes;
 import io.skep.audit.record.RequestLog;
 import io.skep.daemon.manager.SwarmManager;
@@ -59,7 +59,7 @@ final class ClientAccess {
   private final Identities identities;
   private final TaskProxy tasks;
   private final EngineProxy engine;
-  private final RequestLog records;
+  private final RequestLog requestLog;
   private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
 
   ClientAccess(SwarmHost host, EngineProxy engine, DataDirectory data, Settings settings) {
@@ -67,13 +67,13 @@ final class ClientAccess {
     this.gate = new Gate(host);
     this.settings = settings;
     this.engine = engine;
-    this.records =
+    this.requestLog =
         new RequestLog(
             data.swarm(),
-            host::member,
+            host::nodeId,
             new RecordsToLeader(host),
             new SteadyClock(),
-            RequestLog.MOST_BYTES);
+            RequestLog.MAX_SPOOL_BYTES);
     this.identities = new Identities(host, sessions, data.swarm().resolve("access.enabled"));
     this.tasks =
         new TaskProxy(new NodeEngines(host, engine, node -> tunnels(host).open(gate, node)));
@@ -84,16 +84,17 @@ final class ClientAccess {
     Gate gate = new Gate(host);
     new AccessLog(gate).addTo(routes);
     new AccessRoutes(gate).addInternal(routes);
-    routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
-    usage(gate, host).addTo(routes);
+    routes.post(
+        EngineTunnels.REQUEST_PATH, gate.onLeader(request -> tunnels(host).notifyNode(request)));
+    usageQueries(gate, host).addTo(routes);
     new NodeInventories(gate).addTo(routes);
     new VolumeSurveys(gate).addTo(routes);
-    ImageQuestions.addTo(routes, gate);
-    new RunOrders(gate, host::leases).addTo(routes);
+    ImageQueries.addTo(routes, gate);
+    new RunLeaderRequests(gate, host::leases).addTo(routes);
   }
 
-  private static UsageQuestions usage(Gate gate, SwarmHost host) {
-    return new UsageQuestions(gate, () -> manager(host).questions());
+  private static UsageQueries usageQueries(Gate gate, SwarmHost host) {
+    return new UsageQueries(gate, () -> manager(host).agentQuestions());
   }
 
   private static EngineTunnels tunnels(SwarmHost host) {
@@ -107,20 +108,21 @@ final class ClientAccess {
   }
 
   void addTo(Router.Builder routes, Executor threads) {
-    new AccessRoutes(gate).addViews(routes, identities);
+    new AccessRoutes(gate).addReadRoutes(routes, identities);
     new TerminalRoutes(tasks, threads).addTo(routes);
-    new RunRoutes(gate, new RunOrders(gate, host::leases), tasks.engines()).addTo(routes);
+    new RunRoutes(gate, new RunLeaderRequests(gate, host::leases), tasks.engines()).addTo(routes);
     new OverviewRoute(gate, identities, threads).addTo(routes);
     new DetailRoutes(gate, identities::rights).addTo(routes);
     new TimelineRoute(gate).addTo(routes);
     new RunsRoute(gate, threads).addTo(routes);
     Duration interval = UsageSettings.of(settings.all()).interval();
-    new UsageRoutes(gate, usage(gate, host), identities::rights, interval, threads).addTo(routes);
-    new HostsRoute(gate, usage(gate, host), identities::rights, threads).addTo(routes);
+    new UsageRoutes(gate, usageQueries(gate, host), identities::rights, interval, threads)
+        .addTo(routes);
+    new HostsRoute(gate, usageQueries(gate, host), identities::rights, threads).addTo(routes);
     new UiRoutes(
             gate,
             sessions,
-            address -> server.join().addGuardedPort(address, null),
+            address -> server.join().addAuthenticatedPort(address, null),
             settings.all().getConfig("skep.oidc"),
             threads)
         .addTo(routes);
@@ -128,11 +130,11 @@ final class ClientAccess {
 
   RequestFilter filter() {
     return new RecordingFilter(
-        new AccessControl(host, identities, tasks, engine), records, host, engine, sessions);
+        new AccessControl(host, identities, tasks, engine), requestLog, host, engine, sessions);
   }
 
-  RequestLog records() {
-    return records;
+  RequestLog requestLog() {
+    return requestLog;
   }
 
   Identities identities() {
@@ -144,16 +146,16 @@ final class ClientAccess {
   }
 
   void follow(LiveView live) {
-    identities.follow(live);
+    identities.watchPolicy(live);
   }
 
   /** Gives the configured group access to the sockets, and opens the TLS port if one is set. */
-  void open(ApiServer started) throws IOException {
-    server.complete(started);
-    started.giveSocketsTo(settings.all().getString("skep.api.socket-group"));
+  void open(ApiServer apiServer) throws IOException {
+    server.complete(apiServer);
+    apiServer.setSocketGroup(settings.all().getString("skep.api.socket-group"));
     Optional<ListenAddress.Tcp> address = settings.tlsAddress();
     if (address.isPresent()) {
-      started.addGuardedPort(
+      apiServer.addAuthenticatedPort(
           address.get(), new ServerCertificate(host, settings.all().getConfig("skep.tls")));
     }
   }

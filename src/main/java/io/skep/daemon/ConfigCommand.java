@@ -41,7 +41,7 @@ final class ConfigCommand {
 
     @Override
     public Integer call() throws IOException {
-      Settings settings = Settings.load(file).checked();
+      Settings settings = Settings.load(file).validated();
       PrintWriter err = spec.commandLine().getErr();
       for (Finding finding : settings.findings()) {
         err.println((finding.isError() ? "skep: " : "skep: warning: ") + finding.text());

@@ -15,10 +15,10 @@ import io.skep.api.data.SocketGate;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.exec.TaskStatistics;
-import io.skep.api.health.ClientSight;
 import io.skep.api.health.DoctorRoute;
 import io.skep.api.health.Health;
 import io.skep.api.health.HealthRoutes;
+import io.skep.api.health.HealthVisibility;
 import io.skep.api.health.Metrics;
 import io.skep.api.http.ApiServer;
 import io.skep.api.http.ForwardedApi;
@@ -42,8 +42,8 @@ import io.skep.daemon.memory.MemoryRelease;
 import io.skep.daemon.rehearsal.JoinWarmup;
 import io.skep.daemon.rehearsal.WarmupRunner;
 import io.skep.daemon.settings.DaemonOptions;
+import io.skep.daemon.socket.ActivatedSocket;
 import io.skep.daemon.socket.MountedSockets;
-import io.skep.daemon.socket.UsualSocket;
 import io.skep.daemon.swarm.CleanupConnection;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
@@ -92,7 +92,7 @@ public final class Daemon implements AutoCloseable {
 
   private final DaemonOptions options;
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
-  private volatile Runnable entered = () -> {};
+  private volatile Runnable onSwarmEntered = () -> {};
   private volatile Optional<ImageCleanup> cleanup = Optional.empty();
   private Router routes = Router.builder().build();
 
@@ -113,19 +113,20 @@ public final class Daemon implements AutoCloseable {
    */
   static void run(DaemonOptions options) throws InterruptedException {
     AtomicReference<@Nullable Daemon> running = new AtomicReference<>();
-    Thread stop = new Thread(() -> stop(running.get()), "skep-stop");
-    Runtime.getRuntime().addShutdownHook(stop);
+    Thread shutdownHook = new Thread(() -> stop(running.get()), "skep-stop");
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     try {
       running.set(start(options));
     } finally {
       if (running.get() == null) {
-        Runtime.getRuntime().removeShutdownHook(stop); // or the hook would exit with status 0
+        Runtime.getRuntime()
+            .removeShutdownHook(shutdownHook); // or the hook would exit with status 0
       }
     }
-    announce();
-    ServiceManager.ready();
-    try (MemoryRelease memory = MemoryRelease.begin()) {
-      Objects.requireNonNull(running.get()).entered = memory::soon;
+    printReady();
+    SystemdNotifier.notifyReady();
+    try (MemoryRelease memory = MemoryRelease.start()) {
+      Objects.requireNonNull(running.get()).onSwarmEntered = memory::requestRelease;
       new CountDownLatch(1).await();
     }
   }
@@ -140,20 +141,23 @@ public final class Daemon implements AutoCloseable {
       return;
     }
     Thread stopping = Thread.currentThread();
-    Duration limit = daemon.options.settings().stopTimeout();
-    Thread.ofPlatform().daemon().name("skep-stop-limit").start(() -> limit(stopping, limit));
+    Duration timeout = daemon.options.settings().stopTimeout();
+    Thread.ofPlatform()
+        .daemon()
+        .name("skep-stop-limit")
+        .start(() -> haltOnTimeout(stopping, timeout));
     daemon.close();
     Runtime.getRuntime().halt(0);
   }
 
   /** Halts the process if shutdown times out. All acknowledged writes are already on disk. */
-  private static void limit(Thread stopping, Duration limit) {
+  private static void haltOnTimeout(Thread stopping, Duration timeout) {
     try {
-      if (!stopping.join(limit)) {
+      if (!stopping.join(timeout)) {
         LOG.warn(
             "not all components stopped within {}, exiting anyway; still at {}",
-            limit,
-            at(stopping));
+            timeout,
+            stackTrace(stopping));
         Runtime.getRuntime().halt(0);
       }
     } catch (InterruptedException e) {
@@ -161,7 +165,7 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private static String at(Thread thread) {
+  private static String stackTrace(Thread thread) {
     return Stream.of(thread.getStackTrace())
         .map(StackTraceElement::toString)
         .collect(Collectors.joining("\n  ", "\n  ", ""));
@@ -184,7 +188,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   @SuppressWarnings("SystemOut") // scripts wait for this line
-  private static void announce() {
+  private static void printReady() {
     System.out.println("skep: ready");
     System.out.flush();
   }
@@ -196,55 +200,58 @@ public final class Daemon implements AutoCloseable {
     started.push(data);
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "skep", options.settings().all());
-    started.push(() -> end(system));
+    started.push(() -> terminate(system));
     SwarmHost host = new SwarmHost(options, data, clock, system);
     started.push(host);
     EngineProxy engineProxy = EngineProxy.at(options.engine(), host.logins());
     Metrics metrics =
         new Metrics(new DaemonMetrics(host::membership, options.settings(), host.backups()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
-    host.onEntering(() -> entered.run());
-    host.leadWith(outside(metrics, engineProxy, clients.engines()));
-    host.onManaging(
+    host.onSwarmEntered(() -> onSwarmEntered.run());
+    host.setLeaderDependencies(leaderDependencies(metrics, engineProxy, clients.engines()));
+    host.onManagerStarted(
         manager -> {
-          manager.system().journal().measure(metrics::wrote);
+          manager.system().journal().setLatencyListener(metrics::recordJournalWrite);
           clients.follow(manager.system().view());
         });
     MountedSockets sockets =
         new MountedSockets(options.hosts(), engineProxy, clients.identities(), host::defaults);
     routes = metrics.timed(routes(host, engineProxy, metrics, clients, sockets));
-    host.answerBy(
+    host.setForwardedApi(
         new ForwardedApi(
-            passedOn(host, engineProxy, options.settings().keyMemory()), engineProxy, system));
-    options.metrics().ifPresent(at -> started.push(publish(system, at, metrics)));
+            forwardedRoutes(host, engineProxy, options.settings().idempotencyKeyTtl()),
+            engineProxy,
+            system));
+    options.metrics().ifPresent(at -> started.push(serveMetrics(system, at, metrics)));
     started.push(sockets);
     if (options.engineIsLocal()) {
-      host.serveTasksBy(sockets);
+      host.setTaskSockets(sockets);
       sockets.resume();
     }
     host.restore(); // before the API opens, or clients would see no swarm
-    started.push(clients.records());
-    clients.records().resume();
-    cleanup = CleanupConnection.start(options, host, clients.records(), clock);
+    started.push(clients.requestLog());
+    clients.requestLog().resume();
+    cleanup = CleanupConnection.start(options, host, clients.requestLog(), clock);
     cleanup.ifPresent(started::push);
     sockets.serveBy(listen(system, engineProxy, clients));
-    ContextMark.keep(system, options.hosts(), host::defaults);
+    NoContextsMarker.start(system, options.hosts(), host::defaults);
     started.push(
-        WarmupRunner.begin(
+        WarmupRunner.start(
             () -> manager(host),
             options.settings(),
             engineProxy,
             options.dataDir().resolve("practice")));
     started.push(() -> manager(host).ifPresent(SwarmManager::handOver));
-    if (host.isUntouched() && options.settings().warmupWrites() > 0) {
-      started.push(JoinWarmup.begin(options.containers(), engineProxy, system, host::isUntouched));
+    if (host.isPristine() && options.settings().warmupWrites() > 0) {
+      started.push(JoinWarmup.start(options.containers(), engineProxy, system, host::isPristine));
     }
-    StartupCaches.missing().ifPresent(started::push);
+    StartupCaches.createIfMissing().ifPresent(started::push);
     LOG.info("listening on {}", options.hosts());
   }
 
   /** Builds the dependencies of the leader's control loops that come from the daemon. */
-  private Duties.Outside outside(Metrics metrics, EngineProxy engineProxy, NodeEngines engines) {
+  private Duties.DaemonContext leaderDependencies(
+      Metrics metrics, EngineProxy engineProxy, NodeEngines engines) {
     Optional<Tracing> tracing =
         Optional.of(options.settings().all().getString("skep.traces.endpoint"))
             .filter(url -> !url.isEmpty())
@@ -252,21 +259,21 @@ public final class Daemon implements AutoCloseable {
     tracing.ifPresent(started::push);
     Config scaling = options.settings().all().getConfig("skep.autoscale");
     RegistryLookup lookup = new RegistryLookup(engineProxy);
-    Duties.Sources sources =
-        new Duties.Sources(
+    Duties.AutomationSources sources =
+        new Duties.AutomationSources(
             view ->
                 new LoadMeter(new TaskStatistics(engines, view), scaling.getString("prometheus")),
             scaling.getDuration("interval"),
             new Registries(lookup, engineProxy.logins()));
-    return new Duties.Outside(
-        metrics::decided,
+    return new Duties.DaemonContext(
+        metrics::recordTaskEvents,
         tracing.map(ViewListener.class::cast),
         Optional.of(sources),
         new SecretPlugins(
             options.containers()::plugins,
             options.settings().all().getDuration("skep.secret-drivers.timeout")),
         new Leases(System::nanoTime),
-        options.drivers(),
+        options.volumeDrivers(),
         lookup);
   }
 
@@ -281,9 +288,9 @@ public final class Daemon implements AutoCloseable {
       Metrics metrics,
       ClientAccess clients,
       MountedSockets sockets) {
-    Duration keyMemory = options.settings().keyMemory();
+    Duration idempotencyKeyTtl = options.settings().idempotencyKeyTtl();
     Router.Builder routes = Router.builder();
-    Health health = new Health(host, engineProxy, () -> components(host, clients));
+    Health health = new Health(host, engineProxy, () -> componentErrors(host, clients));
     SystemRoutes.add(
         routes,
         engineProxy,
@@ -291,45 +298,47 @@ public final class Daemon implements AutoCloseable {
             host,
             () ->
                 CassandraChecks.warnings(
-                    manager(host).map(own -> own.system().journal()), health.troubles())),
+                    manager(host).map(manager -> manager.system().journal()),
+                    health.knownProblems())),
         new LoggedSwarmEvents(host),
         Release.CURRENT.version(),
         Clock.systemUTC());
     Router.Builder networks = Router.builder();
     NetworkRoutes.add(networks, engineProxy, host);
-    routes.include(networks.build(), new ProjectNetworks(host)::showing);
+    routes.include(networks.build(), new ProjectNetworks(host)::wrap);
     SocketGate volumes = new SocketGate(engineProxy, host::data, host);
-    new VolumeRoutes(engineProxy, host, keyMemory).addTo(routes, volumes::removing);
+    new VolumeRoutes(engineProxy, host, idempotencyKeyTtl).addTo(routes, volumes::guardRemove);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
-    routes.get("/containers/{id}/json", sockets.showing(ids.inspection()));
+    routes.get("/containers/{id}/json", sockets.wrapInspect(ids.inspection()));
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);
-    routes.post("/containers/{id}/start", volumes.starting(attachable::start));
+    routes.post("/containers/{id}/start", volumes.guardStart(attachable::start));
     routes.post(
-        "/containers/{id}/restart", volumes.starting(new LocalVolumeRequests(engineProxy)::answer));
+        "/containers/{id}/restart",
+        volumes.guardStart(new LocalVolumeRequests(engineProxy)::forward));
     DowngradedRoutes.add(
         routes,
         engineProxy,
-        listing -> sockets.showing(ids.translating(listing)),
+        listing -> sockets.wrapInspect(ids.translating(listing)),
         creation ->
-            volumes.creating(
+            volumes.guardCreate(
                 options.engineIsLocal()
-                    ? sockets.passingOn(attachable.attaching(creation))
-                    : attachable.attaching(creation)),
-        volumes::spared);
-    SwarmApi.addTo(routes, engineProxy, host, keyMemory);
-    ClientSight sight =
-        new ClientSight(
+                    ? sockets.wrapCreate(attachable.withSwarmNetworks(creation))
+                    : attachable.withSwarmNetworks(creation)),
+        volumes::sparedVolumes);
+    SwarmApi.addTo(routes, engineProxy, host, idempotencyKeyTtl);
+    HealthVisibility visibility =
+        new HealthVisibility(
             () -> host.manager().map(swarm -> swarm.view().current()),
             clients.identities()::rights);
     new HealthRoutes(
             health,
             metrics,
             new Warnings(options.settings(), host)::all,
-            () -> manager(host).map(own -> own.system().duties()).orElse(List.of()),
-            sight)
+            () -> manager(host).map(manager -> manager.system().duties()).orElse(List.of()),
+            visibility)
         .addTo(routes);
     Executor readers = Executors.newVirtualThreadPerTaskExecutor();
-    NativeRoutes.add(routes, host, keyMemory, readers);
+    NativeRoutes.add(routes, host, idempotencyKeyTtl, readers);
     new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readers).addTo(routes);
     new ProofRoutes(host, () -> manager(host).map(SwarmManager::tree), readers).addTo(routes);
     Doctor doctor = new Doctor(options.settings().warnings(), options.dataDir(), readers);
@@ -341,13 +350,13 @@ public final class Daemon implements AutoCloseable {
             engineProxy,
             new SocketChecks(sockets.enginePaths()),
             options.settings()::changed,
-            sight)
+            visibility)
         .addTo(routes);
     clients.addTo(routes, readers);
     new BackupRoute(
             host,
             () -> manager(host).map(SwarmManager::backups),
-            () -> host.backups().saved(Instant.now()),
+            () -> host.backups().recordSuccess(Instant.now()),
             readers)
         .addTo(routes);
     new StatsRoutes(host, () -> manager(host).map(Daemon::audit)).addTo(routes);
@@ -355,44 +364,46 @@ public final class Daemon implements AutoCloseable {
   }
 
   /** The routes for requests that other managers forward to this one. */
-  public static Router passedOn(SwarmHost host, EngineProxy engineProxy, Duration keyMemory) {
+  public static Router forwardedRoutes(
+      SwarmHost host, EngineProxy engineProxy, Duration idempotencyKeyTtl) {
     Router.Builder routes = Router.builder();
     ClientAccess.addInternal(routes, host);
-    SwarmApi.addPassedOn(routes, engineProxy, host, keyMemory);
-    NativeRoutes.add(routes, host, keyMemory, Executors.newVirtualThreadPerTaskExecutor());
+    SwarmApi.addForwardedRoutes(routes, engineProxy, host, idempotencyKeyTtl);
+    NativeRoutes.add(routes, host, idempotencyKeyTtl, Executors.newVirtualThreadPerTaskExecutor());
     return routes.build();
   }
 
   /** Returns the current error of each unhealthy component, by component name. */
-  private Map<String, String> components(SwarmHost host, ClientAccess clients) {
-    Map<String, String> parts = new TreeMap<>(ComponentHealth.of(host.examined(), Instant.now()));
-    clients.records().trouble().ifPresent(words -> parts.put("records", words));
-    cleanup.flatMap(ImageCleanup::trouble).ifPresent(words -> parts.put("images", words));
-    return parts;
+  private Map<String, String> componentErrors(SwarmHost host, ClientAccess clients) {
+    Map<String, String> errors = new TreeMap<>(ComponentHealth.of(host.examined(), Instant.now()));
+    clients.requestLog().problem().ifPresent(message -> errors.put("records", message));
+    cleanup.flatMap(ImageCleanup::problem).ifPresent(message -> errors.put("images", message));
+    return errors;
   }
 
   private static Optional<SwarmManager> manager(SwarmHost host) {
     return host.membership().flatMap(SwarmNode::manager);
   }
 
-  private static Audit audit(SwarmManager in) {
-    return new Audit(in.history(), in.system().view(), in.system().journal().log()::lastIndex);
+  private static Audit audit(SwarmManager manager) {
+    return new Audit(
+        manager.history(), manager.system().view(), manager.system().journal().log()::lastIndex);
   }
 
   private ApiServer listen(
       ActorSystem<Void> system, EngineProxy engineProxy, ClientAccess clients) {
     try {
       for (ListenAddress host : options.hosts()) {
-        Path folder = host instanceof ListenAddress.Unix unix ? unix.path().getParent() : null;
-        if (folder != null) {
-          Files.createDirectories(folder);
+        Path directory = host instanceof ListenAddress.Unix unix ? unix.path().getParent() : null;
+        if (directory != null) {
+          Files.createDirectories(directory);
         }
       }
       ApiServer server =
           ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter());
       started.push(server);
       clients.open(server);
-      UsualSocket.serveBy(server);
+      ActivatedSocket.serveBy(server);
       return server;
     } catch (IOException e) {
       throw new StartupException("cannot listen on " + options.hosts() + ": " + e, e);
@@ -400,23 +411,23 @@ public final class Daemon implements AutoCloseable {
   }
 
   /** Serves the metrics. Called before the swarm is restored, so that a slow start is visible. */
-  private static ApiServer publish(
+  private static ApiServer serveMetrics(
       ActorSystem<Void> system, ListenAddress.Tcp address, Metrics metrics) {
     try {
-      Router routes = Router.builder().get("/metrics", metrics::show).build();
-      return ApiServer.publish(system, address, routes);
+      Router routes = Router.builder().get("/metrics", metrics::handleScrape).build();
+      return ApiServer.startPublic(system, address, routes);
     } catch (IOException e) {
       throw new StartupException("--metrics-addr: " + e.getMessage(), e);
     }
   }
 
-  private void end(ActorSystem<Void> system) {
+  private void terminate(ActorSystem<Void> system) {
     system.terminate();
-    long limit = options.settings().stopTimeout().toMillis();
+    long timeout = options.settings().stopTimeout().toMillis();
     try {
-      system.getWhenTerminated().toCompletableFuture().get(limit, TimeUnit.MILLISECONDS);
+      system.getWhenTerminated().toCompletableFuture().get(timeout, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      LOG.warn("the actors did not end within {} ms", limit);
+      LOG.warn("the actors did not end within {} ms", timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -425,11 +436,11 @@ public final class Daemon implements AutoCloseable {
   @Override
   public void close() {
     while (!started.isEmpty()) {
-      AutoCloseable part = started.pop();
+      AutoCloseable component = started.pop();
       try {
-        part.close();
+        component.close();
       } catch (Exception e) {
-        LOG.warn("{} did not stop cleanly", List.of(part), e);
+        LOG.warn("{} did not stop cleanly", List.of(component), e);
       }
     }
   }

@@ -5,7 +5,7 @@ import io.skep.agent.docker.DockerEngine;
 import io.skep.cli.OwnVersion;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
-import io.skep.daemon.socket.UsualSocket;
+import io.skep.daemon.socket.ActivatedSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,16 +78,16 @@ final class DaemonCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     List<String> listen = hosts.isEmpty() ? List.of("unix:///run/skep/skep.sock") : hosts;
-    String found = UsualSocket.engine(engine);
+    String engineUrl = ActivatedSocket.resolveEngineAddress(engine);
     DaemonOptions options =
         new DaemonOptions(
             dataDir.toAbsolutePath(),
-            listen.stream().map(host -> DaemonOptions.address("--host", host)).toList(),
-            DaemonOptions.address("--engine", found),
-            new DockerEngine(URI.create(found), DaemonOptions.resources(genericResources)),
-            Settings.load(config).checked(),
+            listen.stream().map(host -> DaemonOptions.parseAddress("--host", host)).toList(),
+            DaemonOptions.parseAddress("--engine", engineUrl),
+            new DockerEngine(URI.create(engineUrl), DaemonOptions.parseResources(genericResources)),
+            Settings.load(config).validated(),
             defaultAdvertiseAddress,
-            Optional.ofNullable(metrics).map(DaemonOptions::metrics));
+            Optional.ofNullable(metrics).map(DaemonOptions::parseMetricsAddress));
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
       RepeatedMessages.install(log);
       FormerLoggers.installIn(log);

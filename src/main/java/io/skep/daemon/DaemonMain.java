@@ -21,9 +21,9 @@ public final class DaemonMain {
   public static CommandLine commandLine() {
     CommandLine line = new CommandLine(new SkepCommand());
     line.setParameterExceptionHandler(
-        (wrong, given) -> {
-          String name = wrong.getCommandLine().getCommandSpec().qualifiedName();
-          line.getErr().println("skep: " + wrong.getMessage() + " (see " + name + " --help)");
+        (usageError, args) -> {
+          String name = usageError.getCommandLine().getCommandSpec().qualifiedName();
+          line.getErr().println("skep: " + usageError.getMessage() + " (see " + name + " --help)");
           return 1;
         });
     line.setExecutionExceptionHandler(

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
 import io.skep.api.health.MetricsSource;
-import io.skep.api.health.MetricsSource.Managing;
+import io.skep.api.health.MetricsSource.ManagerValues;
 import io.skep.audit.history.DisplayNames;
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.ManagerSystem;
@@ -20,13 +20,13 @@ import java.util.function.Supplier;
 
 /** Provides the swarm's data for this daemon's metrics. */
 final class DaemonMetrics implements MetricsSource {
-  private final Supplier<Optional<SwarmNode>> in;
+  private final Supplier<Optional<SwarmNode>> swarmNode;
   private final boolean nodesByState;
   private final BackupWatch backups;
 
-  DaemonMetrics(Supplier<Optional<SwarmNode>> in, Settings settings, BackupWatch backups) {
+  DaemonMetrics(Supplier<Optional<SwarmNode>> swarmNode, Settings settings, BackupWatch backups) {
     this.backups = backups;
-    this.in = in;
+    this.swarmNode = swarmNode;
     this.nodesByState = settings.all().getBoolean("skep.metrics.nodes-by-state");
   }
 
@@ -36,25 +36,28 @@ final class DaemonMetrics implements MetricsSource {
   }
 
   @Override
-  public Optional<Managing> managing() {
-    return in.get().flatMap(SwarmNode::manager).map(DaemonMetrics::of);
+  public Optional<ManagerValues> managerValues() {
+    return swarmNode.get().flatMap(SwarmNode::manager).map(DaemonMetrics::managerMetrics);
   }
 
-  private static Managing of(SwarmManager manager) {
+  private static ManagerValues managerMetrics(SwarmManager manager) {
     ManagerSystem system = manager.system();
     SwarmView view = system.view().current();
     DisplayNames displayNames = new DisplayNames(view);
-    Map<String, Duration> ahead = new HashMap<>();
-    manager.clocks().ahead().forEach((node, by) -> ahead.put(displayNames.node(node), by));
-    return new Managing(
+    Map<String, Duration> clockOffsets = new HashMap<>();
+    manager
+        .clocks()
+        .offsets()
+        .forEach((node, offset) -> clockOffsets.put(displayNames.node(node), offset));
+    return new ManagerValues(
         view,
         system.journal().log().lastIndex(),
         system.leads(),
         system.managers().hasQuorum(),
         system.managers().members(),
-        ahead,
-        manager.replay(),
-        manager.outlook());
+        clockOffsets,
+        manager.replayStatus(),
+        manager.diskOutlook());
   }
 
   @Override
@@ -64,14 +67,16 @@ final class DaemonMetrics implements MetricsSource {
 
   @Override
   public long networkRepairs() {
-    return in.get().map(SwarmNode::networkRepairs).orElse(0L);
+    return swarmNode.get().map(SwarmNode::networkRepairs).orElse(0L);
   }
 
   @Override
   public Map<String, Instant> certificates() {
-    Optional<Credentials> mine = in.get().map(each -> each.context().credentials());
-    return mine.<Map<String, Instant>>map(
-            own -> Map.of("node", own.notAfter(), "root", CertificateHealth.rootEnds(own)))
+    Optional<Credentials> credentials = swarmNode.get().map(each -> each.context().credentials());
+    return credentials
+        .<Map<String, Instant>>map(
+            current ->
+                Map.of("node", current.notAfter(), "root", CertificateHealth.rootExpiry(current)))
         .orElse(Map.of());
   }
 }

@@ -17,17 +17,17 @@ import java.util.stream.Stream;
  * for a logger's old name, or for one of its old packages, also apply to its current name.
  */
 final class FormerLoggers {
-  private static final String ROOT = "io.skep.";
+  private static final String ROOT_PACKAGE = "io.skep.";
 
   /** The old and the current name of a package or class. */
-  record Move(String former, String present) {}
+  record Rename(String former, String current) {}
 
   private FormerLoggers() {}
 
   /** Applies all renames immediately, and again whenever Logback reloads its configuration. */
   static void installIn(LoggerContext context) {
-    List<Move> moves = moves();
-    Runnable applyAll = () -> moves.forEach(move -> apply(move, context));
+    List<Rename> renames = renames();
+    Runnable applyAll = () -> renames.forEach(rename -> apply(rename, context));
     applyAll.run();
     context.addConfigurationEventListener(
         event -> {
@@ -38,50 +38,50 @@ final class FormerLoggers {
   }
 
   /** Reads {@code former-loggers.txt}; the comment at the top of that file gives the format. */
-  static List<Move> moves() {
+  static List<Rename> renames() {
     try (InputStream in = FormerLoggers.class.getResourceAsStream("former-loggers.txt")) {
       return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> !line.startsWith("#"))
           .map(line -> List.of(line.split("[ >:]+")))
-          .flatMap(words -> words.stream().skip(2).map(name -> move(words, name)))
+          .flatMap(fields -> fields.stream().skip(2).map(name -> parseRename(fields, name)))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static Move move(List<String> packages, String name) {
+  private static Rename parseRename(List<String> packages, String name) {
     List<String> names = List.of(name.split("="));
-    boolean whole = name.equals("*");
-    return new Move(
-        ROOT + packages.get(0) + (whole ? "" : "." + names.getFirst()),
-        ROOT + packages.get(1) + (whole ? "" : "." + names.getLast()));
+    boolean isPackage = name.equals("*");
+    return new Rename(
+        ROOT_PACKAGE + packages.get(0) + (isPackage ? "" : "." + names.getFirst()),
+        ROOT_PACKAGE + packages.get(1) + (isPackage ? "" : "." + names.getLast()));
   }
 
   /** Applies one rename. The level set closest to the logger wins; on a tie, the current name's. */
-  private static void apply(Move move, LoggerContext context) {
-    List<Logger> former = ancestors(move.former(), move.present(), context);
-    List<Logger> present = ancestors(move.present(), move.former(), context);
-    Logger target = context.getLogger(move.present());
+  private static void apply(Rename rename, LoggerContext context) {
+    List<Logger> former = ancestors(rename.former(), rename.current(), context);
+    List<Logger> current = ancestors(rename.current(), rename.former(), context);
+    Logger target = context.getLogger(rename.current());
     int steps = stepsToLevel(former);
-    if (steps < stepsToLevel(present)) {
+    if (steps < stepsToLevel(current)) {
       target.setLevel(former.get(steps).getLevel());
     }
-    List<Logger> reached = new ArrayList<>();
+    List<Logger> appenderSources = new ArrayList<>();
     for (Logger each : former) {
-      reached.add(each);
+      appenderSources.add(each);
       if (!each.isAdditive()) {
         target.setAdditive(false);
         break;
       }
     }
-    for (Logger each : reached) {
+    for (Logger each : appenderSources) {
       each.iteratorForAppenders()
           .forEachRemaining(
               appender -> {
                 if (!target.isAdditive()
-                    || present.stream().noneMatch(it -> it.isAttached(appender))) {
+                    || current.stream().noneMatch(it -> it.isAttached(appender))) {
                   target.addAppender(appender);
                 }
               });

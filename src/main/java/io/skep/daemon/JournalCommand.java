@@ -77,7 +77,7 @@ final class JournalCommand {
                 target,
                 options.settings(),
                 UnlockKeyPrompt.on(err),
-                (step, events, all) -> progress.events(step.toString(), events, all));
+                (step, events, total) -> progress.showEvents(step.toString(), events, total));
       } catch (CopyFailedException | EventUnreadableException e) {
         throw new StartupException(e.getMessage() + "; the swarm keeps its journal", e);
       } catch (IOException e) {

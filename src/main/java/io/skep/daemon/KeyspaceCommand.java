@@ -31,8 +31,8 @@ import picocli.CommandLine.Spec;
  * events missing from the Cassandra keyspace.
  */
 final class KeyspaceCommand {
-  private static final int SHOWN = 20;
-  private static final String REPLACED =
+  private static final int MAX_LISTED_EVENTS = 20;
+  private static final String REPLACED_EVENTS_ADVICE =
       "Replaced events cannot be put back. See 'If no copy is left' in docs/cassandra.md.";
 
   @Mixin private JournalOptions options = new JournalOptions();
@@ -53,7 +53,8 @@ final class KeyspaceCommand {
     @Override
     public Integer call() {
       return common.run(
-          keyspace -> new Done(Map.of(), List.of(), "Run 'skep journal repair' to put them back."));
+          keyspace ->
+              new Outcome(Map.of(), List.of(), "Run 'skep journal repair' to put them back."));
     }
   }
 
@@ -97,21 +98,22 @@ final class KeyspaceCommand {
       return common.run(this::repair);
     }
 
-    private Done repair(KeyspaceRepair keyspace) throws IOException {
+    private Outcome repair(KeyspaceRepair keyspace) throws IOException {
       long restored = backup == null ? keyspace.refill() : keyspace.refill(backup, key());
       List<String> lines = new ArrayList<>(List.of("events put back: " + restored));
-      Findings found = acceptLoss ? keyspace.check() : null;
-      List<String> givenUp = found == null ? List.of() : found.missing();
-      if (found != null && !givenUp.isEmpty()) {
-        List<Path> aside = keyspace.acceptLoss(found, Instant.now(), RestoreCommand.user());
-        givenUp.forEach(each -> lines.add("given up: " + each));
-        aside.forEach(path -> lines.add("kept as evidence: " + path));
+      Findings findings = acceptLoss ? keyspace.check() : null;
+      List<String> abandoned = findings == null ? List.of() : findings.missing();
+      if (findings != null && !abandoned.isEmpty()) {
+        List<Path> evidenceFiles =
+            keyspace.acceptLoss(findings, Instant.now(), RestoreCommand.currentUser());
+        abandoned.forEach(each -> lines.add("given up: " + each));
+        evidenceFiles.forEach(path -> lines.add("kept as evidence: " + path));
         lines.add(
             "Later changes are undone, also those that revoked access. Follow 'After a restore' in"
                 + " docs/backup.md.");
       }
-      return new Done(
-          Map.of("restored", restored, "givenUp", givenUp),
+      return new Outcome(
+          Map.of("restored", restored, "givenUp", abandoned),
           lines,
           "Run the repair on the other managers, or with a backup. For what no copy has, see docs/cassandra.md.");
     }
@@ -119,7 +121,7 @@ final class KeyspaceCommand {
     private String key() throws IOException {
       return keyFile == null
           ? UnlockKeyPrompt.on(common.spec.commandLine().getErr(), "the backup's key").get()
-          : String.join(" ", AgeKeys.secret(keyFile));
+          : String.join(" ", AgeKeys.secretKeys(keyFile));
     }
   }
 
@@ -130,10 +132,10 @@ final class KeyspaceCommand {
    * @param lines the text output
    * @param advice what to do if events are still missing
    */
-  private record Done(Map<String, Object> fields, List<String> lines, String advice) {}
+  private record Outcome(Map<String, Object> fields, List<String> lines, String advice) {}
 
   private interface Work {
-    Done on(KeyspaceRepair keyspace) throws IOException;
+    Outcome run(KeyspaceRepair keyspace) throws IOException;
   }
 
   private int run(Work work) {
@@ -144,10 +146,10 @@ final class KeyspaceCommand {
         err.println("reading the whole keyspace, which takes minutes for a long log");
         err.flush();
       }
-      Done done = work.on(keyspace);
-      Findings found = keyspace.check();
-      print(done, found);
-      return found.missing().isEmpty() ? 0 : 1;
+      Outcome outcome = work.run(keyspace);
+      Findings findings = keyspace.check();
+      print(outcome, findings);
+      return findings.missing().isEmpty() ? 0 : 1;
     } catch (CopyFailedException | EventUnreadableException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     } catch (IOException | UncheckedIOException e) {
@@ -155,23 +157,32 @@ final class KeyspaceCommand {
     }
   }
 
-  private void print(Done done, Findings found) throws IOException {
+  private void print(Outcome outcome, Findings findings) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     if (options.json()) {
-      Map<String, Object> fields = new TreeMap<>(done.fields());
+      Map<String, Object> fields = new TreeMap<>(outcome.fields());
       fields.putAll(
-          Map.of("events", found.events(), "whole", found.whole(), "missing", found.missing()));
+          Map.of(
+              "events",
+              findings.expectedEvents(),
+              "whole",
+              findings.lastContiguousIndex(),
+              "missing",
+              findings.missing()));
       out.println(PlainJson.MAPPER.writeValueAsString(fields));
     } else {
-      done.lines().forEach(out::println);
-      found.missing().stream().limit(SHOWN).forEach(each -> out.println("missing: " + each));
-      if (found.missing().size() > SHOWN) {
-        out.println("and " + (found.missing().size() - SHOWN) + " more, which --json lists");
+      outcome.lines().forEach(out::println);
+      findings.missing().stream()
+          .limit(MAX_LISTED_EVENTS)
+          .forEach(each -> out.println("missing: " + each));
+      if (findings.missing().size() > MAX_LISTED_EVENTS) {
+        out.println(
+            "and " + (findings.missing().size() - MAX_LISTED_EVENTS) + " more, which --json lists");
       }
       out.println(
-          found.missing().isEmpty()
-              ? "Cassandra has all " + found.events() + " events."
-              : found.replaced() ? REPLACED : done.advice());
+          findings.missing().isEmpty()
+              ? "Cassandra has all " + findings.expectedEvents() + " events."
+              : findings.replaced() ? REPLACED_EVENTS_ADVICE : outcome.advice());
     }
     out.flush();
   }

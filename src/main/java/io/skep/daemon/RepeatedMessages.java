@@ -30,56 +30,57 @@ import org.slf4j.helpers.MessageFormatter;
  */
 final class RepeatedMessages extends TurboFilter implements LoggerContextListener {
   private static final int BURST = 10;
-  private static final long PERIOD = Duration.ofMinutes(1).toNanos();
-  private static final long TRACE_PERIOD = Duration.ofHours(1).toNanos();
-  private static final int MOST_KINDS = 1_000;
-  private static final int MOST_CAUSES = 20;
-  private static final int LONGEST_KIND = 200;
+  private static final long PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long TRACE_PERIOD_NANOS = Duration.ofHours(1).toNanos();
+  private static final int MAX_KINDS = 1_000;
+  private static final int MAX_CAUSE_DEPTH = 20;
+  private static final int MAX_KIND_LENGTH = 200;
   private static final Pattern WORD = Pattern.compile("\\S+");
 
   /** Set while the filter itself logs. */
-  private static final ScopedValue<Boolean> OWN = ScopedValue.newInstance();
+  private static final ScopedValue<Boolean> IS_LOGGING = ScopedValue.newInstance();
 
-  private final LongSupplier nanos;
-  private final Executor inAMinute;
-  private final Map<Kind, Series> kinds = new LinkedHashMap<>();
+  private final LongSupplier nanoTime;
+  private final Executor afterPeriod;
+  private final Map<Kind, Bucket> kinds = new LinkedHashMap<>();
 
   private record Kind(String logger, Level level, String text, String thrown) {}
 
   private enum Verdict {
-    WHOLE,
+    LOG_IN_FULL,
     WITHOUT_TRACE,
-    COUNTED
+    SUPPRESS
   }
 
-  private static final class Series {
-    long allowed = BURST;
-    long countedAt;
+  private static final class Bucket {
+    long tokens = BURST;
+    long refilledAt;
     long nextTrace;
-    long held;
-    long heldAt;
-    String last = "";
+    long suppressed;
+    long lastSuppressedAt;
+    String lastLine = "";
 
-    Series(long now) {
-      countedAt = now;
+    Bucket(long now) {
+      refilledAt = now;
       nextTrace = now;
     }
 
-    void renew(long now) {
-      long periods = (now - countedAt) / PERIOD;
-      countedAt += periods * PERIOD;
-      allowed = Math.min(BURST, allowed + periods);
+    void refill(long now) {
+      long periods = (now - refilledAt) / PERIOD_NANOS;
+      refilledAt += periods * PERIOD_NANOS;
+      tokens = Math.min(BURST, tokens + periods);
     }
   }
 
-  RepeatedMessages(LongSupplier nanos, Executor inAMinute) {
-    this.nanos = nanos;
-    this.inAMinute = inAMinute;
+  RepeatedMessages(LongSupplier nanoTime, Executor afterPeriod) {
+    this.nanoTime = nanoTime;
+    this.afterPeriod = afterPeriod;
   }
 
   static void install(LoggerContext context) {
     Executor later =
-        CompletableFuture.delayedExecutor(PERIOD, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
+        CompletableFuture.delayedExecutor(
+            PERIOD_NANOS, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
     new RepeatedMessages(System::nanoTime, later).installIn(context);
   }
 
@@ -96,30 +97,30 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
       @Nullable String format,
       Object @Nullable [] arguments,
       @Nullable Throwable given) {
-    Level least = logger.getEffectiveLevel();
+    Level threshold = logger.getEffectiveLevel();
     if (format == null
-        || !level.isGreaterOrEqual(least)
-        || !least.isGreaterOrEqual(Level.INFO)
-        || OWN.isBound()) {
+        || !level.isGreaterOrEqual(threshold)
+        || !threshold.isGreaterOrEqual(Level.INFO)
+        || IS_LOGGING.isBound()) {
       return FilterReply.NEUTRAL;
     }
     FormattingTuple message = MessageFormatter.arrayFormat(format, arguments);
     Throwable thrown = given != null ? given : message.getThrowable();
     String text = message.getMessage();
     // A format such as "{}: {}" says nothing about the kind.
-    String form = format.chars().anyMatch(Character::isLetter) ? format : text;
+    String template = format.chars().anyMatch(Character::isLetter) ? format : text;
     Kind kind =
         new Kind(
             logger.getName(),
             level,
             level.isGreaterOrEqual(Level.WARN)
-                ? withoutNumbers(cut(form))
+                ? withoutNumbers(truncate(template))
                 : Integer.toHexString(text.hashCode()),
             thrown == null ? "" : thrown.getClass().getName());
-    String line = thrown == null ? text : text + ": " + root(thrown);
+    String line = thrown == null ? text : text + ": " + rootCause(thrown);
     return switch (count(kind, logger, line)) {
-      case WHOLE -> FilterReply.NEUTRAL;
-      case COUNTED -> FilterReply.DENY;
+      case LOG_IN_FULL -> FilterReply.NEUTRAL;
+      case SUPPRESS -> FilterReply.DENY;
       case WITHOUT_TRACE -> {
         log(logger, level, line);
         yield FilterReply.DENY;
@@ -128,42 +129,43 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
   }
 
   private synchronized Verdict count(Kind kind, Logger logger, String line) {
-    long now = nanos.getAsLong();
-    Series series = kinds.remove(kind);
-    Series its = series == null ? new Series(now) : series;
-    kinds.put(kind, its);
-    if (kinds.size() > MOST_KINDS) {
+    long now = nanoTime.getAsLong();
+    Bucket bucket = kinds.remove(kind);
+    Bucket current = bucket == null ? new Bucket(now) : bucket;
+    kinds.put(kind, current);
+    if (kinds.size() > MAX_KINDS) {
       kinds.remove(kinds.keySet().iterator().next());
     }
-    its.renew(now);
-    if (its.allowed <= 0 || its.held > 0) {
-      its.last = line;
-      its.heldAt = now;
-      if (its.held++ == 0) {
-        inAMinute.execute(() -> log(logger, kind.level(), summary(its)));
+    current.refill(now);
+    if (current.tokens <= 0 || current.suppressed > 0) {
+      current.lastLine = line;
+      current.lastSuppressedAt = now;
+      if (current.suppressed++ == 0) {
+        afterPeriod.execute(() -> log(logger, kind.level(), summary(current)));
       }
-      return Verdict.COUNTED;
+      return Verdict.SUPPRESS;
     }
-    its.allowed--;
-    if (now - its.nextTrace < 0 && !kind.thrown().isEmpty()) {
+    current.tokens--;
+    if (now - current.nextTrace < 0 && !kind.thrown().isEmpty()) {
       return Verdict.WITHOUT_TRACE;
     }
-    its.nextTrace = now + TRACE_PERIOD;
-    return Verdict.WHOLE;
+    current.nextTrace = now + TRACE_PERIOD_NANOS;
+    return Verdict.LOG_IN_FULL;
   }
 
-  private synchronized String summary(Series series) {
-    series.renew(nanos.getAsLong());
-    series.allowed = Math.max(0, series.allowed - 1);
-    long held = series.held;
-    series.held = 0;
-    long age = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - series.heldAt);
-    String count = held == 1 ? "" : " (the last of %d such messages in a minute)".formatted(held);
-    return "%s%s (%d s ago)".formatted(series.last, count, age);
+  private synchronized String summary(Bucket bucket) {
+    bucket.refill(nanoTime.getAsLong());
+    bucket.tokens = Math.max(0, bucket.tokens - 1);
+    long suppressed = bucket.suppressed;
+    bucket.suppressed = 0;
+    long age = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - bucket.lastSuppressedAt);
+    String count =
+        suppressed == 1 ? "" : " (the last of %d such messages in a minute)".formatted(suppressed);
+    return "%s%s (%d s ago)".formatted(bucket.lastLine, count, age);
   }
 
   private static void log(Logger logger, Level level, String line) {
-    ScopedValue.where(OWN, true)
+    ScopedValue.where(IS_LOGGING, true)
         .run(
             () ->
                 logger.log(
@@ -175,8 +177,8 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
                     null));
   }
 
-  private static String cut(String text) {
-    return text.substring(0, Math.min(text.length(), LONGEST_KIND));
+  private static String truncate(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_KIND_LENGTH));
   }
 
   private static String withoutNumbers(String text) {
@@ -184,9 +186,9 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
         .replaceAll(word -> word.group().chars().anyMatch(Character::isDigit) ? "#" : "$0");
   }
 
-  private static String root(Throwable thrown) {
+  private static String rootCause(Throwable thrown) {
     Throwable root = thrown;
-    for (int depth = 0; depth < MOST_CAUSES && root.getCause() != null; depth++) {
+    for (int depth = 0; depth < MAX_CAUSE_DEPTH && root.getCause() != null; depth++) {
       root = root.getCause();
     }
     return root.toString();

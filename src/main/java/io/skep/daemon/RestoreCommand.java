@@ -133,8 +133,8 @@ final class RestoreCommand implements Callable<Integer> {
               + " --at WHEN)");
     }
     Path file = backup == null ? export : backup;
-    ParseResult given = spec.commandLine().getParseResult();
-    if (file != null && !from.equals(to) && !given.hasMatchedOption("--to")) {
+    ParseResult parsed = spec.commandLine().getParseResult();
+    if (file != null && !from.equals(to) && !parsed.hasMatchedOption("--to")) {
       throw new StartupException(
           "--data-dir: "
               + from
@@ -148,7 +148,7 @@ final class RestoreCommand implements Callable<Integer> {
                 .formatted(
                     (file == null ? from : file) + (when.isEmpty() ? "" : " at " + when),
                     to,
-                    relation()))) {
+                    describeRelationToOldSwarm()))) {
       return 0;
     }
     Instant now = Instant.now();
@@ -159,7 +159,7 @@ final class RestoreCommand implements Callable<Integer> {
     try (ProgressLine progress = new ProgressLine(err)) {
       SwarmRestore.Request request =
           new SwarmRestore.Request(
-              moment(when, now),
+              resolvePointInTime(when, now),
               (file == null ? from : file).toAbsolutePath(),
               source(),
               target.toAbsolutePath(),
@@ -171,9 +171,9 @@ final class RestoreCommand implements Callable<Integer> {
           SwarmRestore.restore(
               request,
               Settings.load(config).all(),
-              key(err),
-              new Meta(now, user(), cause(request.moment())),
-              (step, events, all) -> progress.events(step.toString(), events, all));
+              keySupplier(err),
+              new Meta(now, currentUser(), cause(request.moment())),
+              (step, events, total) -> progress.showEvents(step.toString(), events, total));
       progress.clear();
       print(restored);
       return 0;
@@ -191,7 +191,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private String relation() {
+  private String describeRelationToOldSwarm() {
     return takeOver ? "takes over the old one's workers" : "is separate from the old one";
   }
 
@@ -202,7 +202,7 @@ final class RestoreCommand implements Callable<Integer> {
     return export == null ? SwarmRestore.Source.DATA_DIRECTORY : SwarmRestore.Source.EXPORT;
   }
 
-  private Supplier<String> key(PrintWriter err) {
+  private Supplier<String> keySupplier(PrintWriter err) {
     boolean isDirectory = backup == null && export == null;
     if (keyFile == null) {
       return isDirectory
@@ -210,7 +210,8 @@ final class RestoreCommand implements Callable<Integer> {
           : UnlockKeyPrompt.on(err, backup == null ? "the archive's key" : "the backup's key");
     }
     try {
-      String keys = isDirectory ? unlockKey(keyFile) : String.join(" ", AgeKeys.secret(keyFile));
+      String keys =
+          isDirectory ? unlockKey(keyFile) : String.join(" ", AgeKeys.secretKeys(keyFile));
       return () -> keys;
     } catch (IOException e) {
       throw new StartupException("--key-file: " + e.getMessage(), e);
@@ -226,11 +227,11 @@ final class RestoreCommand implements Callable<Integer> {
         .orElseThrow(() -> new IOException(file + " has no unlock key (expected: SWMKEY-1-...)"));
   }
 
-  private static String moment(String text, Instant now) {
+  private static String resolvePointInTime(String text, Instant now) {
     return text.isEmpty() ? text : PastMoment.of(text, Clock.fixed(now, ZoneId.systemDefault()));
   }
 
-  static Principal user() throws IOException {
+  static Principal currentUser() throws IOException {
     Object uid = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     return Principal.user(System.getProperty("user.name"), ((Integer) uid).longValue());
   }
@@ -276,18 +277,18 @@ final class RestoreCommand implements Callable<Integer> {
                               ? " was removed since: its content is destroyed"
                               : " has no content, as the export has no keys")));
       if (consent.dryRun) {
-        out.println("The result would be a swarm that " + relation() + ".");
+        out.println("The result would be a swarm that " + describeRelationToOldSwarm() + ".");
         out.println("Nothing was changed.");
         return;
       }
-      advise(restored, out);
+      printAdvice(restored, out);
       out.println("Start it with: skep daemon --data-dir " + to);
       out.println("With the package and its data directory: systemctl start skep");
     }
     out.flush();
   }
 
-  private void advise(Restored restored, PrintWriter out) {
+  private void printAdvice(Restored restored, PrintWriter out) {
     for (String name : restored.stoppedWebhooks()) {
       out.println(
           export == null

@@ -20,9 +20,9 @@ public final class StartupCaches implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCaches.class);
 
   /** The path of the launcher. The launcher sets this property if a cache is missing. */
-  private static final String LAUNCHER = "skep.launcher";
+  private static final String LAUNCHER_PROPERTY = "skep.launcher";
 
-  private static final Duration END = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Process process;
   private volatile boolean closed;
@@ -31,21 +31,22 @@ public final class StartupCaches implements AutoCloseable {
     this.process = process;
   }
 
-  public static Optional<StartupCaches> missing() {
-    return Optional.ofNullable(System.getProperty(LAUNCHER)).flatMap(StartupCaches::begin);
+  public static Optional<StartupCaches> createIfMissing() {
+    return Optional.ofNullable(System.getProperty(LAUNCHER_PROPERTY))
+        .flatMap(StartupCaches::create);
   }
 
   /** Starts the creation; empty if the launcher cannot be run, which is logged. */
-  static Optional<StartupCaches> begin(String launcher) {
-    ProcessBuilder making = new ProcessBuilder(List.of(launcher, "make-caches", "beside"));
-    making.redirectErrorStream(true);
+  static Optional<StartupCaches> create(String launcher) {
+    ProcessBuilder builder = new ProcessBuilder(List.of(launcher, "make-caches", "beside"));
+    builder.redirectErrorStream(true);
     // Use the running build and JVM, even if newer ones have been installed since.
-    making
+    builder
         .environment()
         .putAll(Map.of("SKEP_NO_BUILD", "1", "JAVA_HOME", System.getProperty("java.home")));
     try {
-      StartupCaches caches = new StartupCaches(making.start());
-      Thread.ofVirtual().name("skep-caches").start(caches::report);
+      StartupCaches caches = new StartupCaches(builder.start());
+      Thread.ofVirtual().name("skep-caches").start(caches::logResult);
       return Optional.of(caches);
     } catch (IOException e) {
       LOG.warn("could not create the start-up caches; later starts will be slower", e);
@@ -54,14 +55,14 @@ public final class StartupCaches implements AutoCloseable {
   }
 
   /** Logs the result. The output is only a few lines, so the pipe can hold it until the end. */
-  private void report() {
+  private void logResult() {
     try {
       int exit = process.waitFor();
-      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (exit == 0) {
         LOG.info("made the start-up caches; the next start is faster");
       } else if (!closed) {
-        LOG.warn("a start-up cache is missing, the next start tries again: {}", said.strip());
+        LOG.warn("a start-up cache is missing, the next start tries again: {}", output.strip());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -76,8 +77,8 @@ public final class StartupCaches implements AutoCloseable {
     closed = true;
     process.getOutputStream().close(); // the launcher stops when its standard input is closed
     try {
-      if (!process.waitFor(END.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("the creation of the start-up caches did not stop within {}", END);
+      if (!process.waitFor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn("the creation of the start-up caches did not stop within {}", STOP_TIMEOUT);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

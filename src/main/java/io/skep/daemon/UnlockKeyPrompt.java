@@ -25,13 +25,13 @@ final class UnlockKeyPrompt {
       return Optional.ofNullable(System.console())
           .filter(Console::isTerminal)
           .map(terminal -> Optional.ofNullable(terminal.readPassword()).map(String::new))
-          .orElseGet(UnlockKeyPrompt::line)
+          .orElseGet(UnlockKeyPrompt::readLine)
           .map(TextFile::trimmed)
           .orElse("");
     };
   }
 
-  private static Optional<String> line() {
+  private static Optional<String> readLine() {
     try {
       return Optional.ofNullable(TextFile.reader(System.in).readLine());
     } catch (IOException e) {

@@ -13,13 +13,16 @@ import java.util.List;
 record Warnings(Settings settings, SwarmHost host) {
   List<String> all() {
     List<String> all = new ArrayList<>(settings.warnings());
-    host.manager().ifPresent(swarm -> all.addAll(FormatRules.suspended(swarm.view().current())));
+    host.manager()
+        .ifPresent(swarm -> all.addAll(FormatRules.inactiveFeatureNotices(swarm.view().current())));
     // If the swarm records node conditions, a manager already lists these for all nodes.
     if (host.manager()
         .filter(it -> it.view().current().allows(Feature.NODE_CONDITIONS))
         .isEmpty()) {
-      host.backups().overdue(Instant.now()).ifPresent(condition -> all.add(condition.message()));
-      host.examined().flatMap(ExaminedNode::promotionTrouble).ifPresent(all::add);
+      host.backups()
+          .overdueCondition(Instant.now())
+          .ifPresent(condition -> all.add(condition.message()));
+      host.examined().flatMap(ExaminedNode::promotionBlocker).ifPresent(all::add);
     }
     return all;
   }

@@ -38,22 +38,22 @@ final class AgentSessions {
     final ActorRef<AgentMessage> agent;
 
     /** For each task that was sent, the log index of the event behind its assignment. */
-    final Map<TaskId, Long> told = new HashMap<>();
+    final Map<TaskId, Long> sentTasks = new HashMap<>();
 
     long generation;
 
     /** The last network version that was sent. */
-    long sent;
+    long sentVersion;
 
     /** The last network version that the node has applied to its kernel. */
-    long applied;
+    long appliedVersion;
 
     Session(ActorRef<AgentMessage> agent) {
       this.agent = agent;
     }
 
-    void tell(NetworkUpdate update) {
-      sent = update.version();
+    void send(NetworkUpdate update) {
+      sentVersion = update.version();
       agent.tell(new AgentMessage.Networks(update));
     }
   }
@@ -65,61 +65,66 @@ final class AgentSessions {
   }
 
   private final long term;
-  private final int small;
+  private final int smallSwarmSize;
 
   /** The log position of the latest view; null before the first view. */
   private @Nullable LogPosition position;
 
-  private final Assignment assignment;
+  private final AssignmentBuilder assignments;
   private final Map<NodeId, Session> sessions = new HashMap<>();
   private final Map<NodeId, Long> generations = new HashMap<>();
-  private final DrainedTasks draining;
+  private final DrainingTasks draining;
 
   /** The network state that was sent to the nodes; null while they need none. */
   private @Nullable NetworkScopes scopes;
 
   /** Adds the values from secret drivers to assignments before they are sent. */
-  private UnaryOperator<List<AssignedTask>> supply = UnaryOperator.identity();
+  private UnaryOperator<List<AssignedTask>> secretSupplier = UnaryOperator.identity();
 
-  AgentSessions(long term, Assignment assignment, FailureDetectorSettings nodes) {
-    this(term, assignment, nodes, NetworkScopes.SMALL);
+  AgentSessions(long term, AssignmentBuilder assignments, FailureDetectorSettings settings) {
+    this(term, assignments, settings, NetworkScopes.SMALL_SWARM_SIZE);
   }
 
   /** Creates sessions with a custom node count up to which each node learns of all nodes. */
-  AgentSessions(long term, Assignment assignment, FailureDetectorSettings nodes, int small) {
-    this.draining = new DrainedTasks(nodes.silent());
-    this.small = small;
+  AgentSessions(
+      long term,
+      AssignmentBuilder assignments,
+      FailureDetectorSettings settings,
+      int smallSwarmSize) {
+    this.draining = new DrainingTasks(settings.silent());
+    this.smallSwarmSize = smallSwarmSize;
     this.term = term;
-    this.assignment = assignment;
+    this.assignments = assignments;
   }
 
   /**
    * Opens a session, which replaces the node's previous one, and sends all assignments.
    *
-   * @param lacking tasks that need their secrets and configs again although they have a container
+   * @param needPayloads tasks that need their secrets and configs again although they have a
+   *     container
    */
-  void open(NodeId node, ActorRef<AgentMessage> agent, SwarmView view, List<TaskId> lacking) {
-    see(view);
+  void open(NodeId node, ActorRef<AgentMessage> agent, SwarmView view, List<TaskId> needPayloads) {
+    updatePosition(view);
     Session session = new Session(agent);
     session.generation = generations.getOrDefault(node, 0L);
-    Session last = sessions.put(node, session);
-    NetworkScopes known = scopes(view);
-    if (last != null && last.agent.equals(agent)) {
+    Session previous = sessions.put(node, session);
+    NetworkScopes networkState = scopes(view);
+    if (previous != null && previous.agent.equals(agent)) {
       // The same agent is only asking for its tasks again.
-      session.sent = last.sent;
-      session.applied = last.applied;
-    } else if (known != null) {
-      session.tell(known.all(node.value()));
+      session.sentVersion = previous.sentVersion;
+      session.appliedVersion = previous.appliedVersion;
+    } else if (networkState != null) {
+      session.send(networkState.fullUpdate(node.value()));
     } else if (!view.shared().addresses().isUnused()) {
       // The node may have been offline when the last network or published port was removed.
-      session.tell(NetworkFeed.nothing(view, node));
+      session.send(NetworkFeed.reset(view, node));
     }
-    List<AssignedTask> tasks = assignment.all(view, node, lacking);
-    tasks.forEach(task -> session.told.put(task.id(), task.causeIndex()));
-    tell(node, session, true, tasks, List.of());
+    List<AssignedTask> tasks = assignments.all(view, node, needPayloads);
+    tasks.forEach(task -> session.sentTasks.put(task.id(), task.causeIndex()));
+    send(node, session, true, tasks, List.of());
   }
 
-  private void see(SwarmView view) {
+  private void updatePosition(SwarmView view) {
     List<Branch> branches = view.cluster() == null ? List.of() : view.cluster().value().branches();
     position =
         new LogPosition(
@@ -128,16 +133,16 @@ final class AgentSessions {
             view.index());
   }
 
-  void supplyBy(UnaryOperator<List<AssignedTask>> drivers) {
-    supply = drivers;
+  void setSecretSupplier(UnaryOperator<List<AssignedTask>> supplier) {
+    secretSupplier = supplier;
   }
 
   /** Sends a task again, with its secrets and configs. */
   void resend(SwarmView view, TaskId id) {
-    AssignedTask task = assignment.of(view, id, true).orElse(null);
+    AssignedTask task = assignments.of(view, id, true).orElse(null);
     Session session = task == null ? null : sessions.get(task.nodeId());
     if (task != null && session != null) {
-      tell(task.nodeId(), session, false, List.of(task), List.of());
+      send(task.nodeId(), session, false, List.of(task), List.of());
     }
   }
 
@@ -151,7 +156,7 @@ final class AgentSessions {
     sessions.remove(node);
   }
 
-  boolean isWith(NodeId node, ActorRef<AgentMessage> agent) {
+  boolean belongsTo(NodeId node, ActorRef<AgentMessage> agent) {
     Session session = sessions.get(node);
     return session != null && session.agent.equals(agent);
   }
@@ -164,55 +169,56 @@ final class AgentSessions {
    * Sends the agents what the events changed for them. Skips task status changes, because agents
    * report those themselves.
    */
-  void follow(SwarmView before, SwarmView after, List<LoggedEvent> events, Instant now) {
-    see(before);
-    see(after);
-    NetworkScopes known = scopes(before);
-    tellNetworks(before, after, events);
+  void applyChanges(SwarmView before, SwarmView after, List<LoggedEvent> events, Instant now) {
+    updatePosition(before);
+    updatePosition(after);
+    NetworkScopes networkState = scopes(before);
+    sendNetworkChanges(before, after, events);
     Map<NodeId, Delta> deltas = new LinkedHashMap<>();
     for (LoggedEvent event : events) {
       if (event.recorded().event() instanceof TaskEvent change
           && !(change instanceof TaskEvent.TaskStatusChanged)) {
         TaskId id = new TaskId(event.id());
-        if (DrainedTasks.mustWait(before, after, id)) {
-          draining.add(id, after.index(), senders(known, before, id), now);
+        if (DrainingTasks.mustWait(before, after, id)) {
+          draining.add(id, after.index(), senders(networkState, before, id), now);
         } else if (!draining.contains(id) || !after.tasks().containsKey(id)) {
-          follow(before, after, id, deltas);
+          applyChanges(before, after, id, deltas);
         }
       } else if (event.recorded().event() instanceof NetworkEvent.NetworkRemoved) {
-        withoutNetwork(after, event.id(), deltas);
+        resendWithoutNetwork(after, event.id(), deltas);
       } else if (event.kind() == EntityKind.SERVICE || event.kind() == EntityKind.DATA) {
-        AssignedDependencies.outdated(before, after, event)
-            .forEach(task -> sendAgain(after, task, deltas));
+        AssignedDependencies.tasksToResend(before, after, event)
+            .forEach(task -> queueResend(after, task, deltas));
       }
     }
-    tell(deltas);
+    send(deltas);
   }
 
   /** Returns the network state, built from the view on first use; null if nodes need none. */
   private @Nullable NetworkScopes scopes(SwarmView view) {
     if (scopes == null && NetworkFeed.isNeeded(view)) {
-      scopes = NetworkScopes.of(NetworkFeed.all(view), small);
+      scopes = NetworkScopes.of(NetworkFeed.all(view), smallSwarmSize);
     }
     return scopes;
   }
 
   /** Returns the nodes that could send connections to the task. */
-  private static List<NodeId> senders(@Nullable NetworkScopes known, SwarmView view, TaskId task) {
-    return known == null
+  private static List<NodeId> senders(
+      @Nullable NetworkScopes networkState, SwarmView view, TaskId task) {
+    return networkState == null
         ? List.copyOf(view.nodes().keySet())
-        : known.audience(task.value(), ids(view.nodes().keySet())).map(NodeId::new).toList();
+        : networkState.audience(task.value(), ids(view.nodes().keySet())).map(NodeId::new).toList();
   }
 
-  private static Supplier<Stream<String>> ids(Set<NodeId> nodes) {
-    return () -> nodes.stream().map(NodeId::value);
+  private static Supplier<Stream<String>> ids(Set<NodeId> settings) {
+    return () -> settings.stream().map(NodeId::value);
   }
 
   /** Records that the node has applied this network version to its kernel. */
-  void applied(NodeId node, ActorRef<AgentMessage> agent, long version) {
+  void onNetworksApplied(NodeId node, ActorRef<AgentMessage> agent, long version) {
     Session session = sessions.get(node);
     if (session != null && session.agent.equals(agent)) {
-      session.applied = Math.max(session.applied, version);
+      session.appliedVersion = Math.max(session.appliedVersion, version);
     }
   }
 
@@ -224,23 +230,23 @@ final class AgentSessions {
     Map<NodeId, Delta> deltas = new LinkedHashMap<>();
     draining
         .release(view, (node, version) -> hasApplied(view, node, version), now)
-        .forEach(task -> follow(view, view, task, deltas));
-    tell(deltas);
+        .forEach(task -> applyChanges(view, view, task, deltas));
+    send(deltas);
   }
 
   /** Whether the node applied the version. A ready node without a session counts as not yet. */
   private boolean hasApplied(SwarmView view, NodeId node, long version) {
     Session session = sessions.get(node);
     return view.node(node).filter(each -> each.value().isReady()).isEmpty()
-        || (session != null && session.applied >= Math.min(version, session.sent));
+        || (session != null && session.appliedVersion >= Math.min(version, session.sentVersion));
   }
 
-  private void tell(Map<NodeId, Delta> deltas) {
+  private void send(Map<NodeId, Delta> deltas) {
     deltas.forEach(
         (node, delta) -> {
           Session session = sessions.get(node);
           if (session != null) {
-            tell(
+            send(
                 node,
                 session,
                 false,
@@ -251,59 +257,61 @@ final class AgentSessions {
   }
 
   /** Sends network changes; they must precede the tasks that depend on them. */
-  private void tellNetworks(SwarmView before, SwarmView after, List<LoggedEvent> events) {
-    NetworkScopes was = scopes;
-    if (was == null) {
+  private void sendNetworkChanges(SwarmView before, SwarmView after, List<LoggedEvent> events) {
+    NetworkScopes oldScopes = scopes;
+    if (oldScopes == null) {
       NetworkScopes first = scopes(after);
       if (first != null) {
-        sessions.forEach((node, session) -> session.tell(first.all(node.value())));
+        sessions.forEach((node, session) -> session.send(first.fullUpdate(node.value())));
       }
       return;
     }
     NetworkUpdate changes = NetworkFeed.changes(before, after, events);
-    NetworkScopes is = was.with(changes);
-    ScopedChanges.byNode(was, is, changes, ids(sessions.keySet()))
+    NetworkScopes newScopes = oldScopes.with(changes);
+    ScopedChanges.byNode(oldScopes, newScopes, changes, ids(sessions.keySet()))
         .forEach(
             (node, update) -> {
               Session session = sessions.get(new NodeId(node));
               if (session != null) {
-                session.tell(update);
+                session.send(update);
               }
             });
-    scopes = NetworkFeed.isNeeded(after) ? is : null;
+    scopes = NetworkFeed.isNeeded(after) ? newScopes : null;
   }
 
   /**
    * Resends the tasks that still refer to a removed network, without that network, because a node
    * keeps a network for as long as an assigned task needs it.
    */
-  private void withoutNetwork(SwarmView view, String network, Map<NodeId, Delta> deltas) {
+  private void resendWithoutNetwork(SwarmView view, String network, Map<NodeId, Delta> deltas) {
     for (NodeId node : sessions.keySet()) {
       for (TaskId id : view.tasksOn(node)) {
         Versioned<Task> task = view.tasks().get(id);
-        if (task != null && AssignedNetworks.isIn(view, task.value(), network)) {
-          sendAgain(view, id, deltas);
+        if (task != null && AssignedNetworks.refersTo(view, task.value(), network)) {
+          queueResend(view, id, deltas);
         }
       }
     }
   }
 
-  private void sendAgain(SwarmView view, TaskId id, Map<NodeId, Delta> deltas) {
-    assignment
+  private void queueResend(SwarmView view, TaskId id, Map<NodeId, Delta> deltas) {
+    assignments
         .of(view, id)
         .ifPresent(
             each -> deltas.computeIfAbsent(each.nodeId(), _ -> new Delta()).tasks.put(id, each));
   }
 
-  private void follow(SwarmView before, SwarmView after, TaskId id, Map<NodeId, Delta> deltas) {
-    Optional<AssignedTask> task = assignment.of(after, id);
-    NodeId node = task.map(AssignedTask::nodeId).or(() -> Assignment.node(before, id)).orElse(null);
+  private void applyChanges(
+      SwarmView before, SwarmView after, TaskId id, Map<NodeId, Delta> deltas) {
+    Optional<AssignedTask> task = assignments.of(after, id);
+    NodeId node =
+        task.map(AssignedTask::nodeId).or(() -> AssignmentBuilder.node(before, id)).orElse(null);
     Session session = node == null ? null : sessions.get(node);
     if (node == null || session == null) {
       return;
     }
     if (task.isEmpty()) {
-      if (session.told.remove(id) != null) {
+      if (session.sentTasks.remove(id) != null) {
         Delta delta = deltas.computeIfAbsent(node, key -> new Delta());
         delta.tasks.remove(id);
         delta.dropped.add(id);
@@ -311,13 +319,13 @@ final class AgentSessions {
       return;
     }
     long desiredIndex = task.get().causeIndex();
-    Long told = session.told.put(id, desiredIndex);
-    if (told == null || told != desiredIndex) {
+    Long previousIndex = session.sentTasks.put(id, desiredIndex);
+    if (previousIndex == null || previousIndex != desiredIndex) {
       deltas.computeIfAbsent(node, key -> new Delta()).tasks.put(id, task.get());
     }
   }
 
-  private void tell(
+  private void send(
       NodeId node,
       Session session,
       boolean complete,
@@ -327,6 +335,6 @@ final class AgentSessions {
     generations.put(node, session.generation);
     session.agent.tell(
         new Assignments(
-            term, session.generation, complete, supply.apply(tasks), dropped, position));
+            term, session.generation, complete, secretSupplier.apply(tasks), dropped, position));
   }
 }

@@ -57,24 +57,24 @@ final class AssignedDependencies {
   }
 
   TaskDependencies of(
-      SwarmView view, Task task, NodeId id, AssignedNetworks networks, boolean lacking) {
+      SwarmView view, Task task, NodeId id, AssignedNetworks networks, boolean forcePayloads) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
-    NodeDescription said = node == null ? null : node.description();
-    Platform platform = said == null ? null : said.platform();
+    NodeDescription description = node == null ? null : node.description();
+    Platform platform = description == null ? null : description.platform();
     ServiceId owner = OneOff.owner(task.serviceId());
-    boolean hasRecords = view.allows(Feature.VOLUME_RECORDS);
+    boolean hasVolumeRecords = view.allows(Feature.VOLUME_RECORDS);
     List<SlotData.Home> homes =
-        node == null || hasRecords ? List.of() : homes(view, task, id, node);
+        node == null || hasVolumeRecords ? List.of() : dataLocations(view, task, id, node);
     SlotAddresses addresses = new SlotAddresses(view);
     return new TaskDependencies(
-        text(said == null ? null : said.hostname()),
-        text(platform == null ? null : platform.os()),
-        text(platform == null ? null : platform.architecture()),
-        lacking || needsPayloads(task) ? payloads(view, task) : List.of(),
-        networks.notCarried(),
-        networks.made(),
+        orEmpty(description == null ? null : description.hostname()),
+        orEmpty(platform == null ? null : platform.os()),
+        orEmpty(platform == null ? null : platform.architecture()),
+        forcePayloads || needsPayloads(task) ? payloads(view, task) : List.of(),
+        networks.overlayNames(),
+        networks.nodeNetworks(),
         networks.overlays(),
-        view.allows(Feature.DEVICES) && DeviceLabel.isAsked(task.spec()),
+        view.allows(Feature.DEVICES) && DeviceLabel.isRequested(task.spec()),
         task.volumes(),
         null,
         view.allows(Feature.CONTAINER_OPTIONS) && !ContainerOption.of(task.spec()).isEmpty(),
@@ -87,37 +87,39 @@ final class AssignedDependencies {
             .filter(_ -> dataPolicy(view, owner) instanceof DataPolicy.Never)
             .map(SlotData.Home::source)
             .toList(),
-        hasRecords && isToStart(task)
+        hasVolumeRecords && isPendingStart(task)
             ? Optional.of(new ExpectedVolumes(new LocalData(view)).of(task, id))
                 .filter(it -> !it.isEmpty())
                 .orElse(null)
             : null,
         addresses.appliesTo(task),
         addresses.appliesTo(task) && !addresses.isBehindVirtualIp(task),
-        isToStart(task) ? previousContainer(view, task) : null);
+        isPendingStart(task) ? previousContainer(view, task) : null);
   }
 
   private static @Nullable String previousContainer(SwarmView view, Task task) {
     return new SlotContainers(view)
-        .previous(task)
+        .containerDonor(task)
         .map(previous -> previous.task().status().containerId())
         .orElse(null);
   }
 
   /** Returns the recorded locations ("homes") of the task's local data that are on this node. */
-  private static List<SlotData.Home> homes(SwarmView view, Task task, NodeId id, Node node) {
+  private static List<SlotData.Home> dataLocations(
+      SwarmView view, Task task, NodeId id, Node node) {
     SlotData data = view.shared().homes().of(OneOff.ownerName(task.serviceName())).get(task.slot());
     if (data == null || !task.lacksContainer()) {
       return List.of();
     }
     String hostname = node.description() == null ? null : node.description().hostname();
     return data.homes().stream()
-        .filter(home -> home.node().equals(id) || home.isOn(hostname, node.status().address()))
+        .filter(
+            home -> home.node().equals(id) || home.isSameHost(hostname, node.status().address()))
         .toList();
   }
 
   /** Returns the unstarted tasks to resend, because the event may change their volume checks. */
-  static List<TaskId> outdated(SwarmView before, SwarmView after, LoggedEvent event) {
+  static List<TaskId> tasksToResend(SwarmView before, SwarmView after, LoggedEvent event) {
     Stream<VolumeRecord> records =
         switch (event.recorded().event()) {
           case DataEvent.OfVolume it ->
@@ -133,7 +135,7 @@ final class AssignedDependencies {
           default -> Stream.empty();
         };
     return records
-        .map(record -> new LocalData(after).node(record.host()))
+        .map(record -> new LocalData(after).currentNode(record.host()))
         .distinct()
         .flatMap(node -> after.tasksOn(node).stream())
         .filter(
@@ -141,18 +143,18 @@ final class AssignedDependencies {
                 after
                     .task(id)
                     .map(Versioned::value)
-                    .filter(task -> isToStart(task) && isGated(task))
+                    .filter(task -> isPendingStart(task) && hasVolumeChecks(task))
                     .isPresent())
         .sorted()
         .toList();
   }
 
-  private static boolean isToStart(Task task) {
+  private static boolean isPendingStart(Task task) {
     return task.isWanted() && TaskState.RUNNING.isAfter(task.state());
   }
 
-  private static boolean isGated(Task task) {
-    return LocalVolumes.withHomes(task.spec()).size() > 1
+  private static boolean hasVolumeChecks(Task task) {
+    return LocalVolumes.allDataSources(task.spec()).size() > 1
         || AnonymousVolumes.areKept(task.serviceLabels());
   }
 
@@ -162,8 +164,8 @@ final class AssignedDependencies {
         .orElse(DataPolicy.DEFAULT);
   }
 
-  private static String text(@Nullable String given) {
-    return Objects.requireNonNullElse(given, "");
+  private static String orEmpty(@Nullable String value) {
+    return Objects.requireNonNullElse(value, "");
   }
 
   /**
@@ -182,7 +184,7 @@ final class AssignedDependencies {
     List<Payload> payloads = new ArrayList<>();
     List<SecretReference> secrets = container.secrets();
     for (SecretReference each : secrets == null ? List.<SecretReference>of() : secrets) {
-      String id = text(each.secretId());
+      String id = orEmpty(each.secretId());
       if (!id.isEmpty()) {
         add(
             payloads,
@@ -192,7 +194,7 @@ final class AssignedDependencies {
     }
     List<ConfigReference> configs = container.configs();
     for (ConfigReference each : configs == null ? List.<ConfigReference>of() : configs) {
-      String id = text(each.configId());
+      String id = orEmpty(each.configId());
       if (!id.isEmpty()) {
         add(
             payloads,
@@ -203,17 +205,19 @@ final class AssignedDependencies {
     return payloads;
   }
 
-  private void add(List<Payload> payloads, String object, @Nullable Versioned<SealedPayload> held) {
-    if (held == null || payloads.stream().anyMatch(each -> each.object().equals(object))) {
+  private void add(
+      List<Payload> payloads, String object, @Nullable Versioned<SealedPayload> entry) {
+    if (entry == null || payloads.stream().anyMatch(each -> each.object().equals(object))) {
       return;
     }
-    if (object.startsWith(EntityKind.SECRET.persistenceId("")) && held.value().spec().hasDriver()) {
+    if (object.startsWith(EntityKind.SECRET.persistenceId(""))
+        && entry.value().spec().hasDriver()) {
       return; // DriverSecrets adds its value.
     }
-    LogDriver templating = held.value().spec().templating();
+    LogDriver templating = entry.value().spec().templating();
     String language = templating == null ? null : templating.name();
     decrypter
-        .payload(object, held.value().sealed())
+        .decryptPayload(object, entry.value().sealed())
         .map(bytes -> Base64.getEncoder().encodeToString(bytes))
         .ifPresent(text -> payloads.add(new Payload(object, text, language)));
   }

@@ -21,23 +21,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The networks of a task, grouped by how the task's node provides them.
  *
- * @param own the engine's predefined networks, under the engine's names, and unknown networks
- * @param made networks with a local driver, which the node creates itself
- * @param notCarried the names of the overlay networks
+ * @param engineNetworks the engine's predefined networks, under the engine's names, and unknown
+ *     networks
+ * @param nodeNetworks networks with a local driver, which the node creates itself
+ * @param overlayNames the names of the overlay networks
  * @param overlays the attachments to overlay networks. Tasks created by early releases have no
  *     address in them, and run without them
  */
 record AssignedNetworks(
-    List<NetworkAttachment> own,
-    List<NodeNetwork> made,
-    List<String> notCarried,
+    List<NetworkAttachment> engineNetworks,
+    List<NodeNetwork> nodeNetworks,
+    List<String> overlayNames,
     List<OverlayAttachment> overlays) {
 
   static AssignedNetworks of(SwarmView view, Task task) {
     AssignedNetworks all =
         new AssignedNetworks(
             new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-    wanted(view, task).forEach(each -> all.add(each, network(each, view)));
+    attachments(view, task).forEach(each -> all.add(each, network(each, view)));
     List<AllocatedAddress> addresses = task.addresses();
     for (AllocatedAddress each : addresses == null ? List.<AllocatedAddress>of() : addresses) {
       String address = each.address();
@@ -50,40 +51,44 @@ record AssignedNetworks(
     return all;
   }
 
-  private void add(NetworkAttachment each, @Nullable Network network) {
+  private void add(NetworkAttachment attachment, @Nullable Network network) {
     if (network == null) {
-      own.add(each);
+      engineNetworks.add(attachment);
       return;
     }
     NetworkSpec spec = network.spec();
     if (spec.predefined()) {
       // The engine supports no aliases in predefined networks.
-      own.add(new NetworkAttachment(network.name(), null, each.driverOpts()));
-    } else if (spec.spans()) {
-      notCarried.add(network.name());
+      engineNetworks.add(new NetworkAttachment(network.name(), null, attachment.driverOpts()));
+    } else if (spec.spansSwarm()) {
+      overlayNames.add(network.name());
     } else {
-      made.add(
-          new NodeNetwork(String.valueOf(each.target()), spec, each.aliases(), each.driverOpts()));
+      nodeNetworks.add(
+          new NodeNetwork(
+              String.valueOf(attachment.target()),
+              spec,
+              attachment.aliases(),
+              attachment.driverOpts()));
     }
   }
 
-  static boolean isIn(SwarmView view, Task task, String network) {
-    return wanted(view, task).stream().anyMatch(each -> network.equals(each.target()));
+  static boolean refersTo(SwarmView view, Task task, String network) {
+    return attachments(view, task).stream().anyMatch(each -> network.equals(each.target()));
   }
 
   /** Returns the task's networks. Before API 1.25, clients set them in the service spec. */
-  private static List<NetworkAttachment> wanted(SwarmView view, Task task) {
-    List<NetworkAttachment> ofTask = task.spec().networks();
-    if (ofTask != null && !ofTask.isEmpty()) {
-      return ofTask;
+  private static List<NetworkAttachment> attachments(SwarmView view, Task task) {
+    List<NetworkAttachment> fromTaskSpec = task.spec().networks();
+    if (fromTaskSpec != null && !fromTaskSpec.isEmpty()) {
+      return fromTaskSpec;
     }
     Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
     return service == null ? List.of() : Endpoints.networks(service.spec());
   }
 
   /** Returns the spec with only the {@code engineNetworks}. */
-  TaskSpec local(TaskSpec spec) {
-    return spec.withNetworks(own.isEmpty() ? null : own);
+  TaskSpec withEngineNetworks(TaskSpec spec) {
+    return spec.withNetworks(engineNetworks.isEmpty() ? null : engineNetworks);
   }
 
   private static @Nullable Network network(NetworkAttachment attachment, SwarmView view) {

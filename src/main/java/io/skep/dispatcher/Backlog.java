@@ -16,53 +16,53 @@ import org.jspecify.annotations.Nullable;
  */
 final class Backlog implements ViewListener {
   /** How many events that concern no node may accumulate before the dispatcher is woken. */
-  private static final int MOST_QUIET = 512;
+  private static final int MAX_DEFERRED_EVENTS = 512;
 
-  private final Runnable call;
+  private final Runnable wakeUp;
   private List<LoggedEvent> events = new ArrayList<>();
   private @Nullable SwarmView view;
   private boolean hadNetworks = true;
-  private boolean called;
+  private boolean wakeUpSent;
 
   /** Events, and the view after the last of them. */
-  record Part(SwarmView view, List<LoggedEvent> events) {}
+  record Batch(SwarmView view, List<LoggedEvent> events) {}
 
   /**
    * Creates an empty backlog.
    *
-   * @param call runs when there are events to take, and then not again until {@link #take}
+   * @param wakeUp runs when there are events to take, and then not again until {@link #take}
    */
-  Backlog(Runnable call) {
-    this.call = call;
+  Backlog(Runnable wakeUp) {
+    this.wakeUp = wakeUp;
   }
 
   @Override
-  public synchronized void changed(SwarmView next, List<LoggedEvent> more) {
+  public synchronized void changed(SwarmView next, List<LoggedEvent> newEvents) {
     view = next;
-    events.addAll(more);
+    events.addAll(newEvents);
     boolean hasNetworks = NetworkFeed.isNeeded(next);
-    boolean isQuiet =
+    boolean canDefer =
         !hasNetworks
             && !hadNetworks
-            && events.size() < MOST_QUIET
-            && more.stream().allMatch(event -> isOfIdleService(next, event));
+            && events.size() < MAX_DEFERRED_EVENTS
+            && newEvents.stream().allMatch(event -> isOfServiceWithoutTasks(next, event));
     hadNetworks = hasNetworks;
-    if (!called && !isQuiet) {
-      called = true;
-      call.run();
+    if (!wakeUpSent && !canDefer) {
+      wakeUpSent = true;
+      wakeUp.run();
     }
   }
 
-  private static boolean isOfIdleService(SwarmView view, LoggedEvent event) {
+  private static boolean isOfServiceWithoutTasks(SwarmView view, LoggedEvent event) {
     return event.kind() == EntityKind.SERVICE && view.tasksOf(new ServiceId(event.id())).isEmpty();
   }
 
   /** Removes and returns all buffered events; empty if there are none. */
-  synchronized Optional<Part> take() {
-    Optional<Part> all = Optional.ofNullable(view).map(last -> new Part(last, events));
+  synchronized Optional<Batch> take() {
+    Optional<Batch> all = Optional.ofNullable(view).map(last -> new Batch(last, events));
     events = new ArrayList<>();
     view = null;
-    called = false;
+    wakeUpSent = false;
     return all;
   }
 }

@@ -16,7 +16,7 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
-import io.skep.protocol.AgentMessage.Again;
+import io.skep.protocol.AgentMessage.RegisterAgain;
 import io.skep.protocol.AgentMessage.ReportsStored;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
@@ -68,56 +68,58 @@ import org.slf4j.LoggerFactory;
 public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-  private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration LOOK = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(250);
 
   /** The maximum time between two node checks, used while all nodes send their heartbeats. */
-  private static final Duration CALM_LOOK = Duration.ofSeconds(1);
+  private static final Duration MAX_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /**
    * The minimum time between two network repair events of one node, because another program may
    * change a setting constantly. The node's own log lists all repairs.
    */
-  private static final Duration REPAIRS = Duration.ofMinutes(5);
+  private static final Duration REPAIR_EVENT_INTERVAL = Duration.ofMinutes(5);
 
   /** The batching delay for events, per step by which a large swarm slows its heartbeats. */
-  private static final Duration REST = Duration.ofMillis(30);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(30);
 
   enum Tick implements DispatcherMessage {
-    LOOK,
-    CHANGED,
-    RESTED,
-    GATHERED
+    CHECK_NODES,
+    BACKLOG_CHANGED,
+    FLUSH_BACKLOG,
+    FLUSH_REPORTS
   }
 
   /** A second host has tried to connect as this node. */
   record SecondHost(NodeId node, NodeCondition condition) implements DispatcherMessage {}
 
-  private record Gone(NodeId node, ActorRef<AgentMessage> agent) implements DispatcherMessage {}
+  private record AgentTerminated(NodeId node, ActorRef<AgentMessage> agent)
+      implements DispatcherMessage {}
 
-  private record Stored(Reports reports, List<TaskReport> left) implements DispatcherMessage {}
+  private record StoreResult(Reports reports, List<TaskReport> unstored)
+      implements DispatcherMessage {}
 
-  private record Noted(NodeMonitor.Asked asked, @Nullable CommandResult outcome)
+  private record NodeCommandResult(NodeMonitor.SentCommand sent, @Nullable CommandResult outcome)
       implements DispatcherMessage {}
 
   private final LiveView live;
   private final Commands commands;
   private final InstantSource clock;
   private final IdSource ids;
-  private final Map<NodeId, Instant> repaired = new HashMap<>();
+  private final Map<NodeId, Instant> lastRepairEvents = new HashMap<>();
   private final TimerScheduler<DispatcherMessage> timers;
   private final Backlog backlog;
-  private final List<Reports> gathered = new ArrayList<>();
+  private final List<Reports> pendingReports = new ArrayList<>();
   private final AgentSessions agentSessions;
   private final DriverSecrets driverSecrets;
   private final NodeMonitor nodes;
   private final Supplier<Set<NodeId>> unreachable;
   private final HostProbe hosts;
-  private final AbsentNodes absentNodes;
-  private final EndedContainers ended;
+  private final SilentNodeProber silentNodeProber;
+  private final EndedContainers endedContainers;
   private final LongSupplier nanos;
   private final NodeClocks clocks;
-  private SwarmView seen;
+  private SwarmView view;
 
   private Dispatcher(
       ActorContext<DispatcherMessage> context,
@@ -138,11 +140,11 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     this.ids = ids;
     this.unreachable = nodeMonitoring.unreachable();
     this.hosts = nodeMonitoring.hosts();
-    this.absentNodes = new AbsentNodes(nodeMonitoring.tasks().get());
+    this.silentNodeProber = new SilentNodeProber(nodeMonitoring.tasks().get());
     this.nanos = nodeMonitoring.nanos();
     this.clocks = nodeMonitoring.clocks();
     this.agentSessions =
-        new AgentSessions(term, new Assignment(decrypter), nodeMonitoring.settings());
+        new AgentSessions(term, new AssignmentBuilder(decrypter), nodeMonitoring.settings());
     this.nodes =
         new NodeMonitor(
             commands,
@@ -150,17 +152,18 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
             ids,
             nodeMonitoring.nanos(),
             nodeMonitoring.settings(),
-            (asked, outcome) ->
-                context.pipeToSelf(outcome, (result, failure) -> new Noted(asked, result)));
+            (sent, outcome) ->
+                context.pipeToSelf(
+                    outcome, (result, failure) -> new NodeCommandResult(sent, result)));
     ActorRef<DispatcherMessage> self = context.getSelf();
-    this.backlog = new Backlog(() -> self.tell(Tick.CHANGED));
-    this.seen = live.listen(backlog);
+    this.backlog = new Backlog(() -> self.tell(Tick.BACKLOG_CHANGED));
+    this.view = live.addListener(backlog);
     this.driverSecrets = new DriverSecrets(drivers, self::tell, this::reject);
-    agentSessions.supplyBy(tasks -> driverSecrets.supply(seen, tasks));
-    nodes.takeOver(seen);
-    this.ended =
-        new EndedContainers(seen, nodeMonitoring.settings().restartGrace(), nanos.getAsLong());
-    timers.startSingleTimer(Tick.LOOK, LOOK);
+    agentSessions.setSecretSupplier(tasks -> driverSecrets.supply(view, tasks));
+    nodes.takeOver(view);
+    this.endedContainers =
+        new EndedContainers(view, nodeMonitoring.settings().restartGrace(), nanos.getAsLong());
+    timers.startSingleTimer(Tick.CHECK_NODES, MIN_CHECK_INTERVAL);
   }
 
   /**
@@ -203,47 +206,48 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Register.class, this::register)
         .onMessage(Describe.class, this::describe)
         .onMessage(Heartbeat.class, this::heartbeat)
-        .onMessage(DispatcherMessage.Unwell.class, this::unwell)
+        .onMessage(DispatcherMessage.Unhealthy.class, this::unwell)
         .onMessage(SecondHost.class, this::secondHost)
         .onMessage(Reports.class, this::reports)
-        .onMessage(NetworksApplied.class, this::applied)
-        .onMessageEquals(Tick.CHANGED, this::changed)
-        .onMessageEquals(Tick.RESTED, this::follow)
-        .onMessageEquals(Tick.GATHERED, this::storeGathered)
-        .onMessage(Stored.class, this::stored)
-        .onMessage(Noted.class, this::noted)
-        .onMessage(DriverSecrets.Answered.class, this::answered)
+        .onMessage(NetworksApplied.class, this::onNetworksApplied)
+        .onMessageEquals(Tick.BACKLOG_CHANGED, this::onBacklogChanged)
+        .onMessageEquals(Tick.FLUSH_BACKLOG, this::processBacklog)
+        .onMessageEquals(Tick.FLUSH_REPORTS, this::flushReports)
+        .onMessage(StoreResult.class, this::onStoreResult)
+        .onMessage(NodeCommandResult.class, this::onNodeCommandResult)
+        .onMessage(DriverSecrets.Answered.class, this::onSecretsReady)
         .onMessage(Leaving.class, this::leaving)
         .onMessage(Leave.class, this::leave)
         .onMessage(Stopping.class, this::stopping)
-        .onMessageEquals(Tick.LOOK, this::look)
-        .onMessage(Gone.class, this::gone)
+        .onMessageEquals(Tick.CHECK_NODES, this::checkNodes)
+        .onMessage(AgentTerminated.class, this::onAgentTerminated)
         .onSignal(PostStop.class, signal -> stopListening())
         .onSignal(PreRestart.class, signal -> stopListening())
         .build();
   }
 
   private Behavior<DispatcherMessage> stopListening() {
-    live.unlisten(backlog);
+    live.removeListener(backlog);
     driverSecrets.close();
-    absentNodes.close();
+    silentNodeProber.close();
     return this;
   }
 
   private Behavior<DispatcherMessage> register(Register register) {
     NodeId node = register.node();
-    if (!timers.isTimerActive(Tick.RESTED) || seen.node(node).isEmpty()) {
-      follow();
+    if (!timers.isTimerActive(Tick.FLUSH_BACKLOG) || view.node(node).isEmpty()) {
+      processBacklog();
     }
-    getContext().watchWith(register.agent(), new Gone(node, register.agent()));
-    driverSecrets.registered(seen, node, register.description().release(), register.lacking());
-    agentSessions.open(node, register.agent(), seen, register.lacking());
-    nodes.registered(seen, node, register.description());
+    getContext().watchWith(register.agent(), new AgentTerminated(node, register.agent()));
+    driverSecrets.onRegistered(
+        view, node, register.description().release(), register.needPayloads());
+    agentSessions.open(node, register.agent(), view, register.needPayloads());
+    nodes.onRegistered(view, node, register.description());
     return this;
   }
 
-  private Behavior<DispatcherMessage> answered(DriverSecrets.Answered answered) {
-    driverSecrets.deliver(seen, answered.task(), id -> agentSessions.resend(seen, id));
+  private Behavior<DispatcherMessage> onSecretsReady(DriverSecrets.Answered answered) {
+    driverSecrets.deliver(view, answered.task(), id -> agentSessions.resend(view, id));
     return this;
   }
 
@@ -253,68 +257,69 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     TaskStatus status = new TaskStatus(now, TaskState.REJECTED, "preparing", error, null, null);
     Meta meta = new Meta(now, Principal.system("dispatcher"), Cause.event(task.causeIndex()));
     var _ = commands.task(task.id(), new SettleTaskStatus(status), meta);
-    DriverSecrets.Answered again = new DriverSecrets.Answered(task.id());
-    timers.startSingleTimer(again, again, RETRY);
+    DriverSecrets.Answered retry = new DriverSecrets.Answered(task.id());
+    timers.startSingleTimer(retry, retry, RETRY_DELAY);
   }
 
   private Behavior<DispatcherMessage> describe(Describe describe) {
     NodeDescription before =
-        seen.node(describe.node()).map(node -> node.value().description()).orElse(null);
-    String why = describe.description().onlyReroutes(before) ? "routes" : "describe";
-    nodes.described(describe.node(), why, describe.description());
-    return heard(describe.node());
+        view.node(describe.node()).map(node -> node.value().description()).orElse(null);
+    String reason = describe.description().differsOnlyInRoutes(before) ? "routes" : "describe";
+    nodes.onDescribed(describe.node(), reason, describe.description());
+    return onSignOfLife(describe.node());
   }
 
   private Behavior<DispatcherMessage> heartbeat(Heartbeat heartbeat) {
-    if (agentSessions.isWith(heartbeat.node(), heartbeat.agent())) {
-      Instant there = heartbeat.at();
-      if (there != null) {
-        clocks.heard(heartbeat.node(), there, clock.instant());
+    if (agentSessions.belongsTo(heartbeat.node(), heartbeat.agent())) {
+      Instant sentAt = heartbeat.at();
+      if (sentAt != null) {
+        clocks.addSample(heartbeat.node(), sentAt, clock.instant());
       }
-      nodes.reported(seen, heartbeat.node(), heartbeat.conditions());
-      return heard(heartbeat.node());
+      nodes.onConditionsReported(view, heartbeat.node(), heartbeat.conditions());
+      return onSignOfLife(heartbeat.node());
     }
     // The agent registered with an earlier dispatcher, or another session replaced this one.
-    heartbeat.agent().tell(new Again(getContext().getSelf()));
+    heartbeat.agent().tell(new RegisterAgain(getContext().getSelf()));
     return this;
   }
 
-  private Behavior<DispatcherMessage> unwell(DispatcherMessage.Unwell unwell) {
-    nodes.reported(seen, unwell.node(), unwell.conditions());
+  private Behavior<DispatcherMessage> unwell(DispatcherMessage.Unhealthy unwell) {
+    nodes.onConditionsReported(view, unwell.node(), unwell.conditions());
     return this;
   }
 
   private Behavior<DispatcherMessage> secondHost(SecondHost second) {
-    nodes.observed(second.node(), second.condition());
+    nodes.onConditionObserved(second.node(), second.condition());
     return this;
   }
 
-  private Behavior<DispatcherMessage> applied(NetworksApplied message) {
-    agentSessions.applied(message.node(), message.agent(), message.version());
-    absentNodes.applied(seen, message.node());
-    Instant now = steady();
-    Instant last = repaired.get(message.node());
-    if (!message.repairs().isEmpty() && (last == null || last.plus(REPAIRS).isBefore(now))) {
-      repaired.put(message.node(), now);
+  private Behavior<DispatcherMessage> onNetworksApplied(NetworksApplied message) {
+    agentSessions.onNetworksApplied(message.node(), message.agent(), message.version());
+    silentNodeProber.onNetworksApplied(view, message.node());
+    Instant now = monotonicNow();
+    Instant last = lastRepairEvents.get(message.node());
+    if (!message.repairs().isEmpty()
+        && (last == null || last.plus(REPAIR_EVENT_INTERVAL).isBefore(now))) {
+      lastRepairEvents.put(message.node(), now);
       Principal node = Principal.node(message.node());
       Meta meta =
           new Meta(clock.instant(), node, Cause.command(ids.next(), "repair of the networks"));
       var _ = commands.node(message.node(), new ReportRepairs(message.repairs()), meta);
     }
-    agentSessions.releaseDrained(seen, steady());
+    agentSessions.releaseDrained(view, monotonicNow());
     return this;
   }
 
-  private Behavior<DispatcherMessage> heard(NodeId node) {
+  private Behavior<DispatcherMessage> onSignOfLife(NodeId node) {
     if (agentSessions.isOpen(node)) {
-      nodes.heard(seen, node, "heartbeat");
+      nodes.onSignOfLife(view, node, "heartbeat");
     }
     return this;
   }
 
   private Behavior<DispatcherMessage> leaving(Leaving leaving) {
     if (agentSessions.isOpen(leaving.node())) {
-      nodes.leaving(leaving.node());
+      nodes.onLeaving(leaving.node());
     }
     return this;
   }
@@ -322,14 +327,14 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> leave(Leave leave) {
     if (agentSessions.isOpen(leave.node())) {
       agentSessions.close(leave.node());
-      nodes.left(leave.node());
+      nodes.onLeft(leave.node());
     }
     return this;
   }
 
   private Behavior<DispatcherMessage> stopping(Stopping stopping) {
     if (agentSessions.isOpen(stopping.node())) {
-      nodes.stopping(seen, stopping.node());
+      nodes.onStopping(view, stopping.node());
     }
     return this;
   }
@@ -338,40 +343,42 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    * Checks which nodes are down. A host that answers a probe excuses its node only if the node has
    * no session: with a session but no heartbeats, more than the daemon has failed.
    */
-  private Behavior<DispatcherMessage> look() {
-    agentSessions.releaseDrained(seen, steady());
-    Map<NodeId, String> silent = nodes.silent(seen);
-    hosts.ask(silent);
-    ended
-        .look(seen, absentNodes.ask(seen, silent.keySet()), nanos.getAsLong(), clock.instant())
-        .forEach(this::settle);
-    Predicate<NodeId> intact = node -> hosts.answers(node) && !absentNodes.hasRebooted(seen, node);
+  private Behavior<DispatcherMessage> checkNodes() {
+    agentSessions.releaseDrained(view, monotonicNow());
+    Map<NodeId, String> silent = nodes.hostsToProbe(view);
+    hosts.probe(silent);
+    endedContainers
+        .statusChanges(
+            view, silentNodeProber.probe(view, silent.keySet()), nanos.getAsLong(), clock.instant())
+        .forEach(this::setTaskStatus);
+    Predicate<NodeId> hostIsIntact =
+        node -> hosts.hasAnswered(node) && !silentNodeProber.hasRebooted(view, node);
     Set<NodeId> absent = new HashSet<>(unreachable.get());
-    absent.addAll(hosts.absent(agentSessions::isOpen));
-    nodes.look(
-        seen,
+    absent.addAll(hosts.nodesWithoutDaemon(agentSessions::isOpen));
+    nodes.check(
+        view,
         new LifeSigns(
             absent,
-            intact,
-            node -> !agentSessions.isOpen(node) && intact.test(node),
-            node -> hosts.answers(node) && absentNodes.hasRebooted(seen, node)));
-    Duration calm = Collections.min(List.of(nodes.calm(), CALM_LOOK));
-    timers.startSingleTimer(Tick.LOOK, Collections.max(List.of(calm, LOOK)));
+            hostIsIntact,
+            node -> !agentSessions.isOpen(node) && hostIsIntact.test(node),
+            node -> hosts.hasAnswered(node) && silentNodeProber.hasRebooted(view, node)));
+    Duration delay = Collections.min(List.of(nodes.timeUntilNextCheck(), MAX_CHECK_INTERVAL));
+    timers.startSingleTimer(Tick.CHECK_NODES, Collections.max(List.of(delay, MIN_CHECK_INTERVAL)));
     return this;
   }
 
   /** Returns a monotonic time for timeouts, which wall clock changes do not affect. */
-  private Instant steady() {
+  private Instant monotonicNow() {
     return Instant.EPOCH.plusNanos(nanos.getAsLong());
   }
 
-  private void settle(TaskId task, TaskStatus status) {
-    Cause cause = Cause.event(EndedContainers.cause(seen, task));
+  private void setTaskStatus(TaskId task, TaskStatus status) {
+    Cause cause = Cause.event(EndedContainers.causeIndex(view, task));
     Meta meta = new Meta(clock.instant(), Principal.system("dispatcher"), cause);
     var _ = commands.task(task, new SettleTaskStatus(status), meta);
   }
 
-  private Behavior<DispatcherMessage> gone(Gone gone) {
+  private Behavior<DispatcherMessage> onAgentTerminated(AgentTerminated gone) {
     agentSessions.close(gone.node(), gone.agent());
     if (!agentSessions.isOpen(gone.node())) {
       clocks.forget(gone.node());
@@ -379,61 +386,62 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  private Duration rest() {
-    return REST.multipliedBy(Frame.Pace.of(seen.nodes().size()).factor() - 1L);
+  private Duration batchDelay() {
+    return BATCH_DELAY.multipliedBy(Frame.Pace.of(view.nodes().size()).factor() - 1L);
   }
 
-  private Behavior<DispatcherMessage> changed() {
-    Duration rest = rest();
-    if (rest.isZero()) {
-      return follow();
+  private Behavior<DispatcherMessage> onBacklogChanged() {
+    Duration delay = batchDelay();
+    if (delay.isZero()) {
+      return processBacklog();
     }
-    timers.startSingleTimer(Tick.RESTED, rest);
+    timers.startSingleTimer(Tick.FLUSH_BACKLOG, delay);
     return this;
   }
 
-  private Behavior<DispatcherMessage> follow() {
-    backlog.take().ifPresent(this::follow);
+  private Behavior<DispatcherMessage> processBacklog() {
+    backlog.take().ifPresent(this::processBacklog);
     return this;
   }
 
-  private void follow(Backlog.Part part) {
-    SwarmView before = seen;
-    seen = part.view();
-    driverSecrets.forgetSettled(seen);
-    agentSessions.follow(before, seen, part.events(), steady());
-    agentSessions.releaseDrained(seen, steady());
-    part.events().forEach(nodes::follow);
-    ended.follow(seen, part.events(), nanos.getAsLong());
-    OverlapWarnings.log(before, seen, part.events());
+  private void processBacklog(Backlog.Batch batch) {
+    SwarmView before = view;
+    view = batch.view();
+    driverSecrets.dropUnneeded(view);
+    agentSessions.applyChanges(before, view, batch.events(), monotonicNow());
+    agentSessions.releaseDrained(view, monotonicNow());
+    batch.events().forEach(nodes::onEvent);
+    endedContainers.track(view, batch.events(), nanos.getAsLong());
+    OverlapWarnings.log(before, view, batch.events());
   }
 
   /** Queues the reports. In a large swarm, those of many nodes share one Raft log entry. */
   private Behavior<DispatcherMessage> reports(Reports reports) {
-    gathered.add(reports);
-    if (rest().isZero()) {
-      storeGathered();
-    } else if (gathered.size() == 1) {
-      timers.startSingleTimer(Tick.GATHERED, rest().dividedBy(2));
+    pendingReports.add(reports);
+    if (batchDelay().isZero()) {
+      flushReports();
+    } else if (pendingReports.size() == 1) {
+      timers.startSingleTimer(Tick.FLUSH_REPORTS, batchDelay().dividedBy(2));
     }
-    return heard(reports.node());
+    return onSignOfLife(reports.node());
   }
 
-  private Behavior<DispatcherMessage> storeGathered() {
-    gathered.forEach(reports -> store(reports, reports.reports()));
-    gathered.clear();
+  private Behavior<DispatcherMessage> flushReports() {
+    pendingReports.forEach(reports -> store(reports, reports.reports()));
+    pendingReports.clear();
     return this;
   }
 
-  private void store(Reports reports, List<TaskReport> some) {
+  private void store(Reports reports, List<TaskReport> taskReports) {
     Principal principal = Principal.node(reports.node());
-    CompletionStage<List<TaskReport>> left = CompletableFuture.completedFuture(new ArrayList<>());
-    for (List<TaskReport> run : ReportRuns.of(some)) {
+    CompletionStage<List<TaskReport>> unstored =
+        CompletableFuture.completedFuture(new ArrayList<>());
+    for (List<TaskReport> run : ReportBatches.of(taskReports)) {
       TaskReport first = run.getFirst();
       Meta meta = new Meta(clock.instant(), principal, Cause.event(first.causeIndex()));
-      left =
-          left.thenCombine(
-              commands.task(first.id(), ReportRuns.command(reports.node(), run), meta),
+      unstored =
+          unstored.thenCombine(
+              commands.task(first.id(), ReportBatches.command(reports.node(), run), meta),
               (list, commandResult) -> {
                 if (commandResult instanceof CommandResult.Unavailable) {
                   list.addAll(run);
@@ -442,28 +450,31 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
               });
     }
     getContext()
-        .pipeToSelf(left, (list, failure) -> new Stored(reports, list == null ? some : list));
+        .pipeToSelf(
+            unstored,
+            (list, failure) -> new StoreResult(reports, list == null ? taskReports : list));
   }
 
   /** Acknowledges the reports once all are stored; retries the rest while the session is open. */
-  private Behavior<DispatcherMessage> stored(Stored stored) {
+  private Behavior<DispatcherMessage> onStoreResult(StoreResult stored) {
     Reports reports = stored.reports();
-    if (stored.left().isEmpty()) {
+    if (stored.unstored().isEmpty()) {
       reports.agent().tell(new ReportsStored(reports.batch()));
     } else if (agentSessions.isOpen(reports.node())) {
-      Reports again = new Reports(reports.node(), reports.batch(), stored.left(), reports.agent());
-      timers.startSingleTimer(again, again, RETRY);
+      Reports retry =
+          new Reports(reports.node(), reports.batch(), stored.unstored(), reports.agent());
+      timers.startSingleTimer(retry, retry, RETRY_DELAY);
     }
     return this;
   }
 
-  private Behavior<DispatcherMessage> noted(Noted noted) {
-    if (!(noted.outcome() instanceof CommandResult.Done)) {
-      NodeMonitor.Asked asked = noted.asked();
-      if (!(noted.outcome() instanceof CommandResult.Refused)) {
-        nodes.notStored(asked);
+  private Behavior<DispatcherMessage> onNodeCommandResult(NodeCommandResult result) {
+    if (!(result.outcome() instanceof CommandResult.Done)) {
+      NodeMonitor.SentCommand sent = result.sent();
+      if (!(result.outcome() instanceof CommandResult.Refused)) {
+        nodes.onNotStored(sent);
       }
-      LOG.warn("command {} for node {} failed: {}", asked.command(), asked.node(), noted.outcome());
+      LOG.warn("command {} for node {} failed: {}", sent.command(), sent.node(), result.outcome());
     }
     return this;
   }

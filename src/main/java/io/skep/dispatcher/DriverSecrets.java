@@ -1,6 +1,6 @@
 package io.skep.dispatcher;
 
-import io.skep.dispatcher.SecretRequests.Wanted;
+import io.skep.dispatcher.SecretRequests.DriverSecret;
 import io.skep.entity.task.Task;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
@@ -33,40 +33,42 @@ final class DriverSecrets {
   record Answered(TaskId task) implements DispatcherMessage {}
 
   private final SecretDrivers drivers;
-  private final Consumer<Answered> answered;
+  private final Consumer<Answered> onAnswered;
   private final BiConsumer<AssignedTask, String> reject;
-  private final Map<TaskId, DriverCalls> calls = new HashMap<>();
+  private final Map<TaskId, SecretDriverCalls> calls = new HashMap<>();
 
   /** Tasks whose container has not started, and whose node has lost their secret files. */
-  private final Set<TaskId> lacking = new HashSet<>();
+  private final Set<TaskId> lostSecrets = new HashSet<>();
 
-  private final Set<NodeId> outdated = new HashSet<>();
+  private final Set<NodeId> unsupportedNodes = new HashSet<>();
   private @Nullable TaskId delivering;
 
   /**
    * Creates the supplier.
    *
-   * @param answered is called on any thread when a task's drivers have answered
+   * @param onAnswered is called on any thread when a task's drivers have answered
    * @param reject fails a task with an error on behalf of its agent
    */
   DriverSecrets(
-      SecretDrivers drivers, Consumer<Answered> answered, BiConsumer<AssignedTask, String> reject) {
+      SecretDrivers drivers,
+      Consumer<Answered> onAnswered,
+      BiConsumer<AssignedTask, String> reject) {
     this.drivers = drivers;
-    this.answered = answered;
+    this.onAnswered = onAnswered;
     this.reject = reject;
   }
 
   /** Records whether the agent supports secret drivers, and whose secrets it has lost. */
-  void registered(SwarmView view, NodeId node, @Nullable Release release, List<TaskId> lost) {
+  void onRegistered(SwarmView view, NodeId node, @Nullable Release release, List<TaskId> lost) {
     if (release == null || !release.supports(Feature.SECRET_DRIVERS)) {
-      outdated.add(node);
+      unsupportedNodes.add(node);
     } else {
-      outdated.remove(node);
+      unsupportedNodes.remove(node);
     }
     lost.stream()
-        .filter(id -> Assignment.node(view, id).filter(node::equals).isPresent())
-        .forEach(lacking::add);
-    forgetSettled(view);
+        .filter(id -> AssignmentBuilder.node(view, id).filter(node::equals).isPresent())
+        .forEach(lostSecrets::add);
+    dropUnneeded(view);
   }
 
   /** Returns the assignments to send, and calls the drivers for the values that are missing. */
@@ -76,78 +78,80 @@ final class DriverSecrets {
 
   private Optional<AssignedTask> supply(SwarmView view, AssignedTask task) {
     TaskId id = task.id();
-    List<Wanted> secrets = SecretRequests.wanted(view, task);
+    List<DriverSecret> secrets = SecretRequests.driverSecrets(view, task);
     if (secrets.isEmpty()) {
-      lacking.remove(id);
+      lostSecrets.remove(id);
       return Optional.of(task);
     }
-    Task whole = inNeed(view, id).orElse(null);
-    if (whole == null) {
-      return Optional.of(task.in(task.met().bare()));
+    Task storedTask = taskNeedingValues(view, id).orElse(null);
+    if (storedTask == null) {
+      return Optional.of(task.withDependencies(task.dependencies().withoutPayloads()));
     }
-    if (outdated.contains(task.nodeId())) {
+    if (unsupportedNodes.contains(task.nodeId())) {
       reject.accept(
           task, secrets.getFirst().failure("is unknown to the Skep on this node: upgrade it"));
       return Optional.empty();
     }
-    DriverCalls asked =
+    SecretDriverCalls taskCalls =
         calls.computeIfAbsent(
             id,
             _ ->
-                new DriverCalls(
-                    drivers, secrets, task, whole, () -> answered.accept(new Answered(id))));
-    if (id.equals(delivering) || whole.lacksContainer()) {
-      return Optional.of(task.in(asked.addTo(task.met())));
+                new SecretDriverCalls(
+                    drivers, secrets, task, storedTask, () -> onAnswered.accept(new Answered(id))));
+    if (id.equals(delivering) || storedTask.lacksContainer()) {
+      return Optional.of(task.withDependencies(taskCalls.addTo(task.dependencies())));
     }
     // A task with a container gets its other payloads only through deliver(), so trigger that.
-    if (asked.isDone()) {
-      answered.accept(new Answered(id));
+    if (taskCalls.isDone()) {
+      onAnswered.accept(new Answered(id));
     }
-    return Optional.of(task.in(task.met().supplied(List.of(), DriverSupply.AWAITED)));
+    return Optional.of(
+        task.withDependencies(task.dependencies().withPayloads(List.of(), DriverSupply.PENDING)));
   }
 
   /** Returns the task if it can still use secret values; a started task never gets new ones. */
-  private Optional<Task> inNeed(SwarmView view, TaskId id) {
+  private Optional<Task> taskNeedingValues(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
         .filter(Task::isRunnable)
         .filter(
             task ->
                 task.lacksContainer()
-                    || (lacking.contains(id) && TaskState.RUNNING.isAfter(task.state())));
+                    || (lostSecrets.contains(id) && TaskState.RUNNING.isAfter(task.state())));
   }
 
   /** Resends the task through {@code send}, with all its payloads, if it still needs them. */
   void deliver(SwarmView view, TaskId id, Consumer<TaskId> send) {
-    DriverCalls asked = calls.get(id);
-    Task task = inNeed(view, id).orElse(null);
-    if (task == null || (asked != null && !asked.isDone())) {
+    SecretDriverCalls taskCalls = calls.get(id);
+    Task task = taskNeedingValues(view, id).orElse(null);
+    if (task == null || (taskCalls != null && !taskCalls.isDone())) {
       return;
     }
     delivering = id;
     send.accept(id);
     delivering = null;
-    if (asked != null && asked.hasFailed()) {
+    if (taskCalls != null && taskCalls.hasFailed()) {
       calls.remove(id); // If the agent misses the failure, the driver is called again.
-    } else if (asked != null && !task.lacksContainer()) {
+    } else if (taskCalls != null && !task.lacksContainer()) {
       calls.remove(id);
-      lacking.remove(id);
+      lostSecrets.remove(id);
     }
   }
 
   /** Drops the values, and cancels the calls, of tasks that no longer need them. */
-  void forgetSettled(SwarmView view) {
+  void dropUnneeded(SwarmView view) {
     for (TaskId id : List.copyOf(calls.keySet())) {
-      if (inNeed(view, id).isEmpty()) {
-        Optional.ofNullable(calls.remove(id)).ifPresent(DriverCalls::cancel);
+      if (taskNeedingValues(view, id).isEmpty()) {
+        Optional.ofNullable(calls.remove(id)).ifPresent(SecretDriverCalls::cancel);
       }
     }
-    lacking.removeAll(lacking.stream().filter(id -> inNeed(view, id).isEmpty()).toList());
+    lostSecrets.removeAll(
+        lostSecrets.stream().filter(id -> taskNeedingValues(view, id).isEmpty()).toList());
   }
 
   /** Cancels all calls, when this node stops being the leader. */
   void close() {
-    calls.values().forEach(DriverCalls::cancel);
+    calls.values().forEach(SecretDriverCalls::cancel);
     calls.clear();
   }
 }

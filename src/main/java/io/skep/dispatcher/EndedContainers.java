@@ -9,7 +9,7 @@ import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -27,15 +27,15 @@ import java.util.Map;
  */
 final class EndedContainers {
   /** How long to wait for the exit code if the task's fate does not depend on it. */
-  static final Duration WAIT = Duration.ofSeconds(10);
+  static final Duration SHORT_WAIT = Duration.ofSeconds(10);
 
-  private static final String LOST =
+  private static final String LOST_MESSAGE =
       "task: its container ended while the node's engine or daemon was away";
 
   private final Duration longWait;
 
   /** When each task was first seen with the error. */
-  private final Map<TaskId, Long> since = new HashMap<>();
+  private final Map<TaskId, Long> errorSeenAt = new HashMap<>();
 
   /**
    * Starts with the tasks that already have the error.
@@ -44,47 +44,47 @@ final class EndedContainers {
    */
   EndedContainers(SwarmView view, Duration longWait, long now) {
     this.longWait = longWait;
-    view.tasks().forEach((id, task) -> follow(id, task.value(), now));
+    view.tasks().forEach((id, task) -> track(id, task.value(), now));
   }
 
-  void follow(SwarmView view, List<LoggedEvent> events, long now) {
+  void track(SwarmView view, List<LoggedEvent> events, long now) {
     for (LoggedEvent event : events) {
       if (event.kind() == EntityKind.TASK) {
         TaskId id = new TaskId(event.id());
         view.task(id)
-            .ifPresentOrElse(task -> follow(id, task.value(), now), () -> since.remove(id));
+            .ifPresentOrElse(task -> track(id, task.value(), now), () -> errorSeenAt.remove(id));
       }
     }
   }
 
-  private void follow(TaskId id, Task task, long now) {
+  private void track(TaskId id, Task task, long now) {
     if (task.status().hasLostContainer()) {
-      since.putIfAbsent(id, now);
+      errorSeenAt.putIfAbsent(id, now);
     } else {
-      since.remove(id);
+      errorSeenAt.remove(id);
     }
   }
 
   /** Returns the new statuses to store, given the results of probing the hosts, by task ID. */
-  Map<TaskId, TaskStatus> look(
-      SwarmView view, Map<String, Finding> findings, long now, Instant time) {
+  Map<TaskId, TaskStatus> statusChanges(
+      SwarmView view, Map<String, Liveness> findings, long now, Instant time) {
     Map<TaskId, TaskStatus> changes = new HashMap<>();
-    since.forEach(
+    errorSeenAt.forEach(
         (id, first) ->
             view.task(id)
                 .map(Versioned::value)
-                .filter(task -> now - first >= waitFor(task).toNanos())
-                .ifPresent(task -> changes.put(id, ended(task, time))));
+                .filter(task -> now - first >= exitCodeTimeout(task).toNanos())
+                .ifPresent(task -> changes.put(id, finalStatus(task, time))));
     findings.forEach(
-        (text, finding) -> {
-          TaskId id = new TaskId(text);
+        (taskId, finding) -> {
+          TaskId id = new TaskId(taskId);
           TaskStatus status = view.task(id).map(task -> task.value().status()).orElse(null);
           if (status == null || status.state() != TaskState.RUNNING || status.wasStoppedByUser()) {
             return;
           }
-          if (finding == Finding.ENDED && !status.hasLostContainer()) {
+          if (finding == Liveness.ENDED && !status.hasLostContainer()) {
             changes.put(id, status.withError(time, TaskStatus.CONTAINER_ENDED));
-          } else if (finding == Finding.RUNS && status.hasLostContainer()) {
+          } else if (finding == Liveness.RUNNING && status.hasLostContainer()) {
             changes.put(id, status.withError(time, null));
           }
         });
@@ -92,7 +92,7 @@ final class EndedContainers {
   }
 
   /** Returns the log index of the event that causes the new status: the task's or its node's. */
-  static long cause(SwarmView view, TaskId id) {
+  static long causeIndex(SwarmView view, TaskId id) {
     Versioned<Task> task = view.task(id).orElseThrow();
     NodeId node = task.value().nodeId();
     return node == null || task.value().status().hasLostContainer()
@@ -104,23 +104,25 @@ final class EndedContainers {
    * Waits longer for a task that should not run twice: a job, or a task that has no published ports
    * and is not always restarted.
    */
-  private Duration waitFor(Task task) {
+  private Duration exitCodeTimeout(Task task) {
     EndpointSpec endpoint = task.endpoint();
-    boolean always = RestartPolicy.of(task.spec()).alwaysRestarts();
-    boolean serves = endpoint != null && endpoint.ports() != null && !endpoint.ports().isEmpty();
-    return !task.isWanted() || (task.desired() == TaskState.RUNNING && (always || serves))
-        ? WAIT
+    boolean alwaysRestarts = RestartPolicy.of(task.spec()).alwaysRestarts();
+    boolean hasPorts = endpoint != null && endpoint.ports() != null && !endpoint.ports().isEmpty();
+    return !task.isWanted() || (task.desired() == TaskState.RUNNING && (alwaysRestarts || hasPorts))
+        ? SHORT_WAIT
         : longWait;
   }
 
-  private static TaskStatus ended(Task task, Instant time) {
-    ContainerStatus was = task.status().containerStatus();
+  private static TaskStatus finalStatus(Task task, Instant time) {
+    ContainerStatus previous = task.status().containerStatus();
     ContainerStatus container =
-        was == null
+        previous == null
             ? null
-            : new ContainerStatus(was.containerId(), 0, 0, was.remoteVolumes(), was.keptVolumes());
+            : new ContainerStatus(
+                previous.containerId(), 0, 0, previous.remoteVolumes(), previous.keptVolumes());
     return !task.isWanted()
         ? new TaskStatus(time, TaskState.SHUTDOWN, "shutdown", null, container, null)
-        : new TaskStatus(time, TaskState.FAILED, TaskStatus.INTERRUPTED, LOST, container, null);
+        : new TaskStatus(
+            time, TaskState.FAILED, TaskStatus.INTERRUPTED, LOST_MESSAGE, container, null);
   }
 }

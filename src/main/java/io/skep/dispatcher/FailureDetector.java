@@ -27,32 +27,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailureDetector {
   /** After this many missed heartbeats a node is down, whatever gossip says; as in Swarm. */
-  private static final int GRACE = 3;
+  private static final int MAX_MISSED_HEARTBEATS = 3;
 
   /** A longer gap between two checks means that this process was paused, not the nodes. */
-  private static final long STALL = Duration.ofMillis(1_500).toNanos();
+  private static final long STALL_NANOS = Duration.ofMillis(1_500).toNanos();
 
   /** After this much silence the host of a node is probed. */
-  private static final long SILENT = Duration.ofMillis(1_500).toNanos();
+  private static final long PROBE_AFTER_NANOS = Duration.ofMillis(1_500).toNanos();
 
   /** The minimum silence before a node is down, for each step of the pace above 1. */
-  private static final long SLOWED = Duration.ofMillis(3_500).toNanos();
+  private static final long SILENCE_PER_PACE_NANOS = Duration.ofMillis(3_500).toNanos();
 
   /** If more nodes are silent, as after a leader change, only those about to fail are probed. */
-  private static final int MANY_SILENT = 100;
+  private static final int MAX_PROBED_NODES = 100;
 
   /** The heartbeat period of a swarm that sets none. */
   static final Duration DEFAULT_PERIOD = Duration.ofSeconds(5);
 
-  private static final long PROBE = Duration.ofMillis(500).toNanos();
+  private static final long PROBE_TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
 
   /** An agent's maximum delay between connection attempts, plus the time to register. */
-  private static final long RECONNECT = Duration.ofSeconds(6).toNanos();
+  private static final long RECONNECT_NANOS = Duration.ofSeconds(6).toNanos();
 
-  private static final double SECOND = 1e9;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   /** The stage of failure that a node has reached. */
-  enum Step {
+  enum Stage {
     /** The host may have failed. The node's tasks get no connections, but are not replaced yet. */
     SILENT,
     /** Only the daemon is gone, and it may come back to its tasks. */
@@ -62,26 +62,26 @@ final class FailureDetector {
   }
 
   /** A node's change to a stage of failure, with the reason. */
-  record Fall(NodeId node, Step step, String why) {}
+  record Transition(NodeId node, Stage stage, String reason) {}
 
   /** The state of a node whose daemon is gone while its host may still be up. */
   private static final class Absence {
     final long since;
-    final String why;
+    final String reason;
 
     /** When the host last answered a probe; null if it never did. */
-    @Nullable Long answered;
+    @Nullable Long answeredAt;
 
-    Absence(long since, String why, @Nullable Long answered) {
+    Absence(long since, String reason, @Nullable Long answeredAt) {
       this.since = since;
-      this.why = why;
-      this.answered = answered;
+      this.reason = reason;
+      this.answeredAt = answeredAt;
     }
   }
 
   /** A node that is expected to send heartbeats. */
   private static final class Watched {
-    long heard;
+    long heardAt;
     boolean isNew;
 
     /** Whether the node was up under the previous leader and has not registered here yet. */
@@ -94,38 +94,39 @@ final class FailureDetector {
     boolean silent;
 
     /** When the host last failed a probe while the node was silent; else null. */
-    @Nullable Long cutOff;
+    @Nullable Long cutOffAt;
 
     /** Set only while the daemon is gone. */
     @Nullable Absence absence;
 
-    Watched(long heard, boolean isNew) {
-      this.heard = heard;
+    Watched(long heardAt, boolean isNew) {
+      this.heardAt = heardAt;
       this.isNew = isNew;
     }
   }
 
   private final FailureDetectorSettings settings;
   private final Map<NodeId, Watched> watched = new HashMap<>();
-  private final RecentFalls falls;
-  private final MassSilence massSilence;
+  private final FlapHistory recentFailures;
+  private final NodeDownLimiter downLimiter;
 
   /** The nodes that were away at the last check, or were about to fail. */
   private final Set<NodeId> failing = new HashSet<>();
 
-  private long looked;
+  private long lastCheckAt;
   private Frame.Pace pace = Frame.Pace.NORMAL;
 
   /** When the latest of the previous leader's nodes registered with this leader. */
-  private long arrived;
+  private long lastArrivalAt;
 
   FailureDetector(FailureDetectorSettings settings, long now) {
     this.settings = settings;
-    this.falls = new RecentFalls(settings);
-    this.massSilence =
-        new MassSilence(settings.quiet() == null ? settings.slowInterval() : Duration.ZERO, now);
-    this.looked = now;
-    this.arrived = now;
+    this.recentFailures = new FlapHistory(settings);
+    this.downLimiter =
+        new NodeDownLimiter(
+            settings.quiet() == null ? settings.slowInterval() : Duration.ZERO, now);
+    this.lastCheckAt = now;
+    this.lastArrivalAt = now;
   }
 
   /** Starts to watch a node that has no session yet, and gives it time to register. */
@@ -138,68 +139,74 @@ final class FailureDetector {
    * once, so silence alone counts only from the latest such registration.
    */
   void inherit(NodeId node, long now) {
-    Watched one = new Watched(now, true);
-    one.inherited = true;
-    watched.put(node, one);
+    Watched state = new Watched(now, true);
+    state.inherited = true;
+    watched.put(node, state);
   }
 
-  void pace(Frame.Pace next) {
+  void setPace(Frame.Pace next) {
     pace = next;
   }
 
   /** Records a message from the node's agent. */
-  void heard(NodeId node, long now) {
-    Watched one = watched.computeIfAbsent(node, key -> new Watched(now, false));
-    one.heard = now;
-    one.isNew = false;
-    if (one.inherited) {
-      one.inherited = false;
-      arrived = now;
+  void recordMessage(NodeId node, long now) {
+    Watched state = watched.computeIfAbsent(node, key -> new Watched(now, false));
+    state.heardAt = now;
+    state.isNew = false;
+    if (state.inherited) {
+      state.inherited = false;
+      lastArrivalAt = now;
     }
-    one.absence = null;
-    one.silent = false;
-    one.cutOff = null;
-    massSilence.forget(node);
+    state.absence = null;
+    state.silent = false;
+    state.cutOffAt = null;
+    downLimiter.forget(node);
   }
 
   /** Records that the node's daemon is about to stop, and will come back to its tasks. */
-  void stopping(NodeId node, long now) {
-    Watched one = watched.computeIfAbsent(node, key -> new Watched(now, false));
-    one.absence = new Absence(now, "its daemon was stopped", null);
+  void recordStopping(NodeId node, long now) {
+    Watched state = watched.computeIfAbsent(node, key -> new Watched(now, false));
+    state.absence = new Absence(now, "its daemon was stopped", null);
   }
 
   /** Returns the nodes that have been silent for long enough that their hosts need a probe. */
-  Set<NodeId> silent(long now) {
+  Set<NodeId> nodesToProbe(long now) {
     Set<NodeId> silent = new HashSet<>();
     watched.forEach(
-        (node, one) -> {
-          if (one.absence != null || now - one.heard >= SILENT + added()) {
+        (node, state) -> {
+          if (state.absence != null
+              || now - state.heardAt >= PROBE_AFTER_NANOS + extraIntervalNanos()) {
             silent.add(node);
           }
         });
-    if (silent.size() > MANY_SILENT) {
+    if (silent.size() > MAX_PROBED_NODES) {
       silent.retainAll(failing);
     }
     return silent;
   }
 
   /** Returns the time until any node can need a probe or change its stage; may be negative. */
-  Duration calm(long now) {
-    long least = Long.MAX_VALUE;
-    for (Watched one : watched.values()) {
-      least = Math.min(least, one.absence != null ? 0 : one.heard + SILENT + added() - now);
+  Duration timeUntilNextCheck(long now) {
+    long minNanos = Long.MAX_VALUE;
+    for (Watched state : watched.values()) {
+      minNanos =
+          Math.min(
+              minNanos,
+              state.absence != null
+                  ? 0
+                  : state.heardAt + PROBE_AFTER_NANOS + extraIntervalNanos() - now);
     }
-    return Duration.ofNanos(least);
+    return Duration.ofNanos(minNanos);
   }
 
   /** How much longer than normal the interval between heartbeats is. */
-  private long added() {
+  private long extraIntervalNanos() {
     return TimeUnit.SECONDS.toNanos(pace.factor() - 1L);
   }
 
   /** Stops watching a node that left the swarm or was removed. */
   void forget(NodeId node) {
-    massSilence.forget(node);
+    downLimiter.forget(node);
     watched.remove(node);
   }
 
@@ -208,30 +215,30 @@ final class FailureDetector {
    * ready now. The time grows with each failure, so that a flapping node does not attract tasks
    * each time it comes back.
    */
-  Duration hold(NodeId node, long now) {
-    Watched one = watched.get(node);
-    int times = timesFallen(node, now);
-    if (one == null || times < 2) {
+  Duration remainingHold(NodeId node, long now) {
+    Watched state = watched.get(node);
+    int times = recentFailureCount(node, now);
+    if (state == null || times < 2) {
       return Duration.ZERO;
     }
-    if (one.heldSince == null) {
-      one.heldSince = now;
+    if (state.heldSince == null) {
+      state.heldSince = now;
     }
-    long left = falls.hold(times).toNanos() - (now - one.heldSince);
+    long left = recentFailures.holdTime(times).toNanos() - (now - state.heldSince);
     return left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
   }
 
   /** Ends the hold time: the node is ready again. */
-  void release(NodeId node) {
-    Watched one = watched.get(node);
-    if (one != null) {
-      one.heldSince = null;
+  void endHold(NodeId node) {
+    Watched state = watched.get(node);
+    if (state != null) {
+      state.heldSince = null;
     }
   }
 
   /** Returns how often the node was down within the flap window. */
-  int timesFallen(NodeId node, long now) {
-    return falls.count(node, now);
+  int recentFailureCount(NodeId node, long now) {
+    return recentFailures.count(node, now);
   }
 
   /**
@@ -241,171 +248,189 @@ final class FailureDetector {
    * @return the stage changes since the last check; a node that is down is watched again once it
    *     sends a message
    */
-  List<Fall> look(long now, LifeSigns signs, Duration period) {
-    pardonStall(now);
+  List<Transition> check(long now, LifeSigns signs, Duration period) {
+    discountStall(now);
     failing.clear();
-    List<Fall> steps = new ArrayList<>();
-    Map<NodeId, Fall> due = new HashMap<>();
-    int silent = 0;
+    List<Transition> transitions = new ArrayList<>();
+    Map<NodeId, Transition> due = new HashMap<>();
+    int silentCount = 0;
     for (Map.Entry<NodeId, Watched> each : watched.entrySet()) {
       NodeId node = each.getKey();
-      Watched one = each.getValue();
+      Watched state = each.getValue();
       boolean unreachable = signs.unreachable().contains(node);
-      if (one.absence != null
-          || seemsGone(node, one, signs, now + SILENT)
-          || verdict(one, now + SILENT, unreachable, period) != null) {
+      if (state.absence != null
+          || seemsGone(node, state, signs, now + PROBE_AFTER_NANOS)
+          || downReason(state, now + PROBE_AFTER_NANOS, unreachable, period) != null) {
         failing.add(node);
       }
-      Fall fall =
-          one.absence != null
-              ? whileAway(node, one, one.absence, signs, now, period)
-              : whileHere(node, one, signs, now, period);
-      if (fall != null && fall.step() == Step.DOWN) {
-        due.put(node, fall);
-      } else if (fall != null) {
-        steps.add(fall);
+      Transition transition =
+          state.absence != null
+              ? checkAway(node, state, state.absence, signs, now, period)
+              : checkPresent(node, state, signs, now, period);
+      if (transition != null && transition.stage() == Stage.DOWN) {
+        due.put(node, transition);
+      } else if (transition != null) {
+        transitions.add(transition);
       }
-      silent += one.silent || one.absence != null || due.containsKey(node) ? 1 : 0;
+      silentCount += state.silent || state.absence != null || due.containsKey(node) ? 1 : 0;
     }
-    for (NodeId node : massSilence.admit(List.copyOf(due.keySet()), silent, watched.size(), now)) {
+    for (NodeId node :
+        downLimiter.admit(List.copyOf(due.keySet()), silentCount, watched.size(), now)) {
       watched.remove(node);
-      falls.add(node, now);
-      steps.add(Objects.requireNonNull(due.remove(node)));
+      recentFailures.add(node, now);
+      transitions.add(Objects.requireNonNull(due.remove(node)));
     }
-    for (NodeId spared : due.keySet()) {
-      Watched one = Objects.requireNonNull(watched.get(spared));
-      if (!one.silent && one.absence == null) {
-        steps.add(silence(spared, one));
+    for (NodeId deferred : due.keySet()) {
+      Watched state = Objects.requireNonNull(watched.get(deferred));
+      if (!state.silent && state.absence == null) {
+        transitions.add(markSilent(deferred, state));
       }
     }
-    return steps;
+    return transitions;
   }
 
-  private static Fall silence(NodeId node, Watched one) {
-    one.silent = true;
-    return new Fall(node, Step.SILENT, NodeStatus.SILENT);
+  private static Transition markSilent(NodeId node, Watched state) {
+    state.silent = true;
+    return new Transition(node, Stage.SILENT, NodeStatus.SILENT);
   }
 
-  private @Nullable Fall whileHere(
-      NodeId node, Watched one, LifeSigns signs, long now, Duration period) {
-    String why = verdict(one, now, signs.unreachable().contains(node), period);
-    if (one.silent) {
+  private @Nullable Transition checkPresent(
+      NodeId node, Watched state, LifeSigns signs, long now, Duration period) {
+    String reason = downReason(state, now, signs.unreachable().contains(node), period);
+    if (state.silent) {
       if (!signs.hostAnswers().test(node)) {
-        one.cutOff = now;
-      } else if (one.cutOff != null && now - one.cutOff < RECONNECT) {
+        state.cutOffAt = now;
+      } else if (state.cutOffAt != null && now - state.cutOffAt < RECONNECT_NANOS) {
         return null; // The outage is over, and the agent is about to reconnect.
       }
-      return why == null ? null : new Fall(node, Step.DOWN, why);
+      return reason == null ? null : new Transition(node, Stage.DOWN, reason);
     }
-    if (why == null && !seemsGone(node, one, signs, now)) {
+    if (reason == null && !seemsGone(node, state, signs, now)) {
       return null;
     }
     if (signs.onlyDaemonGone().test(node)) {
-      one.absence = new Absence(now, "its daemon does not answer, its host does", now);
-      return new Fall(node, Step.AWAY, one.absence.why);
+      state.absence = new Absence(now, "its daemon does not answer, its host does", now);
+      return new Transition(node, Stage.AWAY, state.absence.reason);
     }
-    return why == null ? silence(node, one) : new Fall(node, Step.DOWN, why);
+    return reason == null ? markSilent(node, state) : new Transition(node, Stage.DOWN, reason);
   }
 
   /**
    * Whether a node has missed heartbeats, and gossip or a probe confirms the failure. In a large
    * swarm not all nodes are probed, so a missing probe answer does not count there.
    */
-  private boolean seemsGone(NodeId node, Watched one, LifeSigns signs, long now) {
+  private boolean seemsGone(NodeId node, Watched state, LifeSigns signs, long now) {
     if (settings.quiet() != null) {
       return false;
     }
     boolean unreachable = signs.unreachable().contains(node);
-    if (one.isNew) { // The election used up part of its timeout.
+    if (state.isNew) { // The election used up part of its timeout.
       return unreachable
-          && now - one.heard >= Math.max(SILENT + PROBE, patience() - PROBE) + added();
+          && now - state.heardAt
+              >= Math.max(
+                      PROBE_AFTER_NANOS + PROBE_TIMEOUT_NANOS,
+                      silentTimeout() - PROBE_TIMEOUT_NANOS)
+                  + extraIntervalNanos();
     }
-    return now - one.heard >= patience()
-        && (unreachable || (added() == 0 && !signs.hostAnswers().test(node)));
+    return now - state.heardAt >= silentTimeout()
+        && (unreachable || (extraIntervalNanos() == 0 && !signs.hostAnswers().test(node)));
   }
 
   /** The silence after which a node becomes silent or away. */
-  private long patience() {
-    return Math.max(settings.silent().toNanos(), SILENT + PROBE) + added();
+  private long silentTimeout() {
+    return Math.max(settings.silent().toNanos(), PROBE_AFTER_NANOS + PROBE_TIMEOUT_NANOS)
+        + extraIntervalNanos();
   }
 
   /** The silence after which a node is down. Has a floor: agents ignore very short periods. */
-  private long limit(Duration period) {
+  private long downTimeout(Duration period) {
     return Math.max(
-        period.toNanos() * GRACE, Math.max(SILENT + 2 * PROBE, SLOWED * (pace.factor() - 1)));
+        period.toNanos() * MAX_MISSED_HEARTBEATS,
+        Math.max(
+            PROBE_AFTER_NANOS + 2 * PROBE_TIMEOUT_NANOS,
+            SILENCE_PER_PACE_NANOS * (pace.factor() - 1)));
   }
 
-  private long limitIfUnreachable(Duration period) {
-    return Math.max(period.toNanos() * GRACE, SILENT + 2 * PROBE) + added();
+  private long unreachableDownTimeout(Duration period) {
+    return Math.max(
+            period.toNanos() * MAX_MISSED_HEARTBEATS, PROBE_AFTER_NANOS + 2 * PROBE_TIMEOUT_NANOS)
+        + extraIntervalNanos();
   }
 
   /**
    * Checks a node whose daemon is gone. If its host stops answering as well, it has crashed, was
    * shut down or is cut off.
    */
-  private @Nullable Fall whileAway(
-      NodeId node, Watched one, Absence absence, LifeSigns signs, long now, Duration period) {
+  private @Nullable Transition checkAway(
+      NodeId node, Watched state, Absence absence, LifeSigns signs, long now, Duration period) {
     Duration quiet = settings.quiet();
     long grace = settings.restartGrace().toNanos();
     if (quiet == null && period.compareTo(DEFAULT_PERIOD) > 0) {
-      grace = Math.max(grace, limit(period));
+      grace = Math.max(grace, downTimeout(period));
     }
     if (now - absence.since >= grace) {
       long seconds = TimeUnit.NANOSECONDS.toSeconds(grace);
-      return new Fall(node, Step.DOWN, absence.why + "; not back within " + seconds + " s");
+      return new Transition(
+          node, Stage.DOWN, absence.reason + "; not back within " + seconds + " s");
     }
     // If the host went down before the first probe, only its reboot proves that probes work.
     if (signs.onlyDaemonGone().test(node)
-        || (absence.answered == null && signs.rebooted().test(node))) {
-      absence.answered = now;
+        || (absence.answeredAt == null && signs.rebooted().test(node))) {
+      absence.answeredAt = now;
       return null;
     }
-    Long answered = absence.answered;
-    if (answered == null) {
+    Long answeredAt = absence.answeredAt;
+    if (answeredAt == null) {
       return null;
     }
-    if (now - answered >= (quiet == null ? limit(period) : quiet.toNanos())) {
-      return new Fall(node, Step.DOWN, absence.why + ", and now its host does not answer");
+    if (now - answeredAt >= (quiet == null ? downTimeout(period) : quiet.toNanos())) {
+      return new Transition(
+          node, Stage.DOWN, absence.reason + ", and now its host does not answer");
     }
-    return quiet == null && !one.silent && now - answered >= patience() ? silence(node, one) : null;
+    return quiet == null && !state.silent && now - answeredAt >= silentTimeout()
+        ? markSilent(node, state)
+        : null;
   }
 
   /** Discounts the time for which this process was paused and could not receive heartbeats. */
-  private void pardonStall(long now) {
-    long paused = now - looked;
-    looked = now;
-    if (paused > STALL) {
-      for (Watched one : watched.values()) {
-        one.heard = Math.min(now, one.heard + paused);
-        if (one.absence != null && one.absence.answered != null) {
-          one.absence.answered = Math.min(now, one.absence.answered + paused);
+  private void discountStall(long now) {
+    long paused = now - lastCheckAt;
+    lastCheckAt = now;
+    if (paused > STALL_NANOS) {
+      for (Watched state : watched.values()) {
+        state.heardAt = Math.min(now, state.heardAt + paused);
+        if (state.absence != null && state.absence.answeredAt != null) {
+          state.absence.answeredAt = Math.min(now, state.absence.answeredAt + paused);
         }
       }
     }
   }
 
   /** Returns why the node counts as down at the given time; null if it does not. */
-  private @Nullable String verdict(Watched one, long now, boolean unreachable, Duration period) {
-    long silent = now - one.heard;
+  private @Nullable String downReason(
+      Watched state, long now, boolean unreachable, Duration period) {
+    long silentNanos = now - state.heardAt;
     Duration quiet = settings.quiet();
     if (quiet != null && unreachable) {
-      Duration allowed = one.isNew ? pace.times(settings.takeover()) : quiet.plusNanos(added());
-      if (silent >= allowed.toNanos()) {
-        return "unreachable by gossip and silent for " + seconds(silent);
+      Duration allowed =
+          state.isNew ? pace.scale(settings.takeover()) : quiet.plusNanos(extraIntervalNanos());
+      if (silentNanos >= allowed.toNanos()) {
+        return "unreachable by gossip and silent for " + seconds(silentNanos);
       }
     }
-    long counted = one.inherited && !unreachable ? Math.min(silent, now - arrived) : silent;
+    long counted =
+        state.inherited && !unreachable ? Math.min(silentNanos, now - lastArrivalAt) : silentNanos;
     // If gossip or a probe confirms the failure, one missed slow heartbeat is enough.
-    long limit =
-        unreachable && !one.isNew
-            ? Math.min(limit(period), limitIfUnreachable(period))
-            : limit(period);
-    return counted >= Math.max(limit, one.isNew ? RECONNECT : 0)
-        ? "heartbeat failure: silent for " + seconds(silent)
+    long timeout =
+        unreachable && !state.isNew
+            ? Math.min(downTimeout(period), unreachableDownTimeout(period))
+            : downTimeout(period);
+    return counted >= Math.max(timeout, state.isNew ? RECONNECT_NANOS : 0)
+        ? "heartbeat failure: silent for " + seconds(silentNanos)
         : null;
   }
 
   private static String seconds(long nanos) {
-    return String.format(Locale.ROOT, "%.1f s", nanos / SECOND);
+    return String.format(Locale.ROOT, "%.1f s", nanos / NANOS_PER_SECOND);
   }
 }

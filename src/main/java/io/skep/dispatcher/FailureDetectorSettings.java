@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param quiet if set, a node that gossip cannot reach is down directly after this much silence
  * @param takeover like {@code quiet}, for a node that has not registered with a new leader yet
  * @param flapWindow how long failures of a node are remembered
- * @param holdFirst how long a node must stay up before it is ready again after its second failure
+ * @param initialHold how long a node must stay up before it is ready again after its second failure
  *     in the window; doubles with each further failure
- * @param holdMost the upper limit of that hold time
+ * @param maxHold the upper limit of that hold time
  * @param restartGrace how long a node keeps its tasks while only its daemon is gone
  */
 public record FailureDetectorSettings(
@@ -23,8 +23,8 @@ public record FailureDetectorSettings(
     @Nullable Duration quiet,
     Duration takeover,
     Duration flapWindow,
-    Duration holdFirst,
-    Duration holdMost,
+    Duration initialHold,
+    Duration maxHold,
     Duration restartGrace) {
   /** Returns the defaults, with which a short outage replaces no task. */
   public static FailureDetectorSettings defaults() {
@@ -41,6 +41,6 @@ public record FailureDetectorSettings(
 
   FailureDetectorSettings withQuiet(Duration time) {
     return new FailureDetectorSettings(
-        silent, slowInterval, time, takeover, flapWindow, holdFirst, holdMost, restartGrace);
+        silent, slowInterval, time, takeover, flapWindow, initialHold, maxHold, restartGrace);
   }
 }

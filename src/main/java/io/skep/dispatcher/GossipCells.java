@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GossipCells {
   /** The maximum number of workers in one cell. */
-  public static final int SIZE = 32;
+  public static final int MAX_CELL_SIZE = 32;
 
   private static final class Cell {
     final Map<NodeId, Frame.Neighbours> reports = new LinkedHashMap<>();
@@ -35,10 +35,10 @@ public final class GossipCells {
   }
 
   private final Map<Integer, Cell> cells = new HashMap<>();
-  private final Map<NodeId, Integer> reporters = new HashMap<>();
+  private final Map<NodeId, Integer> cellByNode = new HashMap<>();
 
   /** The reports that list unreachable nodes, kept apart because there are few. */
-  private final Map<NodeId, Frame.Neighbours> complaints = new HashMap<>();
+  private final Map<NodeId, Frame.Neighbours> reportsWithMissing = new HashMap<>();
 
   /**
    * Returns the cell of a node. It is derived from the number that the swarm allocated to the node,
@@ -46,7 +46,7 @@ public final class GossipCells {
    */
   public static int of(SwarmView view, NodeId id) {
     Versioned<Node> node = view.nodes().get(id);
-    if (view.nodes().size() <= SIZE
+    if (view.nodes().size() <= MAX_CELL_SIZE
         || node == null
         || NodeRole.MANAGER.is(node.value().spec().role())) {
       return 0;
@@ -54,12 +54,12 @@ public final class GossipCells {
     return view.shared()
         .nodeNumbers()
         .of(id)
-        .map(number -> (number - 1) / SIZE)
-        .orElse(ownCell(id));
+        .map(number -> (number - 1) / MAX_CELL_SIZE)
+        .orElse(overflowCell(id));
   }
 
   /** Whether the report is for the node's current cell and names the node's own IP address. */
-  static boolean fits(SwarmView view, NodeId id, Frame.Neighbours report) {
+  static boolean isValidReport(SwarmView view, NodeId id, Frame.Neighbours report) {
     String host = view.node(id).map(node -> node.value().status().address()).orElse("");
     return report.cell() != 0
         && report.cell() == of(view, id)
@@ -68,40 +68,42 @@ public final class GossipCells {
   }
 
   /** Returns a cell derived from the ID, for a node that has no number because they ran out. */
-  private static int ownCell(NodeId id) {
-    return NodeNumbers.LAST / SIZE + Math.floorMod(id.value().hashCode(), NodeNumbers.LAST);
+  private static int overflowCell(NodeId id) {
+    return NodeNumbers.MAX_NUMBER / MAX_CELL_SIZE
+        + Math.floorMod(id.value().hashCode(), NodeNumbers.MAX_NUMBER);
   }
 
   /** Returns the frame that tells the nodes of a cell their seed. */
-  synchronized Frame.Cell told(int number) {
+  synchronized Frame.Cell cellFrame(int number) {
     Cell cell = cells.get(number);
     Frame.Neighbours seed = cell == null ? null : cell.reports.get(cell.seed);
     return new Frame.Cell(number, seed == null ? null : seed.address());
   }
 
   /** Records a node's report, and returns the nodes that must be sent their seed. */
-  synchronized List<NodeId> heard(NodeId node, Frame.Neighbours report) {
-    Integer former = reporters.get(node);
-    List<NodeId> told =
-        new ArrayList<>(former == null || former == report.cell() ? List.of() : forget(node));
-    Frame.Cell before = told(report.cell());
+  synchronized List<NodeId> recordReport(NodeId node, Frame.Neighbours report) {
+    Integer previousCell = cellByNode.get(node);
+    List<NodeId> toNotify =
+        new ArrayList<>(
+            previousCell == null || previousCell == report.cell() ? List.of() : forget(node));
+    Frame.Cell before = cellFrame(report.cell());
     Cell cell = cells.computeIfAbsent(report.cell(), number -> new Cell());
     boolean first = cell.reports.put(node, report) == null;
-    reporters.put(node, report.cell());
-    complaints.compute(node, (id, last) -> report.missing().isEmpty() ? null : report);
+    cellByNode.put(node, report.cell());
+    reportsWithMissing.compute(node, (id, last) -> report.missing().isEmpty() ? null : report);
     chooseSeed(cell);
-    if (!before.equals(told(report.cell()))) {
-      told.addAll(cell.reports.keySet());
+    if (!before.equals(cellFrame(report.cell()))) {
+      toNotify.addAll(cell.reports.keySet());
     } else if (first) {
-      told.add(node); // The seed may have changed since the node's session began.
+      toNotify.add(node); // The seed may have changed since the node's session began.
     }
-    return told;
+    return toNotify;
   }
 
   /** Drops a node's report, and returns the nodes whose seed has changed as a result. */
   synchronized List<NodeId> forget(NodeId node) {
-    complaints.remove(node);
-    Integer number = reporters.remove(node);
+    reportsWithMissing.remove(node);
+    Integer number = cellByNode.remove(node);
     Cell cell = number == null ? null : cells.get(number);
     if (cell == null) {
       return List.of();
@@ -122,21 +124,21 @@ public final class GossipCells {
    * be dead or behind a firewall, and they would leave their group to join it.
    */
   private static void chooseSeed(Cell cell) {
-    Frame.Neighbours own = cell.reports.get(cell.seed);
-    if (own != null && !own.alone() && !isMissed(cell, cell.seed)) {
+    Frame.Neighbours seedReport = cell.reports.get(cell.seed);
+    if (seedReport != null && !seedReport.alone() && !isReportedMissing(cell, cell.seed)) {
       return;
     }
     Optional<NodeId> better =
         cell.reports.entrySet().stream()
-            .filter(each -> !each.getValue().alone() && !isMissed(cell, each.getKey()))
+            .filter(each -> !each.getValue().alone() && !isReportedMissing(cell, each.getKey()))
             .map(Map.Entry::getKey)
             .findFirst();
-    if (better.isPresent() || own == null) {
+    if (better.isPresent() || seedReport == null) {
       cell.seed = better.or(() -> cell.reports.keySet().stream().findFirst()).orElse(null);
     }
   }
 
-  private static boolean isMissed(Cell cell, @Nullable NodeId node) {
+  private static boolean isReportedMissing(Cell cell, @Nullable NodeId node) {
     return node != null
         && cell.reports.values().stream()
             .anyMatch(each -> !each.alone() && each.missing().contains(node));
@@ -145,15 +147,15 @@ public final class GossipCells {
   /** Drops all reports, as when this manager stops being the leader. */
   synchronized void clear() {
     cells.clear();
-    reporters.clear();
-    complaints.clear();
+    cellByNode.clear();
+    reportsWithMissing.clear();
   }
 
   /** Returns the nodes unreachable in their cell, given those unreachable from this manager. */
-  public synchronized Set<NodeId> missing(SwarmView view, Set<NodeId> own) {
+  public synchronized Set<NodeId> unreachableNodes(SwarmView view, Set<NodeId> unreachableHere) {
     Set<NodeId> missing = new HashSet<>();
-    own.stream().filter(node -> of(view, node) == 0).forEach(missing::add);
-    for (Frame.Neighbours report : complaints.values()) {
+    unreachableHere.stream().filter(node -> of(view, node) == 0).forEach(missing::add);
+    for (Frame.Neighbours report : reportsWithMissing.values()) {
       report.missing().stream()
           .filter(node -> of(view, node) == report.cell())
           .forEach(missing::add);
@@ -163,14 +165,14 @@ public final class GossipCells {
   }
 
   /** Returns the nodes isolated from their cell, given those that this manager reaches. */
-  public synchronized Set<NodeId> apart(SwarmView view, Set<NodeId> reached) {
+  public synchronized Set<NodeId> isolatedNodes(SwarmView view, Set<NodeId> reachableHere) {
     return view.nodes().keySet().stream()
-        .filter(node -> of(view, node) == 0 ? !reached.contains(node) : isAlone(node))
+        .filter(node -> of(view, node) == 0 ? !reachableHere.contains(node) : isAlone(node))
         .collect(Collectors.toSet());
   }
 
   private boolean isAlone(NodeId node) {
-    Cell cell = cells.get(reporters.get(node));
+    Cell cell = cells.get(cellByNode.get(node));
     Frame.Neighbours report = cell == null ? null : cell.reports.get(node);
     return cell != null && report != null && report.alone() && cell.reports.size() > 1;
   }

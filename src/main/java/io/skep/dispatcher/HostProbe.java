@@ -8,10 +8,10 @@ import java.util.function.Predicate;
 /** Probes hosts, to distinguish a failed host from one where only the daemon has failed. */
 public interface HostProbe {
   /** Starts to probe the given nodes at their IP addresses, and no others; does not block. */
-  void ask(Map<NodeId, String> hosts);
+  void probe(Map<NodeId, String> hosts);
 
   /** Whether the node's host has answered a recent probe. */
-  boolean answers(NodeId node);
+  boolean hasAnswered(NodeId node);
 
   /**
    * Returns the probed nodes whose daemon is gone: the probe timed out or was refused.
@@ -19,7 +19,7 @@ public interface HostProbe {
    * @param hasSession nodes for which a refusal does not count, because their gossip port may
    *     differ
    */
-  default Set<NodeId> absent(Predicate<NodeId> hasSession) {
+  default Set<NodeId> nodesWithoutDaemon(Predicate<NodeId> hasSession) {
     return Set.of();
   }
 }

@@ -35,23 +35,23 @@ public final class LogBroker implements TaskLogs {
   private static final String INCOMPLETE =
       "rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be"
           + " retrieved for the following reasons: ";
-  private static final Duration ANSWER = Duration.ofSeconds(5);
+  private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeId self;
   private final TaskLogs local;
   private final LiveView live;
   private final ActorSystem<?> system;
-  private final ActorRef<SessionServer.Message> gate;
+  private final ActorRef<SessionServer.Message> sessionServer;
   private final IdSource ids;
-  private final Executor waiting;
+  private final Executor blockingExecutor;
   private final Duration timeout;
-  private final Map<String, Wanted> open = new ConcurrentHashMap<>();
+  private final Map<String, LogRequest> requests = new ConcurrentHashMap<>();
 
   /**
    * Creates the broker.
    *
    * @param local reads the logs of this node
-   * @param waiting runs what blocks on slow clients; must allow blocking
+   * @param blockingExecutor runs what blocks on slow clients; must allow blocking
    * @param timeout how long a node may take to start sending
    */
   public LogBroker(
@@ -59,17 +59,17 @@ public final class LogBroker implements TaskLogs {
       TaskLogs local,
       LiveView live,
       ActorSystem<?> system,
-      ActorRef<SessionServer.Message> gate,
+      ActorRef<SessionServer.Message> sessionServer,
       IdSource ids,
-      Executor waiting,
+      Executor blockingExecutor,
       Duration timeout) {
     this.self = self;
     this.local = local;
     this.live = live;
     this.system = system;
-    this.gate = gate;
+    this.sessionServer = sessionServer;
     this.ids = ids;
-    this.waiting = waiting;
+    this.blockingExecutor = blockingExecutor;
     this.timeout = timeout;
   }
 
@@ -80,72 +80,75 @@ public final class LogBroker implements TaskLogs {
   }
 
   private AutoCloseable read(TaskId task, LogOptions options, Sink sink) {
-    Optional<NodeId> node = Assignment.node(live.current(), task);
+    Optional<NodeId> node = AssignmentBuilder.node(live.current(), task);
     if (node.isEmpty()) {
-      waiting.execute(() -> sink.end(INCOMPLETE + "task " + task + " has not been scheduled"));
+      blockingExecutor.execute(
+          () -> sink.end(INCOMPLETE + "task " + task + " has not been scheduled"));
       return () -> {};
     }
     return node.get().equals(self)
         ? local.open(task, options, sink)
-        : ask(node.get(), task, options, sink);
+        : requestFromNode(node.get(), task, options, sink);
   }
 
-  private AutoCloseable ask(NodeId node, TaskId task, LogOptions options, Sink sink) {
+  private AutoCloseable requestFromNode(NodeId node, TaskId task, LogOptions options, Sink sink) {
     String id = ids.next();
-    Wanted wanted = new Wanted(node, sink);
-    open.put(id, wanted);
+    LogRequest request = new LogRequest(node, sink);
+    requests.put(id, request);
     if (isDown(node)) {
-      missing(id);
+      failUnavailable(id);
     } else {
-      tell(node, new Frame.Logs(id, task, options, true))
+      send(node, new Frame.Logs(id, task, options, true))
           .whenComplete(
-              (there, why) -> {
-                if (why != null || !there) {
-                  missing(id);
+              (delivered, failure) -> {
+                if (failure != null || !delivered) {
+                  failUnavailable(id);
                 }
               });
-      system.scheduler().scheduleOnce(timeout, () -> giveUp(id, wanted), system.executionContext());
+      system
+          .scheduler()
+          .scheduleOnce(timeout, () -> failIfNotBegun(id, request), system.executionContext());
     }
-    return () -> close(id, wanted);
+    return () -> close(id, request);
   }
 
   private boolean isDown(NodeId node) {
     return live.current().node(node).map(Versioned::value).filter(Node::isDown).isPresent();
   }
 
-  private CompletionStage<Boolean> tell(NodeId node, Frame frame) {
+  private CompletionStage<Boolean> send(NodeId node, Frame frame) {
     return AskPattern.ask(
-        gate,
-        (ActorRef<Boolean> replyTo) -> new SessionServer.Tell(node, frame, replyTo),
-        ANSWER,
+        sessionServer,
+        (ActorRef<Boolean> replyTo) -> new SessionServer.SendFrame(node, frame, replyTo),
+        SEND_TIMEOUT,
         system.scheduler());
   }
 
-  private void giveUp(String id, Wanted wanted) {
-    if (!wanted.begun) {
-      missing(id);
+  private void failIfNotBegun(String id, LogRequest request) {
+    if (!request.begun) {
+      failUnavailable(id);
     }
   }
 
-  private void missing(String id) {
-    Wanted wanted = open.remove(id);
-    if (wanted != null) {
-      end(wanted, "node " + wanted.node + " is not available");
+  private void failUnavailable(String id) {
+    LogRequest request = requests.remove(id);
+    if (request != null) {
+      interrupt(request, "node " + request.node + " is not available");
     }
   }
 
   /** Ends the log on another thread, because the sink may block on its client. */
-  private void end(Wanted wanted, String reason) {
-    waiting.execute(() -> wanted.sink.interrupted(INCOMPLETE + reason));
+  private void interrupt(LogRequest request, String reason) {
+    blockingExecutor.execute(() -> request.sink.interrupted(INCOMPLETE + reason));
   }
 
-  private void close(String id, Wanted wanted) {
-    open.remove(id, wanted);
-    wanted.stop.shutdown();
-    if (wanted.begun) {
+  private void close(String id, LogRequest request) {
+    requests.remove(id, request);
+    request.killSwitch.shutdown();
+    if (request.begun) {
       return;
     }
-    var _ = tell(wanted.node, new Frame.LogsEnd(id));
+    var _ = send(request.node, new Frame.LogsEnd(id));
   }
 
   /**
@@ -157,49 +160,49 @@ public final class LogBroker implements TaskLogs {
    */
   public CompletionStage<Boolean> receive(NodeId peer, String id, Source<ByteString, ?> body) {
     Materializer materializer = Materializer.matFromSystem(system);
-    Wanted wanted = open.get(id);
-    if (wanted == null || !wanted.node.equals(peer) || !wanted.begin()) {
+    LogRequest request = requests.get(id);
+    if (request == null || !request.node.equals(peer) || !request.begin()) {
       body.runWith(org.apache.pekko.stream.javadsl.Sink.cancelled(), materializer);
       return CompletableFuture.failedFuture(
           new IllegalArgumentException("log " + id + ": not requested from node " + peer));
     }
-    LogProtocol.Reader reader = new LogProtocol.Reader(wanted.sink::line);
+    LogProtocol.Reader reader = new LogProtocol.Reader(request.sink::line);
     CompletionStage<Done> all =
-        body.via(wanted.stop.flow())
+        body.via(request.killSwitch.flow())
             .mapAsync(1, bytes -> read(reader, bytes))
             .runWith(org.apache.pekko.stream.javadsl.Sink.ignore(), materializer);
     return all.handle(
-        (done, why) -> {
-          boolean whole = open.remove(id, wanted);
-          if (whole) {
-            finish(wanted, reader);
+        (done, failure) -> {
+          boolean wasOpen = requests.remove(id, request);
+          if (wasOpen) {
+            finish(request, reader);
           }
-          return whole && reader.hasEnded();
+          return wasOpen && reader.hasEnded();
         });
   }
 
   /** Decodes a chunk. Completes when the sink has taken it, which gives the node backpressure. */
   private CompletionStage<Done> read(LogProtocol.Reader reader, ByteString bytes) {
-    return CompletableFuture.runAsync(() -> reader.read(bytes), waiting)
+    return CompletableFuture.runAsync(() -> reader.read(bytes), blockingExecutor)
         .thenApply(read -> Done.getInstance());
   }
 
-  private void finish(Wanted wanted, LogProtocol.Reader reader) {
+  private void finish(LogRequest request, LogProtocol.Reader reader) {
     String error = reader.error();
     if (!reader.hasEnded()) {
-      end(wanted, "node " + wanted.node + " disconnected unexpectedly");
+      interrupt(request, "node " + request.node + " disconnected unexpectedly");
     } else {
-      waiting.execute(() -> wanted.sink.end(error));
+      blockingExecutor.execute(() -> request.sink.end(error));
     }
   }
 
-  private static final class Wanted {
+  private static final class LogRequest {
     final NodeId node;
     final Sink sink;
-    final SharedKillSwitch stop = KillSwitches.shared("log");
+    final SharedKillSwitch killSwitch = KillSwitches.shared("log");
     volatile boolean begun;
 
-    Wanted(NodeId node, Sink sink) {
+    LogRequest(NodeId node, Sink sink) {
       this.node = node;
       this.sink = sink;
     }

@@ -17,37 +17,37 @@ import java.util.stream.Stream;
  * @param owner the latest task to use the container, under whose ID the node knows it
  */
 record LogWindow(TaskId owner, LogOptions options) {
-  static LogWindow of(SwarmView view, TaskId id, LogOptions asked) {
+  static LogWindow of(SwarmView view, TaskId id, LogOptions requested) {
     SlotContainers containers = new SlotContainers(view);
-    TaskId owner = containers.owner(id);
+    TaskId owner = containers.containerOwner(id);
     Optional<Task> task = view.task(id).map(Versioned::value);
     Optional<Instant> begin =
-        task.flatMap(containers::previous)
-            .filter(previous -> containers.owner(previous.id()).equals(owner))
-            .flatMap(previous -> end(previous.task()))
+        task.flatMap(containers::containerDonor)
+            .filter(previous -> containers.containerOwner(previous.id()).equals(owner))
+            .flatMap(previous -> endTime(previous.task()))
             .map(time -> time.plusNanos(1));
-    Optional<Instant> end = task.filter(_ -> !owner.equals(id)).flatMap(LogWindow::end);
+    Optional<Instant> end = task.filter(_ -> !owner.equals(id)).flatMap(LogWindow::endTime);
     if (!owner.equals(id) && end.isEmpty()) {
       // Until the task's end time is known, its lines count as the owner's.
-      return new LogWindow(id, asked);
+      return new LogWindow(id, requested);
     }
     return new LogWindow(
         owner,
         new LogOptions(
-            asked.stdout(),
-            asked.stderr(),
-            asked.follow() && end.isEmpty(),
-            Stream.concat(Stream.ofNullable(asked.since()), begin.stream())
+            requested.stdout(),
+            requested.stderr(),
+            requested.follow() && end.isEmpty(),
+            Stream.concat(Stream.ofNullable(requested.since()), begin.stream())
                 .max(Instant::compareTo)
                 .orElse(null),
-            Stream.concat(Stream.ofNullable(asked.until()), end.stream())
+            Stream.concat(Stream.ofNullable(requested.until()), end.stream())
                 .min(Instant::compareTo)
                 .orElse(null),
-            asked.tail(),
-            asked.details()));
+            requested.tail(),
+            requested.details()));
   }
 
-  private static Optional<Instant> end(Task task) {
+  private static Optional<Instant> endTime(Task task) {
     return Optional.ofNullable(task.status().timestamp()).filter(_ -> task.state().isTerminal());
   }
 }

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NetworkFeed {
   /** The label of services whose tasks see a node's address instead of the client's. */
-  static final String MASQUERADE = "io.skep.mesh.masquerade";
+  static final String MASQUERADE_LABEL = "io.skep.mesh.masquerade";
 
   /** The registered port of VXLAN. */
   private static final int DEFAULT_PORT = 4789;
@@ -76,28 +76,28 @@ public final class NetworkFeed {
 
   /** Returns the complete network state. */
   public static NetworkUpdate all(SwarmView view) {
-    Parts parts = new Parts();
-    view.nodes().keySet().forEach(id -> node(view, id).ifPresent(parts.nodes::add));
+    UpdateBuilder builder = new UpdateBuilder();
+    view.nodes().keySet().forEach(id -> node(view, id).ifPresent(builder.nodes::add));
     view.shared()
         .networks()
         .keySet()
-        .forEach(id -> network(view, id).ifPresent(parts.networks::add));
-    view.services().keySet().forEach(id -> service(view, id).ifPresent(parts.services::add));
-    view.tasks().keySet().forEach(id -> task(view, id).ifPresent(parts.tasks::add));
-    view.shared().networks().keySet().forEach(id -> parts.tasks.addAll(containers(view, id)));
-    return parts.update(view, true);
+        .forEach(id -> network(view, id).ifPresent(builder.networks::add));
+    view.services().keySet().forEach(id -> service(view, id).ifPresent(builder.services::add));
+    view.tasks().keySet().forEach(id -> task(view, id).ifPresent(builder.tasks::add));
+    view.shared().networks().keySet().forEach(id -> builder.tasks.addAll(containers(view, id)));
+    return builder.build(view, true);
   }
 
   /** Returns an update that makes the node drop all network state that it was sent before. */
-  static NetworkUpdate nothing(SwarmView view, NodeId node) {
-    Parts parts = new Parts();
-    node(view, node).ifPresent(parts.nodes::add); // An agent waits until it knows its own node.
-    return parts.update(view, true);
+  static NetworkUpdate reset(SwarmView view, NodeId node) {
+    UpdateBuilder builder = new UpdateBuilder();
+    node(view, node).ifPresent(builder.nodes::add); // An agent waits until it knows its own node.
+    return builder.build(view, true);
   }
 
   /** Returns what these events changed. */
   public static NetworkUpdate changes(SwarmView before, SwarmView after, List<LoggedEvent> events) {
-    Parts parts = new Parts();
+    UpdateBuilder builder = new UpdateBuilder();
     Set<String> seen = new HashSet<>();
     Set<NetworkId> networks = new LinkedHashSet<>();
     Set<ServiceId> services = new LinkedHashSet<>();
@@ -110,10 +110,10 @@ public final class NetworkFeed {
       switch (event.kind()) {
         case NODE -> {
           NodeId node = new NodeId(id);
-          Optional<Peer> was = node(before, node);
-          Optional<Peer> is = node(after, node);
-          parts.add(id, was, is, parts.nodes::add);
-          if (!was.map(Peer::name).equals(is.map(Peer::name))) {
+          Optional<Peer> oldPeer = node(before, node);
+          Optional<Peer> newPeer = node(after, node);
+          builder.add(id, oldPeer, newPeer, builder.nodes::add);
+          if (!oldPeer.map(Peer::name).equals(newPeer.map(Peer::name))) {
             tasks.addAll(after.tasksOn(node)); // Task host names may contain the node's name.
           }
           if (after.node(node).isEmpty()) {
@@ -140,11 +140,11 @@ public final class NetworkFeed {
               .task(new TaskId(id))
               .or(() -> before.task(new TaskId(id)))
               .map(Versioned::value)
-              .filter(task -> ComposeService.is(task.spec()))
+              .filter(task -> ComposeService.hasComposeBehaviour(task.spec()))
               .ifPresent(
                   task -> {
                     services.add(task.serviceId());
-                    tasks.addAll(new SlotAddresses(after).sharers(task));
+                    tasks.addAll(new SlotAddresses(after).tasksSharingAddresses(task));
                   });
         }
         case SWARM -> {
@@ -152,7 +152,7 @@ public final class NetworkFeed {
             tasks.addAll(after.tasks().keySet()); // Task aliases depend on this default.
           }
           if (before.allows(Feature.HOST_MTU) != after.allows(Feature.HOST_MTU)) {
-            after.nodes().keySet().forEach(each -> node(after, each).ifPresent(parts.nodes::add));
+            after.nodes().keySet().forEach(each -> node(after, each).ifPresent(builder.nodes::add));
           }
         }
         case SECRET,
@@ -173,14 +173,17 @@ public final class NetworkFeed {
       }
     }
     for (NetworkId id : networks) {
-      parts.add(id.value(), network(before, id), network(after, id), parts.networks::add);
-      parts.containers(containers(before, id), containers(after, id));
+      builder.add(id.value(), network(before, id), network(after, id), builder.networks::add);
+      builder.containers(containers(before, id), containers(after, id));
     }
     services.forEach(
-        id -> parts.add(id.value(), service(before, id), service(after, id), parts.services::add));
-    tasks.addAll(UnreadyTasks.beside(before, after, tasks));
-    tasks.forEach(id -> parts.add(id.value(), task(before, id), task(after, id), parts.tasks::add));
-    return parts.update(after, false);
+        id ->
+            builder.add(
+                id.value(), service(before, id), service(after, id), builder.services::add));
+    tasks.addAll(UnreadyTasks.affectedBy(before, after, tasks));
+    tasks.forEach(
+        id -> builder.add(id.value(), task(before, id), task(after, id), builder.tasks::add));
+    return builder.build(after, false);
   }
 
   /** The UDP port of overlay networks. */
@@ -190,18 +193,18 @@ public final class NetworkFeed {
     return port == 0 ? DEFAULT_PORT : (int) port;
   }
 
-  private static final class Parts {
+  private static final class UpdateBuilder {
     final List<Peer> nodes = new ArrayList<>();
     final List<OverlayNetwork> networks = new ArrayList<>();
     final List<ServiceEndpoint> services = new ArrayList<>();
     final List<TaskEndpoint> tasks = new ArrayList<>();
     final List<String> removed = new ArrayList<>();
 
-    <T> void add(String id, Optional<T> before, Optional<T> after, Consumer<T> kind) {
+    <T> void add(String id, Optional<T> before, Optional<T> after, Consumer<T> changed) {
       if (before.isPresent() && after.isEmpty()) {
         removed.add(id);
       } else if (!before.equals(after)) {
-        after.ifPresent(kind);
+        after.ifPresent(changed);
       }
     }
 
@@ -216,7 +219,7 @@ public final class NetworkFeed {
       removed.addAll(gone.keySet());
     }
 
-    NetworkUpdate update(SwarmView view, boolean complete) {
+    NetworkUpdate build(SwarmView view, boolean complete) {
       return new NetworkUpdate(
           view.index(), complete, false, port(view), nodes, networks, services, tasks, removed);
     }
@@ -231,25 +234,26 @@ public final class NetworkFeed {
     }
     NodeDescription description = node.description();
     String name = description == null ? null : description.hostname();
-    String own = description == null ? null : description.dataPathAddress();
-    String address = text(own == null ? node.status().address() : own);
+    String dataPathAddress = description == null ? null : description.dataPathAddress();
+    String address = orEmpty(dataPathAddress == null ? node.status().address() : dataPathAddress);
     EngineDescription engine = description == null ? null : description.engine();
     Map<String, String> labels = engine == null ? null : engine.labels();
-    boolean apart = labels != null && labels.containsKey(NodeDescription.APART);
+    boolean disconnected =
+        labels != null && labels.containsKey(NodeDescription.NETWORKS_MISSING_LABEL);
     return Optional.of(
         new Peer(
             id.value(),
-            text(name),
-            plain(address),
+            orEmpty(name),
+            normalize(address),
             number.get(),
-            node.isDown() || apart,
-            text(description == null ? null : description.tunnelKey()),
+            node.isDown() || disconnected,
+            orEmpty(description == null ? null : description.tunnelKey()),
             node.isOutOfReach(),
             view.allows(Feature.HOST_MTU) ? NodeDescription.mtu(description) : 0));
   }
 
   /** Formats an IPv6 address as the kernel does; empty for one that only its own host can use. */
-  private static String plain(String address) {
+  private static String normalize(String address) {
     try {
       return address.contains(":") ? IpBlock.text(IpBlock.first(address + "/128")) : address;
     } catch (IllegalArgumentException e) {
@@ -257,7 +261,7 @@ public final class NetworkFeed {
     }
   }
 
-  private static String text(@Nullable String text) {
+  private static String orEmpty(@Nullable String text) {
     return Objects.requireNonNullElse(text, "");
   }
 
@@ -283,7 +287,7 @@ public final class NetworkFeed {
 
   private static Optional<ServiceEndpoint> service(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
-    if (service == null || Endpoints.needsNothing(service.spec())) {
+    if (service == null || Endpoints.hasNoPortsOrNetworks(service.spec())) {
       return Optional.empty();
     }
     ServiceSpec spec = service.spec();
@@ -291,7 +295,7 @@ public final class NetworkFeed {
     ServiceAddresses addresses = all.of(id).orElse(ServiceAddresses.NONE);
     Map<String, String> vips = new TreeMap<>();
     for (AllocatedAddress vip : addresses.virtualIps()) {
-      if (vip.address() != null && new SlotAddresses(view).balances(id, vip)) {
+      if (vip.address() != null && new SlotAddresses(view).isLoadBalanced(id, vip)) {
         vips.put(vip.network().value(), vip.ip());
       }
     }
@@ -302,7 +306,8 @@ public final class NetworkFeed {
       NetworkId network = Endpoints.idOf(each.target(), view.shared());
       if (network != null && all.of(network).isPresent()) {
         aliases.put(
-            network.value(), TaskNames.ofService(spec, each, vips.containsKey(network.value())));
+            network.value(),
+            TaskNames.serviceAliases(spec, each, vips.containsKey(network.value())));
       }
     }
     List<PortConfig> ports = addresses.ports().stream().filter(Endpoints::isIngress).toList();
@@ -316,13 +321,13 @@ public final class NetworkFeed {
                 vips,
                 aliases,
                 ports,
-                "true".equals(labels.get(MASQUERADE)),
-                publishing(labels)));
+                "true".equals(labels.get(MASQUERADE_LABEL)),
+                publishLabels(labels)));
   }
 
-  private static Map<String, String> publishing(Map<String, String> labels) {
+  private static Map<String, String> publishLabels(Map<String, String> labels) {
     Map<String, String> publishing = new TreeMap<>(labels);
-    publishing.keySet().removeIf(key -> !key.startsWith(ServiceEndpoint.PUBLISH_LABELS));
+    publishing.keySet().removeIf(key -> !key.startsWith(ServiceEndpoint.PUBLISH_LABEL_PREFIX));
     return publishing;
   }
 
@@ -330,7 +335,7 @@ public final class NetworkFeed {
     Task task = view.task(id).map(Versioned::value).orElse(null);
     NodeId node = task == null ? null : task.nodeId();
     List<AllocatedAddress> reachable =
-        task == null ? List.of() : new SlotAddresses(view).reachable(id, task);
+        task == null ? List.of() : new SlotAddresses(view).routedAddresses(id, task);
     if (task == null || node == null || reachable.isEmpty()) {
       return Optional.empty();
     }
@@ -340,11 +345,11 @@ public final class NetworkFeed {
         addresses.put(each.network().value(), each.ip());
       }
     }
-    boolean ready = task.isServing() || UnreadyTasks.standsIn(view, task);
+    boolean ready = task.isServing() || UnreadyTasks.servesAsFallback(view, task);
     return Optional.of(
         new TaskEndpoint(
             id.value(),
-            TaskNames.name(id, task, node),
+            TaskNames.containerName(id, task, node),
             TaskNames.aliases(view, id, task, node),
             task.serviceId().value(),
             node.value(),
@@ -367,7 +372,7 @@ public final class NetworkFeed {
       aliases.addAll(observed.hostnames());
     }
     return new TaskEndpoint(
-        TaskEndpoint.plain(network.value(), container.container()),
+        TaskEndpoint.standaloneId(network.value(), container.container()),
         container.name(),
         List.copyOf(aliases),
         "",

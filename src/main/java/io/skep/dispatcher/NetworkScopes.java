@@ -37,9 +37,9 @@ import org.pcollections.PSet;
  */
 final class NetworkScopes {
   /** The node count up to which each node learns of all other nodes. */
-  static final int SMALL = 256;
+  static final int SMALL_SWARM_SIZE = 256;
 
-  private final int small;
+  private final int smallSwarmSize;
   private long version;
   private int port;
   private PMap<String, Peer> nodes = HashTreePMap.empty();
@@ -48,38 +48,38 @@ final class NetworkScopes {
   private PMap<String, TaskEndpoint> tasks = HashTreePMap.empty();
 
   /** Services and tasks, by network. */
-  private Groups endpoints = Groups.NONE;
+  private IdMultimap endpoints = IdMultimap.EMPTY;
 
   /** The tasks that have an address, by node and network. */
-  private Groups holders = Groups.NONE;
+  private IdMultimap tasksByNodeAndNetwork = IdMultimap.EMPTY;
 
-  private Groups nodesByNetwork = Groups.NONE;
-  private Groups tasksByService = Groups.NONE;
+  private IdMultimap nodesByNetwork = IdMultimap.EMPTY;
+  private IdMultimap tasksByService = IdMultimap.EMPTY;
 
-  private Groups networksByNode = Groups.NONE;
-  private Groups tasksByNode = Groups.NONE;
-  private PSet<String> published = HashTreePSet.empty();
+  private IdMultimap networksByNode = IdMultimap.EMPTY;
+  private IdMultimap tasksByNode = IdMultimap.EMPTY;
+  private PSet<String> publishedServices = HashTreePSet.empty();
 
   /** The tasks with an address in the ingress network, which they keep until they have stopped. */
   private PSet<String> inIngress = HashTreePSet.empty();
 
   /** The tasks behind the routing mesh, by node. */
-  private Groups behindMesh = Groups.NONE;
+  private IdMultimap behindMesh = IdMultimap.EMPTY;
 
-  private NetworkScopes(int small) {
-    this.small = small;
+  private NetworkScopes(int smallSwarmSize) {
+    this.smallSwarmSize = smallSwarmSize;
   }
 
   /** Builds the scopes from the complete state, as returned by {@link NetworkFeed#all}. */
-  static NetworkScopes of(NetworkUpdate all, int small) {
-    return new NetworkScopes(small).with(all);
+  static NetworkScopes of(NetworkUpdate all, int smallSwarmSize) {
+    return new NetworkScopes(smallSwarmSize).with(all);
   }
 
   NetworkScopes with(NetworkUpdate changes) {
-    NetworkScopes next = new NetworkScopes(small);
+    NetworkScopes next = new NetworkScopes(smallSwarmSize);
     next.networksByNode = networksByNode;
     next.tasksByNode = tasksByNode;
-    next.published = published;
+    next.publishedServices = publishedServices;
     next.inIngress = inIngress;
     next.behindMesh = behindMesh;
     next.version = changes.version();
@@ -89,7 +89,7 @@ final class NetworkScopes {
     next.services = services;
     next.tasks = tasks;
     next.endpoints = endpoints;
-    next.holders = holders;
+    next.tasksByNodeAndNetwork = tasksByNodeAndNetwork;
     next.nodesByNetwork = nodesByNetwork;
     next.tasksByService = tasksByService;
     changes.removed().forEach(next::remove);
@@ -107,19 +107,20 @@ final class NetworkScopes {
     services = services.minus(id);
     tasks = tasks.minus(id);
     inIngress = inIngress.minus(id);
-    publish(id, false);
+    setPublished(id, false);
   }
 
   private void put(ServiceEndpoint service) {
     index(service.id(), false);
     services = services.plus(service.id(), service);
     index(service.id(), true);
-    publish(service.id(), !service.ports().isEmpty());
+    setPublished(service.id(), !service.ports().isEmpty());
   }
 
-  private void publish(String service, boolean hasPorts) {
+  private void setPublished(String service, boolean hasPorts) {
     if (hasPorts != isPublished(service)) {
-      published = hasPorts ? published.plus(service) : published.minus(service);
+      publishedServices =
+          hasPorts ? publishedServices.plus(service) : publishedServices.minus(service);
       tasksOf(service).forEach(task -> index(task, true));
     }
   }
@@ -129,7 +130,7 @@ final class NetworkScopes {
     boolean isInIngress = addresses.keySet().removeIf(this::isIngress);
     index(task.id(), false);
     inIngress = isInIngress ? inIngress.plus(task.id()) : inIngress.minus(task.id());
-    tasks = tasks.plus(task.id(), at(task, addresses));
+    tasks = tasks.plus(task.id(), withAddresses(task, addresses));
     index(task.id(), true);
   }
 
@@ -147,7 +148,7 @@ final class NetworkScopes {
       boolean isBehindMesh = inIngress.contains(id) || isPublished(task.service());
       behindMesh = behindMesh.with(task.node(), id, present && isBehindMesh);
       for (String network : task.addresses().keySet()) {
-        holders = holders.with(place(task.node(), network), id, present);
+        tasksByNodeAndNetwork = tasksByNodeAndNetwork.with(key(task.node(), network), id, present);
         boolean isIn = isIn(task.node(), network);
         nodesByNetwork = nodesByNetwork.with(network, task.node(), isIn);
         networksByNode = networksByNode.with(task.node(), network, isIn);
@@ -155,13 +156,13 @@ final class NetworkScopes {
     }
   }
 
-  private static String place(String node, String network) {
+  private static String key(String node, String network) {
     return node + " " + network;
   }
 
   /** Whether a task or standalone container on the node has an address in the network. */
   boolean isIn(String node, String network) {
-    return !holders.of(place(node, network)).isEmpty();
+    return !tasksByNodeAndNetwork.get(key(node, network)).isEmpty();
   }
 
   /** The networks of a service or task; none for any other id. */
@@ -176,7 +177,7 @@ final class NetworkScopes {
 
   /** The ids of the services and tasks in a network. */
   Set<String> endpointsIn(String network) {
-    return endpoints.of(network);
+    return endpoints.get(network);
   }
 
   Set<String> nodes() {
@@ -184,17 +185,17 @@ final class NetworkScopes {
   }
 
   Set<String> nodesIn(String network) {
-    return nodesByNetwork.of(network);
+    return nodesByNetwork.get(network);
   }
 
   /** Whether the swarm is so large that nodes learn of only some other nodes. */
   boolean isLarge() {
-    return nodes.size() > small;
+    return nodes.size() > smallSwarmSize;
   }
 
   /** Whether the node needs all other nodes, and they all need it. */
   boolean isKnownToAll(String node) {
-    return !isLarge() || !behindMesh.of(node).isEmpty();
+    return !isLarge() || !behindMesh.get(node).isEmpty();
   }
 
   /** Returns the nodes that this node needs, which are also the nodes that need it. */
@@ -203,7 +204,7 @@ final class NetworkScopes {
       return nodes();
     }
     Set<String> peers = new HashSet<>(behindMesh.members().keySet());
-    networksByNode.of(node).forEach(network -> peers.addAll(nodesIn(network)));
+    networksByNode.get(node).forEach(network -> peers.addAll(nodesIn(network)));
     peers.add(node);
     return peers;
   }
@@ -215,7 +216,8 @@ final class NetworkScopes {
   /** Returns the network if the node needs it. */
   Optional<OverlayNetwork> networkFor(String node, String id) {
     return Optional.ofNullable(networks.get(id))
-        .filter(network -> !isLarge() || network.ingress() || networksByNode.of(node).contains(id));
+        .filter(
+            network -> !isLarge() || network.ingress() || networksByNode.get(node).contains(id));
   }
 
   /** Returns the peer if the node needs it; empty also if the ID is not that of a node. */
@@ -226,11 +228,11 @@ final class NetworkScopes {
                 node.equals(id)
                     || isKnownToAll(node)
                     || isKnownToAll(id)
-                    || !Collections.disjoint(networksByNode.of(node), networksByNode.of(id)));
+                    || !Collections.disjoint(networksByNode.get(node), networksByNode.get(id)));
   }
 
   Set<String> tasksOf(String service) {
-    return tasksByService.of(service);
+    return tasksByService.get(service);
   }
 
   Optional<TaskEndpoint> task(String id) {
@@ -239,7 +241,7 @@ final class NetworkScopes {
 
   /** Whether a service has ports in the routing mesh. */
   boolean isPublished(String id) {
-    return published.contains(id);
+    return publishedServices.contains(id);
   }
 
   private boolean servesMesh(TaskEndpoint task) {
@@ -253,7 +255,7 @@ final class NetworkScopes {
       return everyNode.get();
     }
     Set<String> audience = new HashSet<>();
-    networksOf(id).forEach(network -> audience.addAll(nodesByNetwork.of(network)));
+    networksOf(id).forEach(network -> audience.addAll(nodesByNetwork.get(network)));
     if (task != null) {
       audience.add(task.node());
     }
@@ -261,11 +263,11 @@ final class NetworkScopes {
   }
 
   /** Returns the complete state that the node needs. */
-  NetworkUpdate all(String node) {
-    Set<String> ids = new HashSet<>(tasksByNode.of(node));
-    networksByNode.of(node).forEach(network -> ids.addAll(endpointsIn(network)));
-    ids.addAll(published);
-    published.forEach(service -> ids.addAll(tasksOf(service)));
+  NetworkUpdate fullUpdate(String node) {
+    Set<String> ids = new HashSet<>(tasksByNode.get(node));
+    networksByNode.get(node).forEach(network -> ids.addAll(endpointsIn(network)));
+    ids.addAll(publishedServices);
+    publishedServices.forEach(service -> ids.addAll(tasksOf(service)));
     return new NetworkUpdate(
         version,
         true,
@@ -284,7 +286,7 @@ final class NetworkScopes {
     if (service == null) {
       return Optional.empty();
     }
-    Map<String, List<String>> aliases = shared(node, service.aliases());
+    Map<String, List<String>> aliases = inNetworksOf(node, service.aliases());
     if (aliases.isEmpty() && service.ports().isEmpty()) {
       return Optional.empty();
     }
@@ -292,7 +294,7 @@ final class NetworkScopes {
         new ServiceEndpoint(
             id,
             service.name(),
-            shared(node, service.virtualIps()),
+            inNetworksOf(node, service.virtualIps()),
             aliases,
             service.ports(),
             service.masquerade(),
@@ -305,9 +307,9 @@ final class NetworkScopes {
     if (task == null || task.node().equals(node)) {
       return Optional.ofNullable(task);
     }
-    Map<String, String> addresses = shared(node, task.addresses());
+    Map<String, String> addresses = inNetworksOf(node, task.addresses());
     if (!addresses.isEmpty()) {
-      return Optional.of(at(task, addresses));
+      return Optional.of(withAddresses(task, addresses));
     }
     return servesMesh(task)
         ? Optional.of(
@@ -315,13 +317,13 @@ final class NetworkScopes {
         : Optional.empty();
   }
 
-  private <T> Map<String, T> shared(String node, Map<String, T> byNetwork) {
+  private <T> Map<String, T> inNetworksOf(String node, Map<String, T> byNetwork) {
     Map<String, T> shared = new TreeMap<>(byNetwork);
     shared.keySet().removeIf(network -> !isIn(node, network));
     return shared;
   }
 
-  private static TaskEndpoint at(TaskEndpoint task, Map<String, String> addresses) {
+  private static TaskEndpoint withAddresses(TaskEndpoint task, Map<String, String> addresses) {
     return new TaskEndpoint(
         task.id(),
         task.name(),

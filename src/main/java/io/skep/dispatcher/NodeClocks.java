@@ -18,59 +18,62 @@ import java.util.concurrent.ConcurrentMap;
  */
 public final class NodeClocks {
   /** Clocks that differ by more than this are reported to the operator. */
-  private static final Duration LIMIT = Duration.ofSeconds(3);
+  private static final Duration MAX_SKEW = Duration.ofSeconds(3);
 
   /** Heartbeats per window; the estimate uses the current window and the previous one. */
-  private static final int SPAN = 8;
+  private static final int WINDOW_SIZE = 8;
 
   /** How many samples must agree for an estimate. */
-  private static final int ENOUGH = 3;
+  private static final int MIN_AGREEING_SAMPLES = 3;
 
   /** Samples agree if they differ by at most this much. */
-  private static final long SAME = 250;
+  private static final long TOLERANCE_MILLIS = 250;
 
-  private final ConcurrentMap<NodeId, Reading> readings = new ConcurrentHashMap<>();
+  private final ConcurrentMap<NodeId, Estimate> estimates = new ConcurrentHashMap<>();
 
   public NodeClocks() {}
 
   /** A clock's highest offset in milliseconds, in the current and the previous window. */
-  private record Reading(long best, long before, int heard, int agreed) {
-    static final Reading NONE = new Reading(Long.MIN_VALUE, Long.MIN_VALUE, 0, 0);
+  private record Estimate(long currentMax, long previousMax, int samples, int agreed) {
+    static final Estimate NONE = new Estimate(Long.MIN_VALUE, Long.MIN_VALUE, 0, 0);
 
-    Reading with(long ahead) {
-      long known = Math.max(best, before);
-      int agreeing = ahead - SAME > known ? 1 : agreed + (ahead + SAME < known ? 0 : 1);
-      return heard % SPAN == 0
-          ? new Reading(ahead, best, heard + 1, agreeing)
-          : new Reading(Math.max(best, ahead), before, heard + 1, agreeing);
+    Estimate with(long ahead) {
+      long known = Math.max(currentMax, previousMax);
+      int agreeing =
+          ahead - TOLERANCE_MILLIS > known
+              ? 1
+              : agreed + (ahead + TOLERANCE_MILLIS < known ? 0 : 1);
+      return samples % WINDOW_SIZE == 0
+          ? new Estimate(ahead, currentMax, samples + 1, agreeing)
+          : new Estimate(Math.max(currentMax, ahead), previousMax, samples + 1, agreeing);
     }
 
-    Duration ahead() {
-      return Duration.ofMillis(Math.max(best, before));
+    Duration offsets() {
+      return Duration.ofMillis(Math.max(currentMax, previousMax));
     }
   }
 
   /** Adds one sample: {@code sentAt} is by the node's clock, {@code receivedAt} by ours. */
-  void heard(NodeId node, Instant there, Instant here) {
-    long ahead = Duration.between(here, there).toMillis();
-    readings.merge(node, Reading.NONE.with(ahead), (old, first) -> old.with(ahead));
+  void addSample(NodeId node, Instant sentAt, Instant receivedAt) {
+    long ahead = Duration.between(receivedAt, sentAt).toMillis();
+    estimates.merge(node, Estimate.NONE.with(ahead), (old, first) -> old.with(ahead));
   }
 
   void forget(NodeId node) {
-    readings.remove(node);
+    estimates.remove(node);
   }
 
   public void clear() {
-    readings.clear();
+    estimates.clear();
   }
 
   /** Returns how far each node's clock is ahead of this manager's; negative if it is behind. */
-  public Map<NodeId, Duration> ahead() {
+  public Map<NodeId, Duration> offsets() {
     Map<NodeId, Duration> ahead = new HashMap<>();
-    readings.forEach(
-        (node, reading) -> {
-          if (reading.agreed() >= ENOUGH) {
-            ahead.put(node, reading.ahead());
+    estimates.forEach(
+        (node, estimate) -> {
+          if (estimate.agreed() >= MIN_AGREEING_SAMPLES) {
+            ahead.put(node, estimate.offsets());
           }
         });
     return ahead;
@@ -80,18 +83,18 @@ public final class NodeClocks {
    * Returns the clocks that differ from the median by more than three seconds, and how far they are
    * ahead of it. Of two medians, the one closer to this manager's clock counts.
    */
-  public Map<NodeId, Duration> apart() {
-    Map<NodeId, Duration> ahead = ahead();
-    Duration right = median(ahead.values().stream().sorted().toList());
-    Map<NodeId, Duration> apart = new HashMap<>();
+  public Map<NodeId, Duration> skewedClocks() {
+    Map<NodeId, Duration> ahead = offsets();
+    Duration median = median(ahead.values().stream().sorted().toList());
+    Map<NodeId, Duration> skewed = new HashMap<>();
     ahead.forEach(
-        (node, by) -> {
-          Duration off = by.minus(right);
-          if (off.abs().compareTo(LIMIT) > 0) {
-            apart.put(node, off);
+        (node, offset) -> {
+          Duration skew = offset.minus(median);
+          if (skew.abs().compareTo(MAX_SKEW) > 0) {
+            skewed.put(node, skew);
           }
         });
-    return apart;
+    return skewed;
   }
 
   private static Duration median(List<Duration> sorted) {

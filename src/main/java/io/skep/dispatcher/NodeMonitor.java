@@ -45,19 +45,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeMonitor {
 
-  private static final String HELD = "went down ";
+  private static final String FLAPPING_PREFIX = "went down ";
 
   private final Commands commands;
   private final InstantSource clock;
   private final IdSource ids;
   private final LongSupplier nanos;
-  private final BiConsumer<Asked, CompletionStage<CommandResult>> asked;
+  private final BiConsumer<SentCommand, CompletionStage<CommandResult>> onSent;
   private final FailureDetector failureDetector;
-  private final ConditionDamper damper;
+  private final ConditionDebouncer debouncer;
   private final Set<NodeId> leaving = new HashSet<>();
   private final Set<NodeId> stopping = new HashSet<>();
 
-  record Asked(NodeId node, NodeCommand command) {}
+  record SentCommand(NodeId node, NodeCommand command) {}
 
   /** Creates the monitor; {@code onSent} receives each command with its pending result. */
   NodeMonitor(
@@ -66,13 +66,13 @@ final class NodeMonitor {
       IdSource ids,
       LongSupplier nanos,
       FailureDetectorSettings settings,
-      BiConsumer<Asked, CompletionStage<CommandResult>> asked) {
+      BiConsumer<SentCommand, CompletionStage<CommandResult>> onSent) {
     this.commands = commands;
     this.clock = clock;
     this.ids = ids;
     this.nanos = nanos;
-    this.asked = asked;
-    this.damper = new ConditionDamper(settings);
+    this.onSent = onSent;
+    this.debouncer = new ConditionDebouncer(settings);
     this.failureDetector = new FailureDetector(settings, nanos.getAsLong());
   }
 
@@ -89,12 +89,12 @@ final class NodeMonitor {
               }
               node.value()
                   .condition(NodeCondition.Type.DUPLICATE_IDENTITY)
-                  .ifPresent(condition -> observed(id, condition));
+                  .ifPresent(condition -> onConditionObserved(id, condition));
             });
   }
 
   /** Starts to watch nodes that join, and stops watching nodes that are removed. */
-  void follow(LoggedEvent event) {
+  void onEvent(LoggedEvent event) {
     switch (event.recorded().event()) {
       case NodeEvent.NodeJoined joined ->
           failureDetector.expect(new NodeId(event.id()), nanos.getAsLong());
@@ -107,7 +107,7 @@ final class NodeMonitor {
 
   private void forget(NodeId node) {
     failureDetector.forget(node);
-    damper.forget(node);
+    debouncer.forget(node);
     leaving.remove(node);
     stopping.remove(node);
   }
@@ -116,43 +116,44 @@ final class NodeMonitor {
    * Handles a registration, which clears a pending stop or leave. A node that is still leaving
    * reports that again after it has registered.
    */
-  void registered(SwarmView view, NodeId node, NodeDescription description) {
+  void onRegistered(SwarmView view, NodeId node, NodeDescription description) {
     leaving.remove(node);
     stopping.remove(node);
-    described(node, "register", description);
-    heard(view, node, "register");
+    onDescribed(node, "register", description);
+    onSignOfLife(view, node, "register");
   }
 
-  void described(NodeId node, String why, NodeDescription description) {
-    ask(node, Principal.node(node), why, new DescribeNode(description));
+  void onDescribed(NodeId node, String cause, NodeDescription description) {
+    send(node, Principal.node(node), cause, new DescribeNode(description));
   }
 
   /**
    * Handles a sign of life. The node becomes ready if it was not, unless it is flapping and must
    * stay up for a while first.
    */
-  void heard(SwarmView view, NodeId node, String why) {
+  void onSignOfLife(SwarmView view, NodeId node, String cause) {
     if (stopping.contains(node)) {
       return; // sent before the daemon began to stop, but received later
     }
     long now = nanos.getAsLong();
-    failureDetector.heard(node, now);
+    failureDetector.recordMessage(node, now);
     Node known = view.node(node).map(Versioned::value).orElse(null);
     if (known == null || known.isReady() || leaving.contains(node)) {
       return;
     }
     // Only a node that was down is held back. Any other still has its tasks, and would lose them.
-    Duration hold = known.isDown() ? failureDetector.hold(node, now) : Duration.ZERO;
+    Duration hold = known.isDown() ? failureDetector.remainingHold(node, now) : Duration.ZERO;
     if (hold.isZero()) {
-      failureDetector.release(node);
-      status(node, Principal.node(node), why, NodeState.READY, null);
-    } else if (!isHeld(known)) {
-      status(node, Principal.system("dispatcher"), why, NodeState.DOWN, words(node, hold));
+      failureDetector.endHold(node);
+      setStatus(node, Principal.node(node), cause, NodeState.READY, null);
+    } else if (!isHeldForFlapping(known)) {
+      setStatus(
+          node, Principal.system("dispatcher"), cause, NodeState.DOWN, flappingMessage(node, hold));
     }
   }
 
   /** Handles the conditions that a node reports with each heartbeat. */
-  void reported(SwarmView view, NodeId id, List<NodeCondition> conditions) {
+  void onConditionsReported(SwarmView view, NodeId id, List<NodeCondition> conditions) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     if (node == null || !view.allows(Feature.NODE_CONDITIONS)) {
       return;
@@ -162,59 +163,61 @@ final class NodeMonitor {
             .limit(NodeCondition.MAX_PER_NODE)
             .map(NodeCondition::sanitized)
             .toList();
-    damper
+    debouncer
         .report(id, node, all, nanos.getAsLong())
-        .ifPresent(next -> ask(id, Principal.node(id), "conditions", new SetNodeConditions(next)));
+        .ifPresent(next -> send(id, Principal.node(id), "conditions", new SetNodeConditions(next)));
   }
 
   /** Handles a condition that the leader detects itself, such as a duplicate identity. */
-  void observed(NodeId id, NodeCondition condition) {
-    damper.observe(id, condition, nanos.getAsLong());
+  void onConditionObserved(NodeId id, NodeCondition condition) {
+    debouncer.observe(id, condition, nanos.getAsLong());
   }
 
-  private String words(NodeId node, Duration hold) {
-    return HELD
-        + failureDetector.timesFallen(node, nanos.getAsLong())
+  private String flappingMessage(NodeId node, Duration hold) {
+    return FLAPPING_PREFIX
+        + failureDetector.recentFailureCount(node, nanos.getAsLong())
         + " times of late: ready again if it stays for "
         + Math.max(1, hold.toSeconds())
         + " s";
   }
 
-  private static boolean isHeld(Node node) {
+  private static boolean isHeldForFlapping(Node node) {
     String message = node.status().message();
-    return node.isDown() && message != null && message.startsWith(HELD);
+    return node.isDown() && message != null && message.startsWith(FLAPPING_PREFIX);
   }
 
   /**
    * Handles a node that is stopping its tasks to leave the swarm. It gets no new tasks, and its
    * tasks are replaced as they stop. It is still watched, because it may fail before it is done.
    */
-  void leaving(NodeId node) {
+  void onLeaving(NodeId node) {
     if (leaving.add(node)) {
-      Principal itself = Principal.node(node);
-      status(node, itself, "leaving", NodeState.DISCONNECTED, "node is leaving the swarm");
+      Principal principal = Principal.node(node);
+      setStatus(node, principal, "leaving", NodeState.DISCONNECTED, "node is leaving the swarm");
     }
   }
 
   /** Handles a daemon that stops and will return: its tasks keep running, but it gets no more. */
-  void stopping(SwarmView view, NodeId node) {
+  void onStopping(SwarmView view, NodeId node) {
     if (!leaving.contains(node) && stopping.add(node)) {
-      failureDetector.stopping(node, nanos.getAsLong());
+      failureDetector.recordStopping(node, nanos.getAsLong());
       boolean isPromoted =
           view.node(node)
               .map(Versioned::value)
               .filter(it -> NodeRole.MANAGER.is(it.spec().role()) && it.managerStatus() == null)
               .isPresent();
       String message =
-          isPromoted ? NodeStatus.PROMOTED : "its daemon was stopped; " + NodeStatus.KEPT;
-      status(node, Principal.node(node), "stopping", NodeState.UNKNOWN, message);
+          isPromoted
+              ? NodeStatus.PROMOTED
+              : "its daemon was stopped; " + NodeStatus.TASKS_KEPT_SUFFIX;
+      setStatus(node, Principal.node(node), "stopping", NodeState.UNKNOWN, message);
     }
   }
 
   /** Returns the silent nodes whose hosts should be probed, with their addresses. */
-  Map<NodeId, String> silent(SwarmView view) {
+  Map<NodeId, String> hostsToProbe(SwarmView view) {
     Map<NodeId, String> silent = new HashMap<>();
-    for (NodeId node : failureDetector.silent(nanos.getAsLong())) {
+    for (NodeId node : failureDetector.nodesToProbe(nanos.getAsLong())) {
       view.node(node)
           .map(entry -> entry.value().status().address())
           .ifPresent(address -> silent.put(node, address));
@@ -222,47 +225,47 @@ final class NodeMonitor {
     return silent;
   }
 
-  Duration calm() {
-    return failureDetector.calm(nanos.getAsLong());
+  Duration timeUntilNextCheck() {
+    return failureDetector.timeUntilNextCheck(nanos.getAsLong());
   }
 
   /** Handles a node that has left the swarm and runs no tasks any more. */
-  void left(NodeId node) {
+  void onLeft(NodeId node) {
     forget(node);
-    status(node, Principal.node(node), "leave", NodeState.DOWN, NodeStatus.LEFT);
+    setStatus(node, Principal.node(node), "leave", NodeState.DOWN, NodeStatus.LEFT);
   }
 
   /** Records which nodes have become silent, have lost only their daemon, or are down. */
-  void look(SwarmView view, LifeSigns signs) {
-    failureDetector.pace(Frame.Pace.of(view.nodes().size()));
+  void check(SwarmView view, LifeSigns signs) {
+    failureDetector.setPace(Frame.Pace.of(view.nodes().size()));
     Predicate<NodeId> mayReturn = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
-    LifeSigns counted =
+    LifeSigns adjusted =
         new LifeSigns(signs.unreachable(), signs.hostAnswers(), mayReturn, signs.rebooted());
-    for (FailureDetector.Fall fall :
-        failureDetector.look(nanos.getAsLong(), counted, period(view))) {
-      Node node = view.node(fall.node()).map(Versioned::value).orElse(null);
-      boolean down = fall.step() == FailureDetector.Step.DOWN;
+    for (FailureDetector.Transition transition :
+        failureDetector.check(nanos.getAsLong(), adjusted, heartbeatPeriod(view))) {
+      Node node = view.node(transition.node()).map(Versioned::value).orElse(null);
+      boolean down = transition.stage() == FailureDetector.Stage.DOWN;
       if (node != null && (down || !(node.isDown() || node.isLeaving()))) {
-        status(
-            fall.node(),
+        setStatus(
+            transition.node(),
             Principal.system("dispatcher"),
             "silence",
             down ? NodeState.DOWN : NodeState.UNKNOWN,
-            fall.step() == FailureDetector.Step.AWAY
-                ? fall.why() + "; " + NodeStatus.KEPT
-                : fall.why());
+            transition.stage() == FailureDetector.Stage.AWAY
+                ? transition.reason() + "; " + NodeStatus.TASKS_KEPT_SUFFIX
+                : transition.reason());
       }
     }
   }
 
   /** Watches a node again if its failure could not be stored, so that it is reported again. */
-  void notStored(Asked what) {
-    if (what.command() instanceof SetNodeStatus set && !NodeState.READY.is(set.status().state())) {
-      failureDetector.expect(what.node(), nanos.getAsLong());
+  void onNotStored(SentCommand sent) {
+    if (sent.command() instanceof SetNodeStatus set && !NodeState.READY.is(set.status().state())) {
+      failureDetector.expect(sent.node(), nanos.getAsLong());
     }
   }
 
-  private static Duration period(SwarmView view) {
+  private static Duration heartbeatPeriod(SwarmView view) {
     Versioned<Cluster> cluster = view.cluster();
     DispatcherConfig config = cluster == null ? null : cluster.value().spec().dispatcher();
     return config == null || config.heartbeatPeriod() <= 0
@@ -270,13 +273,13 @@ final class NodeMonitor {
         : Duration.ofNanos(config.heartbeatPeriod());
   }
 
-  private void status(
-      NodeId node, Principal principal, String why, NodeState state, @Nullable String message) {
-    ask(node, principal, why, new SetNodeStatus(new NodeStatus(state, message, null)));
+  private void setStatus(
+      NodeId node, Principal principal, String cause, NodeState state, @Nullable String message) {
+    send(node, principal, cause, new SetNodeStatus(new NodeStatus(state, message, null)));
   }
 
-  private void ask(NodeId node, Principal principal, String why, NodeCommand command) {
-    Meta meta = new Meta(clock.instant(), principal, Cause.command(ids.next(), why));
-    asked.accept(new Asked(node, command), commands.node(node, command, meta));
+  private void send(NodeId node, Principal principal, String cause, NodeCommand command) {
+    Meta meta = new Meta(clock.instant(), principal, Cause.command(ids.next(), cause));
+    onSent.accept(new SentCommand(node, command), commands.node(node, command, meta));
   }
 }

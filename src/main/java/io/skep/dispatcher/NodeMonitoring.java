@@ -24,7 +24,7 @@ public record NodeMonitoring(
     LongSupplier nanos,
     NodeClocks clocks) {
   /** Returns the production setup: gossip, TCP probes of hosts, and UDP probes of tasks. */
-  public static NodeMonitoring gossip(
+  public static NodeMonitoring withGossip(
       Supplier<Set<NodeId>> unreachable, FailureDetectorSettings settings, NodeClocks clocks) {
     return new NodeMonitoring(
         unreachable,

@@ -21,19 +21,20 @@ final class OverlapWarnings {
   private OverlapWarnings() {}
 
   static void log(SwarmView before, SwarmView after, List<LoggedEvent> events) {
-    after(before, after, events).forEach(LOG::warn);
+    warnings(before, after, events).forEach(LOG::warn);
   }
 
   /** Returns a warning for each new network, or node with new routes, that causes overlaps. */
-  static List<String> after(SwarmView before, SwarmView after, List<LoggedEvent> events) {
+  static List<String> warnings(SwarmView before, SwarmView after, List<LoggedEvent> events) {
     return events.stream()
-        .map(event -> SubnetOverlap.summary(caused(before, after, event)))
+        .map(event -> SubnetOverlap.summary(newOverlaps(before, after, event)))
         .filter(warning -> !warning.isEmpty())
         .distinct()
         .toList();
   }
 
-  private static List<SubnetOverlap> caused(SwarmView before, SwarmView after, LoggedEvent event) {
+  private static List<SubnetOverlap> newOverlaps(
+      SwarmView before, SwarmView after, LoggedEvent event) {
     return switch (event.recorded().event()) {
       case NetworkCreated _ -> SubnetOverlap.of(after, new NetworkId(event.id()));
       case NodeJoined _, NodeDescribed _ -> {

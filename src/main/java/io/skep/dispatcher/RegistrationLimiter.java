@@ -8,35 +8,35 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Limits how many agents register at a time, in order of arrival. Not thread-safe. */
 final class RegistrationLimiter {
-  private final int most;
+  private final int maxConcurrent;
   private final Set<ActorRef<AgentMessage>> waiting = new LinkedHashSet<>();
-  private final Set<ActorRef<AgentMessage>> underWay = new LinkedHashSet<>();
+  private final Set<ActorRef<AgentMessage>> inProgress = new LinkedHashSet<>();
 
-  RegistrationLimiter(int most) {
-    this.most = most;
+  RegistrationLimiter(int maxConcurrent) {
+    this.maxConcurrent = maxConcurrent;
   }
 
-  void ask(ActorRef<AgentMessage> session) {
+  void enqueue(ActorRef<AgentMessage> session) {
     waiting.add(session);
   }
 
   /** Removes a session that has registered, or has ended. */
-  void done(ActorRef<AgentMessage> session) {
+  void remove(ActorRef<AgentMessage> session) {
     waiting.remove(session);
-    underWay.remove(session);
+    inProgress.remove(session);
   }
 
   void clear() {
     waiting.clear();
-    underWay.clear();
+    inProgress.clear();
   }
 
   /** Admits waiting sessions up to the limit. */
   void admit(Consumer<ActorRef<AgentMessage>> admitted) {
-    while (underWay.size() < most && !waiting.isEmpty()) {
+    while (inProgress.size() < maxConcurrent && !waiting.isEmpty()) {
       ActorRef<AgentMessage> next = waiting.iterator().next();
       waiting.remove(next);
-      underWay.add(next);
+      inProgress.add(next);
       admitted.accept(next);
     }
   }

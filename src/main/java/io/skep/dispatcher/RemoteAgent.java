@@ -9,8 +9,8 @@ import io.skep.dispatcher.SessionEvent.Tick;
 import io.skep.dispatcher.SessionEvent.Wire;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentMessage;
-import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
+import io.skep.protocol.AgentMessage.RegisterAgain;
 import io.skep.protocol.AgentMessage.ReportsStored;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
@@ -43,14 +43,14 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAgent.class);
 
   /** How many requests may await an answer; beyond that, the oldest is dropped. */
-  private static final int MOST_ASKED = 100;
+  private static final int MAX_PENDING_REQUESTS = 100;
 
   private final NodeId node;
   private final FrameStream.Out out;
-  private final ActorRef<SessionServer.Message> gate;
+  private final ActorRef<SessionServer.Message> sessionServer;
   private final TimerScheduler<AgentMessage> timers;
   private final SessionSettings settings;
-  private Frame.@Nullable Register asking;
+  private Frame.@Nullable Register pendingRegistration;
 
   /** The factor by which a large swarm slows heartbeats and lengthens their timeouts. */
   private Frame.Pace pace = Frame.Pace.NORMAL;
@@ -58,37 +58,38 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   /** The time between two heartbeats that the agent expects. */
   private Duration interval;
 
-  private long spokeAt;
+  private long lastSentNanos;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
-  private final TreeMap<Long, ActorRef<? super DispatcherMessage.Answer>> asked = new TreeMap<>();
+  private final TreeMap<Long, ActorRef<? super DispatcherMessage.Answer>> pendingRequests =
+      new TreeMap<>();
 
   private RemoteAgent(
       ActorContext<AgentMessage> context,
       TimerScheduler<AgentMessage> timers,
       NodeId node,
       FrameStream.Out out,
-      ActorRef<SessionServer.Message> gate,
+      ActorRef<SessionServer.Message> sessionServer,
       SessionSettings settings) {
     super(context);
     this.node = node;
     this.out = out;
-    this.gate = gate;
+    this.sessionServer = sessionServer;
     this.timers = timers;
     this.settings = settings;
     this.interval = settings.heartbeat();
-    spoke();
-    heard();
+    resetHeartbeatTimer();
+    resetSilenceTimer();
   }
 
   static Behavior<AgentMessage> create(
       NodeId node,
       FrameStream.Out out,
-      ActorRef<SessionServer.Message> gate,
+      ActorRef<SessionServer.Message> sessionServer,
       SessionSettings settings) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new RemoteAgent(context, timers, node, out, gate, settings)));
+                timers -> new RemoteAgent(context, timers, node, out, sessionServer, settings)));
   }
 
   @Override
@@ -96,15 +97,15 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return newReceiveBuilder()
         .onMessage(Wire.class, wire -> onWire(wire.event()))
         .onMessage(Assignments.class, this::onAssignments)
-        .onMessage(AgentMessage.Networks.class, it -> sendAll(FrameCodec.parts(it.update())))
+        .onMessage(AgentMessage.Networks.class, it -> sendAll(FrameCodec.split(it.update())))
         .onMessage(AgentMessage.Ask.class, this::onAsk)
         .onMessage(ReportsStored.class, stored -> send(new Frame.Stored(stored.batch())))
-        .onMessage(Again.class, again -> onReregister())
+        .onMessage(RegisterAgain.class, again -> onReregister())
         .onMessage(Admitted.class, this::onAdmitted)
         .onMessage(Reregister.class, again -> onReregister())
         .onMessage(Suspend.class, suspend -> onSuspend())
-        .onMessage(Send.class, word -> onSend(word.frame()))
-        .onMessage(End.class, end -> end(end.why()))
+        .onMessage(Send.class, message -> onSend(message.frame()))
+        .onMessage(End.class, end -> end(end.reason()))
         .onMessage(Tick.class, this::onTick)
         .onSignal(PostStop.class, signal -> closed())
         .build();
@@ -124,49 +125,49 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onFrame(Frame frame) {
-    heard();
+    resetSilenceTimer();
     return switch (frame) {
       case Frame.Register register -> onRegister(register);
       case Frame.Describe describe ->
-          pass(new DispatcherMessage.Describe(node, describe.description()));
+          forward(new DispatcherMessage.Describe(node, describe.description()));
       case Frame.Heartbeat heartbeat -> onHeartbeat(heartbeat);
       case Frame.Reports reports ->
-          pass(
+          forward(
               new DispatcherMessage.Reports(
                   node, reports.batch(), reports.reports(), getContext().getSelf()));
       case Frame.Leave leave ->
-          pass(
+          forward(
               leave.stopping()
                   ? new DispatcherMessage.Leaving(node)
                   : new DispatcherMessage.Leave(node));
       case Frame.NetworksApplied applied ->
-          pass(
+          forward(
               new DispatcherMessage.NetworksApplied(
                   node, applied.version(), applied.repairs(), getContext().getSelf()));
       case Frame.Answer answer -> onAnswer(answer);
       case Frame.Pace confirmed -> onPace(confirmed);
       case Frame.Neighbours neighbours -> onNeighbours(neighbours);
-      case Frame.Stop stop -> pass(new DispatcherMessage.Stopping(node));
-      case Frame.Assign f -> notTheirs(f);
-      case Frame.Networks f -> notTheirs(f);
-      case Frame.Stored f -> notTheirs(f);
-      case Frame.Again f -> notTheirs(f);
-      case Frame.Managers f -> notTheirs(f);
-      case Frame.Cell f -> notTheirs(f);
-      case Frame.StandBy f -> notTheirs(f);
-      case Frame.Role f -> notTheirs(f);
-      case Frame.Clocks f -> notTheirs(f);
-      case Frame.Logs f -> notTheirs(f);
-      case Frame.LogsEnd f -> notTheirs(f);
-      case Frame.Tunnel f -> notTheirs(f);
-      case Frame.Ask f -> notTheirs(f);
+      case Frame.Stop stop -> forward(new DispatcherMessage.Stopping(node));
+      case Frame.Assign f -> ignoreManagerFrame(f);
+      case Frame.Networks f -> ignoreManagerFrame(f);
+      case Frame.Stored f -> ignoreManagerFrame(f);
+      case Frame.Again f -> ignoreManagerFrame(f);
+      case Frame.Managers f -> ignoreManagerFrame(f);
+      case Frame.Cell f -> ignoreManagerFrame(f);
+      case Frame.StandBy f -> ignoreManagerFrame(f);
+      case Frame.Role f -> ignoreManagerFrame(f);
+      case Frame.Clocks f -> ignoreManagerFrame(f);
+      case Frame.Logs f -> ignoreManagerFrame(f);
+      case Frame.LogsEnd f -> ignoreManagerFrame(f);
+      case Frame.Tunnel f -> ignoreManagerFrame(f);
+      case Frame.Ask f -> ignoreManagerFrame(f);
     };
   }
 
   private Behavior<AgentMessage> onSend(Frame frame) {
     if (frame instanceof Frame.Pace next) {
       pace = next;
-      heard();
+      resetSilenceTimer();
     }
     return send(frame);
   }
@@ -174,50 +175,51 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   /** Replies immediately, so that each side wakes up once for both heartbeats. */
   private Behavior<AgentMessage> onHeartbeat(Frame.Heartbeat heartbeat) {
     if (heartbeat.well()) {
-      pass(
+      forward(
           new DispatcherMessage.Heartbeat(
               node, getContext().getSelf(), heartbeat.at(), heartbeat.conditions()));
     } else if (!heartbeat.conditions().isEmpty()) {
-      gate.tell(new SessionServer.Unwell(node, getContext().getSelf(), heartbeat.conditions()));
+      sessionServer.tell(
+          new SessionServer.Unwell(node, getContext().getSelf(), heartbeat.conditions()));
     }
-    boolean due = System.nanoTime() - spokeAt >= interval.toNanos() / 4;
+    boolean due = System.nanoTime() - lastSentNanos >= interval.toNanos() / 4;
     return due ? send(new Frame.Heartbeat(true)) : this;
   }
 
   private Behavior<AgentMessage> onPace(Frame.Pace confirmed) {
-    interval = confirmed.times(settings.heartbeat());
-    spoke();
+    interval = confirmed.scale(settings.heartbeat());
+    resetHeartbeatTimer();
     return this;
   }
 
   /** Restarts the timer that sends a heartbeat if the agent's own is late or missing. */
-  private void spoke() {
-    spokeAt = System.nanoTime();
+  private void resetHeartbeatTimer() {
+    lastSentNanos = System.nanoTime();
     timers.startSingleTimer(Tick.HEARTBEAT, interval.plus(interval.dividedBy(4)));
   }
 
   private Behavior<AgentMessage> onNeighbours(Frame.Neighbours neighbours) {
-    gate.tell(new SessionServer.Seen(node, neighbours));
+    sessionServer.tell(new SessionServer.GossipReport(node, neighbours));
     return this;
   }
 
   private Behavior<AgentMessage> onAsk(AgentMessage.Ask ask) {
-    asked.put(ask.id(), ask.replyTo());
-    if (asked.size() > MOST_ASKED) {
-      asked.pollFirstEntry(); // Older agents never answer.
+    pendingRequests.put(ask.id(), ask.replyTo());
+    if (pendingRequests.size() > MAX_PENDING_REQUESTS) {
+      pendingRequests.pollFirstEntry(); // Older agents never answer.
     }
     return send(new Frame.Ask(ask.id(), ask.question()));
   }
 
   private Behavior<AgentMessage> onAnswer(Frame.Answer answer) {
-    ActorRef<? super DispatcherMessage.Answer> replyTo = asked.remove(answer.id());
+    ActorRef<? super DispatcherMessage.Answer> replyTo = pendingRequests.remove(answer.id());
     if (replyTo != null) {
       replyTo.tell(new DispatcherMessage.Answer(answer.id(), answer.answer()));
     }
     return this;
   }
 
-  private Behavior<AgentMessage> notTheirs(Frame frame) {
+  private Behavior<AgentMessage> ignoreManagerFrame(Frame frame) {
     LOG.warn("node {} sent {}, which only managers send", node, frame.getClass());
     return this;
   }
@@ -227,24 +229,24 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
       LOG.warn("node {} claims to be node {}", node, register.node());
       return end("the agent claims to be another node");
     }
-    asking = register;
-    gate.tell(new SessionServer.Admit(node, getContext().getSelf()));
+    pendingRegistration = register;
+    sessionServer.tell(new SessionServer.Admit(node, getContext().getSelf()));
     return this;
   }
 
   private Behavior<AgentMessage> onAdmitted(Admitted admitted) {
     dispatcher = admitted.dispatcher();
-    Frame.Register register = asking;
+    Frame.Register register = pendingRegistration;
     if (register != null) {
-      asking = null;
-      pass(
+      pendingRegistration = null;
+      forward(
           new DispatcherMessage.Register(
               node, register.description(), register.lacking(), getContext().getSelf()));
     }
     return this;
   }
 
-  private Behavior<AgentMessage> pass(DispatcherMessage message) {
+  private Behavior<AgentMessage> forward(DispatcherMessage message) {
     ActorRef<DispatcherMessage> to = dispatcher;
     if (to != null) {
       to.tell(message);
@@ -259,15 +261,15 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
 
   private Behavior<AgentMessage> onSuspend() {
     dispatcher = null;
-    asking = null;
+    pendingRegistration = null;
     return this;
   }
 
-  private Behavior<AgentMessage> onAssignments(Assignments order) {
-    if (order.complete()) {
-      gate.tell(new SessionServer.Settled(getContext().getSelf()));
+  private Behavior<AgentMessage> onAssignments(Assignments assignments) {
+    if (assignments.complete()) {
+      sessionServer.tell(new SessionServer.RegistrationDone(getContext().getSelf()));
     }
-    return sendAll(FrameCodec.parts(order));
+    return sendAll(FrameCodec.split(assignments));
   }
 
   private Behavior<AgentMessage> sendAll(List<? extends Frame> parts) {
@@ -284,23 +286,23 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
    * again when it reconnects.
    */
   private Behavior<AgentMessage> send(Frame frame) {
-    spoke();
+    resetHeartbeatTimer();
     return out.send(frame) ? this : end("the agent does not keep up");
   }
 
   private Behavior<AgentMessage> onTick(Tick tick) {
     return switch (tick) {
       case HEARTBEAT -> send(new Frame.Heartbeat(true));
-      case SILENT -> end("silent for " + pace.times(settings.silence()).toMillis() + " ms");
+      case SILENT -> end("silent for " + pace.scale(settings.silenceTimeout()).toMillis() + " ms");
     };
   }
 
-  private void heard() {
-    timers.startSingleTimer(Tick.SILENT, pace.times(settings.silence()));
+  private void resetSilenceTimer() {
+    timers.startSingleTimer(Tick.SILENT, pace.scale(settings.silenceTimeout()));
   }
 
-  private Behavior<AgentMessage> end(String why) {
-    LOG.info("session of node {} closed: {}", node, why);
+  private Behavior<AgentMessage> end(String reason) {
+    LOG.info("session of node {} closed: {}", node, reason);
     return Behaviors.stopped();
   }
 

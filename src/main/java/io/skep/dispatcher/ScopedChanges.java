@@ -29,16 +29,16 @@ final class ScopedChanges {
   private final Supplier<Stream<String>> everyNode;
 
   /** Per node, the IDs of the services and tasks that may have changed for it. */
-  private final Map<String, Set<String>> touched = new HashMap<>();
+  private final Map<String, Set<String>> dirtyEndpoints = new HashMap<>();
 
   /** Per node, the IDs of the peer nodes that may have changed for it. */
-  private final Map<String, Set<String>> peers = new HashMap<>();
+  private final Map<String, Set<String>> dirtyPeers = new HashMap<>();
 
   /** The nodes that all other nodes have started or stopped needing. */
-  private final Set<String> turned = new HashSet<>();
+  private final Set<String> visibilityChanged = new HashSet<>();
 
   /** The (node, network) pairs in which the node has entered or left the network. */
-  private final Set<List<String>> crossings = new HashSet<>();
+  private final Set<List<String>> membershipChanges = new HashSet<>();
 
   /** The changed networks that any node may know or need. */
   private final Map<String, OverlayNetwork> networksForAll = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class ScopedChanges {
   /** Per node, the networks that it may have started to need. */
   private final Map<String, Set<String>> entered = new HashMap<>();
 
-  private final List<String> goneForAll = new ArrayList<>();
+  private final List<String> removedNetworks = new ArrayList<>();
 
   private ScopedChanges(
       NetworkScopes before,
@@ -74,95 +74,99 @@ final class ScopedChanges {
   }
 
   private Map<String, NetworkUpdate> updates() {
-    changes.removed().stream().filter(before.networks()::contains).forEach(goneForAll::add);
+    changes.removed().stream().filter(before.networks()::contains).forEach(removedNetworks::add);
     changes.networks().stream()
         .filter(each -> !after.isLarge() || each.ingress() || before.networks().contains(each.id()))
         .forEach(each -> networksForAll.put(each.id(), each));
-    if (!networksForAll.isEmpty() || !goneForAll.isEmpty()) {
-      everyNode.get().forEach(this::touchedFor);
+    if (!networksForAll.isEmpty() || !removedNetworks.isEmpty()) {
+      everyNode.get().forEach(this::dirtyEndpointsOf);
     }
-    changes.nodes().forEach(node -> changedNode(node.id()));
-    changes.removed().stream().filter(before.nodes()::contains).forEach(this::changedNode);
+    changes.nodes().forEach(node -> markNode(node.id()));
+    changes.removed().stream().filter(before.nodes()::contains).forEach(this::markNode);
     if (before.isLarge() != after.isLarge()) {
-      everyNode.get().forEach(node -> peersFor(node).addAll(after.nodes()));
+      everyNode.get().forEach(node -> dirtyPeersOf(node).addAll(after.nodes()));
       everyNode.get().forEach(node -> entered.put(node, new HashSet<>(after.networks())));
     }
-    changes.services().forEach(service -> changed(service.id()));
-    changes.tasks().forEach(task -> changed(task.id()));
-    changes.removed().forEach(this::changed);
+    changes.services().forEach(service -> markEndpoint(service.id()));
+    changes.tasks().forEach(task -> markEndpoint(task.id()));
+    changes.removed().forEach(this::markEndpoint);
     Map<String, NetworkUpdate> updates = new HashMap<>();
-    touched.forEach((node, ids) -> updates.put(node, update(node, ids)));
+    dirtyEndpoints.forEach((node, ids) -> updates.put(node, update(node, ids)));
     updates.values().removeIf(NetworkUpdate::isEmpty);
     return updates;
   }
 
-  private void changedNode(String id) {
+  private void markNode(String id) {
     boolean forAll = before.isKnownToAll(id) || after.isKnownToAll(id);
     (forAll
             ? everyNode.get()
             : Stream.concat(before.peersOf(id).stream(), after.peersOf(id).stream()))
-        .forEach(node -> peersFor(node).add(id));
+        .forEach(node -> dirtyPeersOf(node).add(id));
     if (after.isLarge() && !before.nodes().contains(id)) {
-      peersFor(id).addAll(after.peersOf(id));
+      dirtyPeersOf(id).addAll(after.peersOf(id));
     }
   }
 
-  private void changed(String id) {
-    touch(id);
+  private void markEndpoint(String id) {
+    markForAudience(id);
     if (before.isPublished(id) != after.isPublished(id)) {
-      after.tasksOf(id).forEach(this::touch);
+      after.tasksOf(id).forEach(this::markForAudience);
     }
-    before.task(id).ifPresent(task -> touchNetworks(task, before, after));
-    after.task(id).ifPresent(task -> touchNetworks(task, after, before));
+    before.task(id).ifPresent(task -> markNetworks(task, before, after));
+    after.task(id).ifPresent(task -> markNetworks(task, after, before));
   }
 
-  private void touch(String id) {
-    before.audience(id, everyNode).forEach(node -> touchedFor(node).add(id));
-    after.audience(id, everyNode).forEach(node -> touchedFor(node).add(id));
+  private void markForAudience(String id) {
+    before.audience(id, everyNode).forEach(node -> dirtyEndpointsOf(node).add(id));
+    after.audience(id, everyNode).forEach(node -> dirtyEndpointsOf(node).add(id));
     Stream.concat(before.task(id).stream(), after.task(id).stream())
         .map(TaskEndpoint::node)
-        .filter(node -> before.isKnownToAll(node) != after.isKnownToAll(node) && turned.add(node))
-        .forEach(node -> meet(node, after.nodes()));
+        .filter(
+            node ->
+                before.isKnownToAll(node) != after.isKnownToAll(node)
+                    && visibilityChanged.add(node))
+        .forEach(node -> markPeers(node, after.nodes()));
   }
 
   /** Marks the node and the others as peers to be compared, in both directions. */
-  private void meet(String node, Set<String> others) {
-    peersFor(node).addAll(others);
-    others.forEach(other -> peersFor(other).add(node));
+  private void markPeers(String node, Set<String> others) {
+    dirtyPeersOf(node).addAll(others);
+    others.forEach(other -> dirtyPeersOf(other).add(node));
   }
 
-  private Set<String> peersFor(String node) {
-    touchedFor(node);
-    return peers.computeIfAbsent(node, key -> new HashSet<>());
+  private Set<String> dirtyPeersOf(String node) {
+    dirtyEndpointsOf(node);
+    return dirtyPeers.computeIfAbsent(node, key -> new HashSet<>());
   }
 
   /** Marks the contents of each network that the task's node is in only in {@code inside}. */
-  private void touchNetworks(TaskEndpoint task, NetworkScopes inside, NetworkScopes other) {
+  private void markNetworks(TaskEndpoint task, NetworkScopes inside, NetworkScopes other) {
     for (String network : task.addresses().keySet()) {
-      if (!other.isIn(task.node(), network) && crossings.add(List.of(task.node(), network))) {
-        touchedFor(task.node()).addAll(inside.endpointsIn(network));
+      if (!other.isIn(task.node(), network)
+          && membershipChanges.add(List.of(task.node(), network))) {
+        dirtyEndpointsOf(task.node()).addAll(inside.endpointsIn(network));
         if (after.isLarge()) {
-          meet(task.node(), inside.nodesIn(network));
+          markPeers(task.node(), inside.nodesIn(network));
           entered.computeIfAbsent(task.node(), key -> new HashSet<>()).add(network);
         }
       }
     }
   }
 
-  private Set<String> touchedFor(String node) {
-    return touched.computeIfAbsent(node, key -> new LinkedHashSet<>());
+  private Set<String> dirtyEndpointsOf(String node) {
+    return dirtyEndpoints.computeIfAbsent(node, key -> new LinkedHashSet<>());
   }
 
   private NetworkUpdate update(String node, Set<String> ids) {
     List<ServiceEndpoint> services = new ArrayList<>();
     List<TaskEndpoint> tasks = new ArrayList<>();
-    List<String> removed = new ArrayList<>(goneForAll);
+    List<String> removed = new ArrayList<>(removedNetworks);
     Map<String, OverlayNetwork> networks = new LinkedHashMap<>(networksForAll);
     for (String id : entered.getOrDefault(node, Set.of())) {
       after.networkFor(node, id).ifPresent(network -> networks.put(id, network));
     }
     List<Peer> nodes = new ArrayList<>();
-    for (String id : peers.getOrDefault(node, Set.of())) {
+    for (String id : dirtyPeers.getOrDefault(node, Set.of())) {
       compare(id, before.peerFor(node, id), after.peerFor(node, id), nodes, removed);
     }
     for (String id : ids) {
@@ -182,9 +186,13 @@ final class ScopedChanges {
   }
 
   private static <T> void compare(
-      String id, Optional<T> was, Optional<T> is, List<T> changed, List<String> removed) {
-    if (!was.equals(is)) {
-      is.ifPresentOrElse(changed::add, () -> removed.add(id));
+      String id,
+      Optional<T> oldValue,
+      Optional<T> newValue,
+      List<T> changed,
+      List<String> removed) {
+    if (!oldValue.equals(newValue)) {
+      newValue.ifPresentOrElse(changed::add, () -> removed.add(id));
     }
   }
 }

@@ -25,7 +25,7 @@ final class SecretRequests {
   private SecretRequests() {}
 
   /** A secret with a driver; {@code object} is its kind and ID, as {@code secret|ID}. */
-  record Wanted(String object, PayloadSpec spec) {
+  record DriverSecret(String object, PayloadSpec spec) {
     String driver() {
       return Objects.requireNonNullElse(name(spec.driver()), "");
     }
@@ -35,8 +35,8 @@ final class SecretRequests {
     }
 
     /** Returns the task's error message; {@code problem} completes "driver NAME ...". */
-    String failure(String words) {
-      return "secret %s: driver %s %s".formatted(spec.name(), driver(), words);
+    String failure(String problem) {
+      return "secret %s: driver %s %s".formatted(spec.name(), driver(), problem);
     }
 
     private static @Nullable String name(@Nullable LogDriver driver) {
@@ -45,7 +45,7 @@ final class SecretRequests {
   }
 
   /** Returns the task's secrets that have a driver, each once even if it is mounted twice. */
-  static List<Wanted> wanted(SwarmView view, AssignedTask task) {
+  static List<DriverSecret> driverSecrets(SwarmView view, AssignedTask task) {
     ContainerSpec container = task.spec().containerSpec();
     List<SecretReference> secrets = container == null ? null : container.secrets();
     if (secrets == null) {
@@ -58,9 +58,9 @@ final class SecretRequests {
         .flatMap(
             id ->
                 Optional.ofNullable(view.shared().secrets().get(new SecretId(id)))
-                    .map(held -> held.value().spec())
+                    .map(entry -> entry.value().spec())
                     .filter(PayloadSpec::hasDriver)
-                    .map(spec -> new Wanted(EntityKind.SECRET.persistenceId(id), spec))
+                    .map(spec -> new DriverSecret(EntityKind.SECRET.persistenceId(id), spec))
                     .stream())
         .toList();
   }
@@ -70,13 +70,13 @@ final class SecretRequests {
    * of the original secret, and a one-off task uses the service that it was run from, because the
    * secret provider knows only those names.
    *
-   * @param whole the task as it is stored, because the assignment may omit ports
+   * @param storedTask the task as it is stored, because the assignment may omit ports
    */
-  static SecretRequest of(Wanted secret, AssignedTask task, Task whole) {
+  static SecretRequest of(DriverSecret secret, AssignedTask task, Task storedTask) {
     ContainerSpec container = Objects.requireNonNull(task.spec().containerSpec());
     Map<String, String> labels = Immutable.sortedOrEmpty(secret.spec().labels());
     return new SecretRequest(
-        labels.getOrDefault(PayloadSpec.VERSION_OF, String.valueOf(secret.spec().name())),
+        labels.getOrDefault(PayloadSpec.VERSION_OF_LABEL, String.valueOf(secret.spec().name())),
         labels,
         container.hostname(),
         OneOff.owner(task.serviceId()).value(),
@@ -86,7 +86,7 @@ final class SecretRequests {
         task.name(),
         container.image(),
         task.nodeId().value(),
-        endpoint(whole.endpoint()));
+        endpoint(storedTask.endpoint()));
   }
 
   private static SecretRequest.@Nullable Endpoint endpoint(@Nullable EndpointSpec spec) {

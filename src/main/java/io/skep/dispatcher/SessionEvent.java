@@ -22,7 +22,7 @@ sealed interface SessionEvent extends AgentMessage {
 
   record Send(Frame frame) implements SessionEvent {}
 
-  record End(String why) implements SessionEvent {}
+  record End(String reason) implements SessionEvent {}
 
   /** Timers: a heartbeat is due, or the agent has been silent for too long. */
   enum Tick implements SessionEvent {

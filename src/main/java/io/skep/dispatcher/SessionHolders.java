@@ -27,7 +27,7 @@ public final class SessionHolders {
   private final Map<NodeId, String> addresses = new HashMap<>();
 
   /** When a second host was first refused during the node's current session. */
-  private final Map<NodeId, Long> challenged = new HashMap<>();
+  private final Map<NodeId, Long> firstRefusedAt = new HashMap<>();
 
   /** This manager, whose own agent needs no session while it leads. */
   private final NodeId self;
@@ -39,32 +39,32 @@ public final class SessionHolders {
   /**
    * Decides about a new session from this IP address.
    *
-   * @param silence the time without frames after which a dead session would have been closed
+   * @param silenceTimeout the time without frames after which a dead session would have been closed
    */
-  Outcome judge(NodeId id, Node node, String address, Duration silence, long now) {
-    if (isKnownCopy(node, address)) {
+  Outcome decide(NodeId id, Node node, String address, Duration silenceTimeout, long now) {
+    if (isKnownClone(node, address)) {
       return Outcome.DUPLICATE;
     }
     String holder = id.equals(self) ? node.status().address() : addresses.getOrDefault(id, address);
     if (address.equals(holder) || address.equals(node.status().address()) || node.isSilent()) {
       return Outcome.ACCEPTED;
     }
-    long since = challenged.computeIfAbsent(id, _ -> now);
-    return now - since > silence.toNanos() ? Outcome.DUPLICATE : Outcome.REFUSED;
+    long since = firstRefusedAt.computeIfAbsent(id, _ -> now);
+    return now - since > silenceTimeout.toNanos() ? Outcome.DUPLICATE : Outcome.REFUSED;
   }
 
   /**
    * Whether the node's current session belongs to a known clone or to a clone of this manager. Such
    * a session can have been accepted while this manager was not the leader.
    */
-  boolean isHeldByCopy(NodeId id, Node node) {
+  boolean isHeldByClone(NodeId id, Node node) {
     String address = addresses.getOrDefault(id, "");
-    return isKnownCopy(node, address)
+    return isKnownClone(node, address)
         || (id.equals(self) && !address.equals(node.status().address()));
   }
 
   /** A clone stays refused until the node is down, even across a restart or failover. */
-  private static boolean isKnownCopy(Node node, String address) {
+  private static boolean isKnownClone(Node node, String address) {
     return !node.isDown()
         && !address.equals(node.status().address())
         && node.condition(NodeCondition.Type.DUPLICATE_IDENTITY)
@@ -73,7 +73,7 @@ public final class SessionHolders {
   }
 
   /** Returns the node condition that reports a clone at this address. */
-  static NodeCondition condition(Node node, String address) {
+  static NodeCondition duplicateCondition(Node node, String address) {
     return new NodeCondition(
         NodeCondition.Type.DUPLICATE_IDENTITY.toString(),
         ("The host at %s has the identity of this node, which is at %s, and is refused. If it is a"
@@ -85,11 +85,11 @@ public final class SessionHolders {
 
   void opened(NodeId id, String address) {
     addresses.put(id, address);
-    challenged.remove(id);
+    firstRefusedAt.remove(id);
   }
 
   void closed(NodeId id) {
     addresses.remove(id);
-    challenged.remove(id);
+    firstRefusedAt.remove(id);
   }
 }

@@ -20,39 +20,39 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  */
 public final class SessionQuestions implements AgentQuestions {
   private final NodeId self;
-  private final ActorRef<AgentMessage> agent;
-  private final ActorRef<SessionServer.Message> gate;
+  private final ActorRef<AgentMessage> localAgent;
+  private final ActorRef<SessionServer.Message> sessionServer;
   private final ActorSystem<?> system;
-  private final AtomicLong last = new AtomicLong();
+  private final AtomicLong lastId = new AtomicLong();
 
   public SessionQuestions(
       NodeId self,
-      ActorRef<AgentMessage> agent,
-      ActorRef<SessionServer.Message> gate,
+      ActorRef<AgentMessage> localAgent,
+      ActorRef<SessionServer.Message> sessionServer,
       ActorSystem<?> system) {
     this.self = self;
-    this.agent = agent;
-    this.gate = gate;
+    this.localAgent = localAgent;
+    this.sessionServer = sessionServer;
     this.system = system;
   }
 
   @Override
   public CompletionStage<Optional<AgentAnswer>> ask(
-      NodeId node, AgentQuestion question, Duration limit) {
-    long id = last.incrementAndGet();
+      NodeId node, AgentQuestion question, Duration timeout) {
+    long id = lastId.incrementAndGet();
     CompletionStage<Answer> answer =
         node.equals(self)
             ? AskPattern.ask(
-                agent,
+                localAgent,
                 (ActorRef<Answer> replyTo) -> new AgentMessage.Ask(id, question, replyTo),
-                limit,
+                timeout,
                 system.scheduler())
             : AskPattern.ask(
-                gate,
+                sessionServer,
                 (ActorRef<Answer> replyTo) ->
                     new SessionServer.Ask(node, new AgentMessage.Ask(id, question, replyTo)),
-                limit,
+                timeout,
                 system.scheduler());
-    return answer.handle((said, late) -> Optional.ofNullable(said).map(Answer::answer));
+    return answer.handle((reply, failure) -> Optional.ofNullable(reply).map(Answer::answer));
   }
 }

@@ -60,7 +60,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   public record Follow() implements Message {}
 
   /** The managers and the leader, as far as this node knows them. */
-  public record Where(Frame.Managers managers) implements Message {}
+  public record ManagersChanged(Frame.Managers managers) implements Message {}
 
   /** The nodes whose clocks are wrong, as found by the leader. */
   public record Clocks(Frame.Clocks clocks) implements Message {}
@@ -68,7 +68,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   /**
    * Sends a frame to the node's agent; the reply is whether this node leads and has its session.
    */
-  public record Tell(NodeId node, Frame frame, ActorRef<Boolean> replyTo) implements Message {}
+  public record SendFrame(NodeId node, Frame frame, ActorRef<Boolean> replyTo) implements Message {}
 
   /** Forwards a request to the node's agent. */
   record Ask(NodeId node, AgentMessage.Ask question) implements Message {}
@@ -77,10 +77,10 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       NodeId node, String address, FrameStream.Out out, ActorRef<ActorRef<AgentMessage>> replyTo)
       implements Message {}
 
-  private record Judge(NodeId node, String address, ActorRef<SessionHolders.Outcome> replyTo)
+  private record CheckSession(NodeId node, String address, ActorRef<SessionHolders.Outcome> replyTo)
       implements Message {}
 
-  record Seen(NodeId node, Frame.Neighbours neighbours) implements Message {}
+  record GossipReport(NodeId node, Frame.Neighbours neighbours) implements Message {}
 
   /** The conditions (faults) of an unhealthy node, accepted even if it has not registered. */
   record Unwell(NodeId node, ActorRef<AgentMessage> session, List<NodeCondition> conditions)
@@ -88,13 +88,13 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
 
   record Admit(NodeId node, ActorRef<AgentMessage> session) implements Message {}
 
-  record Settled(ActorRef<AgentMessage> session) implements Message {}
+  record RegistrationDone(ActorRef<AgentMessage> session) implements Message {}
 
   private record Ended(NodeId node, ActorRef<AgentMessage> session) implements Message {}
 
   private record Changed(SwarmView view, List<LoggedEvent> events) implements Message {}
 
-  private static final Duration REGISTERING = Duration.ofSeconds(5);
+  private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(5);
 
   private final TimerScheduler<Message> timers;
   private final LiveView live;
@@ -106,9 +106,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private final SessionHolders holders;
   private boolean hasCells;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
-  private Frame.@Nullable Managers where;
+  private Frame.@Nullable Managers managers;
   private Frame.Pace pace;
-  private String policy;
+  private String policyFingerprint;
   private Frame.Clocks clocks = new Frame.Clocks(List.of());
 
   private SessionServer(
@@ -124,14 +124,14 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     this.timers = timers;
     this.live = live;
     this.settings = settings;
-    this.registrationLimiter = new RegistrationLimiter(settings.admitted());
+    this.registrationLimiter = new RegistrationLimiter(settings.maxRegistering());
     this.listener =
         ViewListener.of(
             EnumSet.of(EntityKind.NODE, EntityKind.SWARM),
             (view, events) -> context.getSelf().tell(new Changed(view, events)));
-    this.pace = Frame.Pace.of(live.listen(listener).nodes().size());
-    this.policy = PolicyMark.of(live);
-    this.hasCells = live.current().nodes().size() > GossipCells.SIZE;
+    this.pace = Frame.Pace.of(live.addListener(listener).nodes().size());
+    this.policyFingerprint = PolicyFingerprint.of(live);
+    this.hasCells = live.current().nodes().size() > GossipCells.MAX_CELL_SIZE;
   }
 
   /** Creates the actor, which acts as a follower until it receives {@link Lead}. */
@@ -149,25 +149,25 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
    * @param peer the node that the client certificate identifies
    * @param address the IP address from which it connects
    */
-  public static SessionActor<AgentMessage> end(
-      ActorSystem<?> system, ActorRef<Message> gate, NodeId peer, String address) {
+  public static SessionActor<AgentMessage> sessionActor(
+      ActorSystem<?> system, ActorRef<Message> server, NodeId peer, String address) {
     return new SessionActor<AgentMessage>(
         out ->
             AskPattern.ask(
-                gate,
+                server,
                 (ActorRef<ActorRef<AgentMessage>> replyTo) -> new Open(peer, address, out, replyTo),
-                FrameStream.OPENING,
+                FrameStream.OPEN_TIMEOUT,
                 system.scheduler()),
         Wire::new);
   }
 
   /** Asks the leader whether it would accept a session of the node from this IP address. */
-  public static CompletionStage<SessionHolders.Outcome> judge(
-      ActorSystem<?> system, ActorRef<Message> gate, NodeId node, String address) {
+  public static CompletionStage<SessionHolders.Outcome> checkSession(
+      ActorSystem<?> system, ActorRef<Message> server, NodeId node, String address) {
     return AskPattern.ask(
-        gate,
-        (ActorRef<SessionHolders.Outcome> replyTo) -> new Judge(node, address, replyTo),
-        FrameStream.OPENING,
+        server,
+        (ActorRef<SessionHolders.Outcome> replyTo) -> new CheckSession(node, address, replyTo),
+        FrameStream.OPEN_TIMEOUT,
         system.scheduler());
   }
 
@@ -175,17 +175,17 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Open.class, this::open)
-        .onMessage(Judge.class, this::judge)
-        .onMessage(Seen.class, this::seen)
+        .onMessage(CheckSession.class, this::checkSession)
+        .onMessage(GossipReport.class, this::onGossipReport)
         .onMessage(Unwell.class, this::unwell)
         .onMessage(Ended.class, this::ended)
         .onMessage(Admit.class, this::admit)
-        .onMessage(Settled.class, settled -> settled(settled.session()))
+        .onMessage(RegistrationDone.class, settled -> onRegistrationDone(settled.session()))
         .onMessage(Lead.class, this::lead)
         .onMessage(Follow.class, follow -> follow())
-        .onMessage(Where.class, this::where)
+        .onMessage(ManagersChanged.class, this::onManagersChanged)
         .onMessage(Clocks.class, this::clocks)
-        .onMessage(Tell.class, this::tell)
+        .onMessage(SendFrame.class, this::onSendFrame)
         .onMessage(Ask.class, this::ask)
         .onMessage(Changed.class, this::changed)
         .onSignal(PostStop.class, signal -> stopped())
@@ -193,7 +193,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   private Behavior<Message> stopped() {
-    live.unlisten(listener);
+    live.removeListener(listener);
     return this;
   }
 
@@ -215,60 +215,61 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     }
     open.replyTo().tell(session);
     if (!pace.equals(Frame.Pace.NORMAL)) {
-      tellPace(session);
+      sendPace(session);
     }
-    tellPlace(node);
+    sendManagersAndCell(node);
     if (!clocks.apart().isEmpty()) {
       session.tell(new Send(clocks));
     }
-    tellRole(node);
+    sendRole(node);
     if (live.current().removedNodes().has(node)) {
-      removed(node);
-    } else if (isStranger(node)) {
+      closeRemoved(node);
+    } else if (isUnknownNode(node)) {
       session.tell(new End("not a node of this swarm"));
     }
     return this;
   }
 
   private boolean accepts(NodeId id, String address) {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    Node node = recorded(id).orElse(null);
-    if (to == null || node == null) {
+    ActorRef<DispatcherMessage> currentDispatcher = dispatcher;
+    Node node = findNode(id).orElse(null);
+    if (currentDispatcher == null || node == null) {
       return true;
     }
     SessionHolders.Outcome outcome =
-        holders.judge(id, node, address, pace.times(settings.silence()), System.nanoTime());
+        holders.decide(id, node, address, pace.scale(settings.silenceTimeout()), System.nanoTime());
     if (outcome == SessionHolders.Outcome.DUPLICATE) {
-      to.tell(new Dispatcher.SecondHost(id, SessionHolders.condition(node, address)));
+      currentDispatcher.tell(
+          new Dispatcher.SecondHost(id, SessionHolders.duplicateCondition(node, address)));
     }
     return outcome == SessionHolders.Outcome.ACCEPTED;
   }
 
-  private Behavior<Message> judge(Judge asked) {
-    Duration silence = pace.times(settings.silence());
-    asked
+  private Behavior<Message> checkSession(CheckSession request) {
+    Duration silence = pace.scale(settings.silenceTimeout());
+    request
         .replyTo()
         .tell(
-            recorded(asked.node())
+            findNode(request.node())
                 .filter(_ -> dispatcher != null)
                 .map(
                     node ->
-                        holders.judge(
-                            asked.node(), node, asked.address(), silence, System.nanoTime()))
+                        holders.decide(
+                            request.node(), node, request.address(), silence, System.nanoTime()))
                 .orElse(SessionHolders.Outcome.REFUSED));
     return this;
   }
 
-  private Optional<Node> recorded(NodeId id) {
+  private Optional<Node> findNode(NodeId id) {
     return live.current().node(id).map(Versioned::value);
   }
 
   /** Whether the swarm has no such node. Only the leader can tell; a follower's view may lag. */
-  private boolean isStranger(NodeId node) {
+  private boolean isUnknownNode(NodeId node) {
     return dispatcher != null && live.current().node(node).isEmpty();
   }
 
-  private void tellPace(ActorRef<AgentMessage> session) {
+  private void sendPace(ActorRef<AgentMessage> session) {
     session.tell(new Send(pace));
     if (!pace.equals(Frame.Pace.NORMAL)) {
       session.tell(new Send(new Frame.StandBy()));
@@ -276,9 +277,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   /** Tells a node where the managers are, and which gossip cell to join. */
-  private void tellPlace(NodeId node) {
+  private void sendManagersAndCell(NodeId node) {
     ActorRef<AgentMessage> session = sessions.get(node);
-    Frame.Managers all = where;
+    Frame.Managers all = managers;
     if (session == null || all == null) {
       return;
     }
@@ -289,29 +290,30 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
             new Frame.Managers(
                 all.term(), all.leader(), seed, all.managers(), all.ids(), all.defaults())));
     if (cell != 0 && dispatcher != null) {
-      session.tell(new Send(cells.told(cell)));
+      session.tell(new Send(cells.cellFrame(cell)));
     }
   }
 
-  private Behavior<Message> seen(Seen seen) {
-    if (dispatcher != null && GossipCells.fits(live.current(), seen.node(), seen.neighbours())) {
-      cells.heard(seen.node(), seen.neighbours()).forEach(this::tellPlace);
+  private Behavior<Message> onGossipReport(GossipReport report) {
+    if (dispatcher != null
+        && GossipCells.isValidReport(live.current(), report.node(), report.neighbours())) {
+      cells.recordReport(report.node(), report.neighbours()).forEach(this::sendManagersAndCell);
     }
     return this;
   }
 
   private Behavior<Message> unwell(Unwell unwell) {
     if (dispatcher != null && unwell.session().equals(sessions.get(unwell.node()))) {
-      dispatcher.tell(new DispatcherMessage.Unwell(unwell.node(), unwell.conditions()));
+      dispatcher.tell(new DispatcherMessage.Unhealthy(unwell.node(), unwell.conditions()));
     }
     return this;
   }
 
-  private void tellRole(NodeId node) {
+  private void sendRole(NodeId node) {
     ActorRef<AgentMessage> session = sessions.get(node);
     String role = live.current().node(node).map(entry -> role(entry.value().spec())).orElse("");
     if (session != null && !role.isEmpty()) {
-      session.tell(new Send(new Frame.Role(role, policy)));
+      session.tell(new Send(new Frame.Role(role, policyFingerprint)));
     }
   }
 
@@ -323,32 +325,32 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private Behavior<Message> ended(Ended ended) {
     if (sessions.remove(ended.node(), ended.session())) {
       holders.closed(ended.node());
-      cells.forget(ended.node()).forEach(this::tellPlace);
+      cells.forget(ended.node()).forEach(this::sendManagersAndCell);
     }
-    return settled(ended.session());
+    return onRegistrationDone(ended.session());
   }
 
   private Behavior<Message> admit(Admit admit) {
     if (dispatcher != null && admit.session().equals(sessions.get(admit.node()))) {
-      registrationLimiter.ask(admit.session());
+      registrationLimiter.enqueue(admit.session());
     }
-    return admitSome();
+    return admitWaiting();
   }
 
-  private Behavior<Message> settled(ActorRef<AgentMessage> session) {
+  private Behavior<Message> onRegistrationDone(ActorRef<AgentMessage> session) {
     timers.cancel(session);
-    registrationLimiter.done(session);
-    return admitSome();
+    registrationLimiter.remove(session);
+    return admitWaiting();
   }
 
-  private Behavior<Message> admitSome() {
-    ActorRef<DispatcherMessage> to = dispatcher;
-    if (to != null) {
+  private Behavior<Message> admitWaiting() {
+    ActorRef<DispatcherMessage> currentDispatcher = dispatcher;
+    if (currentDispatcher != null) {
       registrationLimiter.admit(
           session -> {
             // Frees the registration slot even if the session never registers.
-            timers.startSingleTimer(session, new Settled(session), REGISTERING);
-            session.tell(new Admitted(to));
+            timers.startSingleTimer(session, new RegistrationDone(session), REGISTRATION_TIMEOUT);
+            session.tell(new Admitted(currentDispatcher));
           });
     }
     return this;
@@ -359,10 +361,11 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     registrationLimiter.clear();
     sessions.forEach(
         (node, session) -> {
-          if (recorded(node).filter(known -> holders.isHeldByCopy(node, known)).isPresent()) {
+          if (findNode(node).filter(known -> holders.isHeldByClone(node, known)).isPresent()) {
             session.tell(new End("another host is this node"));
           } else {
-            session.tell(isStranger(node) ? new End("not a node of this swarm") : new Reregister());
+            session.tell(
+                isUnknownNode(node) ? new End("not a node of this swarm") : new Reregister());
           }
         });
     return this;
@@ -377,10 +380,10 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> where(Where message) {
-    if (!message.managers().equals(where)) {
-      where = message.managers();
-      sessions.keySet().forEach(this::tellPlace);
+  private Behavior<Message> onManagersChanged(ManagersChanged message) {
+    if (!message.managers().equals(managers)) {
+      managers = message.managers();
+      sessions.keySet().forEach(this::sendManagersAndCell);
     }
     return this;
   }
@@ -391,7 +394,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> tell(Tell tell) {
+  private Behavior<Message> onSendFrame(SendFrame tell) {
     ActorRef<AgentMessage> session = dispatcher == null ? null : sessions.get(tell.node());
     if (session != null) {
       session.tell(new Send(tell.frame()));
@@ -415,22 +418,22 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     Frame.Pace next = Frame.Pace.of(changed.view().nodes().size());
     if (!next.equals(pace)) {
       pace = next;
-      sessions.values().forEach(this::tellPace);
+      sessions.values().forEach(this::sendPace);
     }
-    if (hasCells != (changed.view().nodes().size() > GossipCells.SIZE)) {
+    if (hasCells != (changed.view().nodes().size() > GossipCells.MAX_CELL_SIZE)) {
       hasCells = !hasCells;
       cells.clear();
-      sessions.keySet().forEach(this::tellPlace);
+      sessions.keySet().forEach(this::sendManagersAndCell);
     }
-    String mark = PolicyMark.of(live);
-    if (!mark.equals(policy)) {
-      policy = mark;
-      sessions.keySet().forEach(this::tellRole);
+    String fingerprint = PolicyFingerprint.of(live);
+    if (!fingerprint.equals(policyFingerprint)) {
+      policyFingerprint = fingerprint;
+      sessions.keySet().forEach(this::sendRole);
     }
     for (LoggedEvent event : changed.events()) {
       switch (event.recorded().event()) {
-        case NodeEvent.NodeRemoved removed -> removed(new NodeId(event.id()));
-        case NodeEvent.NodeUpdated updated -> tellRole(new NodeId(event.id()));
+        case NodeEvent.NodeRemoved removed -> closeRemoved(new NodeId(event.id()));
+        case NodeEvent.NodeUpdated updated -> sendRole(new NodeId(event.id()));
         default -> {
           // Other events do not affect sessions.
         }
@@ -439,7 +442,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private void removed(NodeId node) {
+  private void closeRemoved(NodeId node) {
     ActorRef<AgentMessage> session = sessions.get(node);
     if (session != null) {
       session.tell(new Send(new Frame.Role(Frame.Role.REMOVED)));

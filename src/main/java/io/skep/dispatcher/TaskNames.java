@@ -31,7 +31,7 @@ import java.util.Set;
 final class TaskNames {
   private TaskNames() {}
 
-  static String name(TaskId id, Task task, NodeId node) {
+  static String containerName(TaskId id, Task task, NodeId node) {
     return task.serviceName() + "." + slot(task, node) + "." + id.value();
   }
 
@@ -44,7 +44,7 @@ final class TaskNames {
     List<String> names = new ArrayList<>();
     if (task.desired() != TaskState.READY) {
       hostname(view, id, task, node).ifPresent(names::add);
-      names.addAll(underCompose(view, task));
+      names.addAll(composeAliases(view, task));
     }
     ContainerStatus status = task.status().containerStatus();
     String container = status == null || status.pid() == 0 ? null : status.containerId();
@@ -59,13 +59,14 @@ final class TaskNames {
    * Returns the aliases of a service in a network. With several replicas and no virtual IP, the
    * Compose name of the first container is left out, so that it resolves to that container alone.
    */
-  static List<String> ofService(ServiceSpec spec, NetworkAttachment network, boolean hasVirtualIp) {
+  static List<String> serviceAliases(
+      ServiceSpec spec, NetworkAttachment network, boolean hasVirtualIp) {
     List<String> aliases =
         new ArrayList<>(Objects.requireNonNullElse(network.aliases(), List.of()));
     TaskSpec task = spec.taskTemplate();
     if (!hasVirtualIp
         && task != null
-        && ComposeService.is(task)
+        && ComposeService.hasComposeBehaviour(task)
         && spec.replicas().orElse(1L) > 1) {
       ComposeService.containerName(
               String.valueOf(spec.name()), Immutable.sortedOrEmpty(spec.labels()), task, 1)
@@ -78,10 +79,10 @@ final class TaskNames {
    * Returns the name that Compose gives the container. A task that is resolved to its own address
    * also gets its service's aliases before it is ready, so that its program can bind to them.
    */
-  private static List<String> underCompose(SwarmView view, Task task) {
+  private static List<String> composeAliases(SwarmView view, Task task) {
     SlotAddresses addresses = new SlotAddresses(view);
-    if (!ComposeService.is(task.spec())
-        || OneOff.is(task.serviceId())
+    if (!ComposeService.hasComposeBehaviour(task.spec())
+        || OneOff.isOneOff(task.serviceId())
         || addresses.isBehindVirtualIp(task)) {
       return List.of();
     }
@@ -93,13 +94,13 @@ final class TaskNames {
               .toList();
       byNetwork.forEach(names::addAll);
       byNetwork.forEach(names::retainAll);
-      containerName(task, 1).ifPresent(names::remove);
+      composeName(task, 1).ifPresent(names::remove);
     }
-    containerName(task, task.slot()).ifPresent(names::add);
+    composeName(task, task.slot()).ifPresent(names::add);
     return List.copyOf(names);
   }
 
-  private static Optional<String> containerName(Task task, long slot) {
+  private static Optional<String> composeName(Task task, long slot) {
     return ComposeService.containerName(
         task.serviceName(), task.serviceLabels(), task.spec(), slot);
   }
@@ -121,7 +122,7 @@ final class TaskNames {
             platform.map(Platform::os).orElse(""),
             platform.map(Platform::architecture).orElse(""),
             id.value(),
-            name(id, task, node),
+            containerName(id, task, node),
             slot(task, node));
     try {
       return SpecTemplates.hostname(container, context);

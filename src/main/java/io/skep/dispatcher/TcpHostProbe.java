@@ -21,23 +21,23 @@ import java.util.stream.Collectors;
  */
 final class TcpHostProbe implements HostProbe {
   private static final int GOSSIP_PORT = 7946;
-  private static final int PATIENCE_MILLIS = 1_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
   /**
    * How long an answer stays valid. Must be longer than the interval between probes, and shorter
    * than the time until a silent node counts as failed, or a host that died in between would seem
    * alive.
    */
-  private static final long FRESH = Duration.ofSeconds(1).toNanos();
+  private static final long ANSWER_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** How long a probe may be pending before the daemon counts as gone. */
-  private static final long WAITED = Duration.ofMillis(450).toNanos();
+  private static final long REPLY_TIMEOUT_NANOS = Duration.ofMillis(450).toNanos();
 
   private final int port;
-  private final Map<NodeId, Long> answered = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> answeredAt = new ConcurrentHashMap<>();
 
   /** The start times of the probes in progress. */
-  private final Map<NodeId, Long> asking = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> startedAt = new ConcurrentHashMap<>();
 
   private enum Outcome {
     CLOSED,
@@ -46,9 +46,9 @@ final class TcpHostProbe implements HostProbe {
     SILENT
   }
 
-  private final Map<NodeId, Outcome> last = new ConcurrentHashMap<>();
+  private final Map<NodeId, Outcome> lastOutcomes = new ConcurrentHashMap<>();
 
-  private volatile Set<NodeId> wanted = Set.of();
+  private volatile Set<NodeId> targets = Set.of();
 
   TcpHostProbe() {
     this(GOSSIP_PORT);
@@ -59,31 +59,31 @@ final class TcpHostProbe implements HostProbe {
   }
 
   @Override
-  public void ask(Map<NodeId, String> hosts) {
-    wanted = hosts.keySet();
-    answered.keySet().retainAll(wanted);
-    last.keySet().retainAll(wanted);
+  public void probe(Map<NodeId, String> hosts) {
+    targets = hosts.keySet();
+    answeredAt.keySet().retainAll(targets);
+    lastOutcomes.keySet().retainAll(targets);
     hosts.forEach(
         (node, address) -> {
-          if (asking.putIfAbsent(node, System.nanoTime()) == null) {
-            Thread.ofVirtual().name("host-probe").start(() -> ask(node, address));
+          if (startedAt.putIfAbsent(node, System.nanoTime()) == null) {
+            Thread.ofVirtual().name("host-probe").start(() -> probeHost(node, address));
           }
         });
   }
 
-  private void ask(NodeId node, String address) {
+  private void probeHost(NodeId node, String address) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(address, port), PATIENCE_MILLIS);
-      answered.put(node, System.nanoTime());
-      socket.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(WAITED));
-      last.put(node, isClosed(socket) ? Outcome.CLOSED : Outcome.SILENT);
+      socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
+      answeredAt.put(node, System.nanoTime());
+      socket.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(REPLY_TIMEOUT_NANOS));
+      lastOutcomes.put(node, isClosed(socket) ? Outcome.CLOSED : Outcome.SILENT);
     } catch (ConnectException refused) {
-      answered.put(node, System.nanoTime());
-      last.put(node, Outcome.REFUSED);
+      answeredAt.put(node, System.nanoTime());
+      lastOutcomes.put(node, Outcome.REFUSED);
     } catch (IOException silent) {
-      last.put(node, Outcome.SILENT); // No route, or no answer in time.
+      lastOutcomes.put(node, Outcome.SILENT); // No route, or no answer in time.
     } finally {
-      asking.remove(node);
+      startedAt.remove(node);
     }
   }
 
@@ -98,20 +98,20 @@ final class TcpHostProbe implements HostProbe {
   }
 
   @Override
-  public boolean answers(NodeId node) {
-    Long at = answered.get(node);
-    return at != null && System.nanoTime() - at < FRESH;
+  public boolean hasAnswered(NodeId node) {
+    Long at = answeredAt.get(node);
+    return at != null && System.nanoTime() - at < ANSWER_TTL_NANOS;
   }
 
   @Override
-  public Set<NodeId> absent(Predicate<NodeId> hasSession) {
+  public Set<NodeId> nodesWithoutDaemon(Predicate<NodeId> hasSession) {
     long now = System.nanoTime();
-    return wanted.stream()
+    return targets.stream()
         .filter(
             node ->
-                now - asking.getOrDefault(node, now) >= WAITED
-                    || last.get(node) == Outcome.SILENT
-                    || (last.get(node) == Outcome.REFUSED && !hasSession.test(node)))
+                now - startedAt.getOrDefault(node, now) >= REPLY_TIMEOUT_NANOS
+                    || lastOutcomes.get(node) == Outcome.SILENT
+                    || (lastOutcomes.get(node) == Outcome.REFUSED && !hasSession.test(node)))
         .collect(Collectors.toSet());
   }
 }

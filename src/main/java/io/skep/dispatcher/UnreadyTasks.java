@@ -19,34 +19,37 @@ final class UnreadyTasks {
   private UnreadyTasks() {}
 
   /** Whether a task gets connections although its health check does not pass. */
-  static boolean standsIn(SwarmView view, Task task) {
+  static boolean servesAsFallback(SwarmView view, Task task) {
     return isUnready(task)
         && view.tasksOf(task.serviceId()).stream()
             .noneMatch(id -> view.task(id).orElseThrow().value().isServing());
   }
 
-  /** Returns the unready tasks for which {@link #standsIn} may flip as the given tasks change. */
-  static List<TaskId> beside(SwarmView before, SwarmView after, Collection<TaskId> changed) {
+  /**
+   * Returns the unready tasks for which {@link #servesAsFallback} may flip as the given tasks
+   * change.
+   */
+  static List<TaskId> affectedBy(SwarmView before, SwarmView after, Collection<TaskId> changed) {
     return changed.stream()
         .flatMap(id -> Stream.concat(before.task(id).stream(), after.task(id).stream()))
         .filter(task -> task.value().isServing())
         .map(task -> task.value().serviceId())
         .distinct()
-        .filter(service -> isOfCompose(after, service))
+        .filter(service -> hasComposeSpec(after, service))
         .flatMap(service -> after.tasksOf(service).stream())
         .filter(id -> isUnready(after.task(id).orElseThrow().value()))
         .toList();
   }
 
   /** Whether the current or previous spec has Compose semantics; an update may switch them. */
-  private static boolean isOfCompose(SwarmView view, ServiceId id) {
+  private static boolean hasComposeSpec(SwarmView view, ServiceId id) {
     return view.service(id).stream()
         .flatMap(
             each ->
                 Stream.concat(
                     Stream.of(each.value().spec()), Stream.ofNullable(each.value().previousSpec())))
         .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
-        .anyMatch(ComposeService::is);
+        .anyMatch(ComposeService::hasComposeBehaviour);
   }
 
   private static boolean isUnready(Task task) {
@@ -56,6 +59,6 @@ final class UnreadyTasks {
         && !task.status().hasLostContainer()
         && container != null
         && container.pid() != 0
-        && ComposeService.is(task.spec());
+        && ComposeService.hasComposeBehaviour(task.spec());
   }
 }

@@ -39,21 +39,21 @@ public final class EventSourcedEntity<C, E, S>
     extends EventSourcedBehavior<EntityMessage<C>, Recorded<E>, S> {
   private final Decider<C, E, S> decider;
 
-  private final @Nullable Start<C, S> start;
+  private final @Nullable StateSource<C, S> stateSource;
 
   /** Null until recovery has completed, and always for an entity that replays its events. */
-  private @Nullable CompletableFuture<Optional<S>> known;
+  private @Nullable CompletableFuture<Optional<S>> initialState;
 
-  private boolean resumed;
+  private boolean ready;
 
-  private record Start<C, S>(KnownState<S> state, ActorContext<EntityMessage<C>> context) {}
+  private record StateSource<C, S>(KnownState<S> state, ActorContext<EntityMessage<C>> context) {}
 
   private EventSourcedEntity(
-      PersistenceId id, Decider<C, E, S> decider, @Nullable Start<C, S> start) {
+      PersistenceId id, Decider<C, E, S> decider, @Nullable StateSource<C, S> stateSource) {
     super(id);
     this.decider = decider;
-    this.start = start;
-    this.resumed = start == null;
+    this.stateSource = stateSource;
+    this.ready = stateSource == null;
   }
 
   /** Returns the behavior of an entity that recovers by replaying its events. */
@@ -66,12 +66,12 @@ public final class EventSourcedEntity<C, E, S>
   public static <C, E, S> Behavior<EntityMessage<C>> create(
       PersistenceId id, Decider<C, E, S> decider, KnownState<S> state) {
     return Behaviors.setup(
-        context -> new EventSourcedEntity<>(id, decider, new Start<>(state, context)));
+        context -> new EventSourcedEntity<>(id, decider, new StateSource<>(state, context)));
   }
 
   @Override
   public Recovery recovery() {
-    return start == null ? super.recovery() : Recovery.disabled();
+    return stateSource == null ? super.recovery() : Recovery.disabled();
   }
 
   @Override
@@ -87,12 +87,12 @@ public final class EventSourcedEntity<C, E, S>
    * number from which this actor continues.
    */
   private void readKnownState() {
-    if (start != null) {
-      CompletableFuture<Optional<S>> read = start.state().read().toCompletableFuture();
-      known = read;
-      resumed = read.isDone();
-      if (!resumed) {
-        start.context().pipeToSelf(read, (state, failure) -> new Resume<>());
+    if (stateSource != null) {
+      CompletableFuture<Optional<S>> read = stateSource.state().read().toCompletableFuture();
+      initialState = read;
+      ready = read.isDone();
+      if (!ready) {
+        stateSource.context().pipeToSelf(read, (state, failure) -> new Resume<>());
       }
     }
   }
@@ -101,8 +101,8 @@ public final class EventSourcedEntity<C, E, S>
    * Returns Pekko's state or, before this actor's first event, the initial state. Throws if reading
    * the initial state has failed.
    */
-  private @Nullable S orKnown(@Nullable S state) {
-    return state != null || known == null ? state : known.join().orElse(null);
+  private @Nullable S orInitialState(@Nullable S state) {
+    return state != null || initialState == null ? state : initialState.join().orElse(null);
   }
 
   @Override
@@ -124,9 +124,9 @@ public final class EventSourcedEntity<C, E, S>
   public CommandHandler<EntityMessage<C>, Recorded<E>, S> commandHandler() {
     return (state, message) ->
         switch (message) {
-          case Order<C> order -> resumed ? decide(state, order) : Effect().stash();
+          case Order<C> order -> ready ? decide(state, order) : Effect().stash();
           case Resume<C> resume -> {
-            resumed = true;
+            ready = true;
             yield Effect().unstashAll();
           }
           case Passivate<C> passivate -> Effect().stop();
@@ -134,7 +134,7 @@ public final class EventSourcedEntity<C, E, S>
   }
 
   private Effect<Recorded<E>, S> decide(S state, Order<C> order) {
-    Decision<E> decision = decider.decide(orKnown(state), order.command());
+    Decision<E> decision = decider.decide(orInitialState(state), order.command());
     return switch (decision) {
       case Accepted<E> accepted -> store(order, accepted.events());
       case Refused<E> refused -> {
@@ -157,6 +157,7 @@ public final class EventSourcedEntity<C, E, S>
 
   @Override
   public EventHandler<S, Recorded<E>> eventHandler() {
-    return (state, recorded) -> decider.apply(orKnown(state), recorded.event(), recorded.meta());
+    return (state, recorded) ->
+        decider.apply(orInitialState(state), recorded.event(), recorded.meta());
   }
 }

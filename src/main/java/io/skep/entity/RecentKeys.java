@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 public record RecentKeys(List<String> keys) {
   public static final RecentKeys NONE = new RecentKeys(List.of());
 
-  private static final int MOST = 200;
+  private static final int MAX_KEYS = 200;
 
-  public boolean has(String key) {
+  public boolean contains(String key) {
     return keys.contains(key);
   }
 
-  public RecentKeys and(String key) {
-    return new RecentKeys(Stream.concat(Stream.of(key), keys.stream()).limit(MOST).toList());
+  public RecentKeys with(String key) {
+    return new RecentKeys(Stream.concat(Stream.of(key), keys.stream()).limit(MAX_KEYS).toList());
   }
 }

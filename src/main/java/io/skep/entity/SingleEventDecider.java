@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class SingleEventDecider<E> implements Decider<E, E, E> {
   @Override
   public Decision<E> decide(@Nullable E state, E command) {
-    return state == null ? Decision.accept(command) : Decision.nothing();
+    return state == null ? Decision.accept(command) : Decision.noChange();
   }
 
   @Override

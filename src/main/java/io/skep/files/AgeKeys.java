@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 
 /** Reads the age keys that encrypt backups and archives. Errors never quote a key. */
 public final class AgeKeys {
-  private static final Pattern SECRET =
+  private static final Pattern SECRET_KEY =
       Pattern.compile("AGE-SECRET-KEY-1[0-9A-Z]+", Pattern.CASE_INSENSITIVE);
-  private static final Pattern PUBLIC = Pattern.compile("age1[0-9a-z]{58}");
+  private static final Pattern PUBLIC_KEY = Pattern.compile("age1[0-9a-z]{58}");
 
   private AgeKeys() {}
 
@@ -21,9 +21,9 @@ public final class AgeKeys {
    *
    * @throws IOException if the file has no secret key
    */
-  public static List<String> secret(Path file) throws IOException {
+  public static List<String> secretKeys(Path file) throws IOException {
     List<String> keys =
-        SECRET
+        SECRET_KEY
             .matcher(TextFile.readAscii(file))
             .results()
             .map(key -> key.group().toUpperCase(Locale.ROOT))
@@ -45,10 +45,10 @@ public final class AgeKeys {
     List<String> keys = new ArrayList<>();
     for (int line = 0; line < lines.size(); line++) {
       String key = TextFile.trimmed(lines.get(line).split("#", 2)[0]).toLowerCase(Locale.ROOT);
-      if (PUBLIC.matcher(key).matches()) {
+      if (PUBLIC_KEY.matcher(key).matches()) {
         keys.add(key);
       } else if (!key.isEmpty()) {
-        String found = SECRET.matcher(key).find() ? "a secret key" : "no key";
+        String found = SECRET_KEY.matcher(key).find() ? "a secret key" : "no key";
         throw new IOException(
             file + ": line " + (line + 1) + " is " + found + " (expected: a public key, age1...)");
       }

@@ -21,10 +21,10 @@ public final class AgeStreams {
   private AgeStreams() {}
 
   /** The file is not encrypted for any of the keys, or its header is damaged. */
-  public static final class WrongKey extends IOException {
+  public static final class WrongKeyException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    WrongKey(Throwable cause) {
+    WrongKeyException(Throwable cause) {
       super("it does not open with this key", cause);
     }
   }
@@ -64,7 +64,7 @@ public final class AgeStreams {
       return Channels.newInputStream(
           new StandardDecryptingChannelFactory().newDecryptingChannel(file, readers));
     } catch (GeneralSecurityException | IllegalArgumentException | BufferUnderflowException e) {
-      throw new WrongKey(e);
+      throw new WrongKeyException(e);
     }
   }
 }

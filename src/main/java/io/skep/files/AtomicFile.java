@@ -47,15 +47,15 @@ public final class AtomicFile implements Closeable {
   private final Path file;
   private final Path temporary;
   private final FileChannel channel;
-  private final boolean readsBack;
+  private final boolean verifyWrites;
   private final CRC32C checksum = new CRC32C();
   private long size;
 
-  private AtomicFile(Path file, Path temporary, String permissions, boolean readsBack)
+  private AtomicFile(Path file, Path temporary, String permissions, boolean verifyWrites)
       throws IOException {
     this.file = file;
     this.temporary = temporary;
-    this.readsBack = readsBack;
+    this.verifyWrites = verifyWrites;
     this.channel =
         FileChannel.open(
             temporary,
@@ -102,8 +102,8 @@ public final class AtomicFile implements Closeable {
    * that ends with {@code .new}.
    */
   public static AtomicFile openShared(Path file, String permissions) throws IOException {
-    Path own = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
-    return new AtomicFile(file, temporaryOf(own), permissions, true);
+    Path uniqueName = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
+    return new AtomicFile(file, temporaryOf(uniqueName), permissions, true);
   }
 
   /** The temporary file of {@link #open}. If a crash leaves it behind, the next write reuses it. */
@@ -139,7 +139,7 @@ public final class AtomicFile implements Closeable {
     if (channel.isOpen()) {
       channel.force(true);
       channel.close();
-      readBack(temporary);
+      verifyContent(temporary);
     }
   }
 
@@ -158,19 +158,20 @@ public final class AtomicFile implements Closeable {
     } catch (AccessDeniedException _) {
       // A write-only directory cannot be opened, and therefore cannot be synced.
     }
-    readBack(file); // A mounted bucket renames a file by copying it.
+    verifyContent(file); // A mounted bucket renames a file by copying it.
   }
 
-  private void readBack(Path path) throws IOException {
-    if (!readsBack) {
+  private void verifyContent(Path path) throws IOException {
+    if (!verifyWrites) {
       return;
     }
     try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(path), new CRC32C())) {
-      long found = in.transferTo(OutputStream.nullOutputStream());
-      if (found != size || in.getChecksum().getValue() != checksum.getValue()) {
+      long actualSize = in.transferTo(OutputStream.nullOutputStream());
+      if (actualSize != size || in.getChecksum().getValue() != checksum.getValue()) {
         throw new IOException(
             "%s was not read back as it was written: it has %s (expected: the %d bytes written)"
-                .formatted(file, found == size ? "other content" : found + " bytes", size));
+                .formatted(
+                    file, actualSize == size ? "other content" : actualSize + " bytes", size));
       }
     }
   }

@@ -28,25 +28,25 @@ import java.util.regex.Pattern;
  * names the file, is meant for users, and quotes nothing of the content.
  */
 public final class TextFile {
-  private static final int LARGEST_MIB = 16;
-  private static final int HEAD = 4;
-  private static final String MARK = "\uFEFF";
+  private static final int MAX_SIZE_MIB = 16;
+  private static final int MAX_BOM_BYTES = 4;
+  private static final String BOM = "\uFEFF";
 
   /** Files that were joined with {@code cat} have a byte order mark at the start of each part. */
-  private static final Pattern MARKS = Pattern.compile("(?m)^" + MARK + "+");
+  private static final Pattern LEADING_BOMS = Pattern.compile("(?m)^" + BOM + "+");
 
   private static final Pattern LINE_END = Pattern.compile("\r{1,2}\n|\r");
 
   /** Invisible characters that come with pasted text and that {@link String#strip} keeps. */
-  private static final String INVISIBLE = MARK + "\u00A0\u200B\u202F";
+  private static final String INVISIBLE = BOM + "\u00A0\u200B\u202F";
 
   private TextFile() {}
 
   /** The file is too large, or is not valid in any supported encoding. */
-  public static final class NotText extends IOException {
+  public static final class NotTextException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private NotText(String message) {
+    private NotTextException(String message) {
       super(message);
     }
   }
@@ -54,21 +54,21 @@ public final class TextFile {
   /**
    * Returns the text, with line ends converted to {@code }.
    *
-   * @throws NotText if the encoding is invalid. Guessing a code page could corrupt a password or a
-   *     label
+   * @throws NotTextException if the encoding is invalid. Guessing a code page could corrupt a
+   *     password or a label
    */
   public static String read(Path file) throws IOException {
-    byte[] bytes = bytes(file);
-    Charset charset = charset(bytes);
+    byte[] bytes = readBytes(file);
+    Charset charset = detectCharset(bytes);
     CharBuffer text = CharBuffer.allocate(bytes.length);
     boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
-    String read = normal(text.flip().toString());
+    String decoded = normalize(text.flip().toString());
     if (failed) {
-      long line = 1 + read.chars().filter(each -> each == '\n').count();
-      throw new NotText(
+      long line = 1 + decoded.chars().filter(each -> each == '\n').count();
+      throw new NotTextException(
           file + ": line " + line + " is not " + charset + " (expected: a file saved as UTF-8)");
     }
-    return read;
+    return decoded;
   }
 
   /**
@@ -76,17 +76,17 @@ public final class TextFile {
    * Their comments may be in any code page.
    */
   public static String readAscii(Path file) throws IOException {
-    byte[] bytes = bytes(file);
-    return normal(new String(bytes, charset(bytes)));
+    byte[] bytes = readBytes(file);
+    return normalize(new String(bytes, detectCharset(bytes)));
   }
 
   /** Decodes a stream of any length. Malformed input becomes U+FFFD. */
   public static BufferedReader reader(InputStream stream) throws IOException {
-    PushbackInputStream in = new PushbackInputStream(stream, HEAD);
-    byte[] head = in.readNBytes(HEAD);
-    Charset charset = charset(head);
-    int mark = startsWithMark(head, charset) ? MARK.getBytes(charset).length : 0;
-    in.unread(head, mark, head.length - mark);
+    PushbackInputStream in = new PushbackInputStream(stream, MAX_BOM_BYTES);
+    byte[] head = in.readNBytes(MAX_BOM_BYTES);
+    Charset charset = detectCharset(head);
+    int bomLength = startsWithBom(head, charset) ? BOM.getBytes(charset).length : 0;
+    in.unread(head, bomLength, head.length - bomLength);
     return new BufferedReader(new InputStreamReader(in, charset));
   }
 
@@ -107,14 +107,14 @@ public final class TextFile {
     return Character.isWhitespace(character) || INVISIBLE.indexOf(character) >= 0;
   }
 
-  private static String normal(String text) {
-    return MARKS.matcher(LINE_END.matcher(text).replaceAll("\n")).replaceAll("");
+  private static String normalize(String text) {
+    return LEADING_BOMS.matcher(LINE_END.matcher(text).replaceAll("\n")).replaceAll("");
   }
 
   /** Detects the encoding by the BOM, or UTF-16 by the zero byte of a leading ASCII character. */
-  private static Charset charset(byte[] head) {
+  private static Charset detectCharset(byte[] head) {
     for (Charset charset : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
-      if (startsWithMark(head, charset)) {
+      if (startsWithBom(head, charset)) {
         return charset;
       }
     }
@@ -124,15 +124,15 @@ public final class TextFile {
     return head[0] == 0 ? UTF_16BE : UTF_16LE;
   }
 
-  private static boolean startsWithMark(byte[] head, Charset charset) {
-    byte[] mark = MARK.getBytes(charset);
-    return head.length >= mark.length && Arrays.equals(head, 0, mark.length, mark, 0, mark.length);
+  private static boolean startsWithBom(byte[] head, Charset charset) {
+    byte[] bom = BOM.getBytes(charset);
+    return head.length >= bom.length && Arrays.equals(head, 0, bom.length, bom, 0, bom.length);
   }
 
-  private static byte[] bytes(Path file) throws IOException {
+  private static byte[] readBytes(Path file) throws IOException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes((LARGEST_MIB << 20) + 1);
+      bytes = in.readNBytes((MAX_SIZE_MIB << 20) + 1);
     } catch (NoSuchFileException e) {
       throw new IOException(file + " cannot be read: no such file", e);
     } catch (AccessDeniedException e) {
@@ -140,8 +140,9 @@ public final class TextFile {
     } catch (IOException e) {
       throw new IOException(file + " cannot be read: " + e.getMessage(), e);
     }
-    if (bytes.length > LARGEST_MIB << 20) {
-      throw new NotText(file + " is too large (expected: at most " + LARGEST_MIB + " MiB of text)");
+    if (bytes.length > MAX_SIZE_MIB << 20) {
+      throw new NotTextException(
+          file + " is too large (expected: at most " + MAX_SIZE_MIB + " MiB of text)");
     }
     return bytes;
   }

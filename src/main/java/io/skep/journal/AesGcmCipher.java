@@ -27,71 +27,72 @@ public final class AesGcmCipher implements PayloadCipher {
   private static final long COUNTER_LIMIT = 1L << 40;
 
   private final SecretKey key;
-  private final byte[] random = new byte[RANDOM_BYTES];
+  private final byte[] noncePrefix = new byte[RANDOM_BYTES];
   private final AtomicLong counter = new AtomicLong();
 
   /** A pool, not a thread local: each request has a new thread, and key expansion is costly. */
-  private final Queue<Cipher> idle = new ArrayBlockingQueue<>(16);
+  private final Queue<Cipher> idleCiphers = new ArrayBlockingQueue<>(16);
 
   /**
    * @param key 32 bytes, which are copied
    */
   public AesGcmCipher(byte[] key) {
     this.key = new SecretKeySpec(key, "AES");
-    new SecureRandom().nextBytes(random);
+    new SecureRandom().nextBytes(noncePrefix);
   }
 
   @Override
-  public byte[] seal(byte[] payload, String place) {
+  public byte[] seal(byte[] payload, String context) {
     var sealed = new byte[PREFIX_BYTES + payload.length + TAG_BITS / 8];
     sealed[0] = KEY_NUMBER;
-    nextNonce(sealed);
+    writeNextNonce(sealed);
     try {
-      var cipher = take();
+      var cipher = borrowCipher();
       cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, sealed, 1, NONCE_BYTES));
-      cipher.updateAAD(place.getBytes(StandardCharsets.UTF_8));
+      cipher.updateAAD(context.getBytes(StandardCharsets.UTF_8));
       cipher.doFinal(payload, 0, payload.length, sealed, PREFIX_BYTES);
-      idle.offer(cipher);
+      idleCiphers.offer(cipher);
       return sealed;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("AES-GCM could not encrypt the payload of " + place, e);
+      throw new IllegalStateException("AES-GCM could not encrypt the payload of " + context, e);
     }
   }
 
   @Override
-  public byte[] open(byte[] sealed, String place) {
+  public byte[] open(byte[] sealed, String context) {
     if (sealed.length < PREFIX_BYTES + TAG_BITS / 8 || sealed[0] != KEY_NUMBER) {
       throw new EventUnreadableException(
-          place
+          context
               + ": encrypted with an unknown key or truncated (expected: key "
               + KEY_NUMBER
               + ")");
     }
     try {
-      var cipher = take();
+      var cipher = borrowCipher();
       cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, sealed, 1, NONCE_BYTES));
-      cipher.updateAAD(place.getBytes(StandardCharsets.UTF_8));
+      cipher.updateAAD(context.getBytes(StandardCharsets.UTF_8));
       var payload = cipher.doFinal(sealed, PREFIX_BYTES, sealed.length - PREFIX_BYTES);
-      idle.offer(cipher);
+      idleCiphers.offer(cipher);
       return payload;
     } catch (GeneralSecurityException e) {
-      throw new EventUnreadableException(place + ": the key is wrong or the bytes were changed", e);
+      throw new EventUnreadableException(
+          context + ": the key is wrong or the bytes were changed", e);
     }
   }
 
-  private void nextNonce(byte[] sealed) {
+  private void writeNextNonce(byte[] sealed) {
     long number = counter.getAndIncrement();
     if (number >= COUNTER_LIMIT) {
       throw new IllegalStateException("2^40 payloads were encrypted since the start: restart");
     }
-    System.arraycopy(random, 0, sealed, 1, RANDOM_BYTES);
+    System.arraycopy(noncePrefix, 0, sealed, 1, RANDOM_BYTES);
     for (int i = 0; i < NONCE_BYTES - RANDOM_BYTES; i++) {
       sealed[1 + RANDOM_BYTES + i] = (byte) (number >>> (8 * i));
     }
   }
 
-  private Cipher take() {
-    var cipher = idle.poll();
+  private Cipher borrowCipher() {
+    var cipher = idleCiphers.poll();
     return cipher == null ? newCipher() : cipher;
   }
 

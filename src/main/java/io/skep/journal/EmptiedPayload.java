@@ -10,21 +10,21 @@ import java.util.Optional;
 public final class EmptiedPayload {
   public static final int DIGEST_BYTES = 32;
 
-  private static final int MARK = 0;
+  private static final int MARKER_BYTE = 0;
 
   private EmptiedPayload() {}
 
   /** Returns the bytes to store for a payload with this digest. */
   public static byte[] of(byte[] digest) {
     var stored = new byte[1 + DIGEST_BYTES];
-    stored[0] = MARK;
+    stored[0] = MARKER_BYTE;
     System.arraycopy(digest, 0, stored, 1, DIGEST_BYTES);
     return stored;
   }
 
   /** Returns the digest if the bytes are such a marker; empty if they are a real payload. */
   public static Optional<byte[]> digestIn(byte[] stored) {
-    return stored.length == 1 + DIGEST_BYTES && stored[0] == MARK
+    return stored.length == 1 + DIGEST_BYTES && stored[0] == MARKER_BYTE
         ? Optional.of(Arrays.copyOfRange(stored, 1, stored.length))
         : Optional.empty();
   }

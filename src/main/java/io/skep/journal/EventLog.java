@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 /**
  * All events of the swarm in the order in which they were committed.
  *
- * <p>Indexes start at 1 and have no gaps after {@link #archived}. The index of an object's last
- * event is its {@code Version.Index} in Docker's API. Thread-safe. No method waits for other
+ * <p>Indexes start at 1 and have no gaps after {@link #lastArchivedIndex}. The index of an object's
+ * last event is its {@code Version.Index} in Docker's API. Thread-safe. No method waits for other
  * managers, but {@link #read} and {@link #get} may read from disk.
  */
 public interface EventLog {
@@ -20,28 +20,32 @@ public interface EventLog {
    * The highest index that this manager has ever seen. It exceeds {@link #lastIndex} while the log
    * is still being read from a database, or if the database has lost events.
    */
-  default long highestSeen() {
+  default long highestSeenIndex() {
     return lastIndex();
   }
 
   /** The index of the last event that has moved to an archive; 0 if none has. */
-  default long archived() {
+  default long lastArchivedIndex() {
     return 0;
   }
 
-  /** The events up to {@link #archived} that are still in the log, in order and read lazily. */
-  default Stream<StoredEvent> kept() {
+  /**
+   * The events up to {@link #lastArchivedIndex} that are still in the log, in order and read
+   * lazily.
+   */
+  default Stream<StoredEvent> retainedEvents() {
     return Stream.empty();
   }
 
   /** Whether some, but not all, of an entity's events have left the log for the archive. */
-  default boolean isShortened(String persistenceId) {
+  default boolean isPartlyArchived(String persistenceId) {
     return false;
   }
 
   /**
-   * Returns the events after an index, in index order. A reader that is behind {@link #archived}
-   * gets the retained events, and then a {@link LogStart#standIn} in a result of its own.
+   * Returns the events after an index, in index order. A reader that is behind {@link
+   * #lastArchivedIndex} gets the retained events, and then a {@link LogStart#placeholder} in a
+   * result of its own.
    *
    * @param afterIndex the last known index, 0 to start with the first event
    * @param limit the maximum number of events, at least 1
@@ -70,7 +74,7 @@ public interface EventLog {
   }
 
   /** The highest sequence number of an entity; 0 if it never had an event. */
-  default long lastNumber(String persistenceId) {
+  default long lastSequenceNr(String persistenceId) {
     return streamEntity(persistenceId).mapToLong(StoredEvent::sequenceNr).max().orElse(0);
   }
 

@@ -67,7 +67,7 @@ final class EventManifests {
     }
   }
 
-  static Map<String, Class<?>> all() {
+  static Map<String, Class<?>> typesByName() {
     return BY_NAME;
   }
 
@@ -79,9 +79,9 @@ final class EventManifests {
     return require(BY_NAME.get(name), name, "a name of the table in EventManifests");
   }
 
-  private static <T> T require(@Nullable T found, String what, String expected) {
+  private static <T> T require(@Nullable T found, String key, String expected) {
     if (found == null) {
-      throw new IllegalArgumentException("event: " + what + " (expected: " + expected + ")");
+      throw new IllegalArgumentException("event: " + key + " (expected: " + expected + ")");
     }
     return found;
   }

@@ -44,7 +44,7 @@ public final class EventNames {
   }
 
   public static Set<String> all() {
-    Set<String> names = new TreeSet<>(EventManifests.all().keySet());
+    Set<String> names = new TreeSet<>(EventManifests.typesByName().keySet());
     names.add(TERM_OPENED);
     names.add(EMPTIED);
     return names;

@@ -109,8 +109,9 @@ public final class EventSerializer extends SerializerWithStringManifest {
   }
 
   private Recorded<?> migrate(byte[] bytes, Manifest written, Class<?> type) throws IOException {
-    JsonNode both = CBOR.readTree(bytes);
-    var event = migrations.migrate(written, EventManifests.of(type).version(), both.get(1));
-    return new Recorded<>(CBOR.treeToValue(both.get(0), Meta.class), CBOR.treeToValue(event, type));
+    JsonNode metaAndEvent = CBOR.readTree(bytes);
+    var event = migrations.migrate(written, EventManifests.of(type).version(), metaAndEvent.get(1));
+    return new Recorded<>(
+        CBOR.treeToValue(metaAndEvent.get(0), Meta.class), CBOR.treeToValue(event, type));
   }
 }

@@ -39,7 +39,7 @@ public final class JournalUnavailableException extends RuntimeException {
   }
 
   /** Whether the failure is permanent, so that retrying cannot help. */
-  public boolean isForGood() {
+  public boolean isPermanent() {
     return reason() == Reason.ANOTHER_SWARM;
   }
 }

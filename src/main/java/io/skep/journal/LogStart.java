@@ -13,11 +13,11 @@ public record LogStart(long index, long writtenAt) {
   /** The start of a log of which nothing is archived. */
   public static final LogStart NONE = new LogStart(0, 0);
 
-  /** The persistence ID of the {@link #standIn} event. */
+  /** The persistence ID of the {@link #placeholder} event. */
   public static final String PERSISTENCE_ID = "skep|start";
 
   /** Returns what readers get instead of the archived event; its payload is this record. */
-  public StoredEvent standIn() {
+  public StoredEvent placeholder() {
     return StoredEvent.of(index, 0, Instant.ofEpochMilli(writtenAt), PERSISTENCE_ID, 0, this);
   }
 }

@@ -13,12 +13,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogSubscription implements EventLog.Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(LogSubscription.class);
-  private static final int BATCH = 512;
+  private static final int BATCH_SIZE = 512;
   private static final long RETRY_NANOS = 250_000_000;
 
   private final EventLog log;
   private final EventListener listener;
-  private final Consumer<LogSubscription> ended;
+  private final Consumer<LogSubscription> onEnded;
   private final Thread thread;
   private long position;
   private volatile boolean closed;
@@ -26,14 +26,14 @@ public final class LogSubscription implements EventLog.Subscription {
   /**
    * Creates a subscription without starting it.
    *
-   * @param ended called when the subscription has ended for any reason
+   * @param onEnded called when the subscription has ended for any reason
    */
   public LogSubscription(
-      EventLog log, long afterIndex, EventListener listener, Consumer<LogSubscription> ended) {
+      EventLog log, long afterIndex, EventListener listener, Consumer<LogSubscription> onEnded) {
     this.log = log;
     this.position = afterIndex;
     this.listener = listener;
-    this.ended = ended;
+    this.onEnded = onEnded;
     this.thread = Thread.ofPlatform().daemon().name("skep-log-follower").unstarted(this::follow);
   }
 
@@ -49,7 +49,7 @@ public final class LogSubscription implements EventLog.Subscription {
   @Override
   public void close() {
     closed = true;
-    ended.accept(this);
+    onEnded.accept(this);
     wake();
     if (!Thread.currentThread().equals(thread)) {
       joinUninterruptibly();
@@ -59,8 +59,8 @@ public final class LogSubscription implements EventLog.Subscription {
   private void follow() {
     try {
       while (!closed) {
-        var events = next();
-        if (!events.isEmpty() && isDelivered(events)) {
+        var events = readNext();
+        if (!events.isEmpty() && tryDeliver(events)) {
           position = events.getLast().index();
         }
       }
@@ -69,11 +69,11 @@ public final class LogSubscription implements EventLog.Subscription {
         LOG.error("a log subscription failed after event {} and was ended", position, e);
       }
     } finally {
-      ended.accept(this);
+      onEnded.accept(this);
     }
   }
 
-  private boolean isDelivered(List<StoredEvent> events) {
+  private boolean tryDeliver(List<StoredEvent> events) {
     try {
       listener.onEvents(events);
       return true;
@@ -85,9 +85,9 @@ public final class LogSubscription implements EventLog.Subscription {
   }
 
   /** Reads the next events. Waits if there are none, and may then return an empty list. */
-  private List<StoredEvent> next() {
+  private List<StoredEvent> readNext() {
     try {
-      var events = log.read(position, BATCH);
+      var events = log.read(position, BATCH_SIZE);
       if (events.isEmpty()) {
         LockSupport.park(this);
       }

@@ -12,35 +12,35 @@ import java.util.stream.StreamSupport;
 
 /** A lazy stream over paged results, which fetches a page only when needed and holds just one. */
 public final class Pages<T> extends Spliterators.AbstractSpliterator<T> {
-  private final Function<T, List<T>> after;
-  private Supplier<List<T>> next;
+  private final Function<T, List<T>> pageAfter;
+  private Supplier<List<T>> nextPage;
   private Iterator<T> page = List.<T>of().iterator();
 
-  private Pages(Supplier<List<T>> first, Function<T, List<T>> after) {
+  private Pages(Supplier<List<T>> firstPage, Function<T, List<T>> pageAfter) {
     super(Long.MAX_VALUE, Spliterator.ORDERED);
-    this.next = first;
-    this.after = after;
+    this.nextPage = firstPage;
+    this.pageAfter = pageAfter;
   }
 
   /**
    * Returns the elements of all pages up to the first empty one.
    *
-   * @param after returns the page that follows an element
+   * @param pageAfter returns the page that follows an element
    */
-  public static <T> Stream<T> stream(Supplier<List<T>> first, Function<T, List<T>> after) {
-    return StreamSupport.stream(new Pages<>(first, after), false);
+  public static <T> Stream<T> stream(Supplier<List<T>> firstPage, Function<T, List<T>> pageAfter) {
+    return StreamSupport.stream(new Pages<>(firstPage, pageAfter), false);
   }
 
   @Override
   public boolean tryAdvance(Consumer<? super T> action) {
     if (!page.hasNext()) {
-      List<T> read = next.get();
-      if (read.isEmpty()) {
-        next = List::of;
+      List<T> fetched = nextPage.get();
+      if (fetched.isEmpty()) {
+        nextPage = List::of;
         return false;
       }
-      next = () -> after.apply(read.getLast());
-      page = read.iterator();
+      nextPage = () -> pageAfter.apply(fetched.getLast());
+      page = fetched.iterator();
     }
     action.accept(page.next());
     return true;

@@ -11,14 +11,14 @@ public interface PayloadCipher {
   /**
    * Encrypts a payload. Decrypting needs the same context, so that payloads cannot be swapped.
    *
-   * @param place identifies the entity and the sequence number of the event or snapshot
+   * @param context identifies the entity and the sequence number of the event or snapshot
    */
-  byte[] seal(byte[] payload, String place);
+  byte[] seal(byte[] payload, String context);
 
   /**
    * Decrypts a payload.
    *
    * @throws EventUnreadableException if the key is unknown or the bytes were changed
    */
-  byte[] open(byte[] sealed, String place);
+  byte[] open(byte[] sealed, String context);
 }

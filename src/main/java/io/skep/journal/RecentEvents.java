@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The size is limited; subscribers read older events from the store.
  */
 public final class RecentEvents {
-  private static final int KEPT = 2_048;
+  private static final int MAX_EVENTS = 2_048;
 
-  private static final long KEPT_BYTES = 16 << 20;
+  private static final long MAX_BYTES = 16 << 20;
 
-  private final int[] sizes = new int[KEPT];
+  private final int[] sizes = new int[MAX_EVENTS];
   private long bytes;
-  private final @Nullable StoredEvent[] ring = new StoredEvent[KEPT];
+  private final @Nullable StoredEvent[] ring = new StoredEvent[MAX_EVENTS];
   private long oldest = 1;
   private long newest;
 
@@ -25,20 +25,20 @@ public final class RecentEvents {
   /** Adds the next committed event, which has this many bytes in the store. */
   public synchronized void add(StoredEvent event, int size) {
     if (event.index() != newest + 1) {
-      forgetBefore(newest + 1);
+      evictBefore(newest + 1);
       oldest = event.index();
     }
-    forgetBefore(event.index() - KEPT + 1);
+    evictBefore(event.index() - MAX_EVENTS + 1);
     newest = event.index();
     ring[slot(newest)] = event;
     sizes[slot(newest)] = size;
     bytes += size;
-    while (bytes > KEPT_BYTES) {
-      forgetBefore(oldest + 1);
+    while (bytes > MAX_BYTES) {
+      evictBefore(oldest + 1);
     }
   }
 
-  private void forgetBefore(long index) {
+  private void evictBefore(long index) {
     for (long at = oldest; at < index && at <= newest; at++) {
       ring[slot(at)] = null;
       bytes -= sizes[slot(at)];
@@ -50,14 +50,14 @@ public final class RecentEvents {
    * Clears the cache if any of these events from the store has had its payload removed. Otherwise a
    * reader could get later events of the same entity from the cache, still with their payloads.
    */
-  public synchronized void check(List<StoredEvent> stored) {
+  public synchronized void clearIfAnyEmptied(List<StoredEvent> stored) {
     if (stored.stream().anyMatch(StoredEvent::isEmptied)) {
-      forgetBefore(newest + 1);
+      evictBefore(newest + 1);
     }
   }
 
   /** The events after an index; empty if the cache does not have all of them. */
-  public synchronized List<StoredEvent> after(long index, int limit) {
+  public synchronized List<StoredEvent> eventsAfter(long index, int limit) {
     if (index + 1 < oldest || index >= newest) {
       return List.of();
     }
@@ -72,6 +72,6 @@ public final class RecentEvents {
   }
 
   private static int slot(long index) {
-    return (int) (index % KEPT);
+    return (int) (index % MAX_EVENTS);
   }
 }

@@ -25,7 +25,7 @@ public final class StoredEvent {
   private final String manifest;
   private final Supplier<byte[]> bytes;
   private final Function<StoredEvent, Object> decoder;
-  private final byte @Nullable [] removed;
+  private final byte @Nullable [] removedDigest;
   private final EventPlace place;
   private volatile @Nullable Object payload;
 
@@ -69,7 +69,7 @@ public final class StoredEvent {
       String manifest,
       Supplier<byte[]> bytes,
       Function<StoredEvent, Object> decoder,
-      byte @Nullable [] removed,
+      byte @Nullable [] removedDigest,
       EventPlace place) {
     this.place = place;
     this.index = index;
@@ -81,7 +81,7 @@ public final class StoredEvent {
     this.manifest = manifest;
     this.bytes = bytes;
     this.decoder = decoder;
-    this.removed = removed;
+    this.removedDigest = removedDigest;
   }
 
   /** Returns a copy without the payload, which has only the payload's SHA-256. */
@@ -103,7 +103,7 @@ public final class StoredEvent {
   }
 
   /** Returns a copy with another position relative to the archived part of the log. */
-  public StoredEvent placed(EventPlace other) {
+  public StoredEvent withPlace(EventPlace other) {
     return new StoredEvent(
         index,
         term,
@@ -114,7 +114,7 @@ public final class StoredEvent {
         manifest,
         bytes,
         decoder,
-        removed,
+        removedDigest,
         other);
   }
 
@@ -184,7 +184,7 @@ public final class StoredEvent {
   }
 
   public boolean isEmptied() {
-    return removed != null;
+    return removedDigest != null;
   }
 
   /**
@@ -193,8 +193,8 @@ public final class StoredEvent {
    * @throws EventUnreadableException if the key is wrong or the bytes were changed
    */
   public byte[] digest() {
-    var known = removed;
-    return known == null ? Sha256.of(bytes()) : known.clone();
+    var cached = removedDigest;
+    return cached == null ? Sha256.of(bytes()) : cached.clone();
   }
 
   /**
@@ -213,9 +213,9 @@ public final class StoredEvent {
    * @throws EventUnreadableException if this version has no serializer for it
    */
   public Object payload() {
-    var known = payload;
-    if (known != null) {
-      return known;
+    var cached = payload;
+    if (cached != null) {
+      return cached;
     }
     synchronized (this) {
       var decoded = payload;

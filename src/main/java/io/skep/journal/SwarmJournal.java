@@ -13,8 +13,11 @@ import java.util.function.LongConsumer;
 
 /** A swarm's event store: the event log, leadership and membership, on any storage. Thread-safe. */
 public interface SwarmJournal extends AutoCloseable {
-  /** The subdirectory of the journal whose files only reserve disk space for {@link #makeRoom}. */
-  String RESERVE = "reserve";
+  /**
+   * The subdirectory of the journal whose files only reserve disk space for {@link
+   * #releaseReserve}.
+   */
+  String RESERVE_DIRECTORY = "reserve";
 
   /** All events, in order. */
   EventLog log();
@@ -36,7 +39,7 @@ public interface SwarmJournal extends AutoCloseable {
    * free space. Completes immediately if the disk is not full, and otherwise when the journal can
    * write again or the attempt has failed; never completes exceptionally.
    */
-  default CompletionStage<Void> makeRoom() {
+  default CompletionStage<Void> releaseReserve() {
     return CompletableFuture.completedStage(null);
   }
 
@@ -44,7 +47,7 @@ public interface SwarmJournal extends AutoCloseable {
    * How long the oldest pending write has been waiting. Zero if there is none, or if this journal
    * reports slow writes through {@link #unavailable} instead.
    */
-  default Duration longestWait() {
+  default Duration oldestWriteAge() {
     return Duration.ZERO;
   }
 
@@ -53,7 +56,7 @@ public interface SwarmJournal extends AutoCloseable {
    * hold writes while this manager is not the leader, and write them if it becomes the leader
    * again. A new leader must know these events before it makes decisions.
    */
-  default CompletionStage<Void> settled() {
+  default CompletionStage<Void> awaitPendingWrites() {
     return CompletableFuture.completedStage(null);
   }
 
@@ -66,19 +69,19 @@ public interface SwarmJournal extends AutoCloseable {
    * @return empty if this manager is not the leader, or if too few managers have confirmed it after
    *     two seconds; never fails
    */
-  CompletionStage<OptionalLong> lengthIfLeading();
+  CompletionStage<OptionalLong> lastIndexIfLeader();
 
   /**
    * Tells another manager immediately about everything committed before this call, which it would
    * otherwise learn a few milliseconds later. Does nothing if this manager is not the leader.
    */
-  default void spread(String manager) {}
+  default void notifyOfCommits(String manager) {}
 
   /**
    * Sets a consumer for the duration of each successful write in nanoseconds, from its submission
    * until it is committed. It runs on the thread that completes the writes, so it must be fast.
    */
-  default void measure(LongConsumer taken) {}
+  default void setLatencyListener(LongConsumer listener) {}
 
   /**
    * Removes the payloads of an entity's events up to an index, leaving their SHA-256. The events
@@ -87,18 +90,18 @@ public interface SwarmJournal extends AutoCloseable {
    *
    * @return fails if this manager is not the leader, or if the journal is unavailable
    */
-  CompletionStage<?> empty(String persistenceId, long toIndex);
+  CompletionStage<?> removePayloads(String persistenceId, long toIndex);
 
   /**
-   * Like {@link #empty}, but for individual events of a live entity, excluding its first event. A
-   * replay skips these events and sees the others unchanged. {@link EventLog#streamEntity} returns
-   * them without their payloads, or omits them if the log was copied from another journal.
+   * Like {@link #removePayloads}, but for individual events of a live entity, excluding its first
+   * event. A replay skips these events and sees the others unchanged. {@link EventLog#streamEntity}
+   * returns them without their payloads, or omits them if the log was copied from another journal.
    *
    * @param indexes of at most a few thousand events
    */
-  CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes);
+  CompletionStage<?> removePayloadsAt(String persistenceId, List<Long> indexes);
 
-  /** Whether this journal supports {@link #remove}. */
+  /** Whether this journal supports {@link #removeArchived}. */
   default boolean canArchive() {
     return false;
   }
@@ -111,7 +114,7 @@ public interface SwarmJournal extends AutoCloseable {
    *     so that readers know about the gaps before there are any
    * @return fails if this manager is not the leader, or if the journal is unavailable
    */
-  default CompletionStage<?> remove(LogStart start, List<Long> indexes) {
+  default CompletionStage<?> removeArchived(LogStart start, List<Long> indexes) {
     throw new UnsupportedOperationException("this journal has no archive");
   }
 
@@ -130,10 +133,10 @@ public interface SwarmJournal extends AutoCloseable {
   void close();
 
   /** Why the external database does not accept events; empty if it does or none is used. */
-  default Optional<String> databaseTrouble() {
+  default Optional<String> databaseProblem() {
     return unavailable()
         .filter(
-            why -> why.isForGood() || why.reason() == JournalUnavailableException.Reason.DATABASE)
+            why -> why.isPermanent() || why.reason() == JournalUnavailableException.Reason.DATABASE)
         .map(Throwable::getMessage);
   }
 
@@ -144,7 +147,7 @@ public interface SwarmJournal extends AutoCloseable {
    * @param hasNoActor checked after the point from which a new actor would wait for this write
    * @return empty if nothing was written, for example because the entity already has events
    */
-  default Optional<CompletionStage<?>> begin(
+  default Optional<CompletionStage<?>> writeFirstEvents(
       String persistenceId, List<?> events, BooleanSupplier hasNoActor) {
     return Optional.empty();
   }

@@ -36,15 +36,15 @@ public record TermOpened(long term, String node) {
 
   private static TermOpened read(ByteBuffer in) {
     if (in.hasRemaining() && in.get(0) == 0) {
-      return new TermOpened(in.getLong(), rest(in));
+      return new TermOpened(in.getLong(), readRemainingText(in));
     }
-    long term = number(in);
-    long length = number(in);
+    long term = readVarint(in);
+    long length = readVarint(in);
     if (length != in.remaining()) {
       throw new EventUnreadableException(
           "TermOpened has a name of " + in.remaining() + " bytes (expected: " + length + ")");
     }
-    return new TermOpened(term, rest(in));
+    return new TermOpened(term, readRemainingText(in));
   }
 
   /** Serializes in the Cassandra journal's format, which {@link #read} accepts in both journals. */
@@ -53,7 +53,7 @@ public record TermOpened(long term, String node) {
     return ByteBuffer.allocate(Long.BYTES + name.length).putLong(term).put(name).array();
   }
 
-  private static long number(ByteBuffer in) {
+  private static long readVarint(ByteBuffer in) {
     long value = 0;
     for (int shift = 0; ; shift += 7) {
       byte next = in.get();
@@ -64,7 +64,7 @@ public record TermOpened(long term, String node) {
     }
   }
 
-  private static String rest(ByteBuffer in) {
+  private static String readRemainingText(ByteBuffer in) {
     return StandardCharsets.UTF_8.decode(in).toString();
   }
 }

@@ -7,8 +7,8 @@ import java.io.Serial;
 public final class WriteTooLargeException extends RuntimeException implements Rejection {
   @Serial private static final long serialVersionUID = 1;
 
-  public WriteTooLargeException(long bytes, long most) {
-    this(bytes, "at most " + most + ", the most that the journal stores at once");
+  public WriteTooLargeException(long bytes, long maxBytes) {
+    this(bytes, "at most " + maxBytes + ", the most that the journal stores at once");
   }
 
   public WriteTooLargeException(long bytes, String expected) {

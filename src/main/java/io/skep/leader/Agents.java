@@ -11,7 +11,7 @@ public interface Agents {
   void lead(ActorRef<DispatcherMessage> dispatcher);
 
   /** Sends all nodes the list of nodes whose clocks are skewed. */
-  default void wrongClocks(List<Frame.Clock> clocks) {}
+  default void broadcastWrongClocks(List<Frame.Clock> clocks) {}
 
   /** Called when this node stops being the leader. */
   default void follow() {}

@@ -37,7 +37,7 @@ import java.util.TreeMap;
 public record DriverRequest(VolumeCall call, Volume volume, long version, Secrets secrets) {
 
   /** The volume's secret values, never to be printed, and the IDs of unreadable secrets. */
-  public record Secrets(Map<String, String> values, List<String> lost) {
+  public record Secrets(Map<String, String> values, List<String> unreadable) {
     @Override
     public String toString() {
       return values.keySet().toString();
@@ -48,18 +48,18 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
     Versioned<Volume> entry =
         Objects.requireNonNull(view.shared().volumes().all().get(call.volume()));
     Map<String, String> values = new TreeMap<>();
-    List<String> lost = new ArrayList<>();
+    List<String> unreadable = new ArrayList<>();
     for (ClusterVolumeSpec.Credential each : entry.value().spec().clusterVolumeSpec().secrets()) {
       Optional.ofNullable(view.shared().secrets().get(new SecretId(each.secret())))
           .flatMap(
               secret ->
-                  decrypter.payload(
+                  decrypter.decryptPayload(
                       EntityKind.SECRET.persistenceId(each.secret()), secret.value().sealed()))
           .ifPresentOrElse(
               bytes -> values.put(each.key(), new String(bytes, StandardCharsets.UTF_8)),
-              () -> lost.add(each.secret()));
+              () -> unreadable.add(each.secret()));
     }
-    return new DriverRequest(call, entry.value(), entry.index(), new Secrets(values, lost));
+    return new DriverRequest(call, entry.value(), entry.index(), new Secrets(values, unreadable));
   }
 
   private NodeId node() {
@@ -67,21 +67,21 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
   }
 
   private Attachment attachment() {
-    return volume.on(node()).orElseThrow();
+    return volume.attachmentOn(node()).orElseThrow();
   }
 
-  private VolumeHandle handle(Map<String, String> given) {
+  private VolumeHandle handle(Map<String, String> secretValues) {
     return new VolumeHandle(
         call.volume(),
         volume.spec().driver(),
         Objects.requireNonNull(volume.info(), "it was created"),
         volume.mode(),
         call.node() == null ? Map.of() : attachment().context(),
-        given);
+        secretValues);
   }
 
   /** Returns the mount or unmount request for the node. An unmount needs no secrets. */
-  public AgentQuestion question() {
+  public AgentQuestion nodeRequest() {
     List<TaskId> writers =
         attachment().grants().stream()
             .filter(grant -> grant.writes() && call.tasks().contains(grant.task()))
@@ -99,7 +99,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
       return Optional.empty();
     }
     if (!error.isEmpty()) {
-      return Optional.of(call.failed(error));
+      return Optional.of(call.failureEvent(error));
     }
     if (call.step() == VolumeStep.MOUNT) {
       return Optional.of(new VolumeEvent.VolumeMounted(node()));
@@ -111,30 +111,32 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
   }
 
   /** Runs the call on the leader and returns the resulting event. Blocks up to the deadline. */
-  public VolumeEvent control(VolumeDrivers drivers, long deadline) {
+  public VolumeEvent execute(VolumeDrivers drivers, long deadline) {
     try (VolumeDriver driver = drivers.open(volume.spec().driver(), deadline)) {
-      if (!secrets.lost().isEmpty()) {
-        throw new DriverException("the data of secret " + secrets.lost().getFirst() + " are lost");
+      if (!secrets.unreadable().isEmpty()) {
+        throw new DriverException(
+            "the data of secret " + secrets.unreadable().getFirst() + " are lost");
       }
-      return control(driver);
+      return execute(driver);
     } catch (DriverException e) {
-      return call.failed(e.words(secrets.values().values()));
+      return call.failureEvent(e.redactedMessage(secrets.values().values()));
     }
   }
 
-  private VolumeEvent control(VolumeDriver driver) {
+  private VolumeEvent execute(VolumeDriver driver) {
     return switch (call.step()) {
       case CREATE -> {
         VolumeDriver.Created created = driver.create(volume.spec(), secrets.values());
-        yield new VolumeEvent.VolumeProvisioned(created.info(), created.detaches());
+        yield new VolumeEvent.VolumeProvisioned(created.info(), created.canDetach());
       }
       case ATTACH ->
           new VolumeEvent.VolumeAttached(
               node(), driver.attach(handle(secrets.values()), attachment().host().driverId()));
       case DETACH -> {
-        boolean cut = driver.detach(handle(secrets.values()), attachment().host().driverId());
-        yield !cut && volume.detaches() && attachment().phase() == Attachment.Phase.FENCING
-            ? call.failed("driver " + volume.spec().driver() + " can no longer detach volumes")
+        boolean detached = driver.detach(handle(secrets.values()), attachment().host().driverId());
+        yield !detached && volume.detaches() && attachment().phase() == Attachment.Phase.FENCING
+            ? call.failureEvent(
+                "driver " + volume.spec().driver() + " can no longer detach volumes")
             : new VolumeEvent.VolumeDetached(node());
       }
       case DELETE -> {

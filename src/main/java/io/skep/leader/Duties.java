@@ -10,23 +10,23 @@ import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.AuditTrail;
 import io.skep.audit.trail.TrailConfig;
 import io.skep.audit.webhook.Webhooks;
+import io.skep.automation.AutomationProblem;
 import io.skep.automation.CronPlanner;
-import io.skep.automation.Trouble;
 import io.skep.automation.runtime.AutoscalerActor;
 import io.skep.automation.runtime.DigestSource;
 import io.skep.automation.runtime.ImageTrackerActor;
 import io.skep.automation.runtime.LoadSource;
-import io.skep.command.RefusalLimit;
+import io.skep.command.RateLimitedRefusalLog;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
 import io.skep.journal.SwarmJournal;
 import io.skep.leader.nodework.DataMoves;
+import io.skep.leader.nodework.ImagePrefetcher;
+import io.skep.leader.nodework.ImageReplicator;
 import io.skep.leader.nodework.ImageSender;
 import io.skep.leader.nodework.NodeWork;
 import io.skep.leader.nodework.NodeWorkDriver;
-import io.skep.leader.nodework.PullsAhead;
-import io.skep.leader.nodework.SecondCopies;
 import io.skep.leader.nodework.TakeOvers;
 import io.skep.leader.term.Term;
 import io.skep.membership.discovery.Discovery;
@@ -62,10 +62,10 @@ import java.util.function.Supplier;
  * the view of the swarm, so it may stop at any point: when it fails, or when the leader changes.
  */
 public final class Duties {
-  private static final Duration CLOCKS = Duration.ofSeconds(3);
-  private static final Duration DISCOVERY = Duration.ofSeconds(5);
-  private static final Duration PACKET_SIZES = Duration.ofSeconds(10);
-  private static final Duration RETENTION = Duration.ofSeconds(10);
+  private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(3);
+  private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration PACKET_SIZE_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(10);
 
   private Duties() {}
 
@@ -75,20 +75,20 @@ public final class Duties {
    * @param clocks the clock readings of all nodes
    * @param refusals counts commands that are rejected repeatedly
    * @param trail empty if the audit trail is off
-   * @param places the discovery backends to which the managers' addresses are published
+   * @param discovery the discovery backends to which the managers' addresses are published
    * @param output the stored output of failed tasks; completes once that store is open
    * @param packetSizes creates the check that detects lost large packets (MTU problems)
    */
-  public record Manager(
+  public record ManagerContext(
       SwarmJournal journal,
       NodeMonitoring monitoring,
       Agents agents,
       NodeClocks clocks,
-      RefusalLimit refusals,
+      RateLimitedRefusalLog refusals,
       RetentionSettings retention,
-      HistoryArchiver.Local archive,
+      HistoryArchiver.LocalContext archive,
       Optional<TrailConfig> trail,
-      List<Discovery> places,
+      List<Discovery> discovery,
       CompletionStage<LastOutput> output,
       AgentQuestions questions,
       Function<LiveView, Runnable> packetSizes,
@@ -102,17 +102,17 @@ public final class Duties {
    * @param leases the leases of one-off tasks, which the API renews
    * @param drivers the cluster volume drivers on this host
    */
-  public record Outside(
+  public record DaemonContext(
       ViewListener metrics,
       Optional<ViewListener> traces,
-      Optional<Sources> automation,
+      Optional<AutomationSources> automation,
       SecretDrivers secretDrivers,
       Leases leases,
       VolumeDrivers drivers,
       LoginCheck logins) {
     /** No-op dependencies, for a manager that runs without a daemon. */
-    public static final Outside NOTHING =
-        new Outside(
+    public static final DaemonContext NONE =
+        new DaemonContext(
             (view, events) -> {},
             Optional.empty(),
             Optional.empty(),
@@ -127,24 +127,23 @@ public final class Duties {
    *
    * @param interval the time between two load measurements of a service
    */
-  public record Sources(
+  public record AutomationSources(
       Function<LiveView, LoadSource> loads, Duration interval, DigestSource digests) {}
 
   /** Returns all duties. Event listeners come first, so that they miss no event. */
-  public static List<Duty<?>> all(Term term, Manager manager, Outside outside) {
+  public static List<Duty<?>> all(Term term, ManagerContext manager, DaemonContext daemon) {
     List<Duty<?>> all = new ArrayList<>();
-    all.add(Duty.listening("metrics", term.view(), outside.metrics()));
-    outside.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
-    all.addAll(
-        orchestration(term, manager.monitoring(), manager.agents(), outside.secretDrivers()));
-    all.add(plans("deployments", term, new DeploymentPlanner(term.limits())));
-    all.add(onNodes("take-overs", term, manager, () -> List.of(new TakeOvers(term))));
-    all.add(plans("schedules", term, new CronPlanner(term.limits())));
-    outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
-    outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
-    all.add(plans("one-offs", term, outside.leases().lead()));
-    all.add(plans("volumes", term, new VolumePlanner()));
-    all.add(volumeDrivers(term, manager, outside));
+    all.add(Duty.listening("metrics", term.view(), daemon.metrics()));
+    daemon.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
+    all.addAll(orchestration(term, manager.monitoring(), manager.agents(), daemon.secretDrivers()));
+    all.add(planner("deployments", term, new DeploymentPlanner(term.limits())));
+    all.add(nodeWork("take-overs", term, manager, () -> List.of(new TakeOvers(term))));
+    all.add(planner("schedules", term, new CronPlanner(term.limits())));
+    daemon.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
+    daemon.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
+    all.add(planner("one-offs", term, daemon.leases().startTerm()));
+    all.add(planner("volumes", term, new VolumePlanner()));
+    all.add(volumeDrivers(term, manager, daemon));
     all.add(managers(term, manager));
     all.add(clocks(term, manager));
     all.add(refusals(term, manager));
@@ -152,17 +151,20 @@ public final class Duties {
     all.add(webhooks(term, manager));
     all.add(lastOutput(manager));
     all.add(packetSizes(term, manager));
-    all.add(onNodes("pulls-ahead", term, manager, () -> List.of(new PullsAhead())));
-    all.add(onNodes("moves", term, manager, () -> List.of(new DataMoves())));
+    all.add(nodeWork("pulls-ahead", term, manager, () -> List.of(new ImagePrefetcher())));
+    all.add(nodeWork("moves", term, manager, () -> List.of(new DataMoves())));
     all.add(
-        onNodes(
-            "image-sender", term, manager, () -> List.of(new ImageSender(), new SecondCopies())));
+        nodeWork(
+            "image-sender",
+            term,
+            manager,
+            () -> List.of(new ImageSender(), new ImageReplicator())));
     all.add(
         Duty.of(
             "local-volumes",
-            _ -> OwnThreads.of(failed -> VolumeWatch.lead(term, manager.questions(), failed))));
+            _ -> ThreadedDuty.of(failed -> VolumeWatch.start(term, manager.questions(), failed))));
     manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
-    if (!manager.places().isEmpty()) {
+    if (!manager.discovery().isEmpty()) {
       all.add(discovery(term, manager));
     }
     return all;
@@ -176,19 +178,19 @@ public final class Duties {
   private static List<Duty<?>> orchestration(
       Term term, NodeMonitoring monitoring, Agents agents, SecretDrivers drivers) {
     return List.of(
-        plans(
+        planner(
             "services",
             term,
             new ServicePlanner(() -> new TaskId(term.ids().next()), term.limits())),
-        plans("reaper", term, new TaskReaper(term.limits())),
-        plans("constraints", term, new ConstraintEnforcer()),
-        plans("root-rotation", term, new RootRotationReconciler()),
+        planner("reaper", term, new TaskReaper(term.limits())),
+        planner("constraints", term, new ConstraintEnforcer()),
+        planner("root-rotation", term, new RootRotationReconciler()),
         Duty.of(
             "scheduler", _ -> SchedulerActor.create(term.view(), term.commands(), term.clock())),
         dispatcher(term, monitoring, agents, drivers));
   }
 
-  private static Duty<?> plans(String name, Term term, Planner<?> planner) {
+  private static Duty<?> planner(String name, Term term, Planner<?> planner) {
     return Duty.of(
         name,
         _ ->
@@ -196,12 +198,12 @@ public final class Duties {
                 planner, term.view(), term.commands(), term.committed(), term.clock()));
   }
 
-  private static Duty<?> onNodes(
-      String name, Term term, Manager manager, Supplier<List<NodeWork<?>>> works) {
+  private static Duty<?> nodeWork(
+      String name, Term term, ManagerContext manager, Supplier<List<NodeWork<?>>> works) {
     return Duty.of(
         name,
         _ ->
-            OwnThreads.of(
+            ThreadedDuty.of(
                 failed -> {
                   CompletableFuture<Boolean> ended = new CompletableFuture<>();
                   var context =
@@ -210,10 +212,10 @@ public final class Duties {
                           manager.questions(),
                           manager.progress(),
                           new VirtualThreadWorkers(name, failed, ended));
-                  List<Runnable> ends =
-                      works.get().stream().map(work -> NodeWorkDriver.lead(work, context)).toList();
+                  List<Runnable> stopActions =
+                      works.get().stream().map(work -> NodeWorkDriver.run(work, context)).toList();
                   return () -> {
-                    ends.forEach(Runnable::run);
+                    stopActions.forEach(Runnable::run);
                     ended.complete(true);
                   };
                 }));
@@ -236,7 +238,7 @@ public final class Duties {
         dispatcher -> new Duty.Connection(() -> agents.lead(dispatcher), agents::follow));
   }
 
-  private static Duty<?> autoscaler(Term term, Sources sources) {
+  private static Duty<?> autoscaler(Term term, AutomationSources sources) {
     return Duty.of(
         "autoscaler",
         report ->
@@ -248,10 +250,10 @@ public final class Duties {
                 term.limits(),
                 sources.interval(),
                 sources.loads().apply(term.view()),
-                all -> report.waits(Trouble.summary(all))));
+                all -> report.setWaiting(AutomationProblem.summary(all))));
   }
 
-  private static Duty<?> imageTracker(Term term, Sources sources) {
+  private static Duty<?> imageTracker(Term term, AutomationSources sources) {
     return Duty.of(
         "image-tracker",
         report ->
@@ -262,18 +264,18 @@ public final class Duties {
                 term.ids(),
                 term.decrypter(),
                 sources.digests(),
-                all -> report.waits(Trouble.summary(all))));
+                all -> report.setWaiting(AutomationProblem.summary(all))));
   }
 
-  private static Duty<?> volumeDrivers(Term term, Manager manager, Outside outside) {
+  private static Duty<?> volumeDrivers(Term term, ManagerContext manager, DaemonContext daemon) {
     return Duty.of(
         "volume-drivers",
         _ ->
             VolumeCaller.create(
-                term, outside.drivers(), manager.questions(), manager.journal()::lengthIfLeading));
+                term, daemon.drivers(), manager.questions(), manager.journal()::lastIndexIfLeader));
   }
 
-  private static Duty<?> managers(Term term, Manager manager) {
+  private static Duty<?> managers(Term term, ManagerContext manager) {
     return Duty.of(
         "managers",
         _ ->
@@ -285,42 +287,44 @@ public final class Duties {
                 term.ids()));
   }
 
-  private static Duty<?> clocks(Term term, Manager manager) {
+  private static Duty<?> clocks(Term term, ManagerContext manager) {
     WrongClocks wrong = new WrongClocks();
     Runnable compare =
         () -> {
-          if (wrong.changes(manager.clocks().apart(), new DisplayNames(term.view().current()))) {
-            manager.agents().wrongClocks(wrong.now());
+          if (wrong.update(
+              manager.clocks().skewedClocks(), new DisplayNames(term.view().current()))) {
+            manager.agents().broadcastWrongClocks(wrong.current());
           }
         };
-    return Duty.of("clocks", _ -> Rounds.quick(CLOCKS, compare));
+    return Duty.of("clocks", _ -> PeriodicDuty.nonBlocking(CLOCK_CHECK_INTERVAL, compare));
   }
 
-  private static Duty<?> packetSizes(Term term, Manager manager) {
+  private static Duty<?> packetSizes(Term term, ManagerContext manager) {
     return Duty.of(
         "packet-sizes",
         _ ->
-            Rounds.blocking(
+            PeriodicDuty.blocking(
                 Thread.ofVirtual().name("packet-sizes"),
-                PACKET_SIZES,
+                PACKET_SIZE_INTERVAL,
                 _ -> manager.packetSizes().apply(term.view())));
   }
 
-  private static Duty<?> refusals(Term term, Manager manager) {
+  private static Duty<?> refusals(Term term, ManagerContext manager) {
     return Duty.of(
         "refusals",
         _ ->
-            Rounds.quick(
-                RETENTION, () -> manager.refusals().recordRepeated(term.clock().instant())));
+            PeriodicDuty.nonBlocking(
+                RETENTION_INTERVAL,
+                () -> manager.refusals().recordRepeated(term.clock().instant())));
   }
 
-  private static Duty<?> retention(Term term, Manager manager) {
+  private static Duty<?> retention(Term term, ManagerContext manager) {
     return Duty.of(
         "retention",
         report ->
-            Rounds.blocking(
+            PeriodicDuty.blocking(
                 Thread.ofPlatform().daemon().name("skep-retention"),
-                RETENTION,
+                RETENTION_INTERVAL,
                 ended -> {
                   Retention retention =
                       new Retention(
@@ -331,12 +335,12 @@ public final class Duties {
                           manager.archive(),
                           term.clock(),
                           ended);
-                  return () -> report.waits(retention.round());
+                  return () -> report.setWaiting(retention.runRound());
                 }));
   }
 
   /** A failed webhook delivery restarts alone, so that it does not disturb the others. */
-  private static Duty<?> webhooks(Term term, Manager manager) {
+  private static Duty<?> webhooks(Term term, ManagerContext manager) {
     Webhooks.Context context =
         new Webhooks.Context(
             term.view(),
@@ -348,47 +352,47 @@ public final class Duties {
     return Duty.of(
         "webhooks",
         report ->
-            OwnThreads.of(
+            ThreadedDuty.of(
                 _ -> {
-                  Webhooks webhooks = new Webhooks(context, report::failed);
-                  webhooks.lead();
-                  return webhooks::follow;
+                  Webhooks webhooks = new Webhooks(context, report::recordFailure);
+                  webhooks.start();
+                  return webhooks::stop;
                 }));
   }
 
-  private static Duty<?> lastOutput(Manager manager) {
+  private static Duty<?> lastOutput(ManagerContext manager) {
     return Duty.of(
         "last-output",
         _ ->
-            OwnThreads.of(
+            ThreadedDuty.of(
                 failed -> {
-                  CompletionStage<Runnable> end =
+                  CompletionStage<Runnable> stopAction =
                       manager.output().thenApply(output -> output.lead(failed));
-                  return () -> end.thenAccept(Runnable::run);
+                  return () -> stopAction.thenAccept(Runnable::run);
                 }));
   }
 
-  private static Duty<?> trail(Term term, Manager manager, TrailConfig config) {
+  private static Duty<?> trail(Term term, ManagerContext manager, TrailConfig config) {
     return Duty.of(
         "trail",
         report ->
-            OwnThreads.of(
+            ThreadedDuty.of(
                 failed -> {
                   AuditTrail trail =
                       new AuditTrail(config, manager.journal().log(), term.view(), term.clock());
-                  trail.lead(report::waits, failed);
-                  return trail::follow;
+                  trail.start(report::setWaiting, failed);
+                  return trail::stop;
                 }));
   }
 
-  private static Duty<?> discovery(Term term, Manager manager) {
-    Announcements announcements = new Announcements(term.view(), manager.places());
+  private static Duty<?> discovery(Term term, ManagerContext manager) {
+    DiscoveryPublisher publisher = new DiscoveryPublisher(term.view(), manager.discovery());
     return Duty.of(
         "discovery",
         report ->
-            Rounds.blocking(
+            PeriodicDuty.blocking(
                 Thread.ofVirtual().name("discovery"),
-                DISCOVERY,
-                _ -> () -> report.waits(announcements.announce())));
+                DISCOVERY_INTERVAL,
+                _ -> () -> report.setWaiting(publisher.announce())));
   }
 }

@@ -46,8 +46,8 @@ public record Duty<M>(
                 }),
         actor -> {
           ViewListener forward = (view, events) -> actor.tell(() -> listener.changed(view, events));
-          var _ = live.listen(forward);
-          return new Connection(() -> {}, () -> live.unlisten(forward));
+          var _ = live.addListener(forward);
+          return new Connection(() -> {}, () -> live.removeListener(forward));
         });
   }
 }

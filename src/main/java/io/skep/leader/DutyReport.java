@@ -10,21 +10,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the health of one control loop (duty) of the leader for one term. Thread-safe. */
 public final class DutyReport {
-  /** This many failures, each within {@link #QUIET} of the last, mark a duty as failing. */
-  private static final int REPEATED = 3;
+  /**
+   * This many failures, each within {@link #FAILURE_WINDOW} of the last, mark a duty as failing.
+   */
+  private static final int FAILURE_THRESHOLD = 3;
 
   /** Longer than the maximum restart backoff plus the longest interval of any duty. */
-  private static final Duration QUIET = Duration.ofMinutes(1);
+  private static final Duration FAILURE_WINDOW = Duration.ofMinutes(1);
 
-  private static final int LONGEST = 500;
+  private static final int MAX_DETAIL_LENGTH = 500;
 
   private final String name;
   private final InstantSource clock;
   private long failures;
-  private long inARow;
+  private long consecutiveFailures;
   private Instant failedAt = Instant.EPOCH;
-  private @Nullable String failure;
-  private @Nullable String awaited;
+  private @Nullable String lastFailure;
+  private @Nullable String waitReason;
 
   DutyReport(String name, InstantSource clock) {
     this.name = name;
@@ -32,34 +34,35 @@ public final class DutyReport {
   }
 
   /** Records a failure, after which the duty's work is restarted. */
-  synchronized void failed(Throwable why) {
+  synchronized void recordFailure(Throwable cause) {
     Instant now = clock.instant();
-    inARow = isRecent(now) ? inARow + 1 : 1;
+    consecutiveFailures = isRecent(now) ? consecutiveFailures + 1 : 1;
     failures++;
     failedAt = now;
-    failure = "last failed at " + now.truncatedTo(ChronoUnit.SECONDS) + ": " + line(why.toString());
+    lastFailure =
+        "last failed at " + now.truncatedTo(ChronoUnit.SECONDS) + ": " + sanitize(cause.toString());
   }
 
   /** Records what the duty is waiting for; empty when it can proceed again. */
-  synchronized void waits(Optional<String> why) {
-    awaited = why.map(DutyReport::line).orElse(null);
+  synchronized void setWaiting(Optional<String> reason) {
+    waitReason = reason.map(DutyReport::sanitize).orElse(null);
   }
 
   synchronized DutyStatus status() {
-    if (inARow >= REPEATED && isRecent(clock.instant())) {
-      return new DutyStatus(name, DutyStatus.FAILING, failures, failure);
+    if (consecutiveFailures >= FAILURE_THRESHOLD && isRecent(clock.instant())) {
+      return new DutyStatus(name, DutyStatus.FAILING, failures, lastFailure);
     }
-    return awaited == null
-        ? new DutyStatus(name, DutyStatus.RUNNING, failures, failure)
-        : new DutyStatus(name, DutyStatus.WAITING, failures, awaited);
+    return waitReason == null
+        ? new DutyStatus(name, DutyStatus.RUNNING, failures, lastFailure)
+        : new DutyStatus(name, DutyStatus.WAITING, failures, waitReason);
   }
 
   private boolean isRecent(Instant now) {
-    return Duration.between(failedAt, now).abs().compareTo(QUIET) < 0;
+    return Duration.between(failedAt, now).abs().compareTo(FAILURE_WINDOW) < 0;
   }
 
   /** Strips control characters and truncates, because untrusted text ends up in terminals. */
-  private static String line(String text) {
-    return PlainText.shortened(text.replaceAll("[\\p{Cc}\\p{Cf}]+", " "), LONGEST + 1);
+  private static String sanitize(String text) {
+    return PlainText.shortened(text.replaceAll("[\\p{Cc}\\p{Cf}]+", " "), MAX_DETAIL_LENGTH + 1);
   }
 }

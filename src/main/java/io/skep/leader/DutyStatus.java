@@ -29,11 +29,11 @@ public record DutyStatus(
   }
 
   /** Returns a warning about the duties that keep failing; empty if there are none. */
-  public static Optional<String> trouble(List<DutyStatus> all) {
-    return all.stream()
+  public static Optional<String> failureWarning(List<DutyStatus> duties) {
+    return duties.stream()
         .filter(duty -> duty.state.equals(FAILING))
         .map(duty -> "The leader's duty '%s' keeps failing (%s).".formatted(duty.name, duty.detail))
         .reduce((first, second) -> first + " " + second)
-        .map(words -> words + " The other duties go on; see the daemon's log.");
+        .map(text -> text + " The other duties go on; see the daemon's log.");
   }
 }

@@ -13,30 +13,31 @@ import java.util.Set;
  */
 public final class LaggingLeader {
   /** Applying this many events takes about as long as a leadership transfer. */
-  private static final long MOST_UNREAD = 50_000;
+  private static final long MAX_UNAPPLIED_EVENTS = 50_000;
 
   /** Limits the transfers, because one manager must keep the leadership even if all lag. */
-  private static final int MOST_OFFERS = 2;
+  private static final int MAX_TRANSFERS = 2;
 
-  private final Set<String> offered = new HashSet<>();
+  private final Set<String> triedSuccessors = new HashSet<>();
 
   /**
    * Returns the ID of the manager that should lead instead; empty to keep the leadership.
    *
-   * @param unread how many events of the log this manager has not applied yet
+   * @param unappliedEvents how many events of the log this manager has not applied yet
    * @param successors the other managers that respond, best candidate first
    */
-  public synchronized Optional<String> elected(long unread, List<Manager> successors) {
-    if (unread <= MOST_UNREAD) {
-      offered.clear();
+  public synchronized Optional<String> chooseSuccessor(
+      long unappliedEvents, List<Manager> successors) {
+    if (unappliedEvents <= MAX_UNAPPLIED_EVENTS) {
+      triedSuccessors.clear();
       return Optional.empty();
     }
     Optional<String> next =
         successors.stream()
             .map(Manager::id)
-            .filter(id -> offered.size() < MOST_OFFERS && !offered.contains(id))
+            .filter(id -> triedSuccessors.size() < MAX_TRANSFERS && !triedSuccessors.contains(id))
             .findFirst();
-    next.ifPresent(offered::add);
+    next.ifPresent(triedSuccessors::add);
     return next;
   }
 }

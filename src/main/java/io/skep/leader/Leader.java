@@ -33,11 +33,11 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   public record StepDown(long term) implements Message {}
 
   /** This node is shutting down. The future completes when the leader's actors have stopped. */
-  public record End(CompletableFuture<Void> ended) implements Message {}
+  public record Shutdown(CompletableFuture<Void> ended) implements Message {}
 
-  private record TryAgain() implements Message {}
+  private record Restart() implements Message {}
 
-  private record Settled(long term, @Nullable Throwable failure) implements Message {}
+  private record WritesSettled(long term, @Nullable Throwable failure) implements Message {}
 
   /** Reports when this node's earlier writes are complete. */
   public interface Writes {
@@ -49,25 +49,25 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   }
 
   /** The delay before the leader's actors are restarted after a failure. */
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
+  private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
-  private final Function<Long, Behavior<Void>> services;
+  private final Function<Long, Behavior<Void>> termBehavior;
   private final LeaderCommands commands;
   private final Writes writes;
-  private @Nullable ActorRef<Void> running;
+  private @Nullable ActorRef<Void> termActors;
   private long runningTerm;
-  private long ledTerm;
+  private long leaderTerm;
   private long settlingTerm;
-  private boolean leaving;
-  private @Nullable CompletableFuture<Void> end;
+  private boolean stopRequested;
+  private @Nullable CompletableFuture<Void> shutdown;
 
   private Leader(
       ActorContext<Message> context,
-      Function<Long, Behavior<Void>> services,
+      Function<Long, Behavior<Void>> termBehavior,
       LeaderCommands commands,
       Writes writes) {
     super(context);
-    this.services = services;
+    this.termBehavior = termBehavior;
     this.commands = commands;
     this.writes = writes;
   }
@@ -75,14 +75,14 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   /**
    * Creates the actor.
    *
-   * @param services creates the behavior that runs during a term; it must register its {@link
+   * @param termBehavior creates the behavior that runs during a term; it must register its {@link
    *     Commands} with {@code commands}
    * @param writes this node's writes. A term starts only after the writes of the previous term are
    *     visible, because the leader's actors would otherwise repeat the same decisions
    */
   public static Behavior<Message> create(
-      Function<Long, Behavior<Void>> services, LeaderCommands commands, Writes writes) {
-    return Behaviors.setup(context -> new Leader(context, services, commands, writes));
+      Function<Long, Behavior<Void>> termBehavior, LeaderCommands commands, Writes writes) {
+    return Behaviors.setup(context -> new Leader(context, termBehavior, commands, writes));
   }
 
   @Override
@@ -90,16 +90,16 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
     return newReceiveBuilder()
         .onMessage(Lead.class, this::lead)
         .onMessage(StepDown.class, this::stepDown)
-        .onMessage(End.class, this::end)
-        .onMessage(TryAgain.class, again -> startTerm())
-        .onMessage(Settled.class, this::settled)
-        .onSignal(Terminated.class, ended -> ended())
+        .onMessage(Shutdown.class, this::shutDown)
+        .onMessage(Restart.class, restart -> startTerm())
+        .onMessage(WritesSettled.class, this::onWritesSettled)
+        .onSignal(Terminated.class, ended -> onTermActorsStopped())
         .build();
   }
 
   private Behavior<Message> lead(Lead message) {
-    if (message.term() > ledTerm && end == null) {
-      ledTerm = message.term();
+    if (message.term() > leaderTerm && shutdown == null) {
+      leaderTerm = message.term();
       endTerm();
       return startTerm();
     }
@@ -107,68 +107,69 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   }
 
   private Behavior<Message> stepDown(StepDown message) {
-    if (ledTerm <= message.term()) {
-      ledTerm = 0;
+    if (leaderTerm <= message.term()) {
+      leaderTerm = 0;
       endTerm();
     }
     return this;
   }
 
-  private Behavior<Message> end(End message) {
-    end = message.ended();
-    ledTerm = 0;
+  private Behavior<Message> shutDown(Shutdown message) {
+    shutdown = message.ended();
+    leaderTerm = 0;
     endTerm();
-    if (running == null) {
-      end.complete(null);
+    if (termActors == null) {
+      shutdown.complete(null);
     }
     return this;
   }
 
   /** Waits for pending writes, then starts the actors. No new writes begin between terms. */
   private Behavior<Message> startTerm() {
-    if (running == null && ledTerm > 0 && settlingTerm != ledTerm) {
-      long term = ledTerm;
+    if (termActors == null && leaderTerm > 0 && settlingTerm != leaderTerm) {
+      long term = leaderTerm;
       settlingTerm = term;
-      getContext().pipeToSelf(writes.settled(), (seen, failure) -> new Settled(term, failure));
+      getContext()
+          .pipeToSelf(writes.settled(), (seen, failure) -> new WritesSettled(term, failure));
     }
     return this;
   }
 
-  private Behavior<Message> settled(Settled settled) {
+  private Behavior<Message> onWritesSettled(WritesSettled settled) {
     if (settled.term() == settlingTerm) {
       settlingTerm = 0;
     }
     if (settled.failure() != null) {
       LOG.info("cannot lead in term {}: {}", settled.term(), settled.failure());
-    } else if (running == null && settled.term() == ledTerm) {
-      runningTerm = ledTerm;
-      ActorRef<Void> started = getContext().spawnAnonymous(services.apply(runningTerm));
+    } else if (termActors == null && settled.term() == leaderTerm) {
+      runningTerm = leaderTerm;
+      ActorRef<Void> started = getContext().spawnAnonymous(termBehavior.apply(runningTerm));
       getContext().watch(started);
-      running = started;
+      termActors = started;
     }
     return this;
   }
 
   private void endTerm() {
-    commands.follow(null);
-    if (running != null) {
-      leaving = true;
-      getContext().stop(running);
+    commands.setTarget(null);
+    if (termActors != null) {
+      stopRequested = true;
+      getContext().stop(termActors);
     }
   }
 
-  private Behavior<Message> ended() {
-    boolean failed = !leaving;
-    running = null;
-    leaving = false;
-    commands.follow(null);
-    if (end != null) {
-      end.complete(null);
+  private Behavior<Message> onTermActorsStopped() {
+    boolean failed = !stopRequested;
+    termActors = null;
+    stopRequested = false;
+    commands.setTarget(null);
+    if (shutdown != null) {
+      shutdown.complete(null);
       return this;
     }
     if (failed) {
       LOG.error("the leader's actors of term {} have failed", runningTerm);
-      getContext().scheduleOnce(AFTER_FAILURE, getContext().getSelf(), new TryAgain());
+      getContext().scheduleOnce(RESTART_DELAY, getContext().getSelf(), new Restart());
       return this;
     }
     return startTerm();

@@ -45,124 +45,124 @@ public final class LeaderCommands implements Commands {
           "The swarm does not have a leader. It's possible that too few managers are online. Make"
               + " sure more than half of the managers are online.");
 
-  private final CompletableFuture<Void> led = new CompletableFuture<>();
-  private volatile @Nullable Commands leader;
+  private final CompletableFuture<Void> firstLeadership = new CompletableFuture<>();
+  private volatile @Nullable Commands target;
 
   /** Sets the target of the commands; null when this node is not the leader. */
-  public void follow(@Nullable Commands next) {
-    leader = next;
+  public void setTarget(@Nullable Commands next) {
+    target = next;
     if (next != null) {
-      led.complete(null);
+      firstLeadership.complete(null);
     }
   }
 
   /** Whether this node is the leader and its entities accept commands. */
   public boolean hasLeader() {
-    return leader != null;
+    return target != null;
   }
 
   /** Completes when this node becomes the leader for the first time. */
-  public CompletionStage<Void> led() {
-    return led.minimalCompletionStage();
+  public CompletionStage<Void> firstLeadership() {
+    return firstLeadership.minimalCompletionStage();
   }
 
-  private CompletionStage<CommandResult> lead(
-      Function<Commands, CompletionStage<CommandResult>> order) {
-    Commands now = leader;
-    return now == null ? CompletableFuture.completedFuture(NO_LEADER) : order.apply(now);
+  private CompletionStage<CommandResult> dispatch(
+      Function<Commands, CompletionStage<CommandResult>> call) {
+    Commands current = target;
+    return current == null ? CompletableFuture.completedFuture(NO_LEADER) : call.apply(current);
   }
 
   @Override
   public CompletionStage<CommandResult> cluster(ClusterCommand command, Meta meta) {
-    return lead(commands -> commands.cluster(command, meta));
+    return dispatch(commands -> commands.cluster(command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> node(NodeId id, NodeCommand command, Meta meta) {
-    return lead(commands -> commands.node(id, command, meta));
+    return dispatch(commands -> commands.node(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta) {
-    return lead(commands -> commands.service(id, command, meta));
+    return dispatch(commands -> commands.service(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> task(TaskId id, TaskCommand command, Meta meta) {
-    return lead(commands -> commands.task(id, command, meta));
+    return dispatch(commands -> commands.task(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> secret(SecretId id, PayloadCommand command, Meta meta) {
-    return lead(commands -> commands.secret(id, command, meta));
+    return dispatch(commands -> commands.secret(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> config(ConfigId id, PayloadCommand command, Meta meta) {
-    return lead(commands -> commands.config(id, command, meta));
+    return dispatch(commands -> commands.config(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta) {
-    return lead(commands -> commands.network(id, command, meta));
+    return dispatch(commands -> commands.network(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> volume(VolumeId id, VolumeCommand command, Meta meta) {
-    return lead(commands -> commands.volume(id, command, meta));
+    return dispatch(commands -> commands.volume(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> subscription(
       SubscriptionId id, SubscriptionCommand command, Meta meta) {
-    return lead(commands -> commands.subscription(id, command, meta));
+    return dispatch(commands -> commands.subscription(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta) {
-    return lead(commands -> commands.move(id, command, meta));
+    return dispatch(commands -> commands.move(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> deployment(
       DeploymentId id, DeploymentCommand command, Meta meta) {
-    return lead(commands -> commands.deployment(id, command, meta));
+    return dispatch(commands -> commands.deployment(id, command, meta));
   }
 
   @Override
-  public long acknowledged(SubscriptionId id) {
-    Commands now = leader;
-    return now == null ? 0 : now.acknowledged(id);
+  public long highestUnstoredAck(SubscriptionId id) {
+    Commands current = target;
+    return current == null ? 0 : current.highestUnstoredAck(id);
   }
 
   @Override
   public CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta) {
-    return lead(commands -> commands.request(id, command, meta));
+    return dispatch(commands -> commands.request(id, command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> refusal(
       String requestId, CommandRefused refused, Meta meta) {
-    return lead(commands -> commands.refusal(requestId, refused, meta));
+    return dispatch(commands -> commands.refusal(requestId, refused, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
-    return lead(commands -> commands.history(event, meta));
+    return dispatch(commands -> commands.history(event, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
-    return lead(commands -> commands.access(change, meta));
+    return dispatch(commands -> commands.access(change, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
-    return lead(commands -> commands.exec(id, entered, meta));
+    return dispatch(commands -> commands.exec(id, entered, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
-    return lead(commands -> commands.data(id, event, meta));
+    return dispatch(commands -> commands.data(id, event, meta));
   }
 }

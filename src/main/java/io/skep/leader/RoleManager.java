@@ -46,16 +46,16 @@ import org.slf4j.LoggerFactory;
 public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(RoleManager.class);
 
-  private static final Duration PERIOD = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** The interval while nothing differs; only a safeguard, because changes trigger a check. */
-  private static final Duration CALM = Duration.ofSeconds(15);
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(15);
 
   sealed interface Message {}
 
-  private record Look() implements Message {}
+  private record Check() implements Message {}
 
-  private record Done() implements Message {}
+  private record CheckDone() implements Message {}
 
   private final Managers managers;
   private final LiveView live;
@@ -69,12 +69,12 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
    * The statuses found by the previous check. A change of reachability is recorded only if two
    * checks agree, to ignore short interruptions.
    */
-  private Map<NodeId, ManagerStatus> lastLook = Map.of();
+  private Map<NodeId, ManagerStatus> previousStatuses = Map.of();
 
   private boolean busy;
 
   /** Whether something has differed, or may have changed, since the last check began. */
-  private boolean unsettled;
+  private boolean recheckSoon;
 
   private RoleManager(
       ActorContext<Message> context,
@@ -90,14 +90,14 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
     this.clock = clock;
     this.ids = ids;
     var self = context.getSelf();
-    this.subscription = managers.subscribe(() -> self.tell(new Look()));
+    this.subscription = managers.subscribe(() -> self.tell(new Check()));
     this.listener =
         (view, events) -> {
           if (events.stream().anyMatch(event -> event.recorded().event() instanceof NodeEvent)) {
-            self.tell(new Look());
+            self.tell(new Check());
           }
         };
-    live.listen(listener);
+    live.addListener(listener);
   }
 
   public static Behavior<Message> create(
@@ -106,7 +106,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startSingleTimer(new Look(), PERIOD);
+                  timers.startSingleTimer(new Check(), CHECK_INTERVAL);
                   return new RoleManager(context, managers, live, commands, clock, ids);
                 }));
   }
@@ -114,8 +114,8 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Look.class, look -> look())
-        .onMessage(Done.class, done -> done())
+        .onMessage(Check.class, check -> check())
+        .onMessage(CheckDone.class, done -> done())
         .onSignal(PostStop.class, signal -> stopped())
         .onSignal(PreRestart.class, signal -> stopped())
         .build();
@@ -123,7 +123,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
 
   private Behavior<Message> stopped() {
     subscription.close();
-    live.unlisten(listener);
+    live.removeListener(listener);
     return this;
   }
 
@@ -131,22 +131,23 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
     busy = false;
     return Behaviors.withTimers(
         timers -> {
-          timers.startSingleTimer(new Look(), unsettled ? PERIOD : CALM);
+          timers.startSingleTimer(new Check(), recheckSoon ? CHECK_INTERVAL : IDLE_CHECK_INTERVAL);
           return this;
         });
   }
 
-  private Behavior<Message> look() {
+  private Behavior<Message> check() {
     if (busy) {
-      unsettled = true;
+      recheckSoon = true;
       return this;
     }
     List<Manager> members = managers.members();
-    Optional<Manager> surplus = members.stream().filter(each -> !isWanted(each)).findFirst();
-    unsettled = surplus.isPresent();
-    CompletionStage<?> work = surplus.isPresent() ? remove(surplus.get()) : note(members);
+    Optional<Manager> obsolete = members.stream().filter(each -> !shouldBeMember(each)).findFirst();
+    recheckSoon = obsolete.isPresent();
+    CompletionStage<?> work =
+        obsolete.isPresent() ? remove(obsolete.get()) : recordStatuses(members);
     busy = true;
-    getContext().pipeToSelf(work, (result, failure) -> new Done());
+    getContext().pipeToSelf(work, (result, failure) -> new CheckDone());
     return this;
   }
 
@@ -155,7 +156,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
    * the swarm and must not keep its vote. The exception is the first manager, before the swarm has
    * any node objects.
    */
-  private boolean isWanted(Manager member) {
+  private boolean shouldBeMember(Manager member) {
     SwarmView view = live.current();
     return view.node(new NodeId(member.id()))
         .map(node -> NodeRole.MANAGER.is(node.value().spec().role()))
@@ -174,26 +175,26 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
                 log.warn("could not remove manager {}: {}", member.id(), failure.getMessage());
               }
             })
-        .thenCompose(_ -> set(new NodeId(member.id()), null));
+        .thenCompose(_ -> setStatus(new NodeId(member.id()), null));
   }
 
-  private CompletionStage<?> note(List<Manager> members) {
+  private CompletionStage<?> recordStatuses(List<Manager> members) {
     Map<NodeId, Manager> byNode = new HashMap<>();
     members.forEach(member -> byNode.put(new NodeId(member.id()), member));
-    Map<NodeId, ManagerStatus> look = new HashMap<>();
+    Map<NodeId, ManagerStatus> statuses = new HashMap<>();
     CompletableFuture<?> all = CompletableFuture.completedFuture(null);
     for (Map.Entry<NodeId, ManagerStatus> node : live.managers().entrySet()) {
       ManagerStatus before = node.getValue();
-      ManagerStatus now = status(before, byNode.get(node.getKey()));
-      if (now != null) {
-        look.put(node.getKey(), now);
+      ManagerStatus after = status(before, byNode.get(node.getKey()));
+      if (after != null) {
+        statuses.put(node.getKey(), after);
       }
-      unsettled |= !Objects.equals(before, now);
-      if (!Objects.equals(before, now) && isSure(node.getKey(), before, now)) {
-        all = CompletableFuture.allOf(all, set(node.getKey(), now).toCompletableFuture());
+      recheckSoon |= !Objects.equals(before, after);
+      if (!Objects.equals(before, after) && isConfirmed(node.getKey(), before, after)) {
+        all = CompletableFuture.allOf(all, setStatus(node.getKey(), after).toCompletableFuture());
       }
     }
-    lastLook = look;
+    previousStatuses = statuses;
     return all;
   }
 
@@ -203,25 +204,26 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
     if (before == null || member == null) {
       return null;
     }
-    Reachability now = member.leads() ? Reachability.REACHABLE : member.reachability();
+    Reachability after = member.leads() ? Reachability.REACHABLE : member.reachability();
     return new ManagerStatus(
         member.leads(),
-        now == Reachability.UNKNOWN ? before.reachability() : now.toString(),
+        after == Reachability.UNKNOWN ? before.reachability() : after.toString(),
         before.address());
   }
 
-  private boolean isSure(NodeId id, @Nullable ManagerStatus before, @Nullable ManagerStatus now) {
-    boolean leads = now != null && now.leader();
-    boolean led = before != null && before.leader();
-    return now == null || leads != led || now.equals(lastLook.get(id));
+  private boolean isConfirmed(
+      NodeId id, @Nullable ManagerStatus before, @Nullable ManagerStatus after) {
+    boolean isLeader = after != null && after.leader();
+    boolean wasLeader = before != null && before.leader();
+    return after == null || isLeader != wasLeader || after.equals(previousStatuses.get(id));
   }
 
-  private CompletionStage<CommandResult> set(NodeId id, @Nullable ManagerStatus now) {
+  private CompletionStage<CommandResult> setStatus(NodeId id, @Nullable ManagerStatus after) {
     Meta meta =
         new Meta(
             clock.instant(),
             Principal.system("role-manager"),
-            Cause.command(ids.next(), now == null ? "left the group" : "seen in the group"));
-    return commands.node(id, new SetManagerStatus(now), meta);
+            Cause.command(ids.next(), after == null ? "left the group" : "seen in the group"));
+    return commands.node(id, new SetManagerStatus(after), meta);
   }
 }

@@ -48,11 +48,12 @@ public final class RunningDuties implements AutoCloseable {
 
   private static <M> Duty.Connection start(
       ActorContext<?> parent, Duty<M> duty, DutyReport report) {
-    Behavior<M> reported =
+    Behavior<M> intercepted =
         Behaviors.intercept(
-            () -> new Reporting<M>(report), Behaviors.setup(_ -> duty.behavior().apply(report)));
+            () -> new FailureInterceptor<M>(report),
+            Behaviors.setup(_ -> duty.behavior().apply(report)));
     return duty.connection()
-        .apply(parent.spawn(Behaviors.supervise(reported).onFailure(RESTART), duty.name()));
+        .apply(parent.spawn(Behaviors.supervise(intercepted).onFailure(RESTART), duty.name()));
   }
 
   /** Connects the duties to other components. Called once the leader accepts commands. */
@@ -71,24 +72,24 @@ public final class RunningDuties implements AutoCloseable {
   }
 
   /** Records failures before the supervisor sees them, and treats a stop as a failure. */
-  private static final class Reporting<M> extends BehaviorInterceptor<M, M> {
+  private static final class FailureInterceptor<M> extends BehaviorInterceptor<M, M> {
     private final DutyReport report;
 
     @SuppressWarnings("unchecked") // intercepts every message, including those of timers
-    Reporting(DutyReport report) {
+    FailureInterceptor(DutyReport report) {
       super((Class<M>) Object.class);
       this.report = report;
     }
 
     @Override
     public Behavior<M> aroundStart(TypedActorContext<M> context, PreStartTarget<M> target) {
-      return reported(() -> target.start(context));
+      return runAndReport(() -> target.start(context));
     }
 
     @Override
     public Behavior<M> aroundReceive(
         TypedActorContext<M> context, M message, ReceiveTarget<M> target) {
-      return reported(() -> target.apply(context, message));
+      return runAndReport(() -> target.apply(context, message));
     }
 
     @Override
@@ -96,10 +97,10 @@ public final class RunningDuties implements AutoCloseable {
         TypedActorContext<M> context, Signal signal, SignalTarget<M> target) {
       return signal instanceof PostStop || signal instanceof PreRestart
           ? target.apply(context, signal)
-          : reported(() -> target.apply(context, signal));
+          : runAndReport(() -> target.apply(context, signal));
     }
 
-    private Behavior<M> reported(Supplier<Behavior<M>> step) {
+    private Behavior<M> runAndReport(Supplier<Behavior<M>> step) {
       try {
         Behavior<M> next = step.get();
         if (!Behavior.isAlive(next)) {
@@ -107,7 +108,7 @@ public final class RunningDuties implements AutoCloseable {
         }
         return next;
       } catch (Throwable failure) {
-        report.failed(failure);
+        report.recordFailure(failure);
         throw failure;
       }
     }

@@ -1,10 +1,10 @@
 package io.skep.leader;
 
 import io.skep.command.CommandContext;
+import io.skep.command.CreationFastPath;
 import io.skep.command.EntityCommands;
 import io.skep.command.EntityRouter;
-import io.skep.command.FirstWrites;
-import io.skep.command.PendingAnswers;
+import io.skep.command.PendingResults;
 import io.skep.command.SwarmClock;
 import io.skep.command.ViewStates;
 import io.skep.journal.SwarmJournal;
@@ -55,25 +55,25 @@ public final class TermActors {
    * Creates the behavior for one term. It stops if the entities stop, because no duty works without
    * them.
    *
-   * @param accepted is pointed at the entities of this term
-   * @param shown receives the running duties when they start, and null when they stop
+   * @param leaderCommands is pointed at the entities of this term
+   * @param dutiesListener receives the running duties when they start, and null when they stop
    */
   public static Behavior<Void> create(
       Dependencies dependencies,
       LiveView view,
-      long number,
-      LeaderCommands accepted,
-      Consumer<@Nullable RunningDuties> shown) {
+      long termNumber,
+      LeaderCommands leaderCommands,
+      Consumer<@Nullable RunningDuties> dutiesListener) {
     return Behaviors.setup(
         context -> {
-          dependencies.clock().lead(view.current());
+          dependencies.clock().becomeLeader(view.current());
           EntityCommands commands = entities(context, dependencies, view);
           Term term =
               new Term(
-                  number,
+                  termNumber,
                   view,
                   commands,
-                  commands.within(dependencies.settings().commandTimeout()),
+                  commands.withTimeout(dependencies.settings().commandTimeout()),
                   dependencies.journal().log()::lastIndex,
                   dependencies.clock(),
                   dependencies.ids(),
@@ -81,16 +81,16 @@ public final class TermActors {
                   dependencies.settings().limits());
           RunningDuties duties =
               RunningDuties.start(context, dependencies.duties().apply(term), term.clock());
-          accepted.follow(term.timed());
+          leaderCommands.setTarget(term.timed());
           duties.open();
-          shown.accept(duties);
+          dutiesListener.accept(duties);
           return Behaviors.receive(Void.class)
               .onSignal(
                   PostStop.class,
                   stopped -> {
-                    shown.accept(null);
+                    dutiesListener.accept(null);
                     duties.close();
-                    dependencies.clock().follow();
+                    dependencies.clock().becomeFollower();
                     return Behaviors.same();
                   })
               .build();
@@ -101,23 +101,23 @@ public final class TermActors {
       ActorContext<?> context, Dependencies dependencies, LiveView view) {
     Settings settings = dependencies.settings();
     SwarmJournal journal = dependencies.journal();
-    PendingAnswers open = new PendingAnswers();
-    FirstWrites first = new FirstWrites(journal::begin);
+    PendingResults pendingAnswers = new PendingResults();
+    CreationFastPath firstWrites = new CreationFastPath(journal::writeFirstEvents);
     ActorRef<EntityRouter.Message> router =
         context.spawn(
             EntityRouter.create(
                 settings.entityIdle(),
                 settings.maximumWaiting(),
-                open,
-                new ViewStates(view, journal.log()::lastIndex, journal.log()::isShortened),
-                first),
+                pendingAnswers,
+                new ViewStates(view, journal.log()::lastIndex, journal.log()::isPartlyArchived),
+                firstWrites),
             "entities",
             DispatcherSelector.fromConfig("skep-entities-dispatcher"));
     context.watch(router);
-    return EntityCommands.patient(
+    return EntityCommands.withoutTimeout(
         router,
-        first,
-        open,
+        firstWrites,
+        pendingAnswers,
         new CommandContext(
             view,
             journal.log()::lastIndex,

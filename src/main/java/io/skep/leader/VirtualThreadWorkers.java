@@ -11,20 +11,20 @@ import java.util.function.Consumer;
 /**
  * Runs the work of one of the leader's control loops on virtual threads.
  *
- * @param failed receives the uncaught exceptions of the threads
- * @param ended completes when the loop stops, which cancels delayed work that has not started
+ * @param onFailure receives the uncaught exceptions of the threads
+ * @param stopped completes when the loop stops, which cancels delayed work that has not started
  */
 public record VirtualThreadWorkers(
-    String name, Consumer<Throwable> failed, CompletableFuture<?> ended) implements Workers {
+    String name, Consumer<Throwable> onFailure, CompletableFuture<?> stopped) implements Workers {
   @Override
   public void start(Duration delay, Runnable work) {
     Thread.ofVirtual()
         .name(name)
-        .uncaughtExceptionHandler((_, why) -> failed.accept(why))
+        .uncaughtExceptionHandler((_, cause) -> onFailure.accept(cause))
         .start(
             () -> {
-              await(ended, delay);
-              if (delay.isZero() || !ended.isDone()) {
+              await(stopped, delay);
+              if (delay.isZero() || !stopped.isDone()) {
                 work.run();
               }
             });

@@ -40,67 +40,68 @@ final class VolumeCaller {
   private static final Principal PRINCIPAL = Principal.system("volumes");
 
   /** A node that takes longer keeps working, and reports the result when it is asked again. */
-  private static final Duration ANSWER = Duration.ofSeconds(15);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(15);
 
   sealed interface Message {}
 
-  private record Look() implements Message {}
+  private record Check() implements Message {}
 
-  private record Ended(VolumeCall call, VolumeLoop.Result result) implements Message {}
+  private record CallFinished(VolumeCall call, VolumeLoop.Result result) implements Message {}
 
   private final Term term;
   private final VolumeDrivers drivers;
   private final AgentQuestions agents;
-  private final Supplier<CompletionStage<OptionalLong>> confirmation;
-  private final long begun = System.nanoTime();
-  private final AtomicBoolean looks = new AtomicBoolean();
+  private final Supplier<CompletionStage<OptionalLong>> confirmLeadership;
+  private final long startNanos = System.nanoTime();
+  private final AtomicBoolean checkQueued = new AtomicBoolean();
 
   private VolumeCaller(
       Term term,
       VolumeDrivers drivers,
       AgentQuestions agents,
-      Supplier<CompletionStage<OptionalLong>> confirmation) {
+      Supplier<CompletionStage<OptionalLong>> confirmLeadership) {
     this.term = term;
     this.drivers = drivers;
     this.agents = agents;
-    this.confirmation = confirmation;
+    this.confirmLeadership = confirmLeadership;
   }
 
   /**
    * Creates the actor.
    *
-   * @param confirmation confirms the leadership with the other managers; yields the length of the
-   *     log, or empty if this manager is not the leader
+   * @param confirmLeadership confirms the leadership with the other managers; yields the length of
+   *     the log, or empty if this manager is not the leader
    */
   static Behavior<Message> create(
       Term term,
       VolumeDrivers drivers,
       AgentQuestions agents,
-      Supplier<CompletionStage<OptionalLong>> confirmation) {
+      Supplier<CompletionStage<OptionalLong>> confirmLeadership) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new VolumeCaller(term, drivers, agents, confirmation).run(context, timers)));
+                    new VolumeCaller(term, drivers, agents, confirmLeadership)
+                        .run(context, timers)));
   }
 
   private Behavior<Message> run(ActorContext<Message> context, TimerScheduler<Message> timers) {
     var self = context.getSelf();
     ViewListener listener =
         (view, _) -> {
-          if (!view.shared().volumes().all().isEmpty() && !looks.getAndSet(true)) {
-            self.tell(new Look());
+          if (!view.shared().volumes().all().isEmpty() && !checkQueued.getAndSet(true)) {
+            self.tell(new Check());
           }
         };
-    VolumeLoop loop = new VolumeLoop(term.view().listen(listener));
-    self.tell(new Look());
+    VolumeLoop loop = new VolumeLoop(term.view().addListener(listener));
+    self.tell(new Check());
     return Behaviors.receive(Message.class)
         .onAnyMessage(
             message -> {
-              if (message instanceof Ended ended) {
-                loop.ended(ended.call(), ended.result(), now());
+              if (message instanceof CallFinished ended) {
+                loop.recordResult(ended.call(), ended.result(), elapsed());
               }
-              look(loop, context, timers);
+              startDueCalls(loop, context, timers);
               return Behaviors.same();
             })
         .onSignal(PostStop.class, _ -> stop(listener))
@@ -109,43 +110,44 @@ final class VolumeCaller {
   }
 
   private Behavior<Message> stop(ViewListener listener) {
-    term.view().unlisten(listener);
+    term.view().removeListener(listener);
     return Behaviors.same();
   }
 
-  private Duration now() {
-    return Duration.ofNanos(System.nanoTime() - begun);
+  private Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
-  private void look(
+  private void startDueCalls(
       VolumeLoop loop, ActorContext<Message> context, TimerScheduler<Message> timers) {
-    looks.set(false);
+    checkQueued.set(false);
     SwarmView view = term.view().current();
-    for (VolumeCall call : loop.begin(view, now())) {
+    for (VolumeCall call : loop.startDueCalls(view, elapsed())) {
       long deadline = System.nanoTime() + VolumeLoop.LEASE.toNanos();
       context.pipeToSelf(
           CompletableFuture.supplyAsync(
-              () -> make(view, call, deadline), Thread.ofVirtual().name("volume-call")::start),
+              () -> execute(view, call, deadline), Thread.ofVirtual().name("volume-call")::start),
           (result, failure) -> {
             if (failure != null) {
               LOG.error("{} has failed", call, failure);
             }
-            return new Ended(call, result == null ? VolumeLoop.Result.FAILED : result);
+            return new CallFinished(call, result == null ? VolumeLoop.Result.FAILED : result);
           });
     }
-    loop.next()
-        .ifPresent(at -> timers.startSingleTimer(new Look(), at.minus(now()).abs().plusMillis(1)));
+    loop.nextDue()
+        .ifPresent(
+            at -> timers.startSingleTimer(new Check(), at.minus(elapsed()).abs().plusMillis(1)));
   }
 
-  private VolumeLoop.Result make(SwarmView view, VolumeCall call, long deadline) {
+  private VolumeLoop.Result execute(SwarmView view, VolumeCall call, long deadline) {
     DriverRequest request = DriverRequest.of(view, call, term.decrypter());
     NodeId node = call.asked();
     Optional<VolumeEvent> outcome =
         node != null
-            ? join(agents.ask(node, request.question(), ANSWER)).flatMap(request::outcome)
+            ? join(agents.ask(node, request.nodeRequest(), REPLY_TIMEOUT)).flatMap(request::outcome)
             : Optional.of(request)
                 .filter(_ -> isStillDue(call))
-                .map(it -> it.control(drivers, deadline));
+                .map(it -> it.execute(drivers, deadline));
     if (outcome.isEmpty()) {
       return VolumeLoop.Result.UNKNOWN;
     }
@@ -166,9 +168,9 @@ final class VolumeCaller {
 
   /** Whether this manager still leads, and the call is still due after all committed events. */
   private boolean isStillDue(VolumeCall call) {
-    OptionalLong length = join(confirmation.get());
+    OptionalLong length = join(confirmLeadership.get());
     return length.isPresent()
-        && VolumeCalls.due(join(term.view().reached(length.getAsLong())), call.volume())
+        && VolumeCalls.due(join(term.view().whenReached(length.getAsLong())), call.volume())
             .contains(call);
   }
 

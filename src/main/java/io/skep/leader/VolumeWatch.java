@@ -50,41 +50,41 @@ import java.util.stream.Stream;
 final class VolumeWatch implements ViewListener {
   private static final Principal PRINCIPAL = Principal.system("volume-watch");
   private static final Duration INTERVAL = Duration.ofSeconds(5);
-  private static final Duration TICK = Duration.ofSeconds(1);
-  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final Duration FAST_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MIN_DELAY = Duration.ofMillis(100);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
   /** Checks at the fast interval after an event, because a new, empty volume soon gets files. */
-  private static final int QUICK_CHECKS = 10;
+  private static final int FAST_CHECKS = 10;
 
   /** The latest check of a node; only the thread of {@link #run} replaces it. */
-  private record Check(Thread thread, long startedAt, int quickLeft) {}
+  private record Check(Thread thread, long startedAt, int fastChecksLeft) {}
 
   private final Term term;
   private final AgentQuestions agents;
-  private final Consumer<Throwable> failed;
-  private final Instant leadsSince;
+  private final Consumer<Throwable> onFailure;
+  private final Instant leaderSince;
   private final Thread thread;
   private final Map<NodeId, Check> checks = new HashMap<>();
-  private final Set<NodeId> changed = ConcurrentHashMap.newKeySet();
-  private volatile boolean ended;
+  private final Set<NodeId> changedNodes = ConcurrentHashMap.newKeySet();
+  private volatile boolean stopped;
 
-  private VolumeWatch(Term term, AgentQuestions agents, Consumer<Throwable> failed) {
+  private VolumeWatch(Term term, AgentQuestions agents, Consumer<Throwable> onFailure) {
     this.term = term;
     this.agents = agents;
-    this.failed = failed;
-    this.leadsSince = term.clock().instant();
+    this.onFailure = onFailure;
+    this.leaderSince = term.clock().instant();
     this.thread = threads().unstarted(this::run);
   }
 
   /** Starts the checks, and returns an action that stops them. */
-  static Runnable lead(Term term, AgentQuestions agents, Consumer<Throwable> failed) {
-    VolumeWatch watch = new VolumeWatch(term, agents, failed);
-    var _ = term.view().listen(watch);
+  static Runnable start(Term term, AgentQuestions agents, Consumer<Throwable> onFailure) {
+    VolumeWatch watch = new VolumeWatch(term, agents, onFailure);
+    var _ = term.view().addListener(watch);
     watch.thread.start();
     return () -> {
-      watch.ended = true;
-      term.view().unlisten(watch);
+      watch.stopped = true;
+      term.view().removeListener(watch);
       LockSupport.unpark(watch.thread);
     };
   }
@@ -92,21 +92,21 @@ final class VolumeWatch implements ViewListener {
   private Thread.Builder threads() {
     return Thread.ofVirtual()
         .name("volume-watch")
-        .uncaughtExceptionHandler((_, why) -> failed.accept(why));
+        .uncaughtExceptionHandler((_, why) -> onFailure.accept(why));
   }
 
   @Override
   public void changed(SwarmView view, List<LoggedEvent> events) {
     if (!view.shared().localVolumes().byName().isEmpty()
         || !view.shared().homes().services().isEmpty()) {
-      events.forEach(event -> concerned(view, event).forEach(changed::add));
-      if (!changed.isEmpty()) {
+      events.forEach(event -> affectedNodes(view, event).forEach(changedNodes::add));
+      if (!changedNodes.isEmpty()) {
         LockSupport.unpark(thread);
       }
     }
   }
 
-  private static Stream<NodeId> concerned(SwarmView view, LoggedEvent logged) {
+  private static Stream<NodeId> affectedNodes(SwarmView view, LoggedEvent logged) {
     LocalData data = new LocalData(view);
     return switch (logged.recorded().event()) {
       case TaskEvent.TaskStatusChanged _ ->
@@ -129,40 +129,46 @@ final class VolumeWatch implements ViewListener {
               .flatMap(
                   name ->
                       Stream.concat(
-                          data.of(name).stream().map(record -> data.node(record.host())),
+                          data.of(name).stream().map(record -> data.currentNode(record.host())),
                           view.shared().homes().of(name).values().stream()
                               .flatMap(slot -> slot.homes().stream())
-                              .map(data::node)));
+                              .map(data::currentNode)));
       default -> Stream.empty();
     };
   }
 
   private void run() {
-    while (!ended) {
-      Set<NodeId> due = new HashSet<>(changed);
-      changed.removeAll(due);
+    while (!stopped) {
+      Set<NodeId> due = new HashSet<>(changedNodes);
+      changedNodes.removeAll(due);
       SwarmView view = term.view().current();
       Map<NodeId, List<VolumeRecord>> records = RecordUpdates.byNode(view);
-      checks.keySet().removeIf(node -> !RecordUpdates.canBeAsked(view, node));
+      checks.keySet().removeIf(node -> !RecordUpdates.canBeQueried(view, node));
       // A node whose last volume record was deleted gets one more check, with an empty list.
       List.copyOf(checks.keySet()).forEach(node -> records.putIfAbsent(node, List.of()));
       Map<NodeId, List<ExpectedVolume>> unrecorded =
           new ExpectedVolumes(new LocalData(view)).unrecorded();
       records.forEach(
-          (node, its) ->
-              visit(view, node, its, unrecorded.getOrDefault(node, List.of()), due.contains(node)));
+          (node, nodeRecords) ->
+              checkIfDue(
+                  view,
+                  node,
+                  nodeRecords,
+                  unrecorded.getOrDefault(node, List.of()),
+                  due.contains(node)));
       try {
-        TimeUnit.NANOSECONDS.sleep(MIN_PAUSE.toNanos());
+        TimeUnit.NANOSECONDS.sleep(MIN_DELAY.toNanos());
       } catch (InterruptedException e) {
         return;
       }
-      if (changed.isEmpty()) {
-        LockSupport.parkNanos((checks.isEmpty() ? INTERVAL : TICK).minus(MIN_PAUSE).toNanos());
+      if (changedNodes.isEmpty()) {
+        LockSupport.parkNanos(
+            (checks.isEmpty() ? INTERVAL : FAST_INTERVAL).minus(MIN_DELAY).toNanos());
       }
     }
   }
 
-  private void visit(
+  private void checkIfDue(
       SwarmView view,
       NodeId node,
       List<VolumeRecord> records,
@@ -171,26 +177,27 @@ final class VolumeWatch implements ViewListener {
     Check last = checks.get(node);
     if (last != null && last.thread().isAlive()) {
       if (isChanged) {
-        changed.add(node);
+        changedNodes.add(node);
       }
       return;
     }
-    boolean isQuick =
+    boolean isFast =
         last != null
-            && last.quickLeft() > 0
+            && last.fastChecksLeft() > 0
             && records.stream().anyMatch(it -> it.state() == CopyState.EMPTY);
     if (last == null
         || isChanged
         || System.nanoTime() - last.startedAt()
-            >= (isQuick ? TICK : INTERVAL).minus(MIN_PAUSE).toNanos()) {
+            >= (isFast ? FAST_INTERVAL : INTERVAL).minus(MIN_DELAY).toNanos()) {
       List<ExpectedVolume> expected =
-          new ExpectedVolumes(new LocalData(view)).on(node, records, unrecorded);
-      Thread asking = threads().start(() -> check(node, records, expected, view.index()));
-      int quickLeft = last == null || isChanged ? QUICK_CHECKS : Math.max(0, last.quickLeft() - 1);
+          new ExpectedVolumes(new LocalData(view)).forNode(node, records, unrecorded);
+      Thread checker = threads().start(() -> check(node, records, expected, view.index()));
+      int fastChecksLeft =
+          last == null || isChanged ? FAST_CHECKS : Math.max(0, last.fastChecksLeft() - 1);
       if (expected.isEmpty()) {
         checks.remove(node);
       } else {
-        checks.put(node, new Check(asking, System.nanoTime(), quickLeft));
+        checks.put(node, new Check(checker, System.nanoTime(), fastChecksLeft));
       }
     }
   }
@@ -203,12 +210,12 @@ final class VolumeWatch implements ViewListener {
             .ask(node, new AgentQuestion.CheckVolumes(expected), REPLY_TIMEOUT)
             .toCompletableFuture()
             .join();
-    if (!ended
+    if (!stopped
         && answer.orElse(null) instanceof AgentAnswer.VolumesFound(List<VolumeFinding> findings)) {
       Instant now = term.clock().instant();
       for (DataEvent event :
-          new RecordUpdates(new LocalData(term.view().current()), node, leadsSince, now)
-              .of(records, findings)) {
+          new RecordUpdates(new LocalData(term.view().current()), node, leaderSince, now)
+              .eventsFor(records, findings)) {
         var _ =
             term.timed()
                 .data(term.ids().next(), event, new Meta(now, PRINCIPAL, Cause.event(index)))

@@ -15,24 +15,24 @@ public final class WrongClocks {
   private static final Logger LOG = LoggerFactory.getLogger(WrongClocks.class);
 
   /** Smaller variations of an offset are measurement error and do not count as changes. */
-  private static final long SAME_SECONDS = 2;
+  private static final long TOLERANCE_SECONDS = 2;
 
-  private List<Frame.Clock> now = List.of();
+  private List<Frame.Clock> current = List.of();
 
-  /** Returns the skewed clocks found by the last call of {@link #changes}. */
-  public List<Frame.Clock> now() {
-    return now;
+  /** Returns the skewed clocks found by the last call of {@link #update}. */
+  public List<Frame.Clock> current() {
+    return current;
   }
 
   /**
    * Updates the list and logs each clock that is newly skewed.
    *
-   * @param apart how far each skewed clock is ahead of the others
+   * @param offsets how far each skewed clock is ahead of the others
    * @return whether the list has changed
    */
-  public boolean changes(Map<NodeId, Duration> apart, DisplayNames displayNames) {
+  public boolean update(Map<NodeId, Duration> offsets, DisplayNames displayNames) {
     List<Frame.Clock> found =
-        apart.entrySet().stream()
+        offsets.entrySet().stream()
             .map(
                 each ->
                     new Frame.Clock(
@@ -44,24 +44,24 @@ public final class WrongClocks {
     if (isSame(found)) {
       return false;
     }
-    found.stream().filter(each -> !has(each)).forEach(each -> LOG.warn("{}", words(each)));
-    now = found;
+    found.stream().filter(each -> !isKnown(each)).forEach(each -> LOG.warn("{}", warning(each)));
+    current = found;
     return true;
   }
 
   private boolean isSame(List<Frame.Clock> found) {
-    return found.size() == now.size() && found.stream().allMatch(this::has);
+    return found.size() == current.size() && found.stream().allMatch(this::isKnown);
   }
 
-  private boolean has(Frame.Clock clock) {
-    return now.stream()
+  private boolean isKnown(Frame.Clock clock) {
+    return current.stream()
         .anyMatch(
             known ->
                 known.node().equals(clock.node())
-                    && Math.abs(known.seconds() - clock.seconds()) < SAME_SECONDS);
+                    && Math.abs(known.seconds() - clock.seconds()) < TOLERANCE_SECONDS);
   }
 
-  public static String words(Frame.Clock clock) {
+  public static String warning(Frame.Clock clock) {
     return "The clock of node "
         + clock.name()
         + " is "

@@ -29,23 +29,23 @@ import org.slf4j.LoggerFactory;
 public final class Gossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
 
-  private static final Duration CLOSING = Duration.ofSeconds(7);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(7);
 
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("gossip").factory());
   private final List<GossipListener> listeners = new CopyOnWriteArrayList<>();
   private final GossipInstance.Starter starter;
   private final SeedNode seedNode;
-  private volatile GossipInstance run;
+  private volatile GossipInstance instance;
   private volatile boolean closed;
   private volatile Map<NodeId, Liveness> nodes = Map.of();
-  private volatile Set<NodeId> left = Set.of();
+  private volatile Set<NodeId> departed = Set.of();
 
   private Gossip(GossipInstance.Starter starter, GossipSettings settings) {
     this.starter = starter;
     this.seedNode = new SeedNode(settings);
-    this.run = new GossipInstance(starter, this::seen);
+    this.instance = new GossipInstance(starter, this::onViewChanged);
   }
 
   /**
@@ -61,26 +61,26 @@ public final class Gossip implements AutoCloseable {
    */
   public static Gossip start(
       GossipAddress bind, String advertised, NodeId self, SSLContext tls, GossipSettings settings) {
-    GossipAddress found = GossipPorts.free(bind);
-    GossipAddress reached = new GossipAddress(advertised, found.port());
+    GossipAddress bound = GossipPorts.findFree(bind);
+    GossipAddress advertisedAddress = new GossipAddress(advertised, bound.port());
     Gossip gossip =
         new Gossip(
-            listener -> GossipSystem.start(found, reached, self, settings, tls, listener),
+            listener -> GossipSystem.start(bound, advertisedAddress, self, settings, tls, listener),
             settings);
-    gossip.seen(MembershipView.NOTHING);
-    gossip.every(settings.heartbeat());
+    gossip.onViewChanged(MembershipView.EMPTY);
+    gossip.scheduleTicks(settings.heartbeat());
     return gossip;
   }
 
-  private void every(Duration tick) {
+  private void scheduleTicks(Duration tick) {
     var _ =
-        thread.scheduleWithFixedDelay(
+        executor.scheduleWithFixedDelay(
             this::tick, tick.toMillis(), tick.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** This node's gossip address, with the actual port, which is kept when gossip restarts. */
   public GossipAddress address() {
-    return run.address();
+    return instance.address();
   }
 
   /** The current liveness of all nodes, except those that never joined or have left. */
@@ -90,7 +90,7 @@ public final class Gossip implements AutoCloseable {
 
   /** Nodes that are unreachable or have left. Excludes nodes never seen, which may yet join. */
   public Set<NodeId> missing() {
-    Set<NodeId> all = new HashSet<>(left);
+    Set<NodeId> all = new HashSet<>(departed);
     nodes.forEach(
         (node, liveness) -> {
           if (liveness == Liveness.UNREACHABLE) {
@@ -102,7 +102,7 @@ public final class Gossip implements AutoCloseable {
 
   /** The members of the cluster. A node may have several, if it has restarted. */
   MembershipView view() {
-    return run.view();
+    return instance.view();
   }
 
   /** Adds a listener. It is called with the current state, and after each change. */
@@ -116,37 +116,37 @@ public final class Gossip implements AutoCloseable {
 
   /** Makes this node the seed. Does nothing if it is already connected to others. */
   public void becomeSeed() {
-    submit(() -> seedNode.beSelf(run));
+    submit(() -> seedNode.becomeSeed(instance));
   }
 
   /** Joins the seed at this address, unless already done. */
-  public void joinSeed(GossipAddress leader) {
-    submit(() -> seedNode.follow(leader, run));
+  public void joinSeed(GossipAddress seed) {
+    submit(() -> seedNode.follow(seed, instance));
   }
 
   /** Leaves the current Pekko cluster, and stays alone until a seed is named. */
-  public void startOver() {
+  public void reset() {
     submit(
         () -> {
-          seedNode.lose();
-          run.leave();
+          seedNode.forgetSeed();
+          instance.leave();
           restart();
         });
   }
 
   /** Forgets the seed. Called when no leader is known, because the address may be outdated. */
-  public void seedLost() {
-    submit(seedNode::lose);
+  public void forgetSeed() {
+    submit(seedNode::forgetSeed);
   }
 
   /** Removes a node that has left the swarm from the members. To be called on the leader. */
   public void remove(NodeId node) {
-    submit(() -> run.view().addresses(node).forEach(run::down));
+    submit(() -> instance.view().addresses(node).forEach(instance::down));
   }
 
-  private void submit(Runnable what) {
+  private void submit(Runnable task) {
     try {
-      thread.execute(what);
+      executor.execute(task);
     } catch (RejectedExecutionException closed) {
       LOG.debug("gossip: already closed", closed);
     }
@@ -155,42 +155,42 @@ public final class Gossip implements AutoCloseable {
   /**
    * Called on actor threads. Ignores the argument and publishes the view that is latest by then.
    */
-  private void seen(MembershipView view) {
-    submit(() -> tell(run.view()));
+  private void onViewChanged(MembershipView view) {
+    submit(() -> publish(instance.view()));
   }
 
-  private void tell(MembershipView view) {
-    Map<NodeId, Liveness> now = Map.copyOf(view.nodes());
-    if (!now.equals(nodes)) {
-      LOG.info("gossip: {}, {} nodes", changes(now), now.size());
-      left = gone(now.keySet(), view.equals(MembershipView.NOTHING));
-      nodes = now;
-      listeners.forEach(listener -> listener.changed(now));
+  private void publish(MembershipView view) {
+    Map<NodeId, Liveness> current = Map.copyOf(view.nodes());
+    if (!current.equals(nodes)) {
+      LOG.info("gossip: {}, {} nodes", changes(current), current.size());
+      departed = departedNodes(current.keySet(), view.equals(MembershipView.EMPTY));
+      nodes = current;
+      listeners.forEach(listener -> listener.changed(current));
     }
   }
 
   /** Returns only the changed nodes, so that the log does not list all nodes each time. */
-  private Map<NodeId, String> changes(Map<NodeId, Liveness> now) {
+  private Map<NodeId, String> changes(Map<NodeId, Liveness> current) {
     Map<NodeId, String> changes = new TreeMap<>();
-    now.forEach(
+    current.forEach(
         (node, liveness) -> {
           if (liveness != nodes.get(node)) {
             changes.put(node, liveness.name());
           }
         });
     nodes.keySet().stream()
-        .filter(node -> !now.containsKey(node))
+        .filter(node -> !current.containsKey(node))
         .forEach(node -> changes.put(node, "GONE"));
     return changes;
   }
 
   /** Returns the nodes seen since the last restart that are absent; uses the old {@link #nodes}. */
-  private Set<NodeId> gone(Set<NodeId> here, boolean anew) {
-    Set<NodeId> gone = new HashSet<>(anew ? Set.of() : left);
-    if (!anew) {
+  private Set<NodeId> departedNodes(Set<NodeId> members, boolean restarted) {
+    Set<NodeId> gone = new HashSet<>(restarted ? Set.of() : departed);
+    if (!restarted) {
       gone.addAll(nodes.keySet());
     }
-    gone.removeAll(here);
+    gone.removeAll(members);
     return Set.copyOf(gone);
   }
 
@@ -199,14 +199,14 @@ public final class Gossip implements AutoCloseable {
       return;
     }
     try {
-      if (run.hasEnded()) {
+      if (instance.hasStopped()) {
         LOG.warn("gossip: this node was removed by the others; restarting");
         restart();
-      } else if (seedNode.isAstray(run)) {
+      } else if (seedNode.hasLostSeed(instance)) {
         LOG.warn("gossip: lost the seed; restarting");
         restart();
       } else {
-        seedNode.tidy(run);
+        seedNode.removeStaleMembers(instance);
       }
     } catch (Exception e) {
       // Retried at the next tick. The port may still have been in use, or Pekko has thrown an
@@ -216,27 +216,27 @@ public final class Gossip implements AutoCloseable {
   }
 
   private void restart() {
-    run.end();
-    run = new GossipInstance(starter, this::seen);
-    tell(MembershipView.NOTHING);
-    seedNode.again(run);
+    instance.stop();
+    instance = new GossipInstance(starter, this::onViewChanged);
+    publish(MembershipView.EMPTY);
+    seedNode.join(instance);
   }
 
   /** Stops without notifying the other nodes, like a crash. Meant for an immediate restart. */
   public void kill() {
-    end(() -> run.end());
+    shutDown(() -> instance.stop());
   }
 
   /** Leaves the cluster, which notifies the other nodes, and stops. Takes a few seconds at most. */
   @Override
   public void close() {
-    end(() -> run.leave());
+    shutDown(() -> instance.leave());
   }
 
-  private void end(Runnable last) {
+  private void shutDown(Runnable finalTask) {
     closed = true;
     try {
-      thread.submit(last).get(CLOSING.toMillis(), TimeUnit.MILLISECONDS);
+      executor.submit(finalTask).get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       LOG.debug("gossip: already closed", e);
     } catch (ExecutionException | TimeoutException e) {
@@ -244,7 +244,7 @@ public final class Gossip implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      thread.shutdownNow();
+      executor.shutdownNow();
     }
   }
 }

@@ -4,7 +4,7 @@ import org.apache.pekko.actor.Address;
 
 /** The host and port on which a node listens for gossip. */
 public record GossipAddress(String host, int port) {
-  private static final int LARGEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /**
    * Checks the values.
@@ -13,7 +13,7 @@ public record GossipAddress(String host, int port) {
    * @param port 0 for any free port
    */
   public GossipAddress {
-    if (host.isEmpty() || port < 0 || port > LARGEST_PORT) {
+    if (host.isEmpty() || port < 0 || port > MAX_PORT) {
       throw new IllegalArgumentException(
           "gossip address %s, port %d (expected: a host, 0..65535)".formatted(host, port));
     }
@@ -45,8 +45,8 @@ public record GossipAddress(String host, int port) {
     return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }
 
-  Address in(String system) {
-    return Address.apply("pekko", system, uriHost(), port);
+  Address toPekkoAddress(String systemName) {
+    return Address.apply("pekko", systemName, uriHost(), port);
   }
 
   @Override

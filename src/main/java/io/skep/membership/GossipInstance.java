@@ -16,9 +16,9 @@ final class GossipInstance {
   private static final Logger LOG = LoggerFactory.getLogger(GossipInstance.class);
 
   /** How long to wait for the leave message, which is sent to one member immediately. */
-  private static final Duration LEAVE = Duration.ofMillis(200);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofMillis(200);
 
-  private static final Duration END = Duration.ofSeconds(4);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(4);
 
   @FunctionalInterface
   interface Starter {
@@ -27,7 +27,7 @@ final class GossipInstance {
 
   private final ActorSystem<Object> actors;
   private final Cluster cluster;
-  private volatile MembershipView view = MembershipView.NOTHING;
+  private volatile MembershipView view = MembershipView.EMPTY;
 
   GossipInstance(Starter starter, Consumer<MembershipView> listener) {
     this.actors =
@@ -55,10 +55,10 @@ final class GossipInstance {
   }
 
   boolean hasJoined() {
-    return view.holds(cluster.selfUniqueAddress());
+    return view.hasActiveMember(cluster.selfUniqueAddress());
   }
 
-  boolean hasEnded() {
+  boolean hasStopped() {
     return cluster.isTerminated() || actors.whenTerminated().isCompleted();
   }
 
@@ -79,24 +79,27 @@ final class GossipInstance {
 
   /** Tells another member that this one leaves the cluster, and stops. */
   void leave() {
-    if (hasJoined() && !hasEnded() && view.members().size() > 1) {
+    if (hasJoined() && !hasStopped() && view.members().size() > 1) {
       cluster.leave(cluster.selfAddress());
-      await(LEAVE);
+      awaitTermination(LEAVE_TIMEOUT);
     }
-    end();
+    stop();
   }
 
   /** Stops without notifying the other nodes. */
-  void end() {
+  void stop() {
     actors.terminate();
-    if (!await(END)) {
-      LOG.warn("gossip: the actor system did not stop within {} ms", END.toMillis());
+    if (!awaitTermination(STOP_TIMEOUT)) {
+      LOG.warn("gossip: the actor system did not stop within {} ms", STOP_TIMEOUT.toMillis());
     }
   }
 
-  private boolean await(Duration limit) {
+  private boolean awaitTermination(Duration timeout) {
     try {
-      actors.getWhenTerminated().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      actors
+          .getWhenTerminated()
+          .toCompletableFuture()
+          .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;

@@ -13,26 +13,26 @@ final class GossipPorts {
   private GossipPorts() {}
 
   /** Returns the address if its port is free; otherwise warns and picks another port. */
-  static GossipAddress free(GossipAddress wanted) {
+  static GossipAddress findFree(GossipAddress preferred) {
     try {
-      return bound(wanted);
+      return probe(preferred);
     } catch (IOException e) {
-      GossipAddress other = any(wanted, e);
-      LOG.warn("gossip: cannot listen on {} ({}); using {}", wanted, e.getMessage(), other);
+      GossipAddress other = anyFreePort(preferred, e);
+      LOG.warn("gossip: cannot listen on {} ({}); using {}", preferred, e.getMessage(), other);
       return other;
     }
   }
 
-  private static GossipAddress any(GossipAddress wanted, IOException why) {
+  private static GossipAddress anyFreePort(GossipAddress preferred, IOException cause) {
     try {
-      return bound(wanted.withPort(0));
+      return probe(preferred.withPort(0));
     } catch (IOException e) {
-      e.addSuppressed(why);
-      throw new IllegalStateException("gossip: no port of " + wanted.host() + ": " + e, e);
+      e.addSuppressed(cause);
+      throw new IllegalStateException("gossip: no port of " + preferred.host() + ": " + e, e);
     }
   }
 
-  private static GossipAddress bound(GossipAddress address) throws IOException {
+  private static GossipAddress probe(GossipAddress address) throws IOException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(address.host(), address.port()));

@@ -17,7 +17,7 @@ final class GossipSystem {
   /** The name of the actor system, which must be the same on all nodes. */
   static final String NAME = "skep-gossip";
 
-  private static final String ROLE = "node-";
+  private static final String ROLE_PREFIX = "node-";
 
   private GossipSystem() {}
 
@@ -38,12 +38,12 @@ final class GossipSystem {
 
   /** The cluster role that carries a member's node id. */
   static String role(NodeId node) {
-    return ROLE + node;
+    return ROLE_PREFIX + node;
   }
 
   /** The node id in a role; empty if the role has none. */
   static String node(String role) {
-    return role.startsWith(ROLE) ? role.substring(ROLE.length()) : "";
+    return role.startsWith(ROLE_PREFIX) ? role.substring(ROLE_PREFIX.length()) : "";
   }
 
   /**
@@ -52,7 +52,7 @@ final class GossipSystem {
    */
   static Config config(
       GossipAddress bind, GossipAddress advertise, NodeId self, GossipSettings settings) {
-    Map<String, Object> own =
+    Map<String, Object> nodeConfig =
         Map.of(
             "pekko.remote.artery.canonical.hostname", advertise.uriHost(),
             "pekko.remote.artery.canonical.port", advertise.port(),
@@ -60,8 +60,9 @@ final class GossipSystem {
             "pekko.remote.artery.bind.port", bind.port(),
             "pekko.cluster.roles", List.of(role(self)),
             "pekko.cluster.failure-detector.heartbeat-interval", settings.heartbeat(),
-            "pekko.cluster.failure-detector.acceptable-heartbeat-pause", settings.pause());
-    Map<String, Object> pace =
+            "pekko.cluster.failure-detector.acceptable-heartbeat-pause",
+                settings.acceptablePause());
+    Map<String, Object> intervals =
         Map.of(
             // By default Pekko restarts the streams to a dead node every second.
             "pekko.remote.artery.advanced.outbound-restart-backoff",
@@ -81,8 +82,8 @@ final class GossipSystem {
         ConfigFactory.defaultReference()
             .withoutPath("pekko.actor.serializers")
             .withoutPath("pekko.actor.serialization-bindings");
-    return ConfigFactory.parseMap(own)
-        .withFallback(ConfigFactory.parseMap(pace))
+    return ConfigFactory.parseMap(nodeConfig)
+        .withFallback(ConfigFactory.parseMap(intervals))
         .withFallback(
             ConfigFactory.parseResources(
                 GossipSystem.class.getClassLoader(),

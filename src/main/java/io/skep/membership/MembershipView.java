@@ -12,7 +12,7 @@ import org.apache.pekko.cluster.UniqueAddress;
 
 /** The members of the Pekko cluster that is used for gossip, as seen by this node. */
 record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unreachable) {
-  static final MembershipView NOTHING = new MembershipView(Map.of(), Set.of());
+  static final MembershipView EMPTY = new MembershipView(Map.of(), Set.of());
 
   MembershipView {
     members = Map.copyOf(members);
@@ -26,11 +26,11 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
   Map<NodeId, Liveness> nodes() {
     Map<NodeId, Liveness> nodes = new TreeMap<>();
     for (Member member : members.values()) {
-      if (isIn(member)) {
-        Liveness one = isReachable(member) ? Liveness.REACHABLE : Liveness.UNREACHABLE;
+      if (isActive(member)) {
+        Liveness liveness = isReachable(member) ? Liveness.REACHABLE : Liveness.UNREACHABLE;
         String node = node(member);
         if (!node.isEmpty()) {
-          nodes.merge(new NodeId(node), one, (a, b) -> a == Liveness.REACHABLE ? a : b);
+          nodes.merge(new NodeId(node), liveness, (a, b) -> a == Liveness.REACHABLE ? a : b);
         }
       }
     }
@@ -38,15 +38,15 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
   }
 
   /** Whether there is a reachable member at this address. */
-  boolean reaches(Address address) {
+  boolean isReachableAt(Address address) {
     return members.values().stream()
-        .anyMatch(each -> each.address().equals(address) && isIn(each) && isReachable(each));
+        .anyMatch(each -> each.address().equals(address) && isActive(each) && isReachable(each));
   }
 
   /** Whether this member has joined, and is not leaving or down. */
-  boolean holds(UniqueAddress address) {
+  boolean hasActiveMember(UniqueAddress address) {
     Member member = members.get(address);
-    return member != null && isIn(member);
+    return member != null && isActive(member);
   }
 
   /**
@@ -54,12 +54,13 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
    * after all others have seen it leave, and a restarted node cannot join until its old member is
    * removed.
    */
-  boolean holdsUpRemoval(UniqueAddress silent) {
-    return holds(silent) && !members.values().stream().allMatch(MembershipView::isIn);
+  boolean blocksRemoval(UniqueAddress address) {
+    return hasActiveMember(address)
+        && !members.values().stream().allMatch(MembershipView::isActive);
   }
 
   /** Addresses of unreachable members whose node has joined again at another address. */
-  List<Address> leftBehind() {
+  List<Address> supersededAddresses() {
     return members.values().stream()
         .filter(old -> !isReachable(old))
         .filter(old -> members.values().stream().anyMatch(other -> isSuccessor(old, other)))
@@ -70,7 +71,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
   private boolean isSuccessor(Member old, Member other) {
     return !other.address().equals(old.address())
         && node(other).equals(node(old))
-        && isIn(other)
+        && isActive(other)
         && isReachable(other);
   }
 
@@ -86,7 +87,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
     return !unreachable.contains(member.uniqueAddress());
   }
 
-  private static boolean isIn(Member member) {
+  private static boolean isActive(Member member) {
     MemberStatus status = member.status();
     return !status.equals(MemberStatus.down())
         && !status.equals(MemberStatus.leaving())

@@ -23,7 +23,7 @@ import org.apache.pekko.cluster.UniqueAddress;
 final class MembershipWatcher extends AbstractBehavior<Object> {
   @FunctionalInterface
   interface Listener {
-    void seen(Map<UniqueAddress, Member> members, Set<UniqueAddress> unreachable);
+    void changed(Map<UniqueAddress, Member> members, Set<UniqueAddress> unreachable);
   }
 
   private final Listener listener;
@@ -61,7 +61,7 @@ final class MembershipWatcher extends AbstractBehavior<Object> {
     } else {
       members.put(member.uniqueAddress(), member);
     }
-    return tell();
+    return notifyListener();
   }
 
   private Behavior<Object> onReachability(ReachabilityEvent event) {
@@ -70,11 +70,11 @@ final class MembershipWatcher extends AbstractBehavior<Object> {
     } else {
       unreachable.remove(event.member().uniqueAddress());
     }
-    return tell();
+    return notifyListener();
   }
 
-  private Behavior<Object> tell() {
-    listener.seen(Map.copyOf(members), Set.copyOf(unreachable));
+  private Behavior<Object> notifyListener() {
+    listener.changed(Map.copyOf(members), Set.copyOf(unreachable));
     return this;
   }
 }

@@ -10,83 +10,84 @@ import org.jspecify.annotations.Nullable;
 final class SeedNode {
   private final GossipSettings settings;
   private final Map<UniqueAddress, Long> unreachableSince = new HashMap<>();
-  private boolean self;
-  private @Nullable Address leader;
-  private @Nullable Long astraySince;
+  private boolean isSeed;
+  private @Nullable Address seed;
+  private @Nullable Long seedMissingSinceNanos;
 
   SeedNode(GossipSettings settings) {
     this.settings = settings;
   }
 
-  void beSelf(GossipInstance run) {
-    self = true;
-    leader = null;
-    again(run);
+  void becomeSeed(GossipInstance instance) {
+    isSeed = true;
+    seed = null;
+    join(instance);
   }
 
-  void follow(GossipAddress address, GossipInstance run) {
-    Address next = address.in(GossipSystem.NAME);
-    if (run.isAt(next)) {
-      beSelf(run);
+  void follow(GossipAddress address, GossipInstance instance) {
+    Address next = address.toPekkoAddress(GossipSystem.NAME);
+    if (instance.isAt(next)) {
+      becomeSeed(instance);
       return;
     }
-    self = false;
-    leader = next;
-    if (!run.hasJoined()) {
-      again(run);
+    isSeed = false;
+    seed = next;
+    if (!instance.hasJoined()) {
+      join(instance);
     }
   }
 
-  void lose() {
-    self = false;
-    leader = null;
-    astraySince = null;
+  void forgetSeed() {
+    isSeed = false;
+    seed = null;
+    seedMissingSinceNanos = null;
   }
 
   /** Joins the seed, or forms a new cluster if this node is the seed. */
-  void again(GossipInstance run) {
-    astraySince = null;
-    Address to = leader;
-    if (self && !run.hasJoined()) {
-      run.joinSelf();
-    } else if (to != null) {
-      run.join(to);
+  void join(GossipInstance instance) {
+    seedMissingSinceNanos = null;
+    Address target = seed;
+    if (isSeed && !instance.hasJoined()) {
+      instance.joinSelf();
+    } else if (target != null) {
+      instance.join(target);
     }
   }
 
   /** Whether the seed has not been a reachable member for too long. */
-  boolean isAstray(GossipInstance run) {
-    Address to = leader;
-    if (to == null || !run.hasJoined() || run.view().reaches(to)) {
-      astraySince = null;
+  boolean hasLostSeed(GossipInstance instance) {
+    Address target = seed;
+    if (target == null || !instance.hasJoined() || instance.view().isReachableAt(target)) {
+      seedMissingSinceNanos = null;
       return false;
     }
     long now = System.nanoTime();
-    Long since = astraySince;
+    Long since = seedMissingSinceNanos;
     if (since == null) {
-      astraySince = now;
+      seedMissingSinceNanos = now;
       return false;
     }
-    return now - since > settings.patience().toNanos();
+    return now - since > settings.seedTimeout().toNanos();
   }
 
   /**
    * On the seed: removes members whose node has joined again at another address, and those that
    * have been unreachable for too long.
    */
-  void tidy(GossipInstance run) {
-    MembershipView view = run.view();
+  void removeStaleMembers(GossipInstance instance) {
+    MembershipView view = instance.view();
     unreachableSince.keySet().retainAll(view.unreachable());
     long now = System.nanoTime();
     view.unreachable().forEach(each -> unreachableSince.putIfAbsent(each, now));
-    if (self) {
-      view.leftBehind().forEach(run::down);
-      long forget = settings.forget().toNanos();
-      long patience = settings.patience().toNanos();
+    if (isSeed) {
+      view.supersededAddresses().forEach(instance::down);
+      long removeAfterNanos = settings.removeAfter().toNanos();
+      long seedTimeoutNanos = settings.seedTimeout().toNanos();
       unreachableSince.forEach(
           (each, since) -> {
-            if (now - since > forget || (now - since > patience && view.holdsUpRemoval(each))) {
-              run.down(each.address());
+            if (now - since > removeAfterNanos
+                || (now - since > seedTimeoutNanos && view.blocksRemoval(each))) {
+              instance.down(each.address());
             }
           });
     }

@@ -5,5 +5,5 @@ import java.util.Map;
 
 /** The hosts that have each volume or path of an import, and the hosts that did not respond. */
 public record FoundData(Map<String, List<String>> hosts, List<String> silent) {
-  public static final FoundData NOTHING = new FoundData(Map.of(), List.of());
+  public static final FoundData EMPTY = new FoundData(Map.of(), List.of());
 }

@@ -24,25 +24,25 @@ import java.util.stream.Stream;
 /**
  * Plans the import of a Docker Swarm into Skep. Objects whose names exist there stay unchanged.
  *
- * @param supplied the names of the secrets whose content the user has supplied
+ * @param suppliedSecrets the names of the secrets whose content the user has supplied
  */
 public record ImportPlan(
-    Inventory source, Inventory target, Set<String> supplied, ImportScope scope) {
+    Inventory source, Inventory target, Set<String> suppliedSecrets, ImportScope scope) {
   /** The availability of a node from its join in a migration until it gets its old labels. */
-  public static final String JOINING = "pause";
+  public static final String JOIN_AVAILABILITY = "pause";
 
   /** Returns the volumes and paths to look for on the nodes of the target. */
-  public List<String> questions() {
-    return services().questions().distinct().toList();
+  public List<String> dataToLocate() {
+    return services().dataToLocate().distinct().toList();
   }
 
   /** Returns the steps in dependency order. */
   public List<ImportStep> steps(FoundData found) {
     return Stream.of(
-            source.nodes().stream().map(this::node),
-            networks(),
-            each(SECRET, source.secrets(), target.secrets(), this::secret),
-            each(
+            source.nodes().stream().map(this::nodeStep),
+            networkSteps(),
+            stepsFor(SECRET, source.secrets(), target.secrets(), this::secretStep),
+            stepsFor(
                 CONFIG,
                 source.configs(),
                 target.configs(),
@@ -66,60 +66,60 @@ public record ImportPlan(
   }
 
   /** Migrating a whole swarm also copies the ingress network, so that no subnet must change. */
-  private Stream<ImportStep> networks() {
-    SortedMap<String, NetworkSpec> wanted = new TreeMap<>(source.networks());
-    SortedMap<String, NetworkSpec> present = new TreeMap<>(target.networks());
+  private Stream<ImportStep> networkSteps() {
+    SortedMap<String, NetworkSpec> desired = new TreeMap<>(source.networks());
+    SortedMap<String, NetworkSpec> existing = new TreeMap<>(target.networks());
     Optional<ImportStep> ingress = Optional.empty();
     if (scope instanceof ImportScope.WholeSwarm) {
-      wanted.values().removeIf(NetworkSpec::ingress);
-      present.values().removeIf(NetworkSpec::ingress);
+      desired.values().removeIf(NetworkSpec::ingress);
+      existing.values().removeIf(NetworkSpec::ingress);
       ingress = NetworkCopies.ingress(source, target);
     }
-    NetworkCopies copies = new NetworkCopies(present.values());
+    NetworkCopies copies = new NetworkCopies(existing.values());
     return Stream.concat(
         ingress.stream(),
-        each(
+        stepsFor(
                 NETWORK,
-                wanted,
-                present,
+                desired,
+                existing,
                 (name, network) ->
                     network.ingress()
-                        ? ImportStep.idle(
+                        ? ImportStep.withoutWork(
                             Action.SKIP, NETWORK, name, "Skep has its own ingress network")
                         : copies.step(name, network))
-            .sorted(Comparator.comparing(NetworkCopies::takesAnySubnet)));
+            .sorted(Comparator.comparing(NetworkCopies::needsAutomaticSubnet)));
   }
 
-  private static <T> Stream<ImportStep> each(
+  private static <T> Stream<ImportStep> stepsFor(
       EntityKind kind,
-      SortedMap<String, T> wanted,
-      SortedMap<String, T> present,
+      SortedMap<String, T> desired,
+      SortedMap<String, T> existing,
       BiFunction<String, T, ImportStep> copy) {
-    return wanted.entrySet().stream()
+    return desired.entrySet().stream()
         .map(
             each ->
-                present.containsKey(each.getKey())
-                    ? ImportStep.idle(Action.KEEP, kind, each.getKey(), "is there already")
+                existing.containsKey(each.getKey())
+                    ? ImportStep.withoutWork(Action.KEEP, kind, each.getKey(), "is there already")
                     : copy.apply(each.getKey(), each.getValue()));
   }
 
   /** Returns the host name of the only manager that is not down. */
   static Optional<String> lastManager(Inventory swarm) {
     List<Inventory.Node> managers =
-        swarm.nodesUp().stream().filter(Inventory.Node::manages).toList();
+        swarm.nodesUp().stream().filter(Inventory.Node::hasManagerRole).toList();
     return managers.size() == 1 ? Optional.of(managers.getFirst().hostname()) : Optional.empty();
   }
 
-  private ImportStep node(Inventory.Node old) {
+  private ImportStep nodeStep(Inventory.Node old) {
     String name = old.hostname();
-    boolean whole = scope instanceof ImportScope.WholeSwarm;
+    boolean isWholeSwarm = scope instanceof ImportScope.WholeSwarm;
     List<Inventory.Node> found =
         target.nodesUp().stream().filter(node -> node.hostname().equals(name)).toList();
-    if (whole && old.down() && source.hasHost(name)) {
-      return ImportStep.idle(Action.SKIP, NODE, name, "is an earlier node of that host");
+    if (isWholeSwarm && old.down() && source.isHostUp(name)) {
+      return ImportStep.withoutWork(Action.SKIP, NODE, name, "is an earlier node of that host");
     }
-    if (found.isEmpty() && !whole && lastManager(source).equals(Optional.of(name))) {
-      return ImportStep.idle(
+    if (found.isEmpty() && !isWholeSwarm && lastManager(source).equals(Optional.of(name))) {
+      return ImportStep.withoutWork(
           Action.WAIT,
           NODE,
           name,
@@ -128,25 +128,27 @@ public record ImportPlan(
     }
     if (found.size() != 1) {
       String why = found.isEmpty() ? "has not joined yet" : "several nodes have this name";
-      return ImportStep.idle(Action.WAIT, NODE, name, why);
+      return ImportStep.withoutWork(Action.WAIT, NODE, name, why);
     }
     Inventory.Node node = found.getFirst();
-    boolean joins =
-        whole && node.availability().equals(JOINING) && !old.availability().equals(JOINING);
-    return !joins && node.labels().keySet().containsAll(old.labels().keySet())
-        ? ImportStep.idle(Action.KEEP, NODE, name, "has all labels")
+    boolean isJoining =
+        isWholeSwarm
+            && node.availability().equals(JOIN_AVAILABILITY)
+            && !old.availability().equals(JOIN_AVAILABILITY);
+    return !isJoining && node.labels().keySet().containsAll(old.labels().keySet())
+        ? ImportStep.withoutWork(Action.KEEP, NODE, name, "has all labels")
         : new ImportStep(
             Action.LABEL,
             NODE,
             name,
             "",
-            new LabelNode(node.id(), old.labels(), joins ? old.availability() : null));
+            new LabelNode(node.id(), old.labels(), isJoining ? old.availability() : null));
   }
 
-  private ImportStep secret(String name, PayloadSpec spec) {
+  private ImportStep secretStep(String name, PayloadSpec spec) {
     return hasContent(name)
         ? ImportStep.create(SECRET, name, new CreateSecret(spec))
-        : ImportStep.idle(
+        : ImportStep.withoutWork(
             Action.MISSING,
             SECRET,
             name,
@@ -155,6 +157,6 @@ public record ImportPlan(
 
   private boolean hasContent(String secret) {
     PayloadSpec spec = source.secrets().get(secret);
-    return supplied.contains(secret) || (spec != null && spec.hasDriver());
+    return suppliedSecrets.contains(secret) || (spec != null && spec.hasDriver());
   }
 }

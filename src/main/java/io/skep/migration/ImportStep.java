@@ -37,7 +37,7 @@ public record ImportStep(
   public record LabelService(String id, String key, String value) implements Work {}
 
   /** Removes the ingress network with this name, and creates a new one. Either may be null. */
-  public record ReplaceIngress(@Nullable String present, @Nullable NetworkSpec spec)
+  public record ReplaceIngress(@Nullable String existing, @Nullable NetworkSpec spec)
       implements Work {}
 
   public record CreateNetwork(NetworkSpec spec) implements Work {}
@@ -53,7 +53,7 @@ public record ImportStep(
   /** Creates a service. Its secret and config IDs must first be replaced by the target's. */
   public record CreateService(ServiceSpec spec) implements Work {}
 
-  static ImportStep idle(Action action, EntityKind kind, String name, String note) {
+  static ImportStep withoutWork(Action action, EntityKind kind, String name, String note) {
     return new ImportStep(action, kind, name, note, null);
   }
 

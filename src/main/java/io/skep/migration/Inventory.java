@@ -68,15 +68,15 @@ public record Inventory(
     }
 
     /** Whether the service was imported with a slot whose data host is still unknown. */
-    public boolean lacksHost() {
+    public boolean hasUnknownDataHost() {
       return DataHosts.of(spec).containsValue(SlotHosts.UNKNOWN);
     }
 
-    Service with(ServiceSpec other) {
+    Service withSpec(ServiceSpec other) {
       return new Service(id, other, ports, tasks, rollout);
     }
 
-    public long running() {
+    public long runningCount() {
       return tasks.stream().filter(Task::runs).count();
     }
 
@@ -101,7 +101,7 @@ public record Inventory(
     }
 
     /** Whether some of its replicas have ended permanently while others are live. */
-    boolean hasEndedInPart() {
+    boolean hasPartlyEnded() {
       return mayEnd() && liveSlots() > 0 && liveSlots() < spec.replicas().orElse(0L);
     }
   }
@@ -156,11 +156,11 @@ public record Inventory(
       String system,
       @Nullable ConstrainedNode facts) {
     /** Whether it satisfies a constraint, or the constraint needs an unsaved attribute. */
-    boolean mayMeet(Constraint constraint) {
+    boolean maySatisfy(Constraint constraint) {
       if (facts != null) {
         return constraint.matches(facts);
       }
-      String role = manages() ? "manager" : "worker";
+      String role = hasManagerRole() ? "manager" : "worker";
       return constraint.key().matches("(?i)node\\.ip|node\\.platform\\.arch|engine\\..*")
           || constraint.matches(
               new ConstrainedNode(id, hostname, "", role, system, "", labels, Map.of()));
@@ -170,7 +170,7 @@ public record Inventory(
       return new Node(id, hostname, down, labels, other, manager, system, facts);
     }
 
-    public boolean manages() {
+    public boolean hasManagerRole() {
       return !manager.isEmpty();
     }
   }
@@ -183,18 +183,21 @@ public record Inventory(
     return nodes.stream().filter(node -> !node.down()).toList();
   }
 
-  public boolean hasHost(String hostname) {
+  public boolean isHostUp(String hostname) {
     return nodesUp().stream().anyMatch(node -> node.hostname().equals(hostname));
   }
 
   /** Counts a service's running tasks outside the excluded hosts; 0 if it runs periodically. */
-  public long steadyTasks(Service service, Set<String> except) {
+  public long longRunningTasks(Service service, Set<String> excludedHosts) {
     return RestartPolicy.of(service.spec().taskTemplate()).isPeriodic()
         ? 0
         : service.tasks().stream()
             .filter(Task::runs)
             .filter(
-                task -> node(task.node()).filter(it -> !except.contains(it.hostname())).isPresent())
+                task ->
+                    node(task.node())
+                        .filter(it -> !excludedHosts.contains(it.hostname()))
+                        .isPresent())
             .count();
   }
 

@@ -27,7 +27,7 @@ public record ListedVolume(
    */
   public record OldCopy(Node node, boolean left) {}
 
-  boolean wasOn(String host) {
+  boolean hasOldCopyOn(String host) {
     return oldCopies.stream().anyMatch(copy -> copy.node().name().equals(host));
   }
 

@@ -34,7 +34,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
   private static final Limits DEFAULT_LIMITS = Limits.of(ConfigFactory.empty(), 1L << 40);
 
   public static MigrationPlan of(
-      Inventory source, Set<String> supplied, ImportScope.WholeSwarm scope) {
+      Inventory source, Set<String> suppliedSecrets, ImportScope.WholeSwarm scope) {
     Inventory joined =
         new Inventory(
             new TreeMap<>(),
@@ -47,22 +47,22 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
     // Plan as if all secret values were supplied, so that one run shows all refusals.
     List<ImportStep> steps =
         new ImportPlan(source, joined, source.secrets().keySet(), scope)
-            .steps(FoundData.NOTHING).stream()
+            .steps(FoundData.EMPTY).stream()
                 .filter(step -> step.kind() != EntityKind.NODE)
                 .map(
                     step ->
-                        lacksValue(step, supplied)
-                            ? ImportStep.idle(Action.MISSING, step.kind(), step.name(), "")
+                        isValueMissing(step, suppliedSecrets)
+                            ? ImportStep.withoutWork(Action.MISSING, step.kind(), step.name(), "")
                             : step)
                 .toList();
-    DataDoubts doubts = DataDoubts.of(source, scope, steps);
+    DataPlacementCheck dataCheck = DataPlacementCheck.of(source, scope, steps);
     return new MigrationPlan(
         steps,
-        Stream.concat(doubts.warnings().stream(), warnings(source, steps).stream()).toList(),
+        Stream.concat(dataCheck.warnings().stream(), warnings(source, steps).stream()).toList(),
         Stream.of(
                 nodeRefusals(source),
                 secretRefusals(steps),
-                doubts.refusals().stream(),
+                dataCheck.refusals().stream(),
                 taskRefusals(source, scope).stream(),
                 steps.stream().flatMap(step -> refusal(step, source).stream()))
             .flatMap(each -> each)
@@ -75,21 +75,21 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
     return source.services().entrySet().stream()
         .flatMap(
             each ->
-                new RunningTasks(source, each.getKey(), each.getValue())
+                new RestartCheck(source, each.getKey(), each.getValue())
                         .refusal(services.slotHosts(each.getValue()))
                         .map(why -> "service " + each.getKey() + " " + why)
                         .stream())
         .toList();
   }
 
-  private static boolean lacksValue(ImportStep step, Set<String> supplied) {
+  private static boolean isValueMissing(ImportStep step, Set<String> suppliedSecrets) {
     return step.work() instanceof ImportStep.CreateSecret secret
         && !secret.spec().hasDriver()
-        && !supplied.contains(step.name());
+        && !suppliedSecrets.contains(step.name());
   }
 
   private static Stream<String> nodeRefusals(Inventory source) {
-    Stream<String> namesakes =
+    Stream<String> duplicateNames =
         source.nodesUp().stream()
             .collect(
                 Collectors.groupingBy(
@@ -101,14 +101,14 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
                 each ->
                     "%d hosts are called %s, so their labels and data cannot be told apart: rename them"
                         .formatted(each.getValue(), each.getKey()));
-    Stream<String> foreign =
+    Stream<String> nonLinux =
         source.nodesUp().stream()
             .filter(node -> !node.system().equals("linux"))
             .map(
                 node ->
                     "host %s runs %s, and Skep needs Linux: remove it from the swarm"
                         .formatted(node.hostname(), node.system()));
-    return Stream.concat(namesakes, foreign);
+    return Stream.concat(duplicateNames, nonLinux);
   }
 
   private static Stream<String> secretRefusals(List<ImportStep> steps) {
@@ -130,7 +130,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
         switch (step.work()) {
           case ImportStep.CreateService(ServiceSpec spec) -> fault(spec).map(SpecFault::message);
           case ImportStep.CreateNetwork(NetworkSpec spec) ->
-              NetworkSpecs.invalid(spec).map(SpecFault::message);
+              NetworkSpecs.validate(spec).map(SpecFault::message);
           case null, default -> Optional.empty();
         };
     if (step.kind() == EntityKind.VOLUME && step.action() == Action.WAIT) {
@@ -141,45 +141,46 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
     Inventory.Service service = source.services().get(step.name());
     if (step.kind() == EntityKind.SERVICE
         && service != null
-        && ServiceCopy.renamedData(ServiceCopy.of(service, source)).isPresent()) {
+        && ServiceCopy.idDependentMount(ServiceCopy.of(service, source)).isPresent()) {
       why = Optional.of(step.note());
     }
-    return why.map(words -> step.kind() + " " + step.name() + ": " + words);
+    return why.map(message -> step.kind() + " " + step.name() + ": " + message);
   }
 
   private static Optional<SpecFault> fault(ServiceSpec spec) {
-    return ServiceSpecs.unreadable(spec)
+    return ServiceSpecs.validateSyntax(spec)
         .or(
             () ->
-                ServiceSpecs.invalid(null, ServiceSpecs.stored(spec, String.valueOf(spec.name()))));
+                ServiceSpecs.validate(
+                    null, ServiceSpecs.normalize(spec, String.valueOf(spec.name()))));
   }
 
   private static List<String> warnings(Inventory source, List<ImportStep> steps) {
     List<String> warnings = new ArrayList<>();
-    note(
+    addWarning(
         warnings,
         "These hosts are down. A task with data there waits until its host has moved",
-        source.nodes().stream().map(Inventory.Node::hostname).filter(it -> !source.hasHost(it)));
-    note(
+        source.nodes().stream().map(Inventory.Node::hostname).filter(it -> !source.isHostUp(it)));
+    addWarning(
         warnings,
         "These services have volumes without a name, which start empty, as after any restart",
         services(source, MigrationPlan::hasUnnamedVolume));
-    note(
+    addWarning(
         warnings,
         "These services lack tasks in Docker Swarm, so nothing waits for them",
         services(
             source,
             it ->
                 !it.hasEnded()
-                    && !it.hasEndedInPart()
-                    && it.running() < it.spec().replicas().orElse(0L)));
-    note(
+                    && !it.hasPartlyEnded()
+                    && it.runningCount() < it.spec().replicas().orElse(0L)));
+    addWarning(
         warnings,
         "These jobs stay in the file. 'skep import-swarm --from FILE --service NAME --yes' runs one",
         steps.stream()
             .filter(step -> step.kind() == EntityKind.SERVICE && step.action() == Action.SKIP)
             .map(ImportStep::name));
-    note(
+    addWarning(
         warnings,
         "These encrypted networks need WireGuard, and the UDP port after that of overlay networks",
         source.networks().entrySet().stream()
@@ -199,7 +200,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
                             warnings.add(
                                 "Raise a limit for service " + name + " first: " + it.message())));
     List<Inventory.Node> managers =
-        source.nodesUp().stream().filter(Inventory.Node::manages).toList();
+        source.nodesUp().stream().filter(Inventory.Node::hasManagerRole).toList();
     if (managers.size() > 1) {
       warnings.add(
           "The managers must also reach each other at TCP port "
@@ -227,16 +228,16 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
             it -> "volume".equals(it.type()) && (it.source() == null || it.source().isEmpty()));
   }
 
-  private static Stream<String> services(Inventory source, Predicate<Inventory.Service> concerned) {
+  private static Stream<String> services(Inventory source, Predicate<Inventory.Service> filter) {
     return source.services().entrySet().stream()
-        .filter(each -> concerned.test(each.getValue()))
+        .filter(each -> filter.test(each.getValue()))
         .map(Map.Entry::getKey);
   }
 
-  private static void note(List<String> warnings, String what, Stream<String> names) {
+  private static void addWarning(List<String> warnings, String message, Stream<String> names) {
     String list = names.distinct().collect(Collectors.joining(", "));
     if (!list.isEmpty()) {
-      warnings.add(what + ": " + list);
+      warnings.add(message + ": " + list);
     }
   }
 }

@@ -26,7 +26,7 @@ public final class MigrationSteps {
     /** Replaces {@link #CREATE_OBJECTS} on a rerun, so that objects removed since stay removed. */
     LABEL_NODES,
     RECORD_MOVED,
-    SETTLE_IN
+    COMPLETE
   }
 
   /** The steps of {@code skep migrate join}, in their order. */
@@ -36,7 +36,7 @@ public final class MigrationSteps {
     LEAVE_DOCKER,
     JOIN_SKEP,
     RECORD_MOVED,
-    SETTLE_IN
+    COMPLETE
   }
 
   /** The steps of {@code skep migrate back}, which returns the host to Docker Swarm. */
@@ -53,7 +53,7 @@ public final class MigrationSteps {
     RESTART_TASKS,
     ATTACH_CONTAINERS,
     /** Deletes the stored stage and the other migration files. */
-    TIDY_UP
+    CLEAN_UP
   }
 
   /** Returns the remaining start steps; none if the host is returning to Docker Swarm. */
@@ -64,13 +64,13 @@ public final class MigrationSteps {
       case STOPPING -> from(Start.STOP_TASKS);
       case LEAVING -> from(Start.LEAVE_DOCKER);
       case MOVED ->
-          List.of(Start.LEAVE_DOCKER, Start.CREATE_SWARM, Start.LABEL_NODES, Start.SETTLE_IN);
+          List.of(Start.LEAVE_DOCKER, Start.CREATE_SWARM, Start.LABEL_NODES, Start.COMPLETE);
       case RETURNING, RETURNED -> List.of();
     };
   }
 
   private static List<Start> from(Start first) {
-    return EnumSet.range(first, Start.SETTLE_IN).stream()
+    return EnumSet.range(first, Start.COMPLETE).stream()
         .filter(step -> step != Start.LABEL_NODES)
         .toList();
   }
@@ -80,7 +80,7 @@ public final class MigrationSteps {
 
     return switch (stage) {
       case PLANNED -> List.of(Join.values());
-      case LEAVING, MOVED -> List.copyOf(EnumSet.range(Join.LEAVE_DOCKER, Join.SETTLE_IN));
+      case LEAVING, MOVED -> List.copyOf(EnumSet.range(Join.LEAVE_DOCKER, Join.COMPLETE));
       case PAUSING, STOPPING, RETURNING, RETURNED -> List.of();
     };
   }
@@ -93,19 +93,19 @@ public final class MigrationSteps {
   /**
    * Returns a host's remaining steps for the return to Docker Swarm.
    *
-   * @param movesFirst whether this is the manager that ran {@code skep migrate start}
+   * @param isFirstManager whether this is the manager that ran {@code skep migrate start}
    * @param isInSkep whether its daemon is in a swarm; called only in stages where it can be
    */
-  public static List<Back> back(Stage stage, boolean movesFirst, BooleanSupplier isInSkep) {
+  public static List<Back> back(Stage stage, boolean isFirstManager, BooleanSupplier isInSkep) {
     return switch (stage) {
-      case PLANNED -> List.of(Back.TIDY_UP);
-      case PAUSING -> List.of(Back.ACTIVATE_DOCKER, Back.TIDY_UP);
-      case RETURNED -> List.of(Back.RESTART_TASKS, Back.TIDY_UP);
+      case PLANNED -> List.of(Back.CLEAN_UP);
+      case PAUSING -> List.of(Back.ACTIVATE_DOCKER, Back.CLEAN_UP);
+      case RETURNED -> List.of(Back.RESTART_TASKS, Back.CLEAN_UP);
       case STOPPING, LEAVING, MOVED, RETURNING -> {
         boolean inSkep = isInSkep.getAsBoolean();
         List<Back> steps = new ArrayList<>(List.of(Back.CHECK_FILES));
         if (inSkep) {
-          steps.add(movesFirst ? Back.SAVE_DATA_HOSTS : Back.AWAIT_TURN);
+          steps.add(isFirstManager ? Back.SAVE_DATA_HOSTS : Back.AWAIT_TURN);
         }
         if (stage != Stage.RETURNING) {
           steps.add(Back.RECORD_RETURNING);
@@ -114,10 +114,10 @@ public final class MigrationSteps {
           steps.add(Back.LEAVE_SKEP);
         }
         steps.add(Back.RESUME_DOCKER);
-        if (movesFirst) {
+        if (isFirstManager) {
           steps.add(Back.RESTART_TASKS);
         }
-        steps.addAll(List.of(Back.ATTACH_CONTAINERS, Back.TIDY_UP));
+        steps.addAll(List.of(Back.ATTACH_CONTAINERS, Back.CLEAN_UP));
         yield List.copyOf(steps);
       }
     };

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * except those that overlap an overlay of the target swarm or an earlier copy.
  */
 final class NetworkCopies {
-  private final List<String> taken = new ArrayList<>();
+  private final List<String> usedSubnets = new ArrayList<>();
 
-  NetworkCopies(Collection<NetworkSpec> present) {
-    present.stream()
-        .filter(NetworkSpec::spans)
+  NetworkCopies(Collection<NetworkSpec> existing) {
+    existing.stream()
+        .filter(NetworkSpec::spansSwarm)
         .flatMap(network -> pools(network).stream())
-        .forEach(pool -> taken.add(subnet(pool)));
+        .forEach(pool -> usedSubnets.add(subnet(pool)));
   }
 
   ImportStep step(String name, NetworkSpec network) {
@@ -37,28 +37,30 @@ final class NetworkCopies {
           NETWORK, name, new CreateNetwork(copy(network, null, List.of(), false)));
     }
     List<IpamPool> kept = new ArrayList<>();
-    List<IpamPool> lost = new ArrayList<>();
+    List<IpamPool> dropped = new ArrayList<>();
     for (IpamPool pool : pools(network)) {
-      (!network.spans() || take(subnet(pool)) ? kept : lost).add(pool);
+      (!network.spansSwarm() || tryReserve(subnet(pool)) ? kept : dropped).add(pool);
     }
-    boolean losesIpv6 = !allIpv4(lost) && allIpv4(kept);
+    boolean losesIpv6 = !allIpv4(dropped) && allIpv4(kept);
     NetworkSpec copy = copy(network, options(network), kept, network.ipv6() && !losesIpv6);
-    return new ImportStep(Action.CREATE, NETWORK, name, note(kept, lost), new CreateNetwork(copy));
+    return new ImportStep(
+        Action.CREATE, NETWORK, name, note(kept, dropped), new CreateNetwork(copy));
   }
 
   /** Returns the step, if any, that makes the target's ingress network match the source's. */
   static Optional<ImportStep> ingress(Inventory source, Inventory target) {
-    Optional<NetworkSpec> wanted = ingress(source);
-    Optional<NetworkSpec> present = ingress(target);
-    String name = wanted.or(() -> present).map(NetworkSpec::name).orElse("");
-    if (wanted.map(NetworkCopies::settings).equals(present.map(NetworkCopies::settings))) {
-      return wanted.map(_ -> ImportStep.idle(Action.KEEP, NETWORK, name, "is there already"));
+    Optional<NetworkSpec> desired = ingress(source);
+    Optional<NetworkSpec> existing = ingress(target);
+    String name = desired.or(() -> existing).map(NetworkSpec::name).orElse("");
+    if (desired.map(NetworkCopies::settings).equals(existing.map(NetworkCopies::settings))) {
+      return desired.map(
+          _ -> ImportStep.withoutWork(Action.KEEP, NETWORK, name, "is there already"));
     }
     ImportStep.Work work =
         new ImportStep.ReplaceIngress(
-            present.map(NetworkSpec::name).orElse(null), wanted.orElse(null));
+            existing.map(NetworkSpec::name).orElse(null), desired.orElse(null));
     return Optional.of(
-        wanted.isPresent()
+        desired.isPresent()
             ? ImportStep.create(NETWORK, name, work)
             : new ImportStep(Action.SKIP, NETWORK, name, "Docker Swarm has none", work));
   }
@@ -79,39 +81,39 @@ final class NetworkCopies {
 
   private static Map<String, String> options(NetworkSpec network) {
     Map<String, String> options = new TreeMap<>(Immutable.sortedOrEmpty(network.options()));
-    options.remove(NetworkSpec.VXLANS);
+    options.remove(NetworkSpec.VXLANS_OPTION);
     return options;
   }
 
   /** Whether the swarm will pick the subnet. Must run last, or it could take a later copy's. */
-  static boolean takesAnySubnet(ImportStep step) {
+  static boolean needsAutomaticSubnet(ImportStep step) {
     return step.work() instanceof CreateNetwork(NetworkSpec spec)
-        && spec.spans()
-        && pools(spec).stream().noneMatch(IpamPool::ofIpv4);
+        && spec.spansSwarm()
+        && pools(spec).stream().noneMatch(IpamPool::hasIpv4Subnet);
   }
 
-  private boolean take(String subnet) {
-    boolean free = taken.stream().noneMatch(other -> IpBlock.overlap(subnet, other));
+  private boolean tryReserve(String subnet) {
+    boolean free = usedSubnets.stream().noneMatch(other -> IpBlock.overlap(subnet, other));
     if (free) {
-      taken.add(subnet);
+      usedSubnets.add(subnet);
     }
     return free;
   }
 
   /** Explains dropped subnets. The swarm assigns a new one only if no IPv4 subnet is left. */
-  private static String note(List<IpamPool> kept, List<IpamPool> lost) {
-    if (lost.isEmpty()) {
+  private static String note(List<IpamPool> kept, List<IpamPool> dropped) {
+    if (dropped.isEmpty()) {
       return "";
     }
-    String subnets = String.join(", ", lost.stream().map(NetworkCopies::subnet).toList());
-    return allIpv4(lost) && kept.stream().noneMatch(IpamPool::ofIpv4)
+    String subnets = String.join(", ", dropped.stream().map(NetworkCopies::subnet).toList());
+    return allIpv4(dropped) && kept.stream().noneMatch(IpamPool::hasIpv4Subnet)
         ? "with another subnet, as its own is in use: " + subnets
         : "without the subnets that are in use: " + subnets;
   }
 
   private static NetworkSpec copy(
       NetworkSpec old, @Nullable Map<String, String> options, List<IpamPool> pools, boolean ipv6) {
-    boolean own = old.configFrom() == null;
+    boolean hasOwnConfig = old.configFrom() == null;
     return new NetworkSpec(
         old.name(),
         old.labels(),
@@ -121,15 +123,15 @@ final class NetworkCopies {
         old.attachable(),
         old.ingress(),
         ipv6,
-        own ? old.ipamDriver() : null,
-        own ? old.ipamOptions() : null,
+        hasOwnConfig ? old.ipamDriver() : null,
+        hasOwnConfig ? old.ipamOptions() : null,
         pools.isEmpty() ? null : pools,
         false,
         old.configFrom());
   }
 
   private static boolean allIpv4(List<IpamPool> pools) {
-    return pools.stream().allMatch(IpamPool::ofIpv4);
+    return pools.stream().allMatch(IpamPool::hasIpv4Subnet);
   }
 
   private static List<IpamPool> pools(NetworkSpec network) {

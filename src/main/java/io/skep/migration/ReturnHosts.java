@@ -26,25 +26,26 @@ public record ReturnHosts(
     List<String> refusals) {
 
   /** The state of Skep's swarm, with the names of the slots whose volumes are being moved. */
-  public record Skep(Inventory inventory, List<ListedVolume> volumes, Set<String> moving) {}
+  public record SkepState(Inventory inventory, List<ListedVolume> volumes, Set<String> moving) {}
 
-  private record Doubt(String reason, String remedy) {}
+  private record Problem(String reason, String remedy) {}
 
-  public static ReturnHosts of(Inventory saved, ImportScope.WholeSwarm scope, Skep skep) {
-    ReturnHosts found =
+  public static ReturnHosts of(Inventory saved, ImportScope.WholeSwarm scope, SkepState skep) {
+    ReturnHosts result =
         new ReturnHosts(new TreeMap<>(saved.services()), new TreeMap<>(), new ArrayList<>());
-    ReturnPlan.withData(saved, scope).forEach((name, slots) -> found.add(name, slots, skep));
-    return found;
+    ReturnPlan.servicesWithData(saved, scope)
+        .forEach((name, slots) -> result.add(name, slots, skep));
+    return result;
   }
 
-  private void add(String service, SlotHosts slots, Skep skep) {
+  private void add(String service, SlotHosts slots, SkepState skep) {
     ServiceSpec spec = slots.service().spec();
-    SortedMap<Long, String> before = slots.hosts(FoundData.NOTHING);
+    SortedMap<Long, String> before = slots.hosts(FoundData.EMPTY);
     slots.slots().forEach(number -> before.putIfAbsent(number, SlotHosts.UNKNOWN));
     SortedMap<Long, String> hosts = new TreeMap<>();
     before.forEach(
-        (number, former) -> {
-          Slot slot = new Slot(service, number, former, slots, skep);
+        (number, previousHost) -> {
+          Slot slot = new Slot(service, number, previousHost, slots, skep);
           String host = slot.host();
           if (host.equals(SlotHosts.UNKNOWN)) {
             return;
@@ -52,12 +53,12 @@ public record ReturnHosts(
           Optional<String> obstacle = slot.obstacle(host, hosts.values());
           if (DataPolicy.of(spec) instanceof DataPolicy.Freely) {
             // Disposable data, such as a cache, never blocks the return.
-            host = obstacle.isPresent() ? former : host;
+            host = obstacle.isPresent() ? previousHost : host;
           } else if (hosts.size() < spec.replicas().orElseThrow()) {
-            Optional<Doubt> doubt = slot.doubt();
+            Optional<Problem> doubt = slot.doubt();
             doubt.ifPresent(it -> doubts.put(slot.name(), it.reason()));
             doubt
-                .or(() -> obstacle.map(it -> slot.misplaced(it, hosts.values())))
+                .or(() -> obstacle.map(it -> slot.placementDoubt(it, hosts.values())))
                 .ifPresent(
                     it -> refusals.add(slot.name() + " " + it.reason() + "; " + it.remedy()));
           }
@@ -65,12 +66,14 @@ public record ReturnHosts(
         });
     if (!hosts.isEmpty()) {
       services.put(
-          service, slots.service().with(spec.withLabel(DataHosts.LABEL, DataHosts.value(hosts))));
+          service,
+          slots.service().withSpec(spec.withLabel(DataHosts.LABEL, DataHosts.labelValue(hosts))));
     }
   }
 
   /** A slot of a saved service, and the host that had its data before the migration. */
-  private record Slot(String service, long number, String former, SlotHosts saved, Skep skep) {
+  private record Slot(
+      String service, long number, String previousHost, SlotHosts saved, SkepState skep) {
     String name() {
       return service + "." + number;
     }
@@ -80,12 +83,12 @@ public record ReturnHosts(
      * mounts have no records, so they count as moved only if the slot runs where the label says.
      */
     String host() {
-      Optional<String> labelled = inSkep().map(it -> DataHosts.of(it.spec()).get(number));
+      Optional<String> labelled = skepService().map(it -> DataHosts.of(it.spec()).get(number));
       return volumes().stream()
           .map(volume -> volume.node().name())
           .findFirst()
-          .or(() -> labelled.filter(_ -> labelled.equals(runningOn())))
-          .orElse(former);
+          .or(() -> labelled.filter(_ -> labelled.equals(runningHost())))
+          .orElse(previousHost);
     }
 
     /**
@@ -99,15 +102,17 @@ public record ReturnHosts(
               .toList();
       ListedVolume.User user = new ListedVolume.User(service, number);
       List<ListedVolume> used = mounted.stream().filter(it -> it.users().contains(user)).toList();
-      return used.isEmpty() ? mounted.stream().filter(it -> it.wasOn(former)).toList() : used;
+      return used.isEmpty()
+          ? mounted.stream().filter(it -> it.hasOldCopyOn(previousHost)).toList()
+          : used;
     }
 
-    private Optional<Inventory.Service> inSkep() {
+    private Optional<Inventory.Service> skepService() {
       return Optional.ofNullable(skep.inventory().services().get(service));
     }
 
-    private Optional<String> runningOn() {
-      return inSkep().stream()
+    private Optional<String> runningHost() {
+      return skepService().stream()
           .flatMap(it -> it.tasks().stream())
           .filter(task -> task.slot() == number && task.runs())
           .flatMap(task -> skep.inventory().node(task.node()).stream())
@@ -115,7 +120,7 @@ public record ReturnHosts(
           .findFirst();
     }
 
-    Optional<Doubt> doubt() {
+    Optional<Problem> doubt() {
       String host = host();
       if (skep.moving().contains(name())) {
         return doubt("is being moved", "wait for the move, or end it with 'skep data cancel'");
@@ -135,7 +140,7 @@ public record ReturnHosts(
           return doubt("is not healthy (%s)".formatted(volume.problem()), remedy);
         }
       }
-      return runningOn()
+      return runningHost()
           .filter(running -> !running.equals(host) && volumes().isEmpty())
           .flatMap(
               running ->
@@ -145,30 +150,31 @@ public record ReturnHosts(
                           + DataHosts.LABEL));
     }
 
-    private static Optional<Doubt> doubt(String reason, String remedy) {
-      return Optional.of(new Doubt(reason, remedy));
+    private static Optional<Problem> doubt(String reason, String remedy) {
+      return Optional.of(new Problem(reason, remedy));
     }
 
     /**
      * Returns why the slot cannot return to the host, if so. A paused node counts if it is not the
      * slot's previous host, because the slot would leave its data at its next restart.
      */
-    Optional<String> obstacle(String host, Collection<String> taken) {
-      return ReturnPlan.obstacle(saved.service().spec(), saved.source(), host, taken)
+    Optional<String> obstacle(String host, Collection<String> usedHosts) {
+      return ReturnPlan.obstacle(saved.service().spec(), saved.source(), host, usedHosts)
           .or(
               () ->
                   ReturnPlan.node(saved.source(), host)
-                      .filter(node -> node.availability().equals("pause") && !host.equals(former))
+                      .filter(
+                          node -> node.availability().equals("pause") && !host.equals(previousHost))
                       .map(_ -> "which is paused in Docker Swarm"));
     }
 
-    Doubt misplaced(String obstacle, Collection<String> taken) {
-      return new Doubt(
+    Problem placementDoubt(String obstacle, Collection<String> usedHosts) {
+      return new Problem(
           "has its data on %s, %s".formatted(host(), obstacle),
           saved.source().nodesUp().stream()
               .map(Inventory.Node::hostname)
-              .filter(host -> obstacle(host, taken).isEmpty())
-              .min(Comparator.comparing(host -> !host.equals(former)))
+              .filter(host -> obstacle(host, usedHosts).isEmpty())
+              .min(Comparator.comparing(host -> !host.equals(previousHost)))
               .map(
                   host ->
                       "allow it on %s in Skep, and run 'skep data move %s --to %s'"

@@ -48,20 +48,21 @@ public record ReturnPlan(
       Inventory saved, ImportScope.WholeSwarm scope, Inventory docker, Map<String, String> doubts) {
     ReturnPlan plan =
         new ReturnPlan(new TreeMap<>(), new ArrayList<>(), new TreeMap<>(), new TreeSet<>());
-    SortedMap<String, Deque<String>> open = new TreeMap<>();
-    withData(saved, scope)
+    SortedMap<String, Deque<String>> unscheduled = new TreeMap<>();
+    servicesWithData(saved, scope)
         .forEach(
             (name, slots) -> {
-              Inventory.Service present = docker.services().get(name);
-              if (present != null
-                  && present.id().equals(slots.service().id())
+              Inventory.Service current = docker.services().get(name);
+              if (current != null
+                  && current.id().equals(slots.service().id())
                   && (saved.nodes().size() > 1
                       || !doubts.isEmpty()
-                      || !slots.chosen().values().stream().allMatch(saved::hasHost))) {
-                open.put(name, plan.nodes(name, slots, present.spec(), docker, doubts));
+                      || !slots.labelledHosts().values().stream().allMatch(saved::isHostUp))) {
+                unscheduled.put(
+                    name, plan.assignNodes(name, slots, current.spec(), docker, doubts));
               }
             });
-    plan.addRounds(open);
+    plan.addRounds(unscheduled);
     return plan;
   }
 
@@ -70,16 +71,16 @@ public record ReturnPlan(
    * restart policy would treat the migration's stop as final, or has lost its count of attempts.
    * Omits a global service that has ended, because any update would start it.
    */
-  public SortedMap<String, Long> renewed(Inventory saved, Inventory docker) {
+  public SortedMap<String, Long> servicesToReset(Inventory saved, Inventory docker) {
     SortedMap<String, Long> slots = new TreeMap<>();
     saved
         .services()
         .forEach(
             (name, service) -> {
               RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
-              Inventory.Service present = docker.services().get(name);
-              if (present != null
-                  && present.id().equals(service.id())
+              Inventory.Service current = docker.services().get(name);
+              if (current != null
+                  && current.id().equals(service.id())
                   && !replicas.containsKey(name)
                   && !service.spec().runsToCompletion()
                   && (service.hasEnded()
@@ -92,7 +93,8 @@ public record ReturnPlan(
   }
 
   /** Returns the services that Docker Swarm would start, and whose slots have data, by name. */
-  static SortedMap<String, SlotHosts> withData(Inventory saved, ImportScope.WholeSwarm scope) {
+  static SortedMap<String, SlotHosts> servicesWithData(
+      Inventory saved, ImportScope.WholeSwarm scope) {
     ServiceImport services = new ImportPlan(saved, saved, Set.of(), scope).services();
     SortedMap<String, SlotHosts> all = new TreeMap<>();
     saved.services().forEach((name, service) -> all.put(name, services.slotHosts(service)));
@@ -101,7 +103,7 @@ public record ReturnPlan(
             it ->
                 it.service().spec().replicas().orElse(0L) == 0
                     || it.service().hasEnded()
-                    || it.sources().isEmpty());
+                    || it.dataSources().isEmpty());
     return all;
   }
 
@@ -109,10 +111,10 @@ public record ReturnPlan(
    * Returns why Docker Swarm would not run a slot on a host, as a clause that follows the host's
    * name; empty if it would.
    *
-   * @param taken the hosts of the service's earlier slots
+   * @param usedHosts the hosts of the service's earlier slots
    */
   static Optional<String> obstacle(
-      ServiceSpec spec, Inventory swarm, String host, Collection<String> taken) {
+      ServiceSpec spec, Inventory swarm, String host, Collection<String> usedHosts) {
     Inventory.Node node = node(swarm, host).orElse(null);
     if (node == null || node.availability().equals("drain")) {
       return Optional.of(
@@ -121,11 +123,11 @@ public record ReturnPlan(
     Optional<Placement> placement =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement);
     long max = placement.map(Placement::maxReplicas).orElse(0L);
-    if (max > 0 && Collections.frequency(taken, host) >= max) {
+    if (max > 0 && Collections.frequency(usedHosts, host) >= max) {
       return Optional.of("where Docker Swarm runs at most %d of its replicas".formatted(max));
     }
     return placement.map(Placement::constraints).orElse(List.of()).stream()
-        .filter(text -> !node.mayMeet(Constraint.lenient(text)))
+        .filter(text -> !node.maySatisfy(Constraint.parseLenient(text)))
         .findFirst()
         .map(text -> "which its constraint %s excludes in Docker Swarm".formatted(text));
   }
@@ -138,18 +140,18 @@ public record ReturnPlan(
   }
 
   /** Returns the node ID of each slot, up to the first slot that cannot start on its data. */
-  private Deque<String> nodes(
+  private Deque<String> assignNodes(
       String name,
       SlotHosts slots,
-      ServiceSpec present,
+      ServiceSpec current,
       Inventory docker,
       Map<String, String> doubts) {
-    long wanted = slots.service().spec().replicas().orElseThrow();
+    long desired = slots.service().spec().replicas().orElseThrow();
     List<String> hosts = new ArrayList<>();
     Deque<String> nodes = new ArrayDeque<>();
-    for (Map.Entry<Long, String> slot : slots.hosts(FoundData.NOTHING).entrySet()) {
+    for (Map.Entry<Long, String> slot : slots.hosts(FoundData.EMPTY).entrySet()) {
       String host = slot.getValue();
-      if (nodes.size() == wanted || host.equals(SlotHosts.UNKNOWN)) {
+      if (nodes.size() == desired || host.equals(SlotHosts.UNKNOWN)) {
         continue;
       }
       // All nodes are drained until the plan runs, so their saved availability counts.
@@ -161,7 +163,7 @@ public record ReturnPlan(
       Optional<String> obstacle =
           node.isEmpty()
               ? Optional.of("which is down")
-              : obstacle(present, docker.withNodes(List.of(node.get())), host, hosts);
+              : obstacle(current, docker.withNodes(List.of(node.get())), host, hosts);
       String why = doubts.get(name + "." + slot.getKey());
       if (why == null && obstacle.isPresent()) {
         why = "has its data on %s, %s".formatted(host, obstacle.get());
@@ -178,7 +180,7 @@ public record ReturnPlan(
       hosts.add(host);
       nodes.add(node.orElseThrow().id());
     }
-    replicas.put(name, incomplete.containsKey(name) ? nodes.size() : wanted);
+    replicas.put(name, incomplete.containsKey(name) ? nodes.size() : desired);
     return nodes;
   }
 
@@ -190,12 +192,12 @@ public record ReturnPlan(
     rounds.forEach(round -> round.replicas().remove(service));
   }
 
-  private void addRounds(SortedMap<String, Deque<String>> open) {
+  private void addRounds(SortedMap<String, Deque<String>> unscheduled) {
     Map<String, Long> placed = new TreeMap<>();
-    open.values().removeIf(Deque::isEmpty);
-    while (!open.isEmpty()) {
-      Round round = new Round(open.firstEntry().getValue().getFirst(), new TreeMap<>());
-      open.forEach(
+    unscheduled.values().removeIf(Deque::isEmpty);
+    while (!unscheduled.isEmpty()) {
+      Round round = new Round(unscheduled.firstEntry().getValue().getFirst(), new TreeMap<>());
+      unscheduled.forEach(
           (service, nodes) -> {
             while (round.node().equals(nodes.peekFirst())) {
               nodes.removeFirst();
@@ -203,7 +205,7 @@ public record ReturnPlan(
             }
           });
       rounds.add(round);
-      open.values().removeIf(Deque::isEmpty);
+      unscheduled.values().removeIf(Deque::isEmpty);
     }
   }
 }

@@ -12,14 +12,14 @@ import java.util.Map;
 /** Detects unfinished updates in Docker Swarm, by comparing running tasks with service specs. */
 public final class Rollouts {
   private final Map<String, JsonNode> services = new HashMap<>();
-  private final Map<String, Rollout> found = new HashMap<>();
+  private final Map<String, Rollout> rollouts = new HashMap<>();
 
   /** Takes the response of {@code GET /services}. */
-  public Rollouts(JsonNode all) {
-    for (JsonNode service : all) {
+  public Rollouts(JsonNode serviceList) {
+    for (JsonNode service : serviceList) {
       services.put(service.path("ID").asText(), service);
       if (service.at("/UpdateStatus/State").asText().matches("updating|rollback_started")) {
-        found.put(service.path("ID").asText(), Rollout.UPDATING);
+        rollouts.put(service.path("ID").asText(), Rollout.UPDATING);
       }
     }
   }
@@ -28,9 +28,9 @@ public final class Rollouts {
   public void add(JsonNode task) {
     String id = task.path("ServiceID").asText();
     JsonNode service = services.get(id);
-    if (service != null && found.get(id) != Rollout.UPDATING && isOutdated(task, service)) {
+    if (service != null && rollouts.get(id) != Rollout.UPDATING && isOutdated(task, service)) {
       boolean isPrevious = hasSpec(task, service.path("PreviousSpec"));
-      found.merge(
+      rollouts.merge(
           id,
           isPrevious ? Rollout.PAUSED : Rollout.STUCK,
           (one, other) -> one == other ? one : Rollout.STUCK);
@@ -54,8 +54,8 @@ public final class Rollouts {
   /** Ignores the placement, because Swarm keeps a task whose node satisfies the new one. */
   private static boolean hasSpec(JsonNode task, JsonNode spec) {
     return spec.path("TaskTemplate") instanceof ObjectNode template
-        && task.path("Spec") instanceof ObjectNode own
-        && comparable(template).equals(comparable(own));
+        && task.path("Spec") instanceof ObjectNode taskSpec
+        && comparable(template).equals(comparable(taskSpec));
   }
 
   private static JsonNode comparable(ObjectNode spec) {
@@ -67,12 +67,12 @@ public final class Rollouts {
   }
 
   /** Returns the service with its rollout state filled in. */
-  public Inventory.Service addTo(Inventory.Service service) {
+  public Inventory.Service withRollout(Inventory.Service service) {
     return new Inventory.Service(
         service.id(),
         service.spec(),
         service.ports(),
         service.tasks(),
-        found.getOrDefault(service.id(), Rollout.SETTLED));
+        rollouts.getOrDefault(service.id(), Rollout.SETTLED));
   }
 }

@@ -31,7 +31,7 @@ final class ServiceCopy {
   /** Returns the spec with names in place of network and node IDs, and the assigned ports. */
   static ServiceSpec of(Inventory.Service service, Inventory source) {
     ServiceSpec spec =
-        StrictFields.shown(service.spec())
+        StrictFields.forDisplay(service.spec())
             .withContainer(container -> withOldIds(container, service, source));
     TaskSpec task = spec.taskTemplate();
     EndpointSpec endpoint = spec.endpointSpec();
@@ -52,19 +52,19 @@ final class ServiceCopy {
   }
 
   /** Returns a mount source whose template uses an ID that will differ in the new swarm. */
-  static Optional<String> renamedData(ServiceSpec copy) {
-    String changing =
+  static Optional<String> idDependentMount(ServiceSpec copy) {
+    String idTemplate =
         "(?s).*\\.(Service\\.ID|Node\\.ID" + (copy.isGlobal() ? "|Task\\.Slot" : "") + ")\\b.*";
     return Optional.ofNullable(copy.taskTemplate()).stream()
-        .flatMap(task -> LocalVolumes.andPaths(task).stream())
-        .filter(name -> name.contains("{{") && name.matches(changing))
+        .flatMap(task -> LocalVolumes.volumesAndWritablePaths(task).stream())
+        .filter(name -> name.contains("{{") && name.matches(idTemplate))
         .findFirst();
   }
 
   /** Expands ID templates in mount sources with the old IDs, so that the names stay the same. */
   private static ContainerSpec withOldIds(
       ContainerSpec container, Inventory.Service service, Inventory source) {
-    UnaryOperator<String> fixed =
+    UnaryOperator<String> expandIds =
         name -> {
           String ofService = TEMPLATE_OF_SERVICE_ID.matcher(name).replaceAll(service.id());
           return source.nodes().size() == 1
@@ -76,7 +76,7 @@ final class ServiceCopy {
         ? container
         : container.withMounts(
             mounts.stream()
-                .map(it -> it.source() == null ? it : it.withSource(fixed.apply(it.source())))
+                .map(it -> it.source() == null ? it : it.withSource(expandIds.apply(it.source())))
                 .toList());
   }
 

@@ -31,14 +31,14 @@ final class ServiceImport {
   private final Inventory target;
   private final ImportScope scope;
   private final VolumeCopies volumes;
-  private final StartDependencies order;
+  private final StartDependencies dependencies;
 
   ServiceImport(Inventory source, Inventory target, ImportScope scope, VolumeCopies volumes) {
     this.source = source;
     this.target = target;
     this.scope = scope;
     this.volumes = volumes;
-    this.order = new StartDependencies(source, this::isGoingToRun);
+    this.dependencies = new StartDependencies(source, this::isGoingToRun);
   }
 
   /** Whether others may wait for it. Not if it is missing tasks in a whole-swarm migration. */
@@ -48,7 +48,7 @@ final class ServiceImport {
         && !service.spec().runsToCompletion()
         && !hasEnded(service)
         && (scope instanceof ImportScope.HostByHost
-            || source.steadyTasks(service, Set.of()) >= replicas);
+            || source.longRunningTasks(service, Set.of()) >= replicas);
   }
 
   /** In a host-by-host import, a task stopped by its host's departure does not count as ended. */
@@ -61,19 +61,19 @@ final class ServiceImport {
   /** Returns the steps, starting with the services that wait for no other, such as databases. */
   Stream<ImportStep> steps(FoundData found) {
     return source.services().entrySet().stream()
-        .sorted(Comparator.comparing(each -> !order.of(each.getKey()).isEmpty()))
+        .sorted(Comparator.comparing(each -> !dependencies.of(each.getKey()).isEmpty()))
         .map(each -> step(each.getKey(), each.getValue(), found));
   }
 
   /** Returns the volumes and paths that must be looked for on the target's nodes. */
-  Stream<String> questions() {
+  Stream<String> dataToLocate() {
     return source.services().entrySet().stream()
         .filter(
             each ->
                 Optional.ofNullable(target.services().get(each.getKey()))
-                    .map(Inventory.Service::lacksHost)
+                    .map(Inventory.Service::hasUnknownDataHost)
                     .orElse(true))
-        .flatMap(each -> slotHosts(each.getValue()).questions());
+        .flatMap(each -> slotHosts(each.getValue()).dataToLocate());
   }
 
   SlotHosts slotHosts(Inventory.Service service) {
@@ -83,49 +83,52 @@ final class ServiceImport {
   private ImportStep step(String name, Inventory.Service service, FoundData found) {
     SlotHosts slots = slotHosts(service);
     SortedMap<Long, String> hosts = slots.hosts(found);
-    Inventory.Service present = target.services().get(name);
-    if (present != null) {
-      return present.lacksHost() && !hosts.containsValue(SlotHosts.UNKNOWN)
+    Inventory.Service existing = target.services().get(name);
+    if (existing != null) {
+      return existing.hasUnknownDataHost() && !hosts.containsValue(SlotHosts.UNKNOWN)
           ? new ImportStep(
               Action.LABEL,
               SERVICE,
               name,
-              hosts.isEmpty() ? "has no data on any host" : data(hosts),
-              new ImportStep.LabelService(present.id(), DataHosts.LABEL, DataHosts.value(hosts)))
-          : ImportStep.idle(Action.KEEP, SERVICE, name, "is there already");
+              hosts.isEmpty() ? "has no data on any host" : describeHosts(hosts),
+              new ImportStep.LabelService(
+                  existing.id(), DataHosts.LABEL, DataHosts.labelValue(hosts)))
+          : ImportStep.withoutWork(Action.KEEP, SERVICE, name, "is there already");
     }
-    Optional<String> skipped = whyNot(name, service, slots.copy(), hosts);
+    Optional<String> skipped = skipReason(name, service, slots.copy(), hosts);
     if (skipped.isPresent()) {
-      return ImportStep.idle(Action.SKIP, SERVICE, name, skipped.get());
+      return ImportStep.withoutWork(Action.SKIP, SERVICE, name, skipped.get());
     }
-    Optional<String> unsettled = new RunningTasks(source, name, service).againstSpec();
-    if (unsettled.isPresent() && scope instanceof ImportScope.HostByHost) {
-      return ImportStep.idle(Action.WAIT, SERVICE, name, unsettled.get());
+    Optional<String> rolloutProblem = new RestartCheck(source, name, service).rolloutProblem();
+    if (rolloutProblem.isPresent() && scope instanceof ImportScope.HostByHost) {
+      return ImportStep.withoutWork(Action.WAIT, SERVICE, name, rolloutProblem.get());
     }
     List<String> awaited = volumes.awaitedBy(service.spec());
     // If the target has a volume of that name, the service's tasks would start immediately.
     if (awaited.stream().anyMatch(each -> target.volumes().containsKey(each))) {
-      return ImportStep.idle(
+      return ImportStep.withoutWork(
           Action.WAIT, SERVICE, name, "needs volume " + String.join(", ", awaited));
     }
-    List<String> lacking = secrets(service.spec()).filter(volumes.hasSecret().negate()).toList();
-    return lacking.isEmpty()
-        ? creation(name, service, slots.copy(), hosts, awaited)
-        : ImportStep.idle(Action.WAIT, SERVICE, name, "needs secret " + String.join(", ", lacking));
+    List<String> missingSecrets =
+        secretNames(service.spec()).filter(volumes.hasSecret().negate()).toList();
+    return missingSecrets.isEmpty()
+        ? createStep(name, service, slots.copy(), hosts, awaited)
+        : ImportStep.withoutWork(
+            Action.WAIT, SERVICE, name, "needs secret " + String.join(", ", missingSecrets));
   }
 
-  private ImportStep creation(
+  private ImportStep createStep(
       String name,
       Inventory.Service service,
-      ServiceSpec plain,
+      ServiceSpec copy,
       SortedMap<Long, String> hosts,
       List<String> awaitedVolumes) {
-    ServiceSpec spec = plain;
+    ServiceSpec spec = copy;
     List<String> notes = new ArrayList<>();
-    if (hasEnded(service) && spec.replicas().isPresent() && !named().contains(name)) {
+    if (hasEnded(service) && spec.replicas().isPresent() && !namedServices().contains(name)) {
       spec = spec.withMode(new ServiceMode(new Replicated(0L), null, null, null));
       notes.add("with 0 replicas, as it has ended and would run again");
-    } else if (service.hasEndedInPart() && scope instanceof ImportScope.WholeSwarm) {
+    } else if (service.hasPartlyEnded() && scope instanceof ImportScope.WholeSwarm) {
       spec = spec.withMode(new ServiceMode(new Replicated(service.liveSlots()), null, null, null));
       notes.add(
           "with %d of its replicas, as the others have ended and would run again"
@@ -133,14 +136,14 @@ final class ServiceImport {
     }
     if (!hosts.isEmpty()
         && !(DataPolicy.of(spec) instanceof DataPolicy.Freely)
-        && DataHosts.check(spec).isEmpty()) {
-      spec = spec.withLabel(DataHosts.LABEL, DataHosts.value(hosts));
-      notes.add(data(hosts));
+        && DataHosts.validate(spec).isEmpty()) {
+      spec = spec.withLabel(DataHosts.LABEL, DataHosts.labelValue(hosts));
+      notes.add(describeHosts(hosts));
     }
-    List<String> first = order.of(name);
-    if (!first.isEmpty()) {
-      spec = spec.withLabel(StartAfter.LABEL, String.join(",", first));
-      notes.add("starts after " + String.join(", ", first));
+    List<String> prerequisites = dependencies.of(name);
+    if (!prerequisites.isEmpty()) {
+      spec = spec.withLabel(StartAfter.LABEL, String.join(",", prerequisites));
+      notes.add("starts after " + String.join(", ", prerequisites));
     }
     if (!awaitedVolumes.isEmpty()) {
       notes.add("its tasks wait for volume " + String.join(", ", awaitedVolumes));
@@ -149,7 +152,7 @@ final class ServiceImport {
         Action.CREATE, SERVICE, name, String.join("; ", notes), new ImportStep.CreateService(spec));
   }
 
-  private static String data(SortedMap<Long, String> hosts) {
+  private static String describeHosts(SortedMap<Long, String> hosts) {
     if (hosts.containsValue(SlotHosts.UNKNOWN)) {
       return "waits until the host of its data is found, or the label %s names it"
           .formatted(DataHosts.LABEL);
@@ -158,7 +161,7 @@ final class ServiceImport {
         + String.join(", ", hosts.values().stream().distinct().toList());
   }
 
-  private static Stream<String> secrets(ServiceSpec spec) {
+  private static Stream<String> secretNames(ServiceSpec spec) {
     return Optional.ofNullable(spec.taskTemplate())
         .map(TaskSpec::containerSpec)
         .map(ContainerSpec::secrets)
@@ -168,22 +171,22 @@ final class ServiceImport {
         .map(String::valueOf);
   }
 
-  private Set<String> named() {
+  private Set<String> namedServices() {
     return scope instanceof ImportScope.HostByHost hostByHost ? hostByHost.named() : Set.of();
   }
 
-  private Optional<String> whyNot(
+  private Optional<String> skipReason(
       String name, Inventory.Service service, ServiceSpec copy, SortedMap<Long, String> hosts) {
-    if (!named().isEmpty() && !named().contains(name)) {
+    if (!namedServices().isEmpty() && !namedServices().contains(name)) {
       return Optional.of("is not named");
     }
-    Optional<String> renamed = ServiceCopy.renamedData(copy);
+    Optional<String> renamed = ServiceCopy.idDependentMount(copy);
     if (renamed.isPresent()) {
       return Optional.of(
           "%s would be empty, as its name has an ID that changes: move its data to one with a fixed name"
               .formatted(renamed.get()));
     }
-    if (named().contains(name)) {
+    if (namedServices().contains(name)) {
       return Optional.empty();
     }
     if (copy.runsToCompletion() || (copy.isGlobal() && hasEnded(service))) {
@@ -195,7 +198,7 @@ final class ServiceImport {
     if (ClusterMount.of(copy.taskTemplate()).stream().anyMatch(ClusterMount::writes)) {
       return Optional.of("writes to a cluster volume: copy it with --service");
     }
-    return copy.writesToStorage() && !endsWithTheSwarm(copy, hosts)
+    return copy.writesToStorage() && !isOnLastManager(copy, hosts)
         ? Optional.of(
             "writes to a volume or bind mount: copy it with --service, and remove it in Docker Swarm"
                 + " before its host moves")
@@ -206,7 +209,7 @@ final class ServiceImport {
    * Whether all the service's data is on the last Docker Swarm manager. It is then copied by
    * default: when that host leaves, the spec is lost and no swarm can start a second writer.
    */
-  private boolean endsWithTheSwarm(ServiceSpec copy, SortedMap<Long, String> hosts) {
+  private boolean isOnLastManager(ServiceSpec copy, SortedMap<Long, String> hosts) {
     Predicate<String> isLast =
         host -> ImportPlan.lastManager(source).filter(host::equals).isPresent();
     return !hosts.isEmpty()

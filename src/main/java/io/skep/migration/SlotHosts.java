@@ -37,34 +37,34 @@ record SlotHosts(
   static final String UNKNOWN = "unknown";
 
   /** How many slots beyond the replicas to search for, if each slot has its own volume. */
-  private static final int FURTHER_SLOTS = 20;
+  private static final int EXTRA_SLOTS = 20;
 
   /** Returns the volumes and paths that tie a slot to its host. */
-  List<String> sources() {
+  List<String> dataSources() {
     TaskSpec task = copy.taskTemplate();
     List<String> shared =
         scope instanceof ImportScope.WholeSwarm(List<String> paths) ? paths : List.of();
     return task == null || copy.isGlobal()
         ? List.of()
-        : LocalVolumes.andPaths(task).stream()
+        : LocalVolumes.volumesAndWritablePaths(task).stream()
             .filter(name -> shared.stream().noneMatch(path -> (name + "/").startsWith(path + "/")))
             .toList();
   }
 
   /** Returns the host of each slot that has data, or may have. */
   SortedMap<Long, String> hosts(FoundData found) {
-    SortedMap<Long, String> hosts = ofTasks();
-    if (!isUnsure()) {
+    SortedMap<Long, String> hosts = knownHosts();
+    if (!needsSearch()) {
       return hosts;
     }
-    for (long slot : candidates()) {
+    for (long slot : candidateSlots()) {
       if (hosts.containsKey(slot)) {
         continue;
       }
-      Optional<List<String>> holders = holders(slot, found, hosts);
+      Optional<List<String>> holders = hostsWithData(slot, found, hosts);
       if (holders.isPresent() && holders.get().size() == 1) {
         hosts.put(slot, holders.get().getFirst());
-      } else if (holders.map(several -> !several.isEmpty()).orElse(slots().contains(slot))) {
+      } else if (holders.map(names -> !names.isEmpty()).orElse(slots().contains(slot))) {
         hosts.put(slot, UNKNOWN);
       }
     }
@@ -72,25 +72,26 @@ record SlotHosts(
   }
 
   /** Returns the volumes and paths that must be looked for on the target's nodes. */
-  Stream<String> questions() {
-    return isUnsure()
-        ? candidates().stream()
-            .flatMap(slot -> source.nodes().stream().flatMap(node -> names(slot, node.hostname())))
+  Stream<String> dataToLocate() {
+    return needsSearch()
+        ? candidateSlots().stream()
+            .flatMap(
+                slot -> source.nodes().stream().flatMap(node -> searchNames(slot, node.hostname())))
         : Stream.empty();
   }
 
-  private boolean isUnsure() {
+  private boolean needsSearch() {
     return source.nodes().size() != 1
         && !isDeclaredEmpty()
-        && !sources().isEmpty()
-        && !ofTasks().keySet().containsAll(slots());
+        && !dataSources().isEmpty()
+        && !knownHosts().keySet().containsAll(slots());
   }
 
-  private SortedMap<Long, String> ofTasks() {
+  private SortedMap<Long, String> knownHosts() {
     SortedMap<Long, String> hosts = new TreeMap<>();
-    if (!sources().isEmpty() && !isDeclaredEmpty()) {
-      slots().forEach(slot -> ofTasks(slot).ifPresent(host -> hosts.put(slot, host)));
-      hosts.putAll(chosen());
+    if (!dataSources().isEmpty() && !isDeclaredEmpty()) {
+      slots().forEach(slot -> hostFromTasks(slot).ifPresent(host -> hosts.put(slot, host)));
+      hosts.putAll(labelledHosts());
     }
     return hosts;
   }
@@ -100,32 +101,32 @@ record SlotHosts(
   }
 
   /** Returns the hosts that the operator's label names, with node IDs resolved to host names. */
-  SortedMap<Long, String> chosen() {
+  SortedMap<Long, String> labelledHosts() {
     SortedMap<Long, String> hosts = new TreeMap<>(DataHosts.of(service.spec()));
     hosts.replaceAll((_, host) -> source.node(host).map(Inventory.Node::hostname).orElse(host));
     return hosts;
   }
 
   /** Returns the hosts of each slot that has run on several, unless the label names one. */
-  SortedMap<Long, List<String>> scattered() {
+  SortedMap<Long, List<String>> multiHostSlots() {
     SortedMap<Long, List<String>> all = new TreeMap<>();
-    if (!sources().isEmpty()
+    if (!dataSources().isEmpty()
         && !isDeclaredEmpty()
         && !(DataPolicy.of(copy) instanceof DataPolicy.Freely)) {
-      slots().forEach(slot -> all.put(slot, ranOn(slot)));
+      slots().forEach(slot -> all.put(slot, pastHosts(slot)));
     }
-    all.keySet().removeAll(chosen().keySet());
+    all.keySet().removeAll(labelledHosts().keySet());
     all.values().removeIf(hosts -> hosts.size() < 2);
     return all;
   }
 
-  private List<Inventory.Task> started(long slot) {
+  private List<Inventory.Task> startedTasks(long slot) {
     return service.tasks().stream().filter(task -> task.slot() == slot && task.started()).toList();
   }
 
   /** Returns the hosts on which a slot has run, the most recent first. */
-  List<String> ranOn(long slot) {
-    return started(slot).stream()
+  List<String> pastHosts(long slot) {
+    return startedTasks(slot).stream()
         .flatMap(task -> source.node(task.node()).stream())
         .map(Inventory.Node::hostname)
         .distinct()
@@ -136,8 +137,8 @@ record SlotHosts(
    * Returns the host where the slot runs, or else where it was stopped. If it has run on several
    * hosts, failed tasks are ignored, because they may have failed for lack of the data.
    */
-  private Optional<String> ofTasks(long slot) {
-    List<Inventory.Task> started = started(slot);
+  private Optional<String> hostFromTasks(long slot) {
+    List<Inventory.Task> started = startedTasks(slot);
     if (source.nodes().size() == 1) {
       // Do not pin a slot that never started: it could take the host port of a slot with data.
       return Optional.of(source.nodes().getFirst().hostname())
@@ -165,12 +166,12 @@ record SlotHosts(
    * slot with empty volumes, so both hosts may have data.
    */
   private boolean hasLostHost(long slot, String last) {
-    return ranOn(slot).stream()
+    return pastHosts(slot).stream()
         .filter(host -> !host.equals(last))
         .anyMatch(
             host ->
-                !source.hasHost(host)
-                    || (scope instanceof ImportScope.HostByHost && target.hasHost(host)));
+                !source.isHostUp(host)
+                    || (scope instanceof ImportScope.HostByHost && target.isHostUp(host)));
   }
 
   /** Returns the slots that have tasks, and those that scaling up would add; at least one. */
@@ -179,40 +180,41 @@ record SlotHosts(
         service.tasks().stream()
             .map(Inventory.Task::slot)
             .collect(Collectors.toCollection(TreeSet::new));
-    long wanted = Math.max(1, service.spec().replicas().orElse(1L));
-    for (long slot = copy.runsToCompletion() ? 0 : 1; slots.size() < wanted; slot++) {
+    long desired = Math.max(1, service.spec().replicas().orElse(1L));
+    for (long slot = copy.runsToCompletion() ? 0 : 1; slots.size() < desired; slot++) {
       slots.add(slot);
     }
     return slots;
   }
 
-  private Set<Long> candidates() {
+  private Set<Long> candidateSlots() {
     Set<Long> slots = slots();
     if (hasDataPerSlot()) {
-      LongStream.rangeClosed(1, slots.size() + (long) FURTHER_SLOTS).forEach(slots::add);
+      LongStream.rangeClosed(1, slots.size() + (long) EXTRA_SLOTS).forEach(slots::add);
     }
     return slots;
   }
 
   /** Whether the names of its volumes or paths differ from slot to slot. */
   boolean hasDataPerSlot() {
-    return sources().stream().anyMatch(name -> name.contains(".Task.Slot"));
+    return dataSources().stream().anyMatch(name -> name.contains(".Task.Slot"));
   }
 
   /** Returns the hosts with data that no other slot uses; empty until all hosts have responded. */
-  private Optional<List<String>> holders(long slot, FoundData found, Map<Long, String> taken) {
+  private Optional<List<String>> hostsWithData(
+      long slot, FoundData found, Map<Long, String> assigned) {
     boolean complete =
         found.silent().isEmpty()
-            && source.nodesUp().stream().allMatch(node -> target.hasHost(node.hostname()))
-            && questions().allMatch(found.hosts()::containsKey);
+            && source.nodesUp().stream().allMatch(node -> target.isHostUp(node.hostname()))
+            && dataToLocate().allMatch(found.hosts()::containsKey);
     List<String> holders =
         source.nodes().stream()
             .map(Inventory.Node::hostname)
             .distinct()
-            .filter(host -> hasDataPerSlot() || !taken.containsValue(host))
+            .filter(host -> hasDataPerSlot() || !assigned.containsValue(host))
             .filter(
                 host ->
-                    names(slot, host)
+                    searchNames(slot, host)
                         .anyMatch(
                             name -> found.hosts().getOrDefault(name, List.of()).contains(host)))
             .toList();
@@ -220,21 +222,22 @@ record SlotHosts(
   }
 
   /** Returns the names to search for: volumes if any, as paths may exist without any data. */
-  private Stream<String> names(long slot, String host) {
-    List<String> telling =
-        sources().stream()
+  private Stream<String> searchNames(long slot, String host) {
+    List<String> distinctive =
+        dataSources().stream()
             .filter(name -> !hasDataPerSlot() || name.contains(".Task.Slot"))
             .toList();
-    List<String> volumes = telling.stream().filter(name -> !name.startsWith("/")).toList();
-    return (volumes.isEmpty() ? telling : volumes).stream().map(name -> expanded(name, slot, host));
+    List<String> volumes = distinctive.stream().filter(name -> !name.startsWith("/")).toList();
+    return (volumes.isEmpty() ? distinctive : volumes)
+        .stream().map(name -> expand(name, slot, host));
   }
 
   /** Whether a slot mounts the volume of this name when it runs on this host. */
   boolean mounts(long slot, String host, String volume) {
-    return sources().stream().anyMatch(name -> expanded(name, slot, host).equals(volume));
+    return dataSources().stream().anyMatch(name -> expand(name, slot, host).equals(volume));
   }
 
-  private String expanded(String name, long slot, String host) {
+  private String expand(String name, long slot, String host) {
     TaskContext context =
         new TaskContext(
             service.id(),

@@ -53,62 +53,64 @@ final class StartDependencies {
    * @param names its DNS names by network, in lower case
    * @param words the possible host names in its command, environment and configs
    */
-  private record Member(
+  private record ServiceFacts(
       String name,
       Kind kind,
       boolean servesWeb,
       Map<String, List<String>> names,
       Set<String> words) {
 
-    boolean meets(Member other) {
+    boolean sharesNetwork(ServiceFacts other) {
       return !name.equals(other.name) && names.keySet().stream().anyMatch(other.names::containsKey);
     }
 
-    boolean mentions(Member other) {
-      return meets(other)
+    boolean mentions(ServiceFacts other) {
+      return sharesNetwork(other)
           && names.keySet().stream()
               .flatMap(network -> other.names.getOrDefault(network, List.of()).stream())
               .anyMatch(words::contains);
     }
   }
 
-  private final SortedMap<String, List<String>> awaited = new TreeMap<>();
+  private final SortedMap<String, List<String>> dependencies = new TreeMap<>();
 
   /** The predicate says whether a service is going to run, so that others can wait for it. */
-  StartDependencies(Inventory source, Predicate<Inventory.Service> starts) {
-    List<Member> all =
+  StartDependencies(Inventory source, Predicate<Inventory.Service> willRun) {
+    List<ServiceFacts> all =
         source.services().entrySet().stream()
-            .map(it -> member(it.getKey(), it.getValue(), source))
+            .map(it -> factsOf(it.getKey(), it.getValue(), source))
             .toList();
-    List<Member> servers =
+    List<ServiceFacts> servers =
         all.stream()
             .filter(each -> each.kind != Kind.STATELESS)
-            .filter(each -> starts.test(Objects.requireNonNull(source.services().get(each.name))))
+            .filter(each -> willRun.test(Objects.requireNonNull(source.services().get(each.name))))
             .toList();
-    for (Member client : all) {
+    for (ServiceFacts client : all) {
       boolean mentionsNone = all.stream().noneMatch(client::mentions);
-      awaited.put(
+      dependencies.put(
           client.name,
           servers.stream()
-              .filter(server -> client.meets(server) && needs(client, server, mentionsNone))
-              .map(Member::name)
+              .filter(server -> client.sharesNetwork(server) && needs(client, server, mentionsNone))
+              .map(ServiceFacts::name)
               .toList());
     }
   }
 
   /** Returns the services that must run first. Services in a dependency cycle start together. */
   List<String> of(String service) {
-    return awaited.getOrDefault(service, List.of()).stream()
+    return dependencies.getOrDefault(service, List.of()).stream()
         .filter(server -> !reaches(server, service))
-        .limit(StartAfter.MOST_SERVICES)
+        .limit(StartAfter.MAX_SERVICES)
         .toList();
   }
 
   private boolean reaches(String from, String to) {
     Set<String> seen = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(List.of(from));
-    while (!open.isEmpty()) {
-      awaited.getOrDefault(open.pop(), List.of()).stream().filter(seen::add).forEach(open::push);
+    Deque<String> pending = new ArrayDeque<>(List.of(from));
+    while (!pending.isEmpty()) {
+      dependencies.getOrDefault(pending.pop(), List.of()).stream()
+          .filter(seen::add)
+          .forEach(pending::push);
     }
     return seen.contains(to);
   }
@@ -118,7 +120,7 @@ final class StartDependencies {
    * secret or an image, so all its neighbours but other databases wait. The rule for other servers
    * is stricter, because they may need the client to become healthy.
    */
-  private static boolean needs(Member client, Member server, boolean mentionsNone) {
+  private static boolean needs(ServiceFacts client, ServiceFacts server, boolean mentionsNone) {
     if (server.kind == Kind.DATABASE) {
       return client.kind != Kind.DATABASE || client.mentions(server);
     }
@@ -128,7 +130,7 @@ final class StartDependencies {
             || (client.kind == Kind.STATELESS && mentionsNone && !server.servesWeb));
   }
 
-  private static Member member(String name, Inventory.Service service, Inventory source) {
+  private static ServiceFacts factsOf(String name, Inventory.Service service, Inventory source) {
     ServiceSpec spec = ServiceCopy.of(service, source);
     Optional<TaskSpec> task = Optional.ofNullable(spec.taskTemplate());
     Map<String, List<String>> names = new TreeMap<>();
@@ -139,7 +141,7 @@ final class StartDependencies {
               .map(each -> each.toLowerCase(Locale.ROOT))
               .toList());
     }
-    return new Member(
+    return new ServiceFacts(
         name,
         kind(spec),
         service.ports().stream()
@@ -157,7 +159,7 @@ final class StartDependencies {
     TaskSpec task = spec.taskTemplate();
     boolean keepsData =
         task != null
-            && ((spec.writesToStorage() && !LocalVolumes.andPaths(task).isEmpty())
+            && ((spec.writesToStorage() && !LocalVolumes.volumesAndWritablePaths(task).isEmpty())
                 || ClusterMount.of(task).stream().anyMatch(ClusterMount::writes));
     Optional<ContainerSpec> container = Optional.ofNullable(task).map(TaskSpec::containerSpec);
     String program =
@@ -165,10 +167,10 @@ final class StartDependencies {
             .flatMap(it -> Stream.concat(list(it.command()), list(it.args())))
             .findFirst()
             .orElse("");
-    boolean serves =
+    boolean isServer =
         spec.writesToStorage() || !program.matches("(.*/)?((ba)?sh|sleep|tail|crond?)");
     String image = spec.image().replaceFirst("@.*", "").replaceAll(".*/|:[^/]*$", "");
-    if (serves && DATABASE_IMAGE.matcher(image).matches()) {
+    if (isServer && DATABASE_IMAGE.matcher(image).matches()) {
       return Kind.DATABASE;
     }
     return keepsData ? Kind.STATEFUL : Kind.STATELESS;

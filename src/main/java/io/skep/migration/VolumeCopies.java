@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  */
 record VolumeCopies(
     Inventory source, Inventory target, Set<String> detached, Predicate<String> hasSecret) {
-  private static final String SHARED = "'docker volume rm' in either swarm destroys the data";
+  private static final String SHARED_STORAGE_WARNING =
+      "'docker volume rm' in either swarm destroys the data";
 
   Stream<ImportStep> steps() {
     return source.volumes().values().stream().map(this::step);
@@ -31,22 +32,29 @@ record VolumeCopies(
   private ImportStep step(Inventory.Volume old) {
     String name = old.spec().name();
     Inventory.Volume copy = target.volumes().get(name);
-    Optional<String> obstacle = obstacle(old);
-    if (obstacle.isPresent()) {
-      return ImportStep.idle(ImportStep.Action.WAIT, EntityKind.VOLUME, name, obstacle.get());
+    Optional<String> waitReason = waitReason(old);
+    if (waitReason.isPresent()) {
+      return ImportStep.withoutWork(
+          ImportStep.Action.WAIT, EntityKind.VOLUME, name, waitReason.get());
     }
     if (copy != null) {
-      return ImportStep.idle(
-          ImportStep.Action.KEEP, EntityKind.VOLUME, name, "is there already; " + SHARED);
+      return ImportStep.withoutWork(
+          ImportStep.Action.KEEP,
+          EntityKind.VOLUME,
+          name,
+          "is there already; " + SHARED_STORAGE_WARNING);
     }
     ClusterVolumeSpec cluster = old.spec().clusterVolumeSpec();
     return new ImportStep(
         ImportStep.Action.CREATE,
         EntityKind.VOLUME,
         name,
-        old.storage().isEmpty() ? "has no storage yet" : "on the same storage; " + SHARED,
+        old.storage().isEmpty()
+            ? "has no storage yet"
+            : "on the same storage; " + SHARED_STORAGE_WARNING,
         new ImportStep.CreateVolume(
-            old.spec().with(isDrained(old) ? cluster.withAvailability("active") : cluster)));
+            old.spec()
+                .withClusterSpec(isDrained(old) ? cluster.withAvailability("active") : cluster)));
   }
 
   /** Returns the volumes that a service may mount, and that the target must not use yet. */
@@ -54,18 +62,18 @@ record VolumeCopies(
     List<ClusterMount> mounts = ClusterMount.of(service.taskTemplate());
     return source.volumes().values().stream()
         .filter(old -> mounts.stream().anyMatch(mount -> mount.selects(old.spec())))
-        .filter(old -> obstacle(old).isPresent())
+        .filter(old -> waitReason(old).isPresent())
         .map(old -> old.spec().name())
         .toList();
   }
 
-  private Optional<String> obstacle(Inventory.Volume old) {
+  private Optional<String> waitReason(Inventory.Volume old) {
     Inventory.Volume copy = target.volumes().get(old.spec().name());
     if (copy == null) {
       return VolumeSpecs.check(old.spec())
           .map(SpecFault::message)
-          .or(() -> lackingSecret(old))
-          .or(() -> held(old));
+          .or(() -> missingSecret(old))
+          .or(() -> inUseReason(old));
     }
     if (!copy.storage().isEmpty()
         && !old.storage().isEmpty()
@@ -74,10 +82,10 @@ record VolumeCopies(
           "has the storage %s here, but %s in the old swarm"
               .formatted(copy.storage(), old.storage()));
     }
-    return held(old);
+    return inUseReason(old);
   }
 
-  private Optional<String> lackingSecret(Inventory.Volume old) {
+  private Optional<String> missingSecret(Inventory.Volume old) {
     return old.spec().clusterVolumeSpec().secrets().stream()
         .map(ClusterVolumeSpec.Credential::secret)
         .filter(hasSecret.negate())
@@ -85,7 +93,7 @@ record VolumeCopies(
         .map(secret -> "needs secret " + secret);
   }
 
-  private Optional<String> held(Inventory.Volume old) {
+  private Optional<String> inUseReason(Inventory.Volume old) {
     String name = old.spec().name();
     if (old.spec().clusterVolumeSpec().accessMode() != null && !old.spec().mode().needsFencing()) {
       return Optional.empty();

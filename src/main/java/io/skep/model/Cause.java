@@ -28,8 +28,8 @@ public record Cause(@JsonValue String value) {
   }
 
   /** Returns the cause for an external command, described as in {@code POST /services}. */
-  public static Cause command(String requestId, String words) {
-    return new Cause(COMMAND + requestId + " " + words);
+  public static Cause command(String requestId, String description) {
+    return new Cause(COMMAND + requestId + " " + description);
   }
 
   /** Returns the cause for an earlier event, by its index in the log. */
@@ -51,7 +51,7 @@ public record Cause(@JsonValue String value) {
         : Optional.empty();
   }
 
-  public boolean isOf(String requestId) {
+  public boolean isFromRequest(String requestId) {
     return value.startsWith(COMMAND + requestId + " ");
   }
 

@@ -23,11 +23,11 @@ public sealed interface Decision<E> {
 
   /** Accepts the command, with the event only if {@code changes} is true. */
   static <E> Decision<E> acceptIf(boolean changes, E event) {
-    return changes ? accept(event) : nothing();
+    return changes ? accept(event) : noChange();
   }
 
   /** Accepts the command without any event. */
-  static <E> Decision<E> nothing() {
+  static <E> Decision<E> noChange() {
     return new Accepted<>(List.of());
   }
 

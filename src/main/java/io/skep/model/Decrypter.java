@@ -10,14 +10,14 @@ public interface Decrypter {
    *
    * @throws IllegalStateException if it was encrypted with another key
    */
-  String open(Sealed sealed);
+  String decrypt(Sealed sealed);
 
   /**
    * Decrypts the payload of an object such as a secret; empty if its key was destroyed.
    *
    * @param object the object's kind and ID, as in {@code secret|ID}
    */
-  default Optional<byte[]> payload(String object, SealedBytes sealed) {
+  default Optional<byte[]> decryptPayload(String object, SealedBytes sealed) {
     return Optional.empty();
   }
 }

@@ -99,19 +99,19 @@ public enum Default {
 
   private final int format;
   private final String subject;
-  private final String before;
-  private final String after;
+  private final String oldBehaviour;
+  private final String newBehaviour;
 
-  Default(int format, String subject, String before, String after) {
+  Default(int format, String subject, String oldBehaviour, String newBehaviour) {
     this.format = format;
     this.subject = subject;
-    this.before = before;
-    this.after = after;
+    this.oldBehaviour = oldBehaviour;
+    this.newBehaviour = newBehaviour;
   }
 
   /** Whether the release with this format number has the new behaviour. */
-  public boolean isIn(int defaults) {
-    return defaults >= format;
+  public boolean isIn(int defaultsFormat) {
+    return defaultsFormat >= format;
   }
 
   /** Returns the release that introduced the new behaviour. */
@@ -125,12 +125,14 @@ public enum Default {
   }
 
   /** Describes the behaviour under the defaults of the release with this format number. */
-  public String behaviourIn(int defaults) {
-    return isIn(defaults) ? after : before;
+  public String behaviourIn(int defaultsFormat) {
+    return isIn(defaultsFormat) ? newBehaviour : oldBehaviour;
   }
 
   /** Returns the defaults that differ between the releases with the two format numbers. */
-  public static List<Default> between(int defaults, int others) {
-    return Stream.of(values()).filter(each -> each.isIn(defaults) != each.isIn(others)).toList();
+  public static List<Default> changedBetween(int defaultsFormat, int otherFormat) {
+    return Stream.of(values())
+        .filter(each -> each.isIn(defaultsFormat) != each.isIn(otherFormat))
+        .toList();
   }
 }

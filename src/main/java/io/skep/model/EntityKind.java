@@ -46,15 +46,15 @@ public enum EntityKind {
   private static final Map<String, EntityKind> BY_NAME =
       Arrays.stream(values()).collect(Collectors.toMap(EntityKind::toString, Function.identity()));
 
-  private final String stored;
+  private final String storedName;
 
-  EntityKind(String stored) {
-    this.stored = stored;
+  EntityKind(String storedName) {
+    this.storedName = storedName;
   }
 
   /** Returns the key under which the log stores one object's events: {@code service|ID}. */
   public String persistenceId(String id) {
-    return stored + "|" + id;
+    return storedName + "|" + id;
   }
 
   /** Returns the kind in a persistence ID; throws {@link IllegalArgumentException} if unknown. */
@@ -75,6 +75,6 @@ public enum EntityKind {
   /** The stored name, which is also the one that the API shows, such as {@code service}. */
   @Override
   public String toString() {
-    return stored;
+    return storedName;
   }
 }

@@ -65,8 +65,8 @@ public enum Feature {
   TAKE_OVERS(4, "skep deploy --take-over"),
   ANONYMOUS_VOLUMES(4, "keeping anonymous volumes", "each task of a stack gets empty ones"),
   /** An older leader would replace the tasks that have exited. */
-  RESTING_SERVICES(4, "not repeating an ended Compose service", "a rollback or undo runs it again"),
-  TASK_WAYS(4, "probing the ways between tasks", "only upgraded nodes take part"),
+  ENDED_SERVICES(4, "not repeating an ended Compose service", "a rollback or undo runs it again"),
+  TASK_PATH_PROBES(4, "probing the ways between tasks", "only upgraded nodes take part"),
   /** An older leader would start the tasks on any node. */
   DATA_HOSTS(4, "label io.skep.data.on"),
   DATA_MOVES(4, "moving a local volume"),
@@ -99,22 +99,22 @@ public enum Feature {
   /** An older manager would convert the files back, and an older node would drop options. */
   COMPOSE_RULES(5, "reading Compose files by the rules of 0.5.0", "those of 0.4.0 apply"),
   /** An older node would attribute the reused container to its first task, and remove it. */
-  KEPT_CONTAINERS(
+  CONTAINER_REUSE(
       5, "restarting the same container of a Compose service", "each task gets a new one"),
   OVERLAP_OPTION(5, "the option overlap of a deployment");
 
   private final int format;
   private final String title;
-  private final String untilThen;
+  private final String fallback;
 
   Feature(int format, String title) {
     this(format, title, "it is refused");
   }
 
-  Feature(int format, String title, String untilThen) {
+  Feature(int format, String title, String fallback) {
     this.format = format;
     this.title = title;
-    this.untilThen = untilThen;
+    this.fallback = fallback;
   }
 
   /** Whether a swarm or a release with this storage format has the feature. */
@@ -128,8 +128,8 @@ public enum Feature {
   }
 
   /** Describes what happens instead while the swarm has an older format. */
-  public String untilThen() {
-    return untilThen;
+  public String fallback() {
+    return fallback;
   }
 
   /** Returns the rejection for using the feature while the swarm has an older format. */

@@ -11,24 +11,25 @@ import java.util.stream.Collectors;
  */
 public record LeftData(String volume, NodeId node, String hostname, String why, boolean olderCopy) {
   /** The prefix of {@code why} if the task's spec excludes the node. */
-  public static final String EXCLUDED = "excluded by ";
+  public static final String EXCLUDED_PREFIX = "excluded by ";
 
   /**
    * Returns the warning for users. If every volume has an older copy on the new node, the text does
    * not claim that data is missing, because that copy may be the one that users want.
    */
-  public static String words(List<LeftData> all) {
-    boolean goesBack = all.stream().allMatch(LeftData::olderCopy);
-    return all.stream()
+  public static String describe(List<LeftData> volumes) {
+    boolean allHaveOlderCopy = volumes.stream().allMatch(LeftData::olderCopy);
+    return volumes.stream()
         .map(
             each ->
                 "volume %s %s on %s (%s)"
-                        .formatted(each.volume, goesBack ? "stays" : "is", each.hostname, each.why)
-                    + (each.olderCopy && !goesBack ? " and an older copy is used" : ""))
+                        .formatted(
+                            each.volume, allHaveOlderCopy ? "stays" : "is", each.hostname, each.why)
+                    + (each.olderCopy && !allHaveOlderCopy ? " and an older copy is used" : ""))
         .collect(
             Collectors.joining(
                 ", ",
-                goesBack
+                allHaveOlderCopy
                     ? "goes back to an earlier copy of its data; what it has since written to "
                     : "starts without its data: ",
                 ""));

@@ -32,7 +32,7 @@ public record Meta(
     return approved == null ? null : approved.by();
   }
 
-  public Meta at(Instant otherTime, @Nullable Long offset) {
+  public Meta withTime(Instant otherTime, @Nullable Long offset) {
     return new Meta(otherTime, principal, cause, approved, offset);
   }
 }

@@ -8,31 +8,33 @@ import java.util.stream.IntStream;
  * stopped, or, for the Raft port, while the node is a worker.
  */
 public record NodePorts(int control) {
-  private static final int USUAL_CONTROL = 2377;
-  private static final int USUAL_RAFT = 2378;
-  private static final int USUAL_GOSSIP = 7946;
+  private static final int DEFAULT_CONTROL = 2377;
+  private static final int DEFAULT_RAFT = 2378;
+  private static final int DEFAULT_GOSSIP = 7946;
 
   /** The first port above the default ephemeral range of Linux. */
   private static final int FIRST_SPARE = 61_000;
 
-  private static final int SPARES = 65_536 - FIRST_SPARE;
+  private static final int SPARE_COUNT = 65_536 - FIRST_SPARE;
 
   public int raft() {
-    return control == USUAL_CONTROL ? USUAL_RAFT : spare().findFirst().orElseThrow();
+    return control == DEFAULT_CONTROL ? DEFAULT_RAFT : sparePorts().findFirst().orElseThrow();
   }
 
   public int gossip() {
-    return control == USUAL_CONTROL ? USUAL_GOSSIP : spare().skip(1).findFirst().orElseThrow();
+    return control == DEFAULT_CONTROL
+        ? DEFAULT_GOSSIP
+        : sparePorts().skip(1).findFirst().orElseThrow();
   }
 
   /** Returns the ports to try if the Raft or gossip port is in use. */
-  public IntStream others() {
-    return spare().skip(control == USUAL_CONTROL ? 0 : 2);
+  public IntStream fallbacks() {
+    return sparePorts().skip(control == DEFAULT_CONTROL ? 0 : 2);
   }
 
-  private IntStream spare() {
-    return IntStream.range(0, SPARES)
-        .map(step -> FIRST_SPARE + (2 * control + step) % SPARES)
+  private IntStream sparePorts() {
+    return IntStream.range(0, SPARE_COUNT)
+        .map(step -> FIRST_SPARE + (2 * control + step) % SPARE_COUNT)
         .filter(port -> port != control);
   }
 }

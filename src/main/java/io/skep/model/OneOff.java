@@ -18,35 +18,37 @@ public final class OneOff {
   public static final String DETACHED = "detached";
 
   /** The container label with the initial terminal size, as {@code ROWSxCOLUMNS}. */
-  public static final String CONSOLE = LABEL + ".console";
+  public static final String CONSOLE_LABEL = LABEL + ".console";
 
-  private static final String NAME = ".run";
-  private static final String ID = NAME + ".";
+  private static final String NAME_SUFFIX = ".run";
+  private static final String ID_INFIX = NAME_SUFFIX + ".";
 
   private OneOff() {}
 
   /** Returns a one-off task's service ID. It is unique per task, because their specs differ. */
-  public static ServiceId id(ServiceId owner, TaskId task) {
-    return new ServiceId(owner + ID + task);
+  public static ServiceId serviceId(ServiceId owner, TaskId task) {
+    return new ServiceId(owner + ID_INFIX + task);
   }
 
-  public static String name(String owner) {
-    return owner + NAME;
+  public static String serviceName(String owner) {
+    return owner + NAME_SUFFIX;
   }
 
   /** Whether a task with this service id is a one-off task. */
-  public static boolean is(ServiceId ofTask) {
-    return ofTask.value().contains(ID);
+  public static boolean isOneOff(ServiceId taskServiceId) {
+    return taskServiceId.value().contains(ID_INFIX);
   }
 
   /** Returns the real service for a task's service ID, whether the task is one-off or not. */
-  public static ServiceId owner(ServiceId ofTask) {
-    int end = ofTask.value().indexOf(ID);
-    return end < 0 ? ofTask : new ServiceId(ofTask.value().substring(0, end));
+  public static ServiceId owner(ServiceId taskServiceId) {
+    int end = taskServiceId.value().indexOf(ID_INFIX);
+    return end < 0 ? taskServiceId : new ServiceId(taskServiceId.value().substring(0, end));
   }
 
   /** Like {@link #owner}, for a task's service name. */
-  public static String ownerName(String ofTask) {
-    return ofTask.endsWith(NAME) ? ofTask.substring(0, ofTask.length() - NAME.length()) : ofTask;
+  public static String ownerName(String taskServiceName) {
+    return taskServiceName.endsWith(NAME_SUFFIX)
+        ? taskServiceName.substring(0, taskServiceName.length() - NAME_SUFFIX.length())
+        : taskServiceName;
   }
 }

@@ -20,9 +20,9 @@ public record Prefix(boolean ipv4, BigInteger value, int bits) {
     try {
       byte[] address = InetAddress.ofLiteral(parts.group(1)).getAddress();
       int bits = Integer.parseInt(parts.group(2));
-      int rest = address.length * Byte.SIZE - bits;
-      BigInteger value = new BigInteger(1, address).shiftRight(rest);
-      return rest < 0
+      int hostBits = address.length * Byte.SIZE - bits;
+      BigInteger value = new BigInteger(1, address).shiftRight(hostBits);
+      return hostBits < 0
           ? Optional.empty()
           : Optional.of(new Prefix(address.length == 4, value, bits));
     } catch (IllegalArgumentException e) {

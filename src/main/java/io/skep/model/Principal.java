@@ -17,7 +17,7 @@ public record Principal(String kind, String name) {
   private static final String TASK = "task";
 
   /** The kinds for clients with an authenticated name; each is an authentication method. */
-  private static final Set<String> NAMED = Set.of("certificate", "token", "oidc");
+  private static final Set<String> AUTHENTICATED_KINDS = Set.of("certificate", "token", "oidc");
 
   /** Returns the principal for a user of a unix socket, identified by its peer credentials. */
   public static Principal user(String name, long uid) {
@@ -43,13 +43,13 @@ public record Principal(String kind, String name) {
   }
 
   /** Returns the principal for a manager component, such as {@code scheduler}. */
-  public static Principal system(String part) {
-    return new Principal("system", part);
+  public static Principal system(String component) {
+    return new Principal("system", component);
   }
 
   /** Whether this is an API client. Only the manager that it is connected to knows it. */
   public boolean isClient() {
-    return USER.equals(kind) || TCP.equals(kind) || isTask() || NAMED.contains(kind);
+    return USER.equals(kind) || TCP.equals(kind) || isTask() || AUTHENTICATED_KINDS.contains(kind);
   }
 
   /**
@@ -57,16 +57,16 @@ public record Principal(String kind, String name) {
    * tokens and her certificates, {@code unix:bob}, {@code oidc:carol@example.org}.
    */
   public String subject() {
-    String own = name.replaceFirst("@[a-z0-9]{25}$", "");
+    String localName = name.replaceFirst("@[a-z0-9]{25}$", "");
     return switch (kind) {
-      case USER -> "unix:" + own.replaceFirst("\\(\\d+\\)$", "");
-      case "certificate", "token" -> own;
-      default -> kind + ":" + own;
+      case USER -> "unix:" + localName.replaceFirst("\\(\\d+\\)$", "");
+      case "certificate", "token" -> localName;
+      default -> kind + ":" + localName;
     };
   }
 
   /** Returns the same client, with the id of the manager that it is connected to. */
-  public Principal at(NodeId manager) {
+  public Principal viaManager(NodeId manager) {
     return new Principal(kind, name + "@" + manager);
   }
 

@@ -21,15 +21,15 @@ public interface Rejection {
     UNAVAILABLE("Unavailable"),
     UNKNOWN("Unknown");
 
-    private final String words;
+    private final String grpcName;
 
-    Code(String words) {
-      this.words = words;
+    Code(String grpcName) {
+      this.grpcName = grpcName;
     }
 
     /** Returns the code as gRPC prints it, as in {@code rpc error: code = NotFound desc = …}. */
-    public String words() {
-      return words;
+    public String grpcName() {
+      return grpcName;
     }
   }
 }

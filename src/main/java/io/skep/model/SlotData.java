@@ -43,7 +43,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       boolean restored,
       List<NodeId> earlier,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> movedFrom) {
-    private static final int MOST_EARLIER = 4;
+    private static final int MAX_PREVIOUS_NODES = 4;
 
     public Home {
       earlier = List.copyOf(earlier);
@@ -66,7 +66,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
     }
 
     /** Whether a node with a new ID is this host. A home from a label has no address to compare. */
-    public boolean isOn(@Nullable String otherHostname, @Nullable String otherAddress) {
+    public boolean isSameHost(@Nullable String otherHostname, @Nullable String otherAddress) {
       return hostname.equals(otherHostname) && (isNamed() || address.equals(otherAddress));
     }
 
@@ -90,11 +90,11 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
     }
 
     /** Returns this home with the history that it inherits from the volume's previous home. */
-    public Home after(Home old) {
-      List<NodeId> others =
+    public Home succeeding(Home old) {
+      List<NodeId> previousNodes =
           Stream.concat(Stream.of(old.node), old.earlier.stream())
               .filter(each -> !each.equals(node) && !old.isNamed())
-              .limit(MOST_EARLIER)
+              .limit(MAX_PREVIOUS_NODES)
               .toList();
       return new Home(
           source,
@@ -104,7 +104,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           address,
           writer,
           old.restored && old.node.equals(node),
-          others,
+          previousNodes,
           old.node.equals(node) ? old.movedFrom : List.of());
     }
   }
@@ -121,11 +121,11 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   }
 
   /** Returns the homes of these volumes, most recently used first. */
-  public List<Home> of(Collection<String> sources) {
+  public List<Home> homesOf(Collection<String> sources) {
     return homes.stream().filter(home -> sources.contains(home.source())).toList();
   }
 
-  public SlotData with(@Nullable Move last) {
+  public SlotData withMove(@Nullable Move last) {
     return new SlotData(homes, last, used);
   }
 
@@ -134,7 +134,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   }
 
   /** Returns a copy in which the last move is final and can no longer be rolled back. */
-  public SlotData settled() {
+  public SlotData withMoveFinal() {
     return new SlotData(
         homes.stream().map(home -> home.with(home.writer(), false)).toList(),
         move == null ? null : new Move(move.index(), move.to(), List.of()),

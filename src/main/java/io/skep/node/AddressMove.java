@@ -11,48 +11,50 @@ import org.jspecify.annotations.Nullable;
  * @param dataPath null to keep the data path address, or to change it along with the advertised
  *     address if both are equal
  */
-public record AddressMove(@Nullable Given advertised, @Nullable Given dataPath) {
+public record AddressMove(@Nullable NewAddress advertised, @Nullable NewAddress dataPath) {
   /** An IP address, and whether it was given literally or as the name of an interface. */
-  public record Given(String address, AddressSource source) {}
+  public record NewAddress(String address, AddressSource source) {}
 
   /**
    * Resolves IP addresses or names of interfaces.
    *
-   * @throws AdvertiseAddress.Unusable if one is neither
+   * @throws AdvertiseAddress.InvalidAddressException if one is neither
    */
   public static AddressMove of(@Nullable String advertised, @Nullable String dataPath)
-      throws AdvertiseAddress.Unusable {
-    return new AddressMove(given("advertise", advertised), given("data path", dataPath));
+      throws AdvertiseAddress.InvalidAddressException {
+    return new AddressMove(resolve("advertise", advertised), resolve("data path", dataPath));
   }
 
-  private static @Nullable Given given(String use, @Nullable String text)
-      throws AdvertiseAddress.Unusable {
+  private static @Nullable NewAddress resolve(String use, @Nullable String text)
+      throws AdvertiseAddress.InvalidAddressException {
     if (text == null) {
       return null;
     }
     try {
       var any = new AdvertiseAddress.HostPort("0.0.0.0", AdvertiseAddress.DEFAULT_PORT);
       String address = AdvertiseAddress.advertise(text, null, any).host();
-      return new Given(address, AdvertiseAddress.source(text));
-    } catch (AdvertiseAddress.Unusable e) {
-      throw new AdvertiseAddress.Unusable(
+      return new NewAddress(address, AdvertiseAddress.source(text));
+    } catch (AdvertiseAddress.InvalidAddressException e) {
+      throw new AdvertiseAddress.InvalidAddressException(
           "%s address: %s (expected: a non-zero IP address, or a network interface that has one)"
               .formatted(use, text));
     }
   }
 
   public SwarmState applyTo(SwarmState state) {
-    SwarmState next = advertised == null ? state : state.at(advertised.address());
-    return dataPath == null ? next : AddressUse.DATA_PATH.set(next, dataPath.address());
+    SwarmState next = advertised == null ? state : state.withAdvertiseAddress(advertised.address());
+    return dataPath == null ? next : AddressUse.DATA_PATH.withAddress(next, dataPath.address());
   }
 
   /** Returns the source of each address in the new state that this move has set. */
   public Map<AddressUse, AddressSource> sources(SwarmState after) {
     Map<AddressUse, AddressSource> sources = new EnumMap<>(AddressUse.class);
     for (AddressUse use : AddressUse.values()) {
-      Given given = use == AddressUse.DATA_PATH && dataPath != null ? dataPath : advertised;
-      if (given != null && use.in(after).filter(given.address()::equals).isPresent()) {
-        sources.put(use, given.source());
+      NewAddress newAddress =
+          use == AddressUse.DATA_PATH && dataPath != null ? dataPath : advertised;
+      if (newAddress != null
+          && use.addressIn(after).filter(newAddress.address()::equals).isPresent()) {
+        sources.put(use, newAddress.source());
       }
     }
     return sources;

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record AddressSource(Kind kind, String device, String seen, List<String> others) {
   /** How long an address must be missing before a new one of its interface replaces it. */
-  static final Duration BRIEFLY = Duration.ofSeconds(2);
+  static final Duration SHORT_REPLACE_DELAY = Duration.ofSeconds(2);
 
   /**
    * The delay before any other address may replace it. Interfaces and their addresses come up one
    * by one at boot, so the first to appear need not be the right one.
    */
-  static final Duration FOR_LONG = Duration.ofSeconds(30);
+  static final Duration LONG_REPLACE_DELAY = Duration.ofSeconds(30);
 
   /** An IP address that the operator has given; it is never replaced. */
   public static final AddressSource FIXED = new AddressSource(Kind.FIXED, "", "", List.of());
@@ -50,8 +50,8 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
 
   /** Returns a copy that records the address's current interface, if the host has the address. */
   AddressSource seenOn(InterfaceAddresses host, String address) {
-    InetAddress own = InetAddress.ofLiteral(address);
-    return host.deviceOf(own)
+    InetAddress parsed = InetAddress.ofLiteral(address);
+    return host.deviceOf(parsed)
         .map(found -> kind == Kind.INTERFACE ? device : found)
         .map(
             name ->
@@ -60,7 +60,8 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
                     name,
                     address,
                     host.all().stream()
-                        .filter(each -> each.device().equals(name) && !each.address().equals(own))
+                        .filter(
+                            each -> each.device().equals(name) && !each.address().equals(parsed))
                         .map(each -> each.address().getHostAddress())
                         .sorted()
                         .toList()))
@@ -80,24 +81,24 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
    */
   Optional<String> replacement(
       String address,
-      Duration missing,
+      Duration missingFor,
       InterfaceAddresses host,
       Supplier<Optional<InetAddress>> routed) {
-    if (kind == Kind.FIXED || missing.compareTo(BRIEFLY) < 0) {
+    if (kind == Kind.FIXED || missingFor.compareTo(SHORT_REPLACE_DELAY) < 0) {
       return Optional.empty();
     }
     byte[] old = InetAddress.ofLiteral(address).getAddress();
-    boolean forLong = missing.compareTo(FOR_LONG) >= 0;
+    boolean isLongMissing = missingFor.compareTo(LONG_REPLACE_DELAY) >= 0;
     return host.all().stream()
         .filter(each -> each.device().equals(device))
         .filter(each -> each.address().getAddress().length == old.length)
-        .filter(each -> forLong || !others.contains(each.address().getHostAddress()))
+        .filter(each -> isLongMissing || !others.contains(each.address().getHostAddress()))
         .min(
             Comparator.comparing(InterfaceAddresses.Entry::expires)
                 .thenComparing(each -> others.contains(each.address().getHostAddress()))
                 .thenComparingInt(each -> -Arrays.mismatch(old, each.address().getAddress())))
         .map(InterfaceAddresses.Entry::address)
-        .or(() -> forLong && kind == Kind.DETECTED ? routed.get() : Optional.empty())
+        .or(() -> isLongMissing && kind == Kind.DETECTED ? routed.get() : Optional.empty())
         .filter(found -> found.getAddress().length == old.length)
         .filter(found -> host.deviceOf(found).isPresent() && !found.isLoopbackAddress())
         .map(InetAddress::getHostAddress);

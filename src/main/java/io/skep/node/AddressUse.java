@@ -12,20 +12,22 @@ public enum AddressUse {
   DATA_PATH;
 
   /** Returns the address without a port; empty if the node has no specific one for this use. */
-  Optional<String> in(SwarmState state) {
+  Optional<String> addressIn(SwarmState state) {
     return switch (this) {
       case ADVERTISED -> Optional.of(state.advertiseAddress());
-      case LISTEN -> Optional.of(state.listenHost()).filter(host -> !AdvertiseAddress.isAny(host));
+      case LISTEN ->
+          Optional.of(state.listenHost()).filter(host -> !AdvertiseAddress.isWildcard(host));
       case DATA_PATH -> Optional.ofNullable(state.dataPathAddress());
     };
   }
 
   /** The state with another address for this use. */
-  SwarmState set(SwarmState state, String address) {
+  SwarmState withAddress(SwarmState state, String address) {
     return switch (this) {
-      case ADVERTISED -> state.with(address, state.listenHost(), state.dataPathAddress());
-      case LISTEN -> state.with(state.advertiseAddress(), address, state.dataPathAddress());
-      case DATA_PATH -> state.with(state.advertiseAddress(), state.listenHost(), address);
+      case ADVERTISED -> state.withAddresses(address, state.listenHost(), state.dataPathAddress());
+      case LISTEN ->
+          state.withAddresses(state.advertiseAddress(), address, state.dataPathAddress());
+      case DATA_PATH -> state.withAddresses(state.advertiseAddress(), state.listenHost(), address);
     };
   }
 }

@@ -20,10 +20,10 @@ public final class AdvertiseAddress {
   static final int DEFAULT_PORT = 2377;
 
   /** Thrown for an address in a request that cannot be used. */
-  public static final class Unusable extends Exception {
+  public static final class InvalidAddressException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    public Unusable(String message) {
+    public InvalidAddressException(String message) {
       super(message);
     }
   }
@@ -38,16 +38,16 @@ public final class AdvertiseAddress {
   private AdvertiseAddress() {}
 
   /** Parses the listen address. */
-  public static HostPort listen(@Nullable String given) throws Unusable {
+  public static HostPort listen(@Nullable String given) throws InvalidAddressException {
     if (given == null || given.isEmpty()) {
-      throw new Unusable("invalid ListenAddr \"\": invalid empty address");
+      throw new InvalidAddressException("invalid ListenAddr \"\": invalid empty address");
     }
     HostPort parsed = split(given, DEFAULT_PORT);
     return new HostPort(
         resolve(parsed.host())
             .orElseThrow(
                 () ->
-                    new Unusable(
+                    new InvalidAddressException(
                         "listen address must be an IP address or network interface (with optional"
                             + " port number)")),
         parsed.port());
@@ -55,27 +55,28 @@ public final class AdvertiseAddress {
 
   /** Returns the given address, else a specific listen address, else the host's only address. */
   public static HostPort advertise(
-      @Nullable String given, @Nullable String byDefault, HostPort listen) throws Unusable {
-    String wanted = given == null || given.isEmpty() ? byDefault : given;
-    if (wanted != null && !wanted.isEmpty()) {
-      HostPort parsed = split(wanted, listen.port());
+      @Nullable String given, @Nullable String byDefault, HostPort listen)
+      throws InvalidAddressException {
+    String requested = given == null || given.isEmpty() ? byDefault : given;
+    if (requested != null && !requested.isEmpty()) {
+      HostPort parsed = split(requested, listen.port());
       return new HostPort(
           resolve(parsed.host())
-              .filter(address -> !isAny(address))
+              .filter(address -> !isWildcard(address))
               .orElseThrow(
                   () ->
-                      new Unusable(
+                      new InvalidAddressException(
                           "advertise address must be a non-zero IP address or network interface"
                               + " (with optional port number)")),
           parsed.port());
     }
-    if (!isAny(listen.host())) {
+    if (!isWildcard(listen.host())) {
       return listen;
     }
     return new HostPort(onlyAddress(), listen.port());
   }
 
-  private static HostPort split(String text, int defaultPort) throws Unusable {
+  private static HostPort split(String text, int defaultPort) throws InvalidAddressException {
     if (text.startsWith("[") && text.contains("]")) {
       int end = text.indexOf(']');
       String rest = text.substring(end + 1);
@@ -89,20 +90,20 @@ public final class AdvertiseAddress {
     return new HostPort(text.substring(0, colon), port(text.substring(colon + 1)));
   }
 
-  private static int port(String text) throws Unusable {
+  private static int port(String text) throws InvalidAddressException {
     try {
       int port = Integer.parseInt(text);
       if (port >= 0 && port < 1 << 16) {
         return port;
       }
     } catch (NumberFormatException notANumber) {
-      throw new Unusable("invalid port: " + text + " (expected: 0 to 65535)");
+      throw new InvalidAddressException("invalid port: " + text + " (expected: 0 to 65535)");
     }
-    throw new Unusable("invalid port: " + text + " (expected: 0 to 65535)");
+    throw new InvalidAddressException("invalid port: " + text + " (expected: 0 to 65535)");
   }
 
   /** Classifies a {@code host[:port]} option as an IP address, an interface name, or absent. */
-  public static AddressSource source(@Nullable String given) throws Unusable {
+  public static AddressSource source(@Nullable String given) throws InvalidAddressException {
     if (given == null || given.isEmpty()) {
       return AddressSource.DETECTED;
     }
@@ -117,7 +118,7 @@ public final class AdvertiseAddress {
         .flatMap(AddressText::parse);
   }
 
-  public static boolean isAny(String host) {
+  public static boolean isWildcard(String host) {
     return AddressText.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 
@@ -136,7 +137,7 @@ public final class AdvertiseAddress {
     return host.isEmpty() ? Optional.of("0.0.0.0") : ipOf(host);
   }
 
-  private static String onlyAddress() throws Unusable {
+  private static String onlyAddress() throws InvalidAddressException {
     try {
       List<Entry> usable = new ArrayList<>();
       for (Entry each : InterfaceAddresses.read().all()) {
@@ -145,9 +146,9 @@ public final class AdvertiseAddress {
           usable.add(each);
         }
       }
-      return onlyOne(usable);
+      return selectOnlyAddress(usable);
     } catch (IOException e) {
-      throw new Unusable("could not list the network interfaces: " + e.getMessage());
+      throw new InvalidAddressException("could not list the network interfaces: " + e.getMessage());
     }
   }
 
@@ -155,16 +156,17 @@ public final class AdvertiseAddress {
    * Returns the only IPv4 address or, if there is none, the only permanent IPv6 address. Docker's
    * client recognizes the errors by their first words, and adds the option to use.
    */
-  static String onlyOne(List<Entry> usable) throws Unusable {
-    List<Entry> own =
+  static String selectOnlyAddress(List<Entry> usable) throws InvalidAddressException {
+    List<Entry> candidates =
         usable.stream().filter(it -> !it.expires() && !it.device().startsWith("docker")).toList();
-    List<Entry> ipv4 = own.stream().filter(it -> it.address() instanceof Inet4Address).toList();
-    List<Entry> found = ipv4.isEmpty() ? own : ipv4;
+    List<Entry> ipv4 =
+        candidates.stream().filter(it -> it.address() instanceof Inet4Address).toList();
+    List<Entry> found = ipv4.isEmpty() ? candidates : ipv4;
     if (found.isEmpty()) {
-      throw new Unusable("could not find the system's IP address");
+      throw new InvalidAddressException("could not find the system's IP address");
     }
     if (found.size() > 1) {
-      throw new Unusable(
+      throw new InvalidAddressException(
           found.stream()
               .map(each -> each.address().getHostAddress() + " on " + each.device())
               .collect(

@@ -19,8 +19,8 @@ public final class Autolock implements AutoCloseable {
   private final NodeKeys nodeKeys;
   private final LiveView live;
   private final ViewListener listener;
-  private @Nullable Sealed inForce;
-  private boolean known;
+  private @Nullable Sealed appliedKey;
+  private boolean hasApplied;
 
   public Autolock(NodeKeys nodeKeys, LiveView live) {
     this.nodeKeys = nodeKeys;
@@ -28,7 +28,7 @@ public final class Autolock implements AutoCloseable {
     this.listener =
         ViewListener.of(
             Set.of(EntityKind.SWARM), (_, _) -> Thread.ofVirtual().name("lock").start(this::apply));
-    live.listen(listener);
+    live.addListener(listener);
     apply();
   }
 
@@ -38,21 +38,21 @@ public final class Autolock implements AutoCloseable {
     if (cluster == null) {
       return;
     }
-    Sealed wanted = locks(cluster.value()) ? cluster.value().unlockKey() : null;
-    if (known && Objects.equals(wanted, inForce)) {
+    Sealed desiredKey = isEnabled(cluster.value()) ? cluster.value().unlockKey() : null;
+    if (hasApplied && Objects.equals(desiredKey, appliedKey)) {
       return;
     }
     try {
-      nodeKeys.lock(wanted);
-      inForce = wanted;
-      known = true;
+      nodeKeys.lock(desiredKey);
+      appliedKey = desiredKey;
+      hasApplied = true;
     } catch (RuntimeException e) {
       LOG.error(
-          "the keys of this manager could not be {}", wanted == null ? "opened" : "locked", e);
+          "the keys of this manager could not be {}", desiredKey == null ? "opened" : "locked", e);
     }
   }
 
-  static boolean locks(Cluster cluster) {
+  static boolean isEnabled(Cluster cluster) {
     return cluster.spec().encryptionConfig() != null
         && cluster.spec().encryptionConfig().autoLockManagers();
   }
@@ -60,7 +60,7 @@ public final class Autolock implements AutoCloseable {
   /** Applies the latest setting once more, since it may have changed just before. */
   @Override
   public void close() {
-    live.unlisten(listener);
+    live.removeListener(listener);
     apply();
   }
 }

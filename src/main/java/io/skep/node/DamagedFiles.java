@@ -13,10 +13,10 @@ public final class DamagedFiles {
   private DamagedFiles() {}
 
   /** Returns a one-line error; {@code problem} says in a few words what is wrong with the file. */
-  public static StartupException error(Path swarm, Path file, String what) {
-    String damage = "%s is damaged (%s). ".formatted(file, what.replaceAll("\\s+", " "));
+  public static StartupException error(Path swarm, Path file, String problem) {
+    String damage = "%s is damaged (%s). ".formatted(file, problem.replaceAll("\\s+", " "));
     return new StartupException(
-        damage + remedy(swarm) + " See \"A file is damaged\" in docs/troubleshooting.md.");
+        damage + recoverySteps(swarm) + " See \"A file is damaged\" in docs/troubleshooting.md.");
   }
 
   /** Returns the error for a file that cannot be read. A permission error is not damage. */
@@ -39,11 +39,11 @@ public final class DamagedFiles {
    * Returns the recovery steps for this node's role. They delete nothing, and remove the old node
    * last, because its tasks would otherwise start elsewhere without the volumes of this host.
    */
-  private static String remedy(Path swarm) {
+  private static String recoverySteps(Path swarm) {
     String setAside = "\"mv -T %1$s %1$s.damaged\"".formatted(swarm);
-    Optional<SwarmState> state = StateCopy.readable(swarm);
+    Optional<SwarmState> state = StateCopy.tryRead(swarm);
     String node = state.map(known -> known.nodeId().value()).orElse("NODE");
-    if (!state.map(SwarmState::isManager).orElse(Files.exists(JournalPlace.folder(swarm)))) {
+    if (!state.map(SwarmState::isManager).orElse(Files.exists(JournalLocation.journalDir(swarm)))) {
       return "This node is a worker: run %s here, start the daemon, and join with the command that \"docker swarm join-token worker\" prints on a manager."
           .formatted(setAside);
     }
@@ -52,7 +52,7 @@ public final class DamagedFiles {
             .formatted(
                 setAside,
                 swarm.getParent(),
-                state.map(DamagedFiles::addresses).orElse("--advertise-addr ADDRESS"));
+                state.map(DamagedFiles::addressOptions).orElse("--advertise-addr ADDRESS"));
     String replace =
         "Then run %s here, start the daemon, and join with the command that \"docker swarm join-token manager\" prints there. Only after that run \"docker node rm --force %s\" there, so that tasks stay with this host's volumes."
             .formatted(setAside, node);
@@ -60,7 +60,7 @@ public final class DamagedFiles {
         "if the other managers have a leader, run on one of them \"docker node demote %s\". %s"
             .formatted(node, replace);
     boolean isMember = state.map(SwarmState::member).orElse(true);
-    return switch (isMember ? managers(swarm) : 0) {
+    return switch (isMember ? managerCount(swarm) : 0) {
       case 0 -> "This node is a manager: " + demote + " Only if it is the last manager, " + restore;
       case 1 -> "This node is the only manager: " + restore;
       case 2 ->
@@ -71,16 +71,16 @@ public final class DamagedFiles {
   }
 
   /** Returns the options that keep the manager's old address, where the workers look for it. */
-  private static String addresses(SwarmState state) {
+  private static String addressOptions(SwarmState state) {
     return state.listenPort() == AdvertiseAddress.DEFAULT_PORT
         ? "--advertise-addr " + state.advertised()
         : "--advertise-addr " + state.advertised() + " --listen-addr " + state.listenAddress();
   }
 
   /** The last known size of the Raft group; 0 if that cannot be read either. */
-  private static int managers(Path swarm) {
+  private static int managerCount(Path swarm) {
     try {
-      return RaftJournal.members(JournalPlace.folder(swarm));
+      return RaftJournal.memberCount(JournalLocation.journalDir(swarm));
     } catch (IOException unknown) {
       return 0;
     }

@@ -62,7 +62,7 @@ public final class DataDirectory implements AutoCloseable {
         throw new StartupException(
             "data directory " + root + " is in use by another daemon (pid " + holder + ")");
       }
-      notePid(file);
+      writePid(file);
       DataDirectory data = new DataDirectory(root, file);
       StateCopy.repair(data.swarm());
       return data;
@@ -99,7 +99,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Overwrites the old pid in place, which works on a full disk. The lock holds without it. */
-  private static void notePid(FileChannel file) {
+  private static void writePid(FileChannel file) {
     byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
     try {
       file.write(ByteBuffer.wrap(pid), 0);
@@ -122,8 +122,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Moves the data of a swarm that this node has left to {@code left/}. */
-  public void keepLeftSwarm(String name, Instant now) throws IOException {
-    Directories.delete(JournalPlace.folder(swarm()).resolve(SwarmJournal.RESERVE));
+  public void archiveLeftSwarm(String name, Instant now) throws IOException {
+    Directories.delete(JournalLocation.journalDir(swarm()).resolve(SwarmJournal.RESERVE_DIRECTORY));
     Path left = Files.createDirectories(root.resolve("left"));
     Path target = left.resolve(name + "-" + now.toEpochMilli());
     Directories.move(swarm(), target);
@@ -135,7 +135,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws StartupException if the swarm was complete, and only its state is gone
    */
   public void dropUnfinishedSwarm() throws IOException {
-    if (hasRun(swarm()) && !SwarmState.isIn(swarm())) {
+    if (hasRun(swarm()) && !SwarmState.existsIn(swarm())) {
       throw DamagedFiles.error(swarm(), swarm().resolve(SwarmState.FILE), "it is missing");
     }
     Directories.delete(swarm());

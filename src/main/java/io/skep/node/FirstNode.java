@@ -51,16 +51,16 @@ public final class FirstNode {
       RootCa ca,
       Meta meta,
       SecureRandom random) {
-    CertificateRequest own = CertificateRequest.create(random);
+    CertificateRequest request = CertificateRequest.create(random);
     String chain =
         CertificateAuthority.of(ca.certificate(), ca.key())
             .sign(
-                own.request(),
+                request.request(),
                 new Identity(state.clusterId(), state.nodeId(), NodeRole.MANAGER),
-                spec.certificateLife(),
+                spec.certificateValidity(),
                 meta.time());
     var _ =
         Credentials.create(
-            nodeKeys.keyStore(), new NodeCertificate(own.key(), chain, ca.certificate()));
+            nodeKeys.keyStore(), new NodeCertificate(request.key(), chain, ca.certificate()));
   }
 }

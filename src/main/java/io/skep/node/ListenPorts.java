@@ -28,23 +28,26 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
   public static ListenPorts choose(AdvertiseAddress.HostPort listen, String advertised)
       throws IOException {
     String host = bindHost(listen.host(), advertised);
-    NodePorts wanted = new NodePorts(listen.port());
-    PrimitiveIterator.OfInt others = wanted.others().iterator();
+    NodePorts preferred = new NodePorts(listen.port());
+    PrimitiveIterator.OfInt sparePorts = preferred.fallbacks().iterator();
     return new ListenPorts(
-        host, free(host, wanted.raft(), others), free(host, wanted.gossip(), others));
+        host,
+        firstFreePort(host, preferred.raft(), sparePorts),
+        firstFreePort(host, preferred.gossip(), sparePorts));
   }
 
   /** Returns the state of a new manager with a Raft port that is currently free. */
   public static SwarmState withFreeRaftPort(SwarmState state) throws IOException {
-    IntStream others =
-        new NodePorts(state.listenPort()).others().filter(port -> port != state.gossipPort());
-    return state.withRaftPort(free(state.bindHost(), state.raftPort(), others.iterator()));
+    IntStream sparePorts =
+        new NodePorts(state.listenPort()).fallbacks().filter(port -> port != state.gossipPort());
+    return state.withRaftPort(
+        firstFreePort(state.bindHost(), state.raftPort(), sparePorts.iterator()));
   }
 
   /** Fails if another program has the control port, on which only managers listen. */
   public static void requireControlPort(SwarmState state) throws IOException {
     try {
-      free(state.bindHost(), state.listenPort(), IntStream.empty().iterator());
+      firstFreePort(state.bindHost(), state.listenPort(), IntStream.empty().iterator());
     } catch (IOException e) {
       throw new IOException(
           "This node stays a worker, as another program has its port %d. \"ss -ltnp\" shows it; end it, or demote the node."
@@ -64,17 +67,17 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
     }
   }
 
-  private static int free(String host, int wanted, PrimitiveIterator.OfInt others)
+  private static int firstFreePort(String host, int preferred, PrimitiveIterator.OfInt sparePorts)
       throws IOException {
-    for (int port = wanted; ; port = others.nextInt()) {
+    for (int port = preferred; ; port = sparePorts.nextInt()) {
       try (ServerSocket probe = new ServerSocket()) {
         probe.bind(new InetSocketAddress(host, port));
-        if (port != wanted) {
-          LOG.warn("port {} of {} is taken; using {} instead", wanted, host, port);
+        if (port != preferred) {
+          LOG.warn("port {} of {} is taken; using {} instead", preferred, host, port);
         }
         return port;
       } catch (IOException taken) {
-        if (!others.hasNext()) {
+        if (!sparePorts.hasNext()) {
           throw new IOException("cannot listen on " + host + ": " + taken.getMessage(), taken);
         }
       }

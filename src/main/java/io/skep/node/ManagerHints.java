@@ -21,12 +21,12 @@ public final class ManagerHints {
   private volatile List<String> discovered = List.of();
 
   /** Replaces the addresses that the operator has given. */
-  public void give(List<String> addresses) {
+  public void setGiven(List<String> addresses) {
     given = List.copyOf(addresses);
   }
 
   /** Replaces the addresses from the discovery sources. */
-  public void discover(List<String> addresses) {
+  public void setDiscovered(List<String> addresses) {
     discovered = List.copyOf(addresses);
   }
 

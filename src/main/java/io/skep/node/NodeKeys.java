@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * themselves, and each secret and config has a payload key of its own.
  */
 public final class NodeKeys {
-  private static final int BYTES = 32;
+  private static final int KEY_BYTES = 32;
 
   private final Path folder;
   private final KeyStoreFile keyStore;
@@ -40,37 +40,37 @@ public final class NodeKeys {
     this.keyStore = keyStore;
   }
 
-  static Path folder(Path swarm) {
-    return swarm.resolve("keys");
+  static Path keysDir(Path swarmDir) {
+    return swarmDir.resolve("keys");
   }
 
-  public static boolean isLocked(Path swarm) {
+  public static boolean isLocked(Path swarmDir) {
     try {
-      return KeyStoreFile.isLocked(folder(swarm));
+      return KeyStoreFile.isLocked(keysDir(swarmDir));
     } catch (UncheckedIOException e) {
-      throw DamagedFiles.error(swarm, storeFile(swarm), e);
+      throw DamagedFiles.error(swarmDir, storeFile(swarmDir), e);
     }
   }
 
-  private static Path storeFile(Path swarm) {
-    return folder(swarm).resolve(KeyStoreFile.FILE);
+  private static Path storeFile(Path swarmDir) {
+    return keysDir(swarmDir).resolve(KeyStoreFile.FILE_NAME);
   }
 
-  private Path swarm() {
+  private Path swarmDir() {
     return Objects.requireNonNull(folder.getParent());
   }
 
   /** Opens the key store of this swarm. */
-  public static NodeKeys open(Path swarm) {
-    if (!KeyStoreFile.exists(folder(swarm))) {
-      throw DamagedFiles.error(swarm, storeFile(swarm), "it is missing");
+  public static NodeKeys open(Path swarmDir) {
+    if (!KeyStoreFile.exists(keysDir(swarmDir))) {
+      throw DamagedFiles.error(swarmDir, storeFile(swarmDir), "it is missing");
     }
-    return new NodeKeys(folder(swarm), KeyStoreFile.open(folder(swarm)));
+    return new NodeKeys(keysDir(swarmDir), KeyStoreFile.open(keysDir(swarmDir)));
   }
 
   /** Opens an empty key store for a node that creates or joins a swarm. */
-  public static NodeKeys empty(Path swarm) {
-    return new NodeKeys(folder(swarm), KeyStoreFile.open(folder(swarm)));
+  public static NodeKeys empty(Path swarmDir) {
+    return new NodeKeys(keysDir(swarmDir), KeyStoreFile.open(keysDir(swarmDir)));
   }
 
   /**
@@ -78,22 +78,22 @@ public final class NodeKeys {
    *
    * @throws PkiException with Docker's message if the unlock key is wrong
    */
-  public static NodeKeys unlock(Path swarm, UnlockKey key) {
-    return new NodeKeys(folder(swarm), KeyStoreFile.unlock(folder(swarm), key));
+  public static NodeKeys unlock(Path swarmDir, UnlockKey key) {
+    return new NodeKeys(keysDir(swarmDir), KeyStoreFile.unlock(keysDir(swarmDir), key));
   }
 
   /** Creates the shared keys of a new swarm. */
-  public void found(SecureRandom random) {
-    keyStore.write(KeyStoreFile.VAULT, fresh(random));
-    keyStore.write(KeyStoreFile.JOURNAL, fresh(random));
+  public void createShared(SecureRandom random) {
+    keyStore.write(KeyStoreFile.VAULT, randomKey(random));
+    keyStore.write(KeyStoreFile.JOURNAL, randomKey(random));
   }
 
   /**
    * Creates the keys of a swarm that is restored from this one, in a new directory. The vault and
    * payload keys are copied, so that old secrets stay readable; the journal key is new.
    */
-  public NodeKeys forRestored(Path swarm, SecureRandom random) throws IOException {
-    NodeKeys next = empty(swarm);
+  public NodeKeys forRestored(Path swarmDir, SecureRandom random) throws IOException {
+    NodeKeys next = empty(swarmDir);
     next.keyStore.write(KeyStoreFile.VAULT, read(KeyStoreFile.VAULT));
     next.replaceJournalKey(random);
     if (Files.exists(payloadFile())) {
@@ -103,17 +103,17 @@ public final class NodeKeys {
   }
 
   public void replaceJournalKey(SecureRandom random) {
-    keyStore.write(KeyStoreFile.JOURNAL, fresh(random));
+    keyStore.write(KeyStoreFile.JOURNAL, randomKey(random));
   }
 
-  private static byte[] fresh(SecureRandom random) {
-    byte[] key = new byte[BYTES];
+  private static byte[] randomKey(SecureRandom random) {
+    byte[] key = new byte[KEY_BYTES];
     random.nextBytes(key);
     return key;
   }
 
   /** Stores the shared keys received from another manager. */
-  public void share(Shared shared) throws IOException {
+  public void installShared(Shared shared) throws IOException {
     keyStore.write(KeyStoreFile.VAULT, shared.vault());
     keyStore.write(KeyStoreFile.JOURNAL, shared.journal());
     PayloadKeys.install(payloadFile(), vault(), shared.payloads());
@@ -121,17 +121,20 @@ public final class NodeKeys {
   }
 
   /** Returns the keys to send to a new manager, along with the location of the swarm's journal. */
-  public Shared shared(String journal) {
+  public Shared shared(String journalLocation) {
     try {
       return new Shared(
-          read(KeyStoreFile.VAULT), read(KeyStoreFile.JOURNAL), payloads().exported(), journal);
+          read(KeyStoreFile.VAULT),
+          read(KeyStoreFile.JOURNAL),
+          payloads().export(),
+          journalLocation);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Deletes the shared keys when this node becomes a worker. */
-  public void forgetShared() throws IOException {
+  public void deleteShared() throws IOException {
     keyStore.remove(KeyStoreFile.VAULT);
     keyStore.remove(KeyStoreFile.JOURNAL);
     Files.deleteIfExists(payloadFile());
@@ -143,7 +146,7 @@ public final class NodeKeys {
   }
 
   /** Returns the cipher for secrets and configs, which uses the vault key and the payload keys. */
-  public SwarmSecretBox box() throws IOException {
+  public SwarmSecretBox secretBox() throws IOException {
     return new SwarmSecretBox(vault(), payloads());
   }
 
@@ -160,13 +163,13 @@ public final class NodeKeys {
   /** Refuses to re-create a lost file, because new keys cannot decrypt secrets and configs. */
   private PayloadKeys openPayloads() throws IOException {
     SecretCipher vault = vault();
-    if (Files.notExists(payloadFile()) && DataDirectory.hasRun(swarm())) {
-      throw DamagedFiles.error(swarm(), payloadFile(), "it is missing");
+    if (Files.notExists(payloadFile()) && DataDirectory.hasRun(swarmDir())) {
+      throw DamagedFiles.error(swarmDir(), payloadFile(), "it is missing");
     }
     try {
       return PayloadKeys.open(payloadFile(), vault);
     } catch (CharacterCodingException | RuntimeException e) {
-      throw DamagedFiles.error(swarm(), payloadFile(), e);
+      throw DamagedFiles.error(swarmDir(), payloadFile(), e);
     }
   }
 
@@ -183,9 +186,9 @@ public final class NodeKeys {
    * Returns this manager's key for signing log checkpoints; creates one with this name if needed.
    */
   public synchronized SignerKey signer(String name) {
-    byte[] known = keyStore.read(KeyStoreFile.SIGNER).orElse(null);
-    if (known != null) {
-      return SignerKey.parse(new String(known, StandardCharsets.US_ASCII));
+    byte[] stored = keyStore.read(KeyStoreFile.SIGNER).orElse(null);
+    if (stored != null) {
+      return SignerKey.parse(new String(stored, StandardCharsets.US_ASCII));
     }
     SignerKey created = SignerKey.create(name);
     keyStore.write(KeyStoreFile.SIGNER, created.toText().getBytes(StandardCharsets.US_ASCII));
@@ -202,9 +205,9 @@ public final class NodeKeys {
     try {
       own = Credentials.load(keyStore);
     } catch (PkiException | UncheckedIOException e) {
-      throw DamagedFiles.error(swarm(), storeFile(swarm()), e);
+      throw DamagedFiles.error(swarmDir(), storeFile(swarmDir()), e);
     }
-    CertificateFiles.keep(folder.resolveSibling("certificates"), own);
+    CertificateFiles.keepUpdated(folder.resolveSibling("certificates"), own);
     return own;
   }
 
@@ -226,7 +229,8 @@ public final class NodeKeys {
     return keyStore
         .read(entry)
         .orElseThrow(
-            () -> DamagedFiles.error(swarm(), storeFile(swarm()), "it lacks the key " + entry));
+            () ->
+                DamagedFiles.error(swarmDir(), storeFile(swarmDir()), "it lacks the key " + entry));
   }
 
   /**
@@ -235,13 +239,13 @@ public final class NodeKeys {
    * @param vault the vault key, 32 bytes
    * @param journal the journal key, 32 bytes
    * @param payloads the keys of all existing secrets and configs, see {@link
-   *     io.skep.ca.PayloadKeys#exported}
+   *     io.skep.ca.PayloadKeys#export}
    * @param at the location of the swarm's journal, which a new manager must also use
    */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   public record Shared(byte[] vault, byte[] journal, String payloads, String at) {
     /** The maximum size in a response or a backup; each removed secret adds about 2.7 KB. */
-    public static final int MOST_BYTES = 1 << 30;
+    public static final int MAX_BYTES = 1 << 30;
 
     @Override
     public String toString() {

@@ -33,10 +33,10 @@ public final class OwnAddress {
   private static final String FILE = "addresses.json";
 
   /** The file in which earlier releases stored the advertised address that the host last had. */
-  private static final String SEEN = "address.seen";
+  private static final String LEGACY_SEEN_FILE = "address.seen";
 
   /** A marker file that exists until the managers know about a new address. */
-  private static final String MOVED = "address.moved";
+  private static final String MOVED_MARKER_FILE = "address.moved";
 
   private final Path folder;
   private volatile Stored stored;
@@ -49,7 +49,7 @@ public final class OwnAddress {
     }
 
     /** An address of unknown origin counts as fixed, because the operator may have given it. */
-    AddressSource of(AddressUse use) {
+    AddressSource sourceOf(AddressUse use) {
       return sources.getOrDefault(use, AddressSource.FIXED);
     }
   }
@@ -68,8 +68,8 @@ public final class OwnAddress {
           return found;
         }
       }
-      if (Files.exists(swarm.resolve(SEEN))) {
-        String seen = Files.readString(swarm.resolve(SEEN));
+      if (Files.exists(swarm.resolve(LEGACY_SEEN_FILE))) {
+        String seen = Files.readString(swarm.resolve(LEGACY_SEEN_FILE));
         AddressSource fixed = new AddressSource(AddressSource.Kind.FIXED, "", seen, List.of());
         return new Stored(Map.of(AddressUse.ADVERTISED, fixed), List.of());
       }
@@ -92,33 +92,34 @@ public final class OwnAddress {
   }
 
   /** Whether this host has the address; always true for loopback addresses. */
-  public static boolean isHere(String address) {
+  public static boolean isLocal(String address) {
     try {
-      InetAddress own = InetAddress.getByName(address);
-      return own.isAnyLocalAddress()
-          || own.isLoopbackAddress()
-          || NetworkInterface.getByInetAddress(own) != null;
+      InetAddress parsed = InetAddress.getByName(address);
+      return parsed.isAnyLocalAddress()
+          || parsed.isLoopbackAddress()
+          || NetworkInterface.getByInetAddress(parsed) != null;
     } catch (SocketException | UnknownHostException unknown) {
       return false;
     }
   }
 
   /** Stores how these addresses were chosen. */
-  public synchronized void choose(Map<AddressUse, AddressSource> sources) throws IOException {
+  public synchronized void recordSources(Map<AddressUse, AddressSource> sources)
+      throws IOException {
     store(sources, stored.managers());
   }
 
   /** Records which of the node's addresses the host currently has, and on which interfaces. */
-  public synchronized void note(SwarmState state) {
+  public synchronized void recordLocalAddresses(SwarmState state) {
     try {
       InterfaceAddresses host = InterfaceAddresses.read();
       Map<AddressUse, AddressSource> seen = new EnumMap<>(AddressUse.class);
       for (AddressUse use : AddressUse.values()) {
-        use.in(state)
-            .filter(OwnAddress::isHere)
-            .ifPresent(address -> seen.put(use, stored.of(use).seenOn(host, address)));
+        use.addressIn(state)
+            .filter(OwnAddress::isLocal)
+            .ifPresent(address -> seen.put(use, stored.sourceOf(use).seenOn(host, address)));
       }
-      choose(seen);
+      recordSources(seen);
     } catch (IOException e) {
       LOG.warn("could not record this node's addresses: {}", e.getMessage());
     }
@@ -127,23 +128,23 @@ public final class OwnAddress {
   /** Returns the uses whose address this host should have but does not. */
   public List<AddressUse> missing(SwarmState state) {
     return Stream.of(AddressUse.values())
-        .filter(use -> use.in(state).filter(it -> isMissing(use, it)).isPresent())
+        .filter(use -> use.addressIn(state).filter(it -> isMissing(use, it)).isPresent())
         .toList();
   }
 
   /** A listen address must always be local; the others may belong to a NAT router. */
   private boolean isMissing(AddressUse use, String address) {
-    return (use == AddressUse.LISTEN || stored.of(use).expects(address)) && !isHere(address);
+    return (use == AddressUse.LISTEN || stored.sourceOf(use).expects(address)) && !isLocal(address);
   }
 
   /** An error message with a remedy; empty if no address is missing. Reads no file. */
-  public Optional<String> trouble(SwarmState state) {
+  public Optional<String> problem(SwarmState state) {
     return missing(state).stream().findFirst().map(use -> message(use, state));
   }
 
   private String message(AddressUse use, SwarmState state) {
-    String address = use.in(state).orElseThrow();
-    String what =
+    String address = use.addressIn(state).orElseThrow();
+    String problem =
         switch (use) {
           case ADVERTISED ->
               "advertised address %s is not on this host, so no other node reaches it";
@@ -156,32 +157,34 @@ public final class OwnAddress {
           case ADVERTISED, LISTEN -> "skep move ADDRESS";
           case DATA_PATH -> "skep move --data-path-addr ADDRESS";
         };
-    AddressSource source = stored.of(use);
-    String waits =
+    AddressSource source = stored.sourceOf(use);
+    String waitingNote =
         source.kind() == AddressSource.Kind.FIXED || source.device().isEmpty()
             ? ""
             : "the node waits for an address on " + source.device() + ". To choose one, ";
-    return what.formatted(address)
+    return problem.formatted(address)
         + ": %srun \"%s\" on that host, with the address that it has now, or the name of an"
-            .formatted(waits, command)
+            .formatted(waitingNote, command)
         + " interface to follow";
   }
 
   /**
    * Returns the state with each missing address replaced, if a replacement is available.
    *
-   * @param missing how long the addresses have been missing
+   * @param missingFor how long the addresses have been missing
    * @param routed the local address from which the host currently reaches its swarm
    */
-  public SwarmState followed(
-      SwarmState state, Duration missing, Supplier<Optional<InetAddress>> routed)
+  public SwarmState withReplacements(
+      SwarmState state, Duration missingFor, Supplier<Optional<InetAddress>> routed)
       throws IOException {
     InterfaceAddresses host = InterfaceAddresses.read();
     SwarmState next = state;
     for (AddressUse use : missing(state)) {
       Optional<String> found =
-          stored.of(use).replacement(use.in(state).orElseThrow(), missing, host, routed);
-      next = found.isPresent() ? use.set(next, found.get()) : next;
+          stored
+              .sourceOf(use)
+              .replacement(use.addressIn(state).orElseThrow(), missingFor, host, routed);
+      next = found.isPresent() ? use.withAddress(next, found.get()) : next;
     }
     return next;
   }
@@ -191,22 +194,22 @@ public final class OwnAddress {
     return stored.managers();
   }
 
-  public void giveManagers(List<String> managers) throws IOException {
+  public void setGivenManagers(List<String> managers) throws IOException {
     store(Map.of(), managers);
   }
 
   /** Records that the managers must be informed about a new address, even after a restart. */
-  public void moved() throws IOException {
-    AtomicFile.replace(folder.resolve(MOVED), new byte[0], AtomicFile.PUBLIC);
+  public void markMoved() throws IOException {
+    AtomicFile.replace(folder.resolve(MOVED_MARKER_FILE), new byte[0], AtomicFile.PUBLIC);
   }
 
-  public boolean isToBeTold() {
-    return Files.exists(folder.resolve(MOVED));
+  public boolean hasUnreportedMove() {
+    return Files.exists(folder.resolve(MOVED_MARKER_FILE));
   }
 
-  public void told() {
+  public void markMoveReported() {
     try {
-      Files.deleteIfExists(folder.resolve(MOVED));
+      Files.deleteIfExists(folder.resolve(MOVED_MARKER_FILE));
     } catch (IOException e) {
       LOG.warn("this node's address will be reported to the managers again", e);
     }

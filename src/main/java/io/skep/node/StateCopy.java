@@ -14,23 +14,24 @@ import org.slf4j.LoggerFactory;
  */
 final class StateCopy {
   private static final Logger LOG = LoggerFactory.getLogger(StateCopy.class);
-  private static final String COPY = SwarmState.FILE + ".kept";
+  private static final String COPY_FILE = SwarmState.FILE + ".kept";
 
   private StateCopy() {}
 
   /** Restores the file from its copy, or updates the copy. No daemon may use the directory. */
   static void repair(Path swarm) {
-    if (Files.exists(swarm.resolve(SwarmState.LEFT))) {
+    if (Files.exists(swarm.resolve(SwarmState.LEFT_FILE))) {
       return;
     }
     Path file = swarm.resolve(SwarmState.FILE);
-    Optional<SwarmState> state = parsed(file);
-    Optional<SwarmState> copy = parsed(swarm.resolve(COPY));
+    Optional<SwarmState> state = tryParse(file);
+    Optional<SwarmState> copy = tryParse(swarm.resolve(COPY_FILE));
     if (state.isPresent() && !state.equals(copy)) {
-      keep(swarm);
-    } else if (state.isEmpty() && copy.filter(kept -> fits(kept, swarm)).isPresent()) {
+      update(swarm);
+    } else if (state.isEmpty()
+        && copy.filter(candidate -> isUsable(candidate, swarm)).isPresent()) {
       try {
-        AtomicFile.replace(file, Files.readAllBytes(swarm.resolve(COPY)), AtomicFile.PRIVATE);
+        AtomicFile.replace(file, Files.readAllBytes(swarm.resolve(COPY_FILE)), AtomicFile.PRIVATE);
         LOG.warn("{} was damaged or missing; restored from its copy", file);
       } catch (IOException e) {
         LOG.warn("{} is damaged, and could not be restored: {}", file, e.toString());
@@ -42,13 +43,13 @@ final class StateCopy {
    * Rejects a copy that says "Raft member" when there is no journal, because the node would start a
    * second Raft group. Such a copy is stale: earlier releases change the role without updating it.
    */
-  private static boolean fits(SwarmState copy, Path swarm) {
-    return !copy.member() || Files.exists(JournalPlace.folder(swarm));
+  private static boolean isUsable(SwarmState copy, Path swarm) {
+    return !copy.member() || Files.exists(JournalLocation.journalDir(swarm));
   }
 
   /** Updates the copy after the file has changed. On failure, no outdated copy remains. */
-  static void keep(Path swarm) {
-    Path copy = swarm.resolve(COPY);
+  static void update(Path swarm) {
+    Path copy = swarm.resolve(COPY_FILE);
     try {
       Files.deleteIfExists(copy);
       AtomicFile.replace(
@@ -59,11 +60,11 @@ final class StateCopy {
   }
 
   /** Returns the state in {@code state.json}; empty if the file is missing or damaged. */
-  static Optional<SwarmState> readable(Path swarm) {
-    return parsed(swarm.resolve(SwarmState.FILE));
+  static Optional<SwarmState> tryRead(Path swarm) {
+    return tryParse(swarm.resolve(SwarmState.FILE));
   }
 
-  private static Optional<SwarmState> parsed(Path file) {
+  private static Optional<SwarmState> tryParse(Path file) {
     try {
       return Optional.of(SwarmState.parse(file));
     } catch (IOException damagedOrMissing) {

@@ -13,21 +13,21 @@ import java.nio.file.Path;
  */
 public final class StoredDefaults {
   private final Path file;
-  private volatile int known;
+  private volatile int format;
 
   /** Falls back to 0.4.0, because managers before 0.5.0 do not report their defaults. */
   public StoredDefaults(Path swarm) {
     this.file = swarm.resolve("defaults");
     try {
-      known = Integer.parseInt(Files.readString(file).strip());
+      format = Integer.parseInt(Files.readString(file).strip());
     } catch (IOException | NumberFormatException _) {
-      known = Release.FOURTH.format();
+      format = Release.FOURTH.format();
     }
   }
 
   /** Returns the format number of the release whose defaults apply. */
   public int get() {
-    return known;
+    return format;
   }
 
   /** Records that the leader runs release 0.3.0 or an earlier one; all have the same defaults. */
@@ -36,12 +36,12 @@ public final class StoredDefaults {
   }
 
   /** Stores the format number that a manager has reported. */
-  public void set(int defaults) {
-    if (defaults != known) {
-      known = defaults;
+  public void set(int reported) {
+    if (reported != format) {
+      format = reported;
       try {
         AtomicFile.replace(
-            file, (defaults + "\n").getBytes(StandardCharsets.US_ASCII), AtomicFile.PUBLIC);
+            file, (reported + "\n").getBytes(StandardCharsets.US_ASCII), AtomicFile.PUBLIC);
       } catch (IOException _) {
         // Ignored, because the managers report the value again after a restart.
       }

@@ -24,24 +24,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSecretBox.class);
-  private static final Duration RETRY = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   /** Each save rewrites the whole key file, so the next one waits this many times its duration. */
-  private static final int REST = 9;
+  private static final int SAVE_DELAY_FACTOR = 9;
 
   private final SecretCipher secretCipher;
   private final PayloadKeys keys;
 
   /** How many keys of removed objects may still be on disk. */
-  private final AtomicInteger left = new AtomicInteger();
+  private final AtomicInteger pendingKeys = new AtomicInteger();
 
   private final ScheduledThreadPoolExecutor shredder =
       new ScheduledThreadPoolExecutor(
           1, Thread.ofVirtual().name("shredder").factory(), new ThreadPoolExecutor.DiscardPolicy());
 
   // Only the shredder's thread uses these.
-  private int unsaved;
-  private long rested = System.nanoTime();
+  private int unsavedKeys;
+  private long nextSaveNanos = System.nanoTime();
 
   public SwarmSecretBox(SecretCipher secretCipher, PayloadKeys keys) {
     this.secretCipher = secretCipher;
@@ -55,7 +55,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   }
 
   @Override
-  public String open(Sealed sealed) {
+  public String decrypt(Sealed sealed) {
     return secretCipher.open(sealed);
   }
 
@@ -65,43 +65,45 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   }
 
   @Override
-  public Optional<byte[]> payload(String object, SealedBytes sealed) {
+  public Optional<byte[]> decryptPayload(String object, SealedBytes sealed) {
     return keys.open(object, sealed);
   }
 
   /** Destroys the keys of objects removed by these events, on a separate thread. */
-  public void follow(List<LoggedEvent> events) {
-    List<String> gone = events.stream().flatMap(DestroyedKeys::after).distinct().toList();
-    if (!gone.isEmpty()) {
-      left.addAndGet(gone.size());
-      shredder.execute(() -> forget(gone));
+  public void destroyRemovedKeys(List<LoggedEvent> events) {
+    List<String> removed = events.stream().flatMap(DestroyedKeys::ownersAfter).distinct().toList();
+    if (!removed.isEmpty()) {
+      pendingKeys.addAndGet(removed.size());
+      shredder.execute(() -> destroyAndScheduleSave(removed));
     }
   }
 
   /** Whether the keys of all objects removed so far are destroyed. */
-  public boolean isSettled() {
-    return left.get() == 0;
+  public boolean areRemovedKeysDestroyed() {
+    return pendingKeys.get() == 0;
   }
 
-  private void forget(List<String> gone) {
-    keys.forget(gone);
-    if (unsaved == 0) {
-      var _ = shredder.schedule(this::save, rested - System.nanoTime(), TimeUnit.NANOSECONDS);
+  private void destroyAndScheduleSave(List<String> removed) {
+    keys.destroyInMemory(removed);
+    if (unsavedKeys == 0) {
+      var _ =
+          shredder.schedule(this::save, nextSaveNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
-    unsaved += gone.size();
+    unsavedKeys += removed.size();
   }
 
   private void save() {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       keys.flush();
-      left.addAndGet(-unsaved);
-      unsaved = 0;
+      pendingKeys.addAndGet(-unsavedKeys);
+      unsavedKeys = 0;
       long now = System.nanoTime();
-      rested = now + Math.min(REST * (now - begun), TimeUnit.MINUTES.toNanos(1));
+      nextSaveNanos =
+          now + Math.min(SAVE_DELAY_FACTOR * (now - startNanos), TimeUnit.MINUTES.toNanos(1));
     } catch (IOException e) {
       LOG.error("keys of removed objects are still on disk; retrying: {}", e.toString());
-      var _ = shredder.schedule(this::save, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = shredder.schedule(this::save, RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -111,7 +113,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
     shredder.execute(this::save);
     shredder.shutdown();
     try {
-      if (!shredder.awaitTermination(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!shredder.awaitTermination(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)) {
         shredder.shutdownNow();
       }
     } catch (InterruptedException e) {

@@ -54,7 +54,7 @@ public record SwarmState(
 
   static final String FILE = "state.json";
   private static final String LOOPBACK = "127.0.0.1";
-  static final String LEFT = "left.json";
+  static final String LEFT_FILE = "left.json";
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   /**
@@ -62,14 +62,14 @@ public record SwarmState(
    * daemon can start and report the problem.
    */
   public String bindHost() {
-    return OwnAddress.isHere(listenHost())
+    return OwnAddress.isLocal(listenHost())
         ? ListenPorts.bindHost(listenHost(), advertiseAddress)
         : LOOPBACK;
   }
 
   /** The address at which this node reaches its own control port; empty on a worker. */
-  public Optional<String> ownControl() {
-    String host = AdvertiseAddress.isAny(bindHost()) ? LOOPBACK : bindHost();
+  public Optional<String> localControlAddress() {
+    String host = AdvertiseAddress.isWildcard(bindHost()) ? LOOPBACK : bindHost();
     return isManager()
         ? Optional.of(new AdvertiseAddress.HostPort(host, listenPort()).toString())
         : Optional.empty();
@@ -79,21 +79,22 @@ public record SwarmState(
    * Returns a copy with another advertised address; the listen and data path addresses change too
    * if they were equal to the old one. This host need not have the address; it may be behind NAT.
    */
-  SwarmState at(String address) {
-    boolean listenStays = OwnAddress.isHere(listenHost()) && !listenHost().equals(advertiseAddress);
-    String listen = OwnAddress.isHere(address) ? address : "0.0.0.0";
-    return with(
+  SwarmState withAdvertiseAddress(String address) {
+    boolean keepListenHost =
+        OwnAddress.isLocal(listenHost()) && !listenHost().equals(advertiseAddress);
+    String listen = OwnAddress.isLocal(address) ? address : "0.0.0.0";
+    return withAddresses(
         address,
-        listenStays ? listenHost() : listen,
+        keepListenHost ? listenHost() : listen,
         advertiseAddress.equals(dataPathAddress) ? address : dataPathAddress);
   }
 
   /** Returns a copy with the advertised, listen and data path addresses of another state. */
   public SwarmState withAddressesOf(SwarmState other) {
-    return with(other.advertiseAddress, other.listenHost(), other.dataPathAddress);
+    return withAddresses(other.advertiseAddress, other.listenHost(), other.dataPathAddress);
   }
 
-  SwarmState with(String advertised, String listenHost, @Nullable String dataPath) {
+  SwarmState withAddresses(String advertised, String listenHost, @Nullable String dataPath) {
     return new SwarmState(
         clusterId,
         nodeId,
@@ -122,7 +123,7 @@ public record SwarmState(
     return role == NodeRole.MANAGER;
   }
 
-  public SwarmState as(NodeRole newRole, boolean isMember) {
+  public SwarmState withRole(NodeRole newRole, boolean isMember) {
     return new SwarmState(
         clusterId,
         nodeId,
@@ -141,8 +142,8 @@ public record SwarmState(
    * Returns a copy with these manager addresses. If no other node is among them, the known ones are
    * kept, because without any address the node could never reach its swarm again.
    */
-  public SwarmState knowing(List<String> said) {
-    List<String> others = said.stream().filter(each -> !each.equals(advertised())).toList();
+  public SwarmState withKnownManagers(List<String> reported) {
+    List<String> others = reported.stream().filter(each -> !each.equals(advertised())).toList();
     return others.isEmpty() ? this : withManagers(others);
   }
 
@@ -202,13 +203,13 @@ public record SwarmState(
   }
 
   /** Whether this directory has the state of a swarm that was created or joined. */
-  public static boolean isIn(Path swarm) {
+  public static boolean existsIn(Path swarm) {
     return Files.exists(swarm.resolve(FILE));
   }
 
   /** Reads the state of a swarm that this node has started to leave. */
   public static Optional<SwarmState> readLeft(Path swarm) {
-    return read(swarm, LEFT);
+    return read(swarm, LEFT_FILE);
   }
 
   private static Optional<SwarmState> read(Path swarm, String name) {
@@ -233,12 +234,12 @@ public record SwarmState(
 
   /** Records that this node is leaving the swarm. After a crash the daemon continues to leave. */
   public void markLeft(Path swarm) throws IOException {
-    Directories.move(swarm.resolve(FILE), swarm.resolve(LEFT));
+    Directories.move(swarm.resolve(FILE), swarm.resolve(LEFT_FILE));
   }
 
   /** Writes the state; it is on disk when the method returns. */
   public void write(Path swarm) throws IOException {
     AtomicFile.replace(swarm.resolve(FILE), MAPPER.writeValueAsBytes(this), AtomicFile.PUBLIC);
-    StateCopy.keep(swarm);
+    StateCopy.update(swarm);
   }
 }

@@ -12,28 +12,29 @@ public final class SwarmStateFile {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmStateFile.class);
 
   private final Path folder;
-  private volatile SwarmState now;
-  private volatile List<String> said = List.of();
+  private volatile SwarmState current;
+  private volatile List<String> latestManagers = List.of();
   private boolean closed;
 
   public SwarmStateFile(SwarmState state, Path folder) {
-    this.now = state;
+    this.current = state;
     this.folder = folder;
   }
 
-  public SwarmState now() {
-    return now;
+  public SwarmState current() {
+    return current;
   }
 
   /** Stores the managers' addresses, on a separate thread because the write may block. */
-  public void keepManagers(List<String> managers) {
-    said = managers; // each thread writes the latest value, so their order does not matter
-    Thread.ofVirtual().start(() -> update(state -> state.knowing(said)));
+  public void storeManagers(List<String> managers) {
+    latestManagers =
+        managers; // each thread writes the latest value, so their order does not matter
+    Thread.ofVirtual().start(() -> update(state -> state.withKnownManagers(latestManagers)));
   }
 
   /** Writes the state for the first time, which makes the node a member of the swarm. */
   public synchronized void write() throws IOException {
-    now.write(folder);
+    current.write(folder);
   }
 
   /**
@@ -41,14 +42,14 @@ public final class SwarmStateFile {
    * swarm must not be found after a crash.
    */
   public synchronized void change(UnaryOperator<SwarmState> change) throws IOException {
-    SwarmState next = change.apply(now);
-    if (closed || next.equals(now)) {
+    SwarmState next = change.apply(current);
+    if (closed || next.equals(current)) {
       return;
     }
-    if (SwarmState.isIn(folder)) {
+    if (SwarmState.existsIn(folder)) {
       next.write(folder);
     }
-    now = next;
+    current = next;
   }
 
   /** Like {@link #change}, but only logs a failure. */

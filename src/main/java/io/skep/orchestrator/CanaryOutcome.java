@@ -16,32 +16,35 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether a service's canary tasks have failed, and how promoted ones count afterwards. */
 final class CanaryOutcome {
   /** How long a canary may take to become healthy if its service sets no update deadline. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_HEALTHY_TIMEOUT = Duration.ofMinutes(10);
 
   private CanaryOutcome() {}
 
   /** Why the canaries are rolled back, and the index of the event that caused it. */
   record Failure(String reason, long cause) {
     String message() {
-      return UpdateStatus.CANARIES_TAKEN_BACK + reason;
+      return UpdateStatus.CANARIES_ROLLED_BACK + reason;
     }
   }
 
   /** Returns the canaries' failure. If there is none, schedules a new plan at their deadlines. */
-  static Optional<Failure> failure(ServiceContext service, CanaryProgress progress) {
+  static Optional<Failure> findFailure(ServiceContext service, CanaryProgress progress) {
     ServiceSpec spec = service.service().spec();
-    Duration patience = UpdateDeadline.of(spec).orElse(PATIENCE);
+    Duration healthyTimeout = UpdateDeadline.of(spec).orElse(DEFAULT_HEALTHY_TIMEOUT);
     for (CanaryProgress.Canary canary : progress.tasks()) {
       Task task = canary.task();
       if (hasFailed(task)) {
-        return of(canary, task.outcome().isError() ? "failed" : "exited with code 0");
+        return failureOf(canary, task.outcome().isError() ? "failed" : "exited with code 0");
       }
-      if (task.runningAt() == null && service.hasCome(task.createdAt().plus(patience))) {
-        String limit = UpdateDeadline.text(spec).orElse(PATIENCE.toMinutes() + "m");
-        return of(canary, "was not healthy within " + limit + " (" + UpdateDeadline.LABEL + ")");
+      if (task.runningAt() == null
+          && service.isDueElseWake(task.createdAt().plus(healthyTimeout))) {
+        String timeoutText =
+            UpdateDeadline.labelValue(spec).orElse(DEFAULT_HEALTHY_TIMEOUT.toMinutes() + "m");
+        return failureOf(
+            canary, "was not healthy within " + timeoutText + " (" + UpdateDeadline.LABEL + ")");
       }
     }
-    String tasks =
+    String messagePrefix =
         progress.tasks().stream()
             .findFirst()
             .map(first -> "task " + first.id() + " was ")
@@ -49,20 +52,25 @@ final class CanaryOutcome {
     return progress
         .deadline()
         .filter(end -> progress.promotesAt().orElse(Instant.MAX).isAfter(end))
-        .filter(service::hasCome)
-        .flatMap(_ -> spec.label(CanaryPolicy.DEADLINE))
+        .filter(service::isDueElseWake)
+        .flatMap(_ -> spec.label(CanaryPolicy.DEADLINE_LABEL))
         .map(
-            limit ->
+            timeoutText ->
                 new Failure(
-                    tasks + "not promoted within " + limit + " (" + CanaryPolicy.DEADLINE + ")",
+                    messagePrefix
+                        + "not promoted within "
+                        + timeoutText
+                        + " ("
+                        + CanaryPolicy.DEADLINE_LABEL
+                        + ")",
                     service.desiredIndex()));
   }
 
-  private static Optional<Failure> of(CanaryProgress.Canary canary, String what) {
+  private static Optional<Failure> failureOf(CanaryProgress.Canary canary, String problem) {
     String error = canary.task().status().explainedError();
     return Optional.of(
         new Failure(
-            "task " + canary.id() + " " + what + (error == null ? "" : ": " + error),
+            "task " + canary.id() + " " + problem + (error == null ? "" : ": " + error),
             canary.entry().index()));
   }
 
@@ -77,24 +85,24 @@ final class CanaryOutcome {
   /** Whether the task is a promoted canary, which the update monitors like its other tasks. */
   static boolean isPromoted(Service service, SlotTask slotTask) {
     CanaryPhase phase = service.canaries();
-    Instant promoted = phase == null ? null : phase.promotedAt();
+    Instant promotedAt = phase == null ? null : phase.promotedAt();
     Task task = slotTask.task();
     return phase != null
-        && promoted != null
+        && promotedAt != null
         && task.revision() >= phase.since()
         && task.runningAt() != null
-        && !task.runningAt().isAfter(promoted)
+        && !task.runningAt().isAfter(promotedAt)
         && (slotTask.isWanted()
-            || (hasFailed(task) && task.endedAt() != null && task.endedAt().isAfter(promoted)));
+            || (hasFailed(task) && task.endedAt() != null && task.endedAt().isAfter(promotedAt)));
   }
 
   /**
    * Returns the suffix that keeps a canary failure in the message of a completed rollback, because
    * such a rollback ends too quickly for users to see the reason.
    */
-  static String epilogue(@Nullable UpdateStatus rollback) {
+  static String rollbackMessageSuffix(@Nullable UpdateStatus rollback) {
     String message = rollback == null ? null : rollback.message();
-    return message != null && message.startsWith(UpdateStatus.CANARIES_TAKEN_BACK)
+    return message != null && message.startsWith(UpdateStatus.CANARIES_ROLLED_BACK)
         ? "; " + message
         : "";
   }

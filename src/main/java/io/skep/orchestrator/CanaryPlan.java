@@ -35,185 +35,191 @@ final class CanaryPlan {
   private final SpecDrift specDrift;
 
   /** All canaries since the stable revision, including ended and superseded ones. */
-  private final List<SlotTask> apart = new ArrayList<>();
+  private final List<SlotTask> canaries = new ArrayList<>();
 
   CanaryPlan(ServiceContext service) {
     this.service = service;
     this.specDrift = new SpecDrift(service);
   }
 
-  boolean holdsUpdate() {
+  boolean awaitsPromotion() {
     return service.service().awaitsPromotion();
   }
 
   /** Returns the slots without their canaries, and stops canaries that were rolled back. */
-  List<SlotTasks> setApart(List<SlotTasks> slots) {
-    List<SlotTasks> rest = new ArrayList<>(slots.size());
+  List<SlotTasks> extractCanaries(List<SlotTasks> slots) {
+    List<SlotTasks> remaining = new ArrayList<>(slots.size());
     for (SlotTasks slot : slots) {
       List<SlotTask> others = new ArrayList<>(slot.tasks().size());
       for (SlotTask task : slot.tasks()) {
         if (service.service().isCanary(task.task().revision())) {
-          apart.add(task);
-        } else if (isTakenBack(task, others)) {
-          service.draft().desire(task, TaskState.SHUTDOWN, service.desiredIndex());
+          canaries.add(task);
+        } else if (isRolledBack(task, others)) {
+          service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredIndex());
         } else {
           others.add(task);
         }
       }
       if (!others.isEmpty()) {
-        rest.add(new SlotTasks(slot.slot(), others));
+        remaining.add(new SlotTasks(slot.slot(), others));
       }
     }
-    return rest;
+    return remaining;
   }
 
   /**
    * Whether the task is a rolled-back canary, which would be restarted if it stayed in the slot.
    * Only a canary starts immediately beside an earlier task.
    */
-  private boolean isTakenBack(SlotTask task, List<SlotTask> earlier) {
-    return !holdsUpdate()
+  private boolean isRolledBack(SlotTask task, List<SlotTask> earlier) {
+    return !awaitsPromotion()
         && task.isWanted()
         && task.task().notBefore() == null
         && task.task().serviceLabels().containsKey(CanaryPolicy.LABEL)
-        && specDrift.isOn(task)
-        && earlier.stream().anyMatch(old -> old.isWanted() && !specDrift.isOn(old));
+        && specDrift.isOutdated(task)
+        && earlier.stream().anyMatch(old -> old.isWanted() && !specDrift.isOutdated(old));
   }
 
   /** Plans the extracted canaries, given the slots that stay and those that this plan fills. */
-  void draft(List<SlotTasks> kept, Set<Long> added) {
+  void plan(List<SlotTasks> keptSlots, Set<Long> addedSlots) {
     CanaryProgress progress = CanaryProgress.of(service.view(), service.id()).orElse(null);
     if (progress == null || service.service().hasPaused()) {
-      apart.forEach(
-          task -> service.draft().desire(task, TaskState.SHUTDOWN, service.entry().index()));
+      canaries.forEach(
+          task -> service.plan().setDesired(task, TaskState.SHUTDOWN, service.entry().index()));
       return;
     }
-    Optional<CanaryOutcome.Failure> failure = CanaryOutcome.failure(service, progress);
+    Optional<CanaryOutcome.Failure> failure = CanaryOutcome.findFailure(service, progress);
     if (failure.isPresent()) {
       // The canaries stop only after the rollback, so that a new leader sees the failure too.
-      takeBack(progress, failure.get());
-    } else if (apart.stream().noneMatch(SlotTask::isWanted)
-        && !kept.isEmpty()
-        && kept.stream().noneMatch(this::isOutdated)) {
+      rollBack(progress, failure.get());
+    } else if (canaries.stream().noneMatch(SlotTask::isWanted)
+        && !keptSlots.isEmpty()
+        && keptSlots.stream().noneMatch(this::isOutdated)) {
       promote("no canaries needed, as no task has to be replaced", true, service.desiredIndex());
     } else {
-      Set<Long> taken = prune(progress, kept, added);
-      fill(progress, kept, taken);
-      if (taken.size() == progress.tasks().size()) {
-        await(progress);
+      Set<Long> canarySlots = prune(progress, keptSlots, addedSlots);
+      createMissing(progress, keptSlots, canarySlots);
+      if (canarySlots.size() == progress.tasks().size()) {
+        promoteOrWait(progress);
       }
     }
   }
 
   private boolean isOutdated(SlotTasks slot) {
-    return slot.wanted().isEmpty() || slot.wanted().stream().anyMatch(specDrift::isOn);
+    return slot.desiredTasks().isEmpty()
+        || slot.desiredTasks().stream().anyMatch(specDrift::isOutdated);
   }
 
   /** Stops the canaries that cannot stay, and returns the slot numbers of the others. */
-  private Set<Long> prune(CanaryProgress progress, List<SlotTasks> kept, Set<Long> added) {
-    Set<Long> slots = new HashSet<>(added);
-    kept.forEach(slot -> slots.add(slot.slot().number()));
-    Set<Long> taken = new HashSet<>();
-    for (SlotTask canary : apart) {
+  private Set<Long> prune(
+      CanaryProgress progress, List<SlotTasks> keptSlots, Set<Long> addedSlots) {
+    Set<Long> slots = new HashSet<>(addedSlots);
+    keptSlots.forEach(slot -> slots.add(slot.slot().number()));
+    Set<Long> canarySlots = new HashSet<>();
+    for (SlotTask canary : canaries) {
       long slot = canary.task().slot();
       if (!slots.contains(slot)) {
-        service.draft().desire(canary, TaskState.REMOVE, service.desiredIndex());
+        service.plan().setDesired(canary, TaskState.REMOVE, service.desiredIndex());
       } else if (canary.isWanted()) {
-        Optional<Long> loss = loss(canary);
+        Optional<Long> lossEvent = lossEventIndex(canary);
         boolean stays =
-            loss.isEmpty()
+            lossEvent.isEmpty()
                 && canary.task().revision() >= progress.phase().since()
-                && taken.size() < progress.wanted()
-                && taken.add(slot);
+                && canarySlots.size() < progress.desiredCount()
+                && canarySlots.add(slot);
         if (!stays) {
-          service.draft().desire(canary, TaskState.SHUTDOWN, loss.orElse(service.desiredIndex()));
+          service
+              .plan()
+              .setDesired(canary, TaskState.SHUTDOWN, lossEvent.orElse(service.desiredIndex()));
         }
       }
     }
-    return taken;
+    return canarySlots;
   }
 
   /** Returns the index of the event by which a canary was interrupted or lost its node. */
-  private Optional<Long> loss(SlotTask canary) {
+  private Optional<Long> lossEventIndex(SlotTask canary) {
     NodeId id = canary.task().nodeId();
     Node node = service.node(id);
-    if (id != null && (node == null || node.isDrained() || service.isInvalid(id))) {
-      return Optional.of(service.causeOfInvalid(id));
+    if (id != null && (node == null || node.isDrained() || service.mustVacate(id))) {
+      return Optional.of(service.vacateCause(id));
     }
     return canary.hasEnded() ? Optional.of(canary.entry().index()) : Optional.empty();
   }
 
   /** Creates the missing canaries, unless this plan is still stopping earlier ones. */
-  private void fill(CanaryProgress progress, List<SlotTasks> kept, Set<Long> taken) {
-    if (apart.stream().anyMatch(service.draft()::hasTold)) {
+  private void createMissing(
+      CanaryProgress progress, List<SlotTasks> keptSlots, Set<Long> canarySlots) {
+    if (canaries.stream().anyMatch(service.plan()::hasStateChange)) {
       return;
     }
-    kept.stream()
-        .filter(slot -> !taken.contains(slot.slot().number()))
+    keptSlots.stream()
+        .filter(slot -> !canarySlots.contains(slot.slot().number()))
         .sorted(Comparator.comparing(slot -> !isOutdated(slot)))
-        .limit(progress.wanted() - taken.size())
-        .filter(slot -> !service.draft().fills(slot.slot().number()))
+        .limit(progress.desiredCount() - canarySlots.size())
+        .filter(slot -> !service.plan().createsTaskIn(slot.slot().number()))
         .forEach(slot -> service.createCanary(slot.slot().number(), service.desiredIndex()));
   }
 
-  private void await(CanaryProgress progress) {
+  private void promoteOrWait(CanaryProgress progress) {
     long cause =
         progress.tasks().stream()
             .mapToLong(each -> each.entry().index())
             .reduce(service.desiredIndex(), Math::max);
-    if (progress.promotesAt().filter(service::hasCome).isPresent()) {
-      String after = service.service().spec().label(CanaryPolicy.PROMOTE_AFTER).orElseThrow();
+    if (progress.promotesAt().filter(service::isDueElseWake).isPresent()) {
+      String after = service.service().spec().label(CanaryPolicy.PROMOTE_AFTER_LABEL).orElseThrow();
       promote("canaries promoted, as they were healthy for " + after, false, cause);
       return;
     }
-    UpdateStatus status = progress.phase().status(awaited(progress));
+    UpdateStatus status = progress.phase().status(waitMessage(progress));
     if (!status.equals(service.service().updateStatus())) {
-      order(new SetUpdateStatus(service.service().revision(), status), cause);
+      addCommand(new SetUpdateStatus(service.service().revision(), status), cause);
     }
   }
 
-  private String awaited(CanaryProgress progress) {
+  private String waitMessage(CanaryProgress progress) {
     if (!progress.isReady()) {
-      return "waiting for canaries; " + progress.words();
+      return "waiting for canaries; " + progress.describe();
     }
     return "waiting for 'skep promote %s'%s; %s"
         .formatted(
             service.service().name(),
             progress
                 .promotesAt()
-                .map(time -> ", or for promotion at " + text(time))
-                .or(() -> progress.deadline().map(time -> " until " + text(time)))
+                .map(time -> ", or for promotion at " + formatTime(time))
+                .or(() -> progress.deadline().map(time -> " until " + formatTime(time)))
                 .orElse(""),
-            progress.words());
+            progress.describe());
   }
 
-  private static String text(Instant time) {
+  private static String formatTime(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   private void promote(String message, boolean needless, long cause) {
-    order(new PromoteCanaries(service.service().revision(), message, needless), cause);
+    addCommand(new PromoteCanaries(service.service().revision(), message, needless), cause);
   }
 
-  private void takeBack(CanaryProgress progress, CanaryOutcome.Failure failure) {
+  private void rollBack(CanaryProgress progress, CanaryOutcome.Failure failure) {
     long revision = service.service().revision();
     Instant start = progress.phase().startedAt();
-    Rejection obstacle = service.againstPrevious().orElse(null);
-    if (obstacle == null) {
+    Rejection rejection = service.rollbackRejection().orElse(null);
+    if (rejection == null) {
       var status = new UpdateStatus(UpdateState.ROLLBACK_STARTED, start, null, failure.message());
-      order(
-          new FallBackService(revision, status, RollbackLogin.stays(service.view(), service.id())),
+      addCommand(
+          new FallBackService(
+              revision, status, RollbackLogin.keepsCurrent(service.view(), service.id())),
           failure.cause());
     } else {
       String message =
-          failure.message() + "; the spec cannot be rolled back: " + obstacle.message();
-      order(
+          failure.message() + "; the spec cannot be rolled back: " + rejection.message();
+      addCommand(
           new SetUpdateStatus(revision, new UpdateStatus(UpdateState.PAUSED, start, null, message)),
           failure.cause());
     }
   }
 
-  private void order(ServiceCommand command, long cause) {
-    service.draft().add(new PlannedCommand.ToService(service.id(), command, cause));
+  private void addCommand(ServiceCommand command, long cause) {
+    service.plan().add(new PlannedCommand.ToService(service.id(), command, cause));
   }
 }

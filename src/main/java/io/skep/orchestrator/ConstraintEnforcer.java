@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * task as orphaned if its node was removed or has been down for a day.
  */
 public final class ConstraintEnforcer implements Planner<NodeId> {
-  private static final Duration GIVE_UP = Duration.ofHours(24);
+  private static final Duration ORPHAN_TIMEOUT = Duration.ofHours(24);
 
   @Override
   public String name() {
@@ -40,39 +40,40 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
 
   @Override
   public Plan plan(SwarmView view, NodeId id, Instant now) {
-    Plan.Draft draft = new Plan.Draft();
+    Plan.Builder builder = new Plan.Builder();
     Versioned<Node> node = view.nodes().get(id);
     if (node == null) {
-      long removal = view.removalOf("node", id.value()).orElse(view.index());
-      settle(view, id, draft, removal, task -> orphaned(now, task.value().status()));
+      long removalIndex = view.removalOf("node", id.value()).orElse(view.index());
+      updateStatuses(view, id, builder, removalIndex, task -> orphaned(now, task.value().status()));
     } else if (node.value().isDown()) {
-      Instant giveUp = node.value().updatedAt().plus(GIVE_UP);
-      if (now.isBefore(giveUp)) {
-        draft.wakeAt(giveUp);
+      Instant orphanAt = node.value().updatedAt().plus(ORPHAN_TIMEOUT);
+      if (now.isBefore(orphanAt)) {
+        builder.wakeAt(orphanAt);
       } else {
-        settle(view, id, draft, node.index(), task -> orphaned(now, task.value().status()));
+        updateStatuses(
+            view, id, builder, node.index(), task -> orphaned(now, task.value().status()));
       }
     } else {
       TaskWithdrawal withdrawal = new TaskWithdrawal(view, node);
-      settle(
+      updateStatuses(
           view,
           id,
-          draft,
+          builder,
           Math.max(node.createdIndex(), node.index()),
           task ->
               isEvicted(view, id, node.value(), task.value())
                   ? rejected(now, task.value().status())
-                  : withdrawal.of(task, now).orElse(task.value().status()));
+                  : withdrawal.withdrawnStatus(task, now).orElse(task.value().status()));
     }
-    return draft.done();
+    return builder.build();
   }
 
-  private static void settle(
+  private static void updateStatuses(
       SwarmView view,
       NodeId id,
-      Plan.Draft draft,
+      Plan.Builder builder,
       long cause,
-      Function<Versioned<Task>, TaskStatus> rule) {
+      Function<Versioned<Task>, TaskStatus> newStatus) {
     for (TaskId task : view.tasksOn(id)) {
       Versioned<Task> entry = view.tasks().get(task);
       if (entry == null
@@ -81,9 +82,9 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
         continue;
       }
       TaskStatus before = entry.value().status();
-      TaskStatus after = rule.apply(entry);
+      TaskStatus after = newStatus.apply(entry);
       if (!after.equals(before)) {
-        draft.tell(task, new SettleTaskStatus(after), cause);
+        builder.addTaskCommand(task, new SettleTaskStatus(after), cause);
       }
     }
   }
@@ -94,7 +95,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
         && task.isRunnable()
         && (!Eligibility.meets(id, node, task.spec().placement())
             || (!task.hasStarted()
-                && new VolumeBackups(new LocalData(view)).leftBy(task).isPresent()));
+                && new VolumeBackups(new LocalData(view)).sourceOnOtherNode(task).isPresent()));
   }
 
   private static TaskStatus rejected(Instant now, TaskStatus before) {
@@ -119,7 +120,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
   }
 
   @Override
-  public Set<NodeId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<NodeId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     return switch (event.recorded().event()) {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
@@ -131,7 +132,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
               .collect(Collectors.toSet());
       case NodeEvent changed -> Set.of(new NodeId(event.id()));
       case TaskEvent.TaskAssigned assigned ->
-          Eligibility.isOutdated(after, assigned) ? Set.of(assigned.nodeId()) : Set.of();
+          Eligibility.isAssignmentStale(after, assigned) ? Set.of(assigned.nodeId()) : Set.of();
       case TaskEvent.TaskStatusChanged changed when changed.status().awaitsDisk() ->
           after.task(new TaskId(event.id())).stream()
               .flatMap(task -> Stream.ofNullable(task.value().nodeId()))
@@ -140,7 +141,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
           changed.services().stream()
               .flatMap(service -> new LocalData(before).of(service).stream())
               .filter(record -> record.lastBackup() != null)
-              .map(record -> new LocalData(after).node(record.host()))
+              .map(record -> new LocalData(after).currentNode(record.host()))
               .filter(after.nodes()::containsKey)
               .collect(Collectors.toSet());
       default -> Set.of();
@@ -148,7 +149,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
   }
 
   @Override
-  public Set<NodeId> all(SwarmView view) {
+  public Set<NodeId> allKeys(SwarmView view) {
     Set<NodeId> all = new HashSet<>(view.nodes().keySet());
     all.addAll(view.tasksByNode().keySet());
     return all;

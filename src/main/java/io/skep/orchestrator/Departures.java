@@ -32,9 +32,9 @@ final class Departures {
   private final NodeId node;
   private final NodeDrain drain;
   private final Instant now;
-  private final Plan.Draft plan = new Plan.Draft();
+  private final Plan.Builder dryRun = new Plan.Builder();
 
-  private record Standing(Phase phase, String reason) {}
+  private record PhaseAndReason(Phase phase, String reason) {}
 
   Departures(SwarmView view, ServiceId id, NodeId node, NodeDrain drain, Instant now) {
     this.view = view;
@@ -51,21 +51,23 @@ final class Departures {
         id,
         view.service(id).orElseThrow(),
         now,
-        () -> ServiceContext.TRIAL,
+        () -> ServiceContext.DRY_RUN_TASK_ID,
         Limits.DEFAULT,
-        plan);
+        dryRun);
   }
 
   List<Departure> all() {
     if (service != null) {
-      ServicePlanner.draft(context());
+      ServicePlanner.planAllSlots(context());
     }
     List<Departure> all = new ArrayList<>();
     for (SlotTasks slot :
         service != null && service.spec().isGlobal()
             ? SlotTasks.byNode(view, id)
             : SlotTasks.byNumber(view, id)) {
-      slot.tasks().stream().filter(this::wasThere).forEach(task -> all.add(of(slot, task)));
+      slot.tasks().stream()
+          .filter(this::wasOnNodeDuringDrain)
+          .forEach(task -> all.add(departureOf(slot, task)));
     }
     return all;
   }
@@ -74,15 +76,15 @@ final class Departures {
     return service != null && service.isCanary(task.task().revision());
   }
 
-  private boolean wasThere(SlotTask task) {
+  private boolean wasOnNodeDuringDrain(SlotTask task) {
     Instant ended = task.task().endedAt();
     return node.equals(task.task().nodeId())
         && task.task().state().isAfter(TaskState.PENDING)
         && (ended == null || !ended.isBefore(drain.since()));
   }
 
-  private Departure of(SlotTasks slot, SlotTask task) {
-    List<SlotTask> later =
+  private Departure departureOf(SlotTasks slot, SlotTask task) {
+    List<SlotTask> laterTasks =
         slot.tasks().stream()
             .filter(other -> other.entry().createdIndex() > task.entry().createdIndex())
             .filter(
@@ -90,25 +92,31 @@ final class Departures {
             .filter(other -> other.isWanted() || !other.task().createdAt().isBefore(drain.since()))
             .toList()
             .reversed();
-    SlotTask next = later.stream().filter(SlotTask::isWanted).findFirst().orElse(null);
-    Optional<String> trouble = trouble(next, later);
-    Standing standing;
-    boolean stays = false;
+    SlotTask replacement = laterTasks.stream().filter(SlotTask::isWanted).findFirst().orElse(null);
+    Optional<String> problem = replacementProblem(replacement, laterTasks);
+    PhaseAndReason status;
+    boolean staysUntilDeadline = false;
     if (task.task().isRunnable()) {
-      DrainWait why =
-          plan.waitOf(task.id()).orElse(OneOff.is(id) ? DrainWait.ONE_OFF : DrainWait.REPLACEMENT);
-      stays =
-          !plan.hasTold(task) && (why.lastsToDeadline() || (next != null && next.isUnplaceable()));
-      standing =
-          plan.hasTold(task)
-              ? new Standing(Phase.STOPPING, "")
-              : new Standing(
+      DrainWait waitReason =
+          dryRun
+              .drainWaitOf(task.id())
+              .orElse(OneOff.isOneOff(id) ? DrainWait.ONE_OFF : DrainWait.REPLACEMENT);
+      staysUntilDeadline =
+          !dryRun.hasStateChange(task)
+              && (waitReason.lastsToDeadline()
+                  || (replacement != null && replacement.isUnplaceable()));
+      status =
+          dryRun.hasStateChange(task)
+              ? new PhaseAndReason(Phase.STOPPING, "")
+              : new PhaseAndReason(
                   Phase.WAITING,
-                  trouble.filter(_ -> why == DrainWait.REPLACEMENT).orElse(why.words()));
+                  problem
+                      .filter(_ -> waitReason == DrainWait.REPLACEMENT)
+                      .orElse(waitReason.message()));
     } else if (!task.hasEnded() && !view.node(node).orElseThrow().value().isDown()) {
-      standing = new Standing(Phase.STOPPING, "");
+      status = new PhaseAndReason(Phase.STOPPING, "");
     } else {
-      standing = afterStop(task, next, trouble);
+      status = statusAfterStop(task, replacement, problem);
     }
     boolean overdue =
         !task.isWanted()
@@ -117,47 +125,50 @@ final class Departures {
     return new Departure(
         task.id(),
         task.task(),
-        standing.phase(),
-        standing.reason(),
-        next == null ? null : next.task().nodeId(),
+        status.phase(),
+        status.reason(),
+        replacement == null ? null : replacement.task().nodeId(),
         overdue,
-        stays);
+        staysUntilDeadline);
   }
 
-  private Standing afterStop(SlotTask task, @Nullable SlotTask next, Optional<String> trouble) {
-    if (service != null && next != null && isUp(next)) {
-      boolean proven =
-          next.task().desired() == TaskState.COMPLETE
-              || next.hasEnded()
-              || new DrainPace(context()).isProven(next);
-      return new Standing(proven ? Phase.MOVED : Phase.STARTING, leftBehind(task));
+  private PhaseAndReason statusAfterStop(
+      SlotTask task, @Nullable SlotTask replacement, Optional<String> problem) {
+    if (service != null && replacement != null && runsOrCompleted(replacement)) {
+      boolean isStable =
+          replacement.task().desired() == TaskState.COMPLETE
+              || replacement.hasEnded()
+              || new DrainPace(context()).isStable(replacement);
+      return new PhaseAndReason(isStable ? Phase.MOVED : Phase.STARTING, leftDataMessage(task));
     }
-    if (next != null && next.isUnplaceable() && staysWithData(task)) {
-      return new Standing(
+    if (replacement != null && replacement.isUnplaceable() && staysWithData(task)) {
+      return new PhaseAndReason(
           Phase.STOPPED, "it stays with its data, and runs again when the node is active");
     }
-    if (trouble.isPresent()) {
-      return new Standing(Phase.UNREPLACED, trouble.get());
+    if (problem.isPresent()) {
+      return new PhaseAndReason(Phase.UNREPLACED, problem.get());
     }
-    if (next == null) {
-      return new Standing(
-          task.isWanted() && plan.hasTold(task) ? Phase.STOPPING : Phase.STOPPED, "");
+    if (replacement == null) {
+      return new PhaseAndReason(
+          task.isWanted() && dryRun.hasStateChange(task) ? Phase.STOPPING : Phase.STOPPED, "");
     }
-    return drain.isOver(now) && now.isAfter(next.task().createdAt().plus(DrainDeadline.DEFAULT))
-        ? new Standing(Phase.UNREPLACED, "its replacement is still " + next.task().state())
-        : new Standing(Phase.STARTING, "");
+    return drain.isOver(now)
+            && now.isAfter(replacement.task().createdAt().plus(DrainDeadline.DEFAULT))
+        ? new PhaseAndReason(
+            Phase.UNREPLACED, "its replacement is still " + replacement.task().state())
+        : new PhaseAndReason(Phase.STARTING, "");
   }
 
   /** Returns a message that names the volume left on the node by the task's slot, or "". */
-  private String leftBehind(SlotTask task) {
+  private String leftDataMessage(SlotTask task) {
     LocalData data = new LocalData(view);
     String name = task.task().serviceName();
     return data.of(name).stream()
-        .filter(record -> data.node(record.host()).equals(node))
+        .filter(record -> data.currentNode(record.host()).equals(node))
         .filter(
             record ->
                 data.users()
-                    .whoLeft(record)
+                    .usersThatLeft(record)
                     .anyMatch(
                         user -> user.service().equals(name) && user.slot() == task.task().slot()))
         .map(record -> "its data stay behind in volume " + record.name())
@@ -171,15 +182,16 @@ final class Departures {
         && !view.shared().homes().of(task.task()).homes().isEmpty();
   }
 
-  private static boolean isUp(SlotTask task) {
+  private static boolean runsOrCompleted(SlotTask task) {
     return task.task().state() == TaskState.RUNNING || task.task().state() == TaskState.COMPLETE;
   }
 
-  private static Optional<String> trouble(@Nullable SlotTask next, List<SlotTask> later) {
-    if (next != null && next.isUnplaceable()) {
-      return Optional.of("its replacement is pending: " + next.task().status().err());
+  private static Optional<String> replacementProblem(
+      @Nullable SlotTask replacement, List<SlotTask> laterTasks) {
+    if (replacement != null && replacement.isUnplaceable()) {
+      return Optional.of("its replacement is pending: " + replacement.task().status().err());
     }
-    return later.stream()
+    return laterTasks.stream()
         .map(SlotTask::task)
         .filter(task -> task.outcome().isError())
         .findFirst()

@@ -20,7 +20,7 @@ import java.util.Optional;
 /** A command that a stack deployment sends, either to itself or to an object of its stack. */
 public sealed interface DeploymentOrder {
   /** Records the deployment's own progress. */
-  record ToItself(DeploymentCommand command) implements DeploymentOrder {}
+  record ToDeployment(DeploymentCommand command) implements DeploymentOrder {}
 
   record ToService(ServiceId id, String name, ServiceCommand command) implements DeploymentOrder {}
 
@@ -42,26 +42,35 @@ public sealed interface DeploymentOrder {
    * Returns the command that records a rejection of this one; empty if planning again is enough. A
    * rejection fails the deployment, unless it is rolling back or only cleaning up.
    */
-  default Optional<DeploymentCommand> refused(Rejection why, boolean back) {
-    if (why instanceof ObjectRejection.OutOfSequence) {
+  default Optional<DeploymentCommand> onRejection(Rejection rejection, boolean rollingBack) {
+    if (rejection instanceof ObjectRejection.OutOfSequence) {
       return Optional.empty();
     }
     return switch (this) {
-      case ToItself _ -> Optional.empty();
-      case ToService to -> refused(to.name(), why, back, false);
-      case ToVolume to -> refused(to.volume().object().words(), why, back, false);
+      case ToDeployment _ -> Optional.empty();
+      case ToService to -> onRejection(to.name(), rejection, rollingBack, false);
+      case ToVolume to ->
+          onRejection(to.volume().object().stepName(), rejection, rollingBack, false);
       case ToNetwork to ->
-          refused(to.object().words(), why, back, to.command() instanceof RemoveNetwork);
+          onRejection(
+              to.object().stepName(),
+              rejection,
+              rollingBack,
+              to.command() instanceof RemoveNetwork);
       case ToPayload to ->
-          refused(to.object().words(), why, back, to.command() instanceof RemovePayload);
+          onRejection(
+              to.object().stepName(),
+              rejection,
+              rollingBack,
+              to.command() instanceof RemovePayload);
     };
   }
 
-  private static Optional<DeploymentCommand> refused(
-      String object, Rejection why, boolean back, boolean cleansUp) {
+  private static Optional<DeploymentCommand> onRejection(
+      String object, Rejection rejection, boolean rollingBack, boolean cleansUp) {
     return Optional.of(
-        back || cleansUp
-            ? new FinishStep(new StepFinished(object, back, why.message()))
-            : new FailDeployment(new DeploymentFailed(object + ": " + why.message(), null)));
+        rollingBack || cleansUp
+            ? new FinishStep(new StepFinished(object, rollingBack, rejection.message()))
+            : new FailDeployment(new DeploymentFailed(object + ": " + rejection.message(), null)));
   }
 }

@@ -34,7 +34,8 @@ public final class DrainDataRule {
         forecast.services().entrySet().stream()
             .filter(
                 each ->
-                    each.getValue().moves().stream().anyMatch(move -> !move.leftBehind().isEmpty()))
+                    each.getValue().actions().stream()
+                        .anyMatch(move -> !move.leftBehind().isEmpty()))
             .map(each -> view.service(each.getKey()).orElseThrow().value().name());
     Stream<String> stopped =
         view.services().values().stream()
@@ -52,10 +53,12 @@ public final class DrainDataRule {
   public static boolean leavesData(SwarmView view, ServiceSpec spec, NodeId node) {
     DataPolicy policy = view.dataPolicy(spec, node);
     List<String> volumes =
-        Optional.ofNullable(spec.taskTemplate()).map(LocalVolumes::withHomes).orElse(List.of());
+        Optional.ofNullable(spec.taskTemplate())
+            .map(LocalVolumes::allDataSources)
+            .orElse(List.of());
     return !(policy instanceof DataPolicy.Never || policy instanceof DataPolicy.Freely)
         && view.shared().homes().of(String.valueOf(spec.name())).values().stream()
-            .flatMap(slot -> slot.of(volumes).stream())
+            .flatMap(slot -> slot.homesOf(volumes).stream())
             .anyMatch(home -> home.node().equals(node))
         && fitsElsewhere(view, spec, node);
   }

@@ -13,7 +13,7 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.NodeSpec;
-import io.skep.orchestrator.Forecast.Move;
+import io.skep.orchestrator.Forecast.Action;
 import io.skep.orchestrator.Forecast.Outcome;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
@@ -41,7 +41,8 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
   /**
    * Predicts a drain, or the rest of one in progress.
    *
-   * @param deadline a valid value of the label {@link DrainDeadline#ONCE}; null for the node's own
+   * @param deadline a valid value of the label {@link DrainDeadline#ONCE_LABEL}; null for the
+   *     node's own
    */
   public static DrainForecast of(
       SwarmView view,
@@ -49,14 +50,14 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
       @Nullable String deadline,
       Meta meta,
       Supplier<TaskId> ids,
-      Effort effort) {
+      ForecastBudget effort) {
     NodeSpec spec = DrainDeadline.draining(view.node(node).orElseThrow().value().spec(), deadline);
-    TrialSwarm drained = new TrialSwarm(view, (before, after, event) -> {});
+    DryRunSwarm drained = new DryRunSwarm(view, (before, after, event) -> {});
     drained.append(
         EntityKind.NODE.persistenceId(node.value()), new NodeEvent.NodeUpdated(spec), meta);
     // Assumes that the one-off tasks of "skep run" end immediately, as it does for jobs.
     view.tasksOn(node).stream()
-        .filter(task -> OneOff.is(view.task(task).orElseThrow().value().serviceId()))
+        .filter(task -> OneOff.isOneOff(view.task(task).orElseThrow().value().serviceId()))
         .forEach(
             task ->
                 drained.append(
@@ -64,82 +65,87 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
                     new TaskEvent.TaskRemoved(),
                     meta));
     Map<ServiceId, Outcome> outcomes = new LinkedHashMap<>();
-    SwarmView next = drained.view();
-    Duration emptied = Duration.ZERO;
-    for (ServiceId service : concerned(view, node)) {
+    SwarmView simulated = drained.view();
+    Duration lastNonGlobalAction = Duration.ZERO;
+    for (ServiceId service : affectedServices(view, node)) {
       boolean global = GlobalDrain.isGlobal(view, service);
-      Duration wait = global ? emptied : Duration.ZERO;
-      Outcome outcome = Forecast.ofDrain(next, service, meta.time().plus(wait), ids, effort);
+      Duration startOffset = global ? lastNonGlobalAction : Duration.ZERO;
+      Outcome outcome =
+          Forecast.ofDrain(simulated, service, meta.time().plus(startOffset), ids, effort);
       // Ignores global tasks on other draining nodes, whose timing depends on services that are not
       // simulated here.
-      outcome = delayed(outcome, move -> !global || node.equals(move.node()), wait);
+      outcome =
+          filterAndShift(outcome, action -> !global || node.equals(action.node()), startOffset);
       outcomes.put(service, outcome);
-      next = outcome.end();
-      for (Move move : outcome.moves()) {
-        if (!global && node.equals(move.node()) && move.after().compareTo(emptied) > 0) {
-          emptied = move.after();
+      simulated = outcome.finalView();
+      for (Action action : outcome.actions()) {
+        if (!global
+            && node.equals(action.node())
+            && action.after().compareTo(lastNonGlobalAction) > 0) {
+          lastNonGlobalAction = action.after();
         }
       }
     }
     return new DrainForecast(NodeDrain.of(drained.view(), node).orElseThrow(), outcomes);
   }
 
-  private static List<ServiceId> concerned(SwarmView view, NodeId node) {
-    Set<ServiceId> there =
-        GlobalDrain.alive(view, node).map(Task::serviceId).collect(Collectors.toSet());
+  private static List<ServiceId> affectedServices(SwarmView view, NodeId node) {
+    Set<ServiceId> onNode =
+        GlobalDrain.liveTasks(view, node).map(Task::serviceId).collect(Collectors.toSet());
     return new TreeMap<>(view.serviceNames())
         .values().stream()
-            .filter(there::contains)
+            .filter(onNode::contains)
             .sorted(Comparator.comparing(id -> GlobalDrain.isGlobal(view, id)))
             .toList();
   }
 
   /** Keeps the matching actions, and makes their times relative to the start of the drain. */
-  private static Outcome delayed(Outcome outcome, Predicate<Move> kept, Duration wait) {
-    List<Move> moves =
-        outcome.moves().stream()
-            .filter(kept)
+  private static Outcome filterAndShift(
+      Outcome outcome, Predicate<Action> filter, Duration startOffset) {
+    List<Action> actions =
+        outcome.actions().stream()
+            .filter(filter)
             .map(
-                move ->
-                    new Move(
-                        move.kind(),
-                        move.task(),
-                        move.slot(),
-                        move.node(),
-                        move.after().plus(wait),
-                        move.leftBehind(),
-                        move.canary()))
+                action ->
+                    new Action(
+                        action.kind(),
+                        action.task(),
+                        action.slot(),
+                        action.node(),
+                        action.after().plus(startOffset),
+                        action.leftBehind(),
+                        action.canary()))
             .toList();
     return new Outcome(
-        outcome.end(),
-        moves,
-        moves.isEmpty() ? Duration.ZERO : moves.getLast().after(),
-        outcome.whole());
+        outcome.finalView(),
+        actions,
+        actions.isEmpty() ? Duration.ZERO : actions.getLast().after(),
+        outcome.converged());
   }
 
   /** Whether a service loses its last task before the deadline, with no node for a replacement. */
-  public boolean takesDown(ServiceId id, Instant now) {
+  public boolean causesOutage(ServiceId id, Instant now) {
     Forecast.Outcome outcome = Objects.requireNonNull(services.get(id));
-    List<Task> wanted =
-        outcome.end().tasksOf(id).stream()
-            .map(task -> outcome.end().task(task).orElseThrow().value())
+    List<Task> desiredTasks =
+        outcome.finalView().tasksOf(id).stream()
+            .map(task -> outcome.finalView().task(task).orElseThrow().value())
             .filter(task -> task.isWanted() && task.slot() > 0)
             .toList();
-    return !wanted.isEmpty()
-        && wanted.stream().allMatch(task -> task.state() == TaskState.PENDING)
-        && outcome.moves().stream()
+    return !desiredTasks.isEmpty()
+        && desiredTasks.stream().allMatch(task -> task.state() == TaskState.PENDING)
+        && outcome.actions().stream()
             .noneMatch(
-                move -> move.after().isPositive() && drain.isOverdue(now.plus(move.after())));
+                action -> action.after().isPositive() && drain.isOverdue(now.plus(action.after())));
   }
 
   /** Whether the service's data policy makes it wait for the node that has its local volumes. */
   public boolean staysWithData(ServiceId id) {
     return Objects.requireNonNull(services.get(id))
-        .end()
+        .finalView()
         .service(id)
         .filter(
             it ->
-                Objects.requireNonNull(services.get(id)).end().dataPolicy(it.value().spec())
+                Objects.requireNonNull(services.get(id)).finalView().dataPolicy(it.value().spec())
                     instanceof DataPolicy.Never)
         .isPresent();
   }

@@ -26,30 +26,32 @@ final class DrainPace {
    * How long a task must have run before a drain relies on it, unless the update monitor period is
    * shorter. Without a health check, a task that is about to crash looks healthy at first.
    */
-  private static final Duration PROOF = Duration.ofSeconds(5);
+  private static final Duration MIN_STABLE_TIME = Duration.ofSeconds(5);
 
   private final ServiceContext service;
   private final UpdateConfig config;
-  private final Duration proof;
+  private final Duration stableTime;
 
   DrainPace(ServiceContext service) {
     this.service = service;
     this.config =
         Objects.requireNonNullElse(service.service().spec().updateConfig(), UpdateConfig.of(0));
-    this.proof = Collections.min(List.of(config.monitorOrDefault(), PROOF));
+    this.stableTime = Collections.min(List.of(config.monitorOrDefault(), MIN_STABLE_TIME));
   }
 
-  long places() {
+  long parallelism() {
     return config.parallelism() == 0 ? Long.MAX_VALUE : config.parallelism();
   }
 
   /** Whether the replacement starts first. Never with data: clients would write to two copies. */
   boolean startsFirst(SlotTask task) {
-    return UpdateOrder.START_FIRST.is(config.order()) && !hasData(task) && !holdsAlone(task.task());
+    return UpdateOrder.START_FIRST.is(config.order())
+        && !hasLocalData(task)
+        && !hasExclusiveVolume(task.task());
   }
 
   /** Whether the task has a cluster volume that a task on another node could not use as well. */
-  private boolean holdsAlone(Task task) {
+  private boolean hasExclusiveVolume(Task task) {
     return task.volumes().stream()
         .anyMatch(
             each ->
@@ -60,18 +62,20 @@ final class DrainPace {
                     .get(each.id())
                     .map(Volume::mode)
                     .filter(
-                        mode -> mode.onOneNode() || !mode.allows(task.writesTo(each.id()), true))
+                        mode ->
+                            mode.attachesToOneNode()
+                                || !mode.allows(task.writesTo(each.id()), true))
                     .isPresent());
   }
 
-  boolean hasData(SlotTask task) {
+  boolean hasLocalData(SlotTask task) {
     return !(DataPolicy.of(service.service().spec()) instanceof DataPolicy.Freely)
         && !service
             .view()
             .shared()
             .homes()
             .of(task.task())
-            .of(LocalVolumes.withHomes(task.task().spec()))
+            .homesOf(LocalVolumes.allDataSources(task.task().spec()))
             .isEmpty();
   }
 
@@ -80,42 +84,42 @@ final class DrainPace {
     NodeId node = task.task().nodeId();
     return node != null
         && service.view().isUnderMaintenance(node)
-        && (hasData(task)
+        && (hasLocalData(task)
             || service.service().spec().label(DataHosts.LABEL).isPresent()
             || !DrainDataRule.fitsElsewhere(service.view(), service.service().spec(), node));
   }
 
   /** Whether the task is running, and will still be after this plan. */
-  boolean runs(SlotTask task) {
+  boolean keepsRunning(SlotTask task) {
     return task.task().isRunning()
-        && !service.draft().hasTold(task)
-        && !service.isInvalid(task.task().nodeId());
+        && !service.plan().hasStateChange(task)
+        && !service.mustVacate(task.task().nodeId());
   }
 
   /** Whether the task can serve the requests of the leaving task. */
-  boolean standsIn(SlotTask task, SlotTask leaving) {
+  boolean canServeFor(SlotTask task, SlotTask leaving) {
     return !task.id().equals(leaving.id())
-        && runs(task)
+        && keepsRunning(task)
         && task.task().isServing()
-        && (!isSilent(task) || isSilent(leaving))
-        && isProven(task);
+        && (!isNodeUnresponsive(task) || isNodeUnresponsive(leaving))
+        && isStable(task);
   }
 
-  boolean isProven(SlotTask task) {
-    return hasRunFor(task, proof);
+  boolean isStable(SlotTask task) {
+    return hasRunFor(task, stableTime);
   }
 
-  private boolean isSilent(SlotTask task) {
+  private boolean isNodeUnresponsive(SlotTask task) {
     Node node = service.node(task.task().nodeId());
     return node != null && node.isSilent();
   }
 
   /** Whether a replacement in the slot has not yet run for the update delay. */
-  boolean rests(SlotTasks slot) {
-    Duration rest = Collections.max(List.of(proof, Duration.ofNanos(config.delay())));
+  boolean isInDelay(SlotTasks slot) {
+    Duration delay = Collections.max(List.of(stableTime, Duration.ofNanos(config.delay())));
     return slot.tasks().stream()
-        .filter(task -> runs(task) && task.task().replaces() != null)
-        .anyMatch(task -> !service.isDraining(task.task().nodeId()) && !hasRunFor(task, rest));
+        .filter(task -> keepsRunning(task) && task.task().replaces() != null)
+        .anyMatch(task -> !service.isDraining(task.task().nodeId()) && !hasRunFor(task, delay));
   }
 
   /**
@@ -124,8 +128,8 @@ final class DrainPace {
    * data on a drained node, or have paused an update by failing.
    */
   boolean isDown(SlotTasks slot, Instant drainedAt) {
-    return slot.tasks().stream().noneMatch(this::runs)
-        && slot.wanted().stream()
+    return slot.tasks().stream().noneMatch(this::keepsRunning)
+        && slot.desiredTasks().stream()
             .filter(
                 task ->
                     !service.service().hasPaused()
@@ -142,25 +146,27 @@ final class DrainPace {
     SwarmView view = service.view();
     LocalData data = new LocalData(view);
     return data.awaitedHome(task.task())
-        .map(data::node)
+        .map(data::currentNode)
         .filter(id -> view.dataPolicy(service.service().spec(), id) instanceof DataPolicy.Never)
         .filter(id -> view.node(id).filter(node -> node.value().isDrained()).isPresent());
   }
 
   /** Whether an update would count the end of the task as a failure. */
   boolean isMonitored(SlotTask task) {
-    Service owner = service.service();
-    UpdateConfig rollout = Objects.requireNonNullElse(owner.rolloutConfig(), UpdateConfig.of(0));
+    Service serviceState = service.service();
+    UpdateConfig rollout =
+        Objects.requireNonNullElse(serviceState.rolloutConfig(), UpdateConfig.of(0));
     return task.isMadeByUpdate()
         && task.task().isRunnable()
         && task.task().state() != TaskState.PENDING
-        && task.task().revision() == owner.revision()
-        && (owner.updateStatus() == null || !(owner.hasSettled() || owner.hasPaused()))
+        && task.task().revision() == serviceState.revision()
+        && (serviceState.updateStatus() == null
+            || !(serviceState.hasSettled() || serviceState.hasPaused()))
         && !hasRunFor(task, rollout.monitorOrDefault().plusMillis(1));
   }
 
   private boolean hasRunFor(SlotTask task, Duration time) {
-    Instant since = task.task().runningAt();
-    return since != null && service.hasCome(since.plus(time));
+    Instant runningAt = task.task().runningAt();
+    return runningAt != null && service.isDueElseWake(runningAt.plus(time));
   }
 }

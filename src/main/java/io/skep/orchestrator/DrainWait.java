@@ -2,22 +2,22 @@ package io.skep.orchestrator;
 
 /** Why a task is still on a draining node, with the message that users see. */
 enum DrainWait {
-  TURN("it waits for its turn, by the service's update parallelism and delay"),
+  PARALLELISM("it waits for its turn, by the service's update parallelism and delay"),
   REPLACEMENT("it waits for its replacement"),
-  OTHERS("it waits until the service's other tasks are healthy"),
-  LAST("it is the last task of its service that is known to be healthy"),
-  DATA("its data are being copied to another node"),
-  UPDATE("an update is watching its slot"),
+  OTHERS_UNHEALTHY("it waits until the service's other tasks are healthy"),
+  LAST_HEALTHY("it is the last task of its service that is known to be healthy"),
+  DATA_COPY("its data are being copied to another node"),
+  UPDATE_MONITOR("an update is watching its slot"),
   JOB("it belongs to a job, and may finish"),
   ONE_OFF("it is a command of skep run, and may finish"),
   NO_RESTART("it may finish, as its restart policy allows no replacement"),
   MAINTENANCE("it stays with its node, which is under maintenance"),
   GLOBAL("global services leave last");
 
-  private final String words;
+  private final String message;
 
-  DrainWait(String words) {
-    this.words = words;
+  DrainWait(String message) {
+    this.message = message;
   }
 
   /** Whether the task stays until the drain deadline, or waits for tasks that may. */
@@ -25,7 +25,7 @@ enum DrainWait {
     return this == MAINTENANCE || this == GLOBAL || this == NO_RESTART;
   }
 
-  String words() {
-    return words;
+  String message() {
+    return message;
   }
 }

@@ -23,11 +23,11 @@ public final class Eligibility {
       return true;
     }
     ConstrainedNode facts = NodeFacts.of(id, node);
-    return constraints.stream().allMatch(text -> Constraint.lenient(text).matches(facts));
+    return constraints.stream().allMatch(text -> Constraint.parseLenient(text).matches(facts));
   }
 
   /** Whether the node of a task has changed or gone since the scheduler chose it. */
-  static boolean isOutdated(SwarmView view, TaskEvent.TaskAssigned assigned) {
+  static boolean isAssignmentStale(SwarmView view, TaskEvent.TaskAssigned assigned) {
     Versioned<Node> node = view.nodes().get(assigned.nodeId());
     SchedulingRound round = assigned.round();
     return node == null || (round != null && node.index() > round.seen());

@@ -44,37 +44,37 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forecast {
   /** The forecast ends as incomplete after this many rounds, plus some for each task. */
-  private static final int MOST_ROUNDS = 20_000;
+  private static final int MAX_BASE_ROUNDS = 20_000;
 
   private static final int ROUNDS_PER_TASK = 10;
-  private static final Duration LONGEST = Duration.ofDays(30);
+  private static final Duration MAX_SIMULATED_TIME = Duration.ofDays(30);
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
   private final ServiceId id;
   private final StepPlanner planner;
   private final Instant start;
-  private final List<Move> moves = new ArrayList<>();
-  private final TrialSwarm swarm;
-  private final Effort effort;
+  private final List<Action> actions = new ArrayList<>();
+  private final DryRunSwarm swarm;
+  private final ForecastBudget budget;
   private final Scheduler scheduler;
 
   /** The tasks that have changed since the simulated agents last handled them. */
-  private final Set<TaskId> touched;
+  private final Set<TaskId> changedTasks;
 
   /** Whether a task's start is recorded when it runs, rather than when it is assigned a node. */
   private boolean startsWhenRunning;
 
   /** The local volumes left behind by tasks that are assigned but not yet running. */
-  private final Map<TaskId, List<LeftData>> leaving = new HashMap<>();
+  private final Map<TaskId, List<LeftData>> leftBehindByTask = new HashMap<>();
 
   private Instant now;
 
   private Forecast(
-      SwarmView view, ServiceId id, StepPlanner planner, Instant start, Effort effort) {
-    this.effort = effort;
-    this.swarm = new TrialSwarm(view, this::follow);
+      SwarmView view, ServiceId id, StepPlanner planner, Instant start, ForecastBudget budget) {
+    this.budget = budget;
+    this.swarm = new DryRunSwarm(view, this::onEvent);
     this.scheduler = Scheduler.of(view);
-    this.touched = new TreeSet<>(view.tasksOf(id));
+    this.changedTasks = new TreeSet<>(view.tasksOf(id));
     this.id = id;
     this.planner = planner;
     this.start = start;
@@ -88,7 +88,7 @@ public final class Forecast {
    * @param leftBehind the local volumes that a new task starts without
    * @param canary whether the task is a canary at that time
    */
-  public record Move(
+  public record Action(
       Kind kind,
       TaskId task,
       long slot,
@@ -97,10 +97,10 @@ public final class Forecast {
       List<LeftData> leftBehind,
       boolean canary) {
     /** Returns the nodes on which these actions start tasks. */
-    public static List<NodeId> startsOn(List<Move> moves) {
-      return moves.stream()
-          .filter(move -> move.kind() == Kind.START)
-          .flatMap(move -> Stream.ofNullable(move.node()))
+    public static List<NodeId> startNodes(List<Action> actions) {
+      return actions.stream()
+          .filter(action -> action.kind() == Kind.START)
+          .flatMap(action -> Stream.ofNullable(action.node()))
           .distinct()
           .toList();
     }
@@ -116,14 +116,15 @@ public final class Forecast {
   /**
    * The result of a forecast.
    *
-   * @param end the swarm's state after all actions
-   * @param moves the actions, in order of time
-   * @param length the time from the change to the end
-   * @param whole whether the service converged within the limits of a forecast
+   * @param finalView the swarm's state after all actions
+   * @param actions the actions, in order of time
+   * @param duration the time from the change to the end
+   * @param converged whether the service converged within the limits of a forecast
    */
-  public record Outcome(SwarmView end, List<Move> moves, Duration length, boolean whole) {
+  public record Outcome(
+      SwarmView finalView, List<Action> actions, Duration duration, boolean converged) {
     public Outcome {
-      moves = List.copyOf(moves);
+      actions = List.copyOf(actions);
     }
   }
 
@@ -134,8 +135,8 @@ public final class Forecast {
       List<ServiceEvent> change,
       Meta meta,
       Supplier<TaskId> ids,
-      Effort effort) {
-    return of(view, id, change, meta, new StepPlanner(id, ids, effort.limits()), effort);
+      ForecastBudget budget) {
+    return of(view, id, change, meta, new StepPlanner(id, ids, budget.limits()), budget);
   }
 
   static Outcome of(
@@ -144,8 +145,8 @@ public final class Forecast {
       List<ServiceEvent> change,
       Meta meta,
       StepPlanner planner,
-      Effort effort) {
-    Forecast forecast = new Forecast(view, id, planner, meta.time(), effort);
+      ForecastBudget budget) {
+    Forecast forecast = new Forecast(view, id, planner, meta.time(), budget);
     change.forEach(
         event -> forecast.swarm.append(EntityKind.SERVICE.persistenceId(id.value()), event, meta));
     return forecast.outcome(!change.isEmpty());
@@ -153,8 +154,8 @@ public final class Forecast {
 
   /** Predicts the rest of a change that is already in the view. */
   public static Outcome ofRollout(
-      SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, Effort effort) {
-    return new Forecast(view, id, new StepPlanner(id, ids, effort.limits()), now, effort)
+      SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, ForecastBudget budget) {
+    return new Forecast(view, id, new StepPlanner(id, ids, budget.limits()), now, budget)
         .outcome(true);
   }
 
@@ -163,137 +164,150 @@ public final class Forecast {
    * assigned ahead of its turn, so its start is listed when it runs.
    */
   static Outcome ofDrain(
-      SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, Effort effort) {
+      SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, ForecastBudget budget) {
     Forecast forecast =
-        new Forecast(view, id, new StepPlanner(id, ids, effort.limits()), now, effort);
+        new Forecast(view, id, new StepPlanner(id, ids, budget.limits()), now, budget);
     forecast.startsWhenRunning = true;
     return forecast.outcome(false);
   }
 
-  private Outcome outcome(boolean promotes) {
-    boolean whole = run(promotes);
-    return new Outcome(swarm.view(), moves, Duration.between(start, now), whole);
+  private Outcome outcome(boolean promoteCanaries) {
+    boolean converged = run(promoteCanaries);
+    return new Outcome(swarm.view(), actions, Duration.between(start, now), converged);
   }
 
   /** Runs until nothing is left to do; returns false if that takes too long. */
-  private boolean run(boolean promotes) {
-    long asked = ServiceLimits.tasks(swarm.view().service(id).orElseThrow().value().spec());
-    long tasks = Math.min(asked, effort.limits().most(Limit.TASKS)) + touched.size();
-    long most = MOST_ROUNDS + ROUNDS_PER_TASK * tasks;
-    for (long round = 0; round < most && effort.goesOn().getAsBoolean(); round++) {
+  private boolean run(boolean promoteCanaries) {
+    long requestedTasks =
+        ServiceLimits.tasks(swarm.view().service(id).orElseThrow().value().spec());
+    long tasks = Math.min(requestedTasks, budget.limits().max(Limit.TASKS)) + changedTasks.size();
+    long maxRounds = MAX_BASE_ROUNDS + ROUNDS_PER_TASK * tasks;
+    for (long round = 0; round < maxRounds && budget.shouldContinue().getAsBoolean(); round++) {
       long before = swarm.view().index();
-      new InstantImages().plan(swarm.view(), id, now).orders().forEach(this::carryOut);
+      new InstantImages().plan(swarm.view(), id, now).commands().forEach(this::execute);
       Plan plan = planner.plan(swarm.view(), now);
-      plan.orders().stream().filter(PlannedCommand::creates).forEach(this::carryOut);
-      plan.orders().stream()
+      plan.commands().stream().filter(PlannedCommand::creates).forEach(this::execute);
+      plan.commands().stream()
           .filter(plannedCommand -> !plannedCommand.creates())
-          .forEach(this::carryOut);
+          .forEach(this::execute);
 
-      swarm.carryOut(scheduler.place(now), now);
-      runTasks();
-      if (promotes && swarm.view().index() == before) {
+      swarm.execute(scheduler.place(now), now);
+      simulateAgents();
+      if (promoteCanaries && swarm.view().index() == before) {
         // Acts as the user who promotes the canaries. A drain forecast does not.
-        promoteByHand();
+        simulateManualPromotion();
       }
       if (swarm.view().index() == before) {
-        Instant wake =
+        Instant wakeAt =
             Stream.concat(Stream.ofNullable(plan.wakeAt()), scheduler.wakeAt(id).stream())
                 .min(Instant::compareTo)
                 .orElse(null);
-        if (wake == null) {
+        if (wakeAt == null) {
           return true;
         }
-        if (wake.isAfter(start.plus(LONGEST))) {
+        if (wakeAt.isAfter(start.plus(MAX_SIMULATED_TIME))) {
           return false;
         }
-        now = wake.isAfter(now) ? wake : now.plusMillis(1);
+        now = wakeAt.isAfter(now) ? wakeAt : now.plusMillis(1);
       }
     }
     return false;
   }
 
-  private void promoteByHand() {
+  private void simulateManualPromotion() {
     CanaryProgress.of(swarm.view(), id)
         .filter(canaries -> canaries.isReady() && canaries.policy().promoteAfter() == null)
         .map(canaries -> new ServiceCommand.PromoteCanaries(canaries.phase().since()))
         .ifPresent(
-            promote -> carryOut(new PlannedCommand.ToService(id, promote, swarm.view().index())));
+            promote -> execute(new PlannedCommand.ToService(id, promote, swarm.view().index())));
   }
 
-  private void carryOut(PlannedCommand plannedCommand) {
+  private void execute(PlannedCommand plannedCommand) {
     if (plannedCommand instanceof PlannedCommand.ToService(_, ServiceCommand.FallBackService _, _)
         && swarm.view().service(id).orElseThrow().value().awaitsPromotion()) {
       // Skips the rollback, so that the outcome shows the canary that finds no node, and why.
       return;
     }
-    swarm.carryOut(plannedCommand, ServicePlanner.NAME, now);
+    swarm.execute(plannedCommand, ServicePlanner.NAME, now);
   }
 
-  private void follow(SwarmView before, SwarmView after, LoggedEvent logged) {
+  private void onEvent(SwarmView before, SwarmView after, LoggedEvent logged) {
     scheduler.follow(after, List.of(logged));
-    planner.follow(after, logged);
+    planner.onEvent(after, logged);
     if (logged.kind() == EntityKind.TASK) {
-      touched.add(new TaskId(logged.id()));
+      changedTasks.add(new TaskId(logged.id()));
     }
-    note(before, logged);
+    recordEvent(before, logged);
   }
 
   /** Records the action, if any, that an event stands for. A repeated stop is not recorded. */
-  private void note(SwarmView before, LoggedEvent logged) {
+  private void recordEvent(SwarmView before, LoggedEvent logged) {
     if (logged.kind() != EntityKind.TASK) {
       return;
     }
     TaskId task = new TaskId(logged.id());
-    Task state = before.task(task).map(Versioned::value).orElse(null);
-    if (state == null) {
+    Task taskState = before.task(task).map(Versioned::value).orElse(null);
+    if (taskState == null) {
       return;
     }
-    if (logged.recorded().event() instanceof TaskEvent.TaskAssigned assigned && isOurs(state)) {
-      List<LeftData> left = Objects.requireNonNullElse(assigned.leftBehind(), List.of());
+    if (logged.recorded().event() instanceof TaskEvent.TaskAssigned assigned
+        && belongsToService(taskState)) {
+      List<LeftData> leftBehind = Objects.requireNonNullElse(assigned.leftBehind(), List.of());
       if (startsWhenRunning) {
-        leaving.put(task, left);
+        leftBehindByTask.put(task, leftBehind);
       } else {
-        move(Move.Kind.START, task, state, assigned.nodeId(), left);
+        addAction(Action.Kind.START, task, taskState, assigned.nodeId(), leftBehind);
       }
     } else if (logged.recorded().event()
         instanceof TaskEvent.TaskStatusChanged(TaskStatus status)) {
       if (startsWhenRunning && status.state() == TaskState.RUNNING) {
-        move(Move.Kind.START, task, state, state.nodeId(), leaving.getOrDefault(task, List.of()));
+        addAction(
+            Action.Kind.START,
+            task,
+            taskState,
+            taskState.nodeId(),
+            leftBehindByTask.getOrDefault(task, List.of()));
       }
     } else if (logged.recorded().event() instanceof TaskEvent.TaskDesired desired
         && !desired.desired().isWanted()
-        && state.isRunnable()) {
-      move(Move.Kind.STOP, task, state, state.nodeId(), List.of());
+        && taskState.isRunnable()) {
+      addAction(Action.Kind.STOP, task, taskState, taskState.nodeId(), List.of());
     }
   }
 
-  private boolean isOurs(Task task) {
+  private boolean belongsToService(Task task) {
     return task.serviceId().equals(id);
   }
 
-  private void move(
-      Move.Kind kind, TaskId task, Task state, @Nullable NodeId node, List<LeftData> left) {
-    boolean canary = swarm.view().service(id).orElseThrow().value().isCanary(state.revision());
-    moves.add(new Move(kind, task, state.slot(), node, Duration.between(start, now), left, canary));
+  private void addAction(
+      Action.Kind kind,
+      TaskId task,
+      Task taskState,
+      @Nullable NodeId node,
+      List<LeftData> leftBehind) {
+    boolean canary = swarm.view().service(id).orElseThrow().value().isCanary(taskState.revision());
+    actions.add(
+        new Action(
+            kind, task, taskState.slot(), node, Duration.between(start, now), leftBehind, canary));
   }
 
   /** Advances each changed task to its next state, except on nodes that are not ready. */
-  private void runTasks() {
+  private void simulateAgents() {
     Map<TaskId, Versioned<Task>> tasks = new TreeMap<>();
-    touched.forEach(
+    changedTasks.forEach(
         task ->
             swarm
                 .view()
                 .task(task)
-                .filter(entry -> isOurs(entry.value()))
+                .filter(entry -> belongsToService(entry.value()))
                 .ifPresent(entry -> tasks.put(task, entry)));
-    touched.clear();
+    changedTasks.clear();
     tasks.forEach(
         (task, entry) -> {
           NodeId node = entry.value().nodeId();
-          TaskState next = next(entry.value());
-          if (node != null && next != null && isUp(node)) {
-            swarm.tell(
+          TaskState next = nextState(entry.value());
+          if (node != null && next != null && isReady(node)) {
+            swarm.send(
                 task,
                 new TaskCommand.ReportTaskStatus(node, status(next)),
                 new Meta(now, Principal.node(node), Cause.event(entry.desiredIndex())));
@@ -301,11 +315,11 @@ public final class Forecast {
         });
   }
 
-  private boolean isUp(NodeId node) {
+  private boolean isReady(NodeId node) {
     return swarm.view().node(node).filter(entry -> entry.value().isReady()).isPresent();
   }
 
-  private static @Nullable TaskState next(Task task) {
+  private static @Nullable TaskState nextState(Task task) {
     TaskState state = task.state();
     if (state.compareTo(TaskState.ASSIGNED) < 0 || state.isTerminal()) {
       return null;

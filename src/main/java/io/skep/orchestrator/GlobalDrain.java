@@ -21,24 +21,24 @@ import java.util.stream.Stream;
 final class GlobalDrain {
   private final ServiceContext service;
   private final DrainPace pace;
-  private final List<SlotTasks> slots;
+  private final List<SlotTasks> allSlots;
 
-  GlobalDrain(ServiceContext service, List<SlotTasks> slots) {
+  GlobalDrain(ServiceContext service, List<SlotTasks> allSlots) {
     this.service = service;
     this.pace = new DrainPace(service);
-    this.slots = slots;
+    this.allSlots = allSlots;
   }
 
   /** Returns the global services that may leave a draining node now that this task has ended. */
-  static Set<ServiceId> after(SwarmView view, Task ended) {
+  static Set<ServiceId> unblockedBy(SwarmView view, Task ended) {
     NodeId node = ended.nodeId();
-    return node == null || NodeDrain.of(view, node).isEmpty() || hasOthers(view, node)
+    return node == null || NodeDrain.of(view, node).isEmpty() || hasNonGlobalTasks(view, node)
         ? Set.of()
-        : alive(view, node).map(Task::serviceId).collect(Collectors.toSet());
+        : liveTasks(view, node).map(Task::serviceId).collect(Collectors.toSet());
   }
 
   /** Returns the tasks on the node that may have a running container. */
-  static Stream<Task> alive(SwarmView view, NodeId node) {
+  static Stream<Task> liveTasks(SwarmView view, NodeId node) {
     return view.tasksOn(node).stream()
         .map(id -> view.task(id).orElseThrow().value())
         .filter(task -> task.state().isAfter(TaskState.PENDING) && !task.state().isTerminal());
@@ -51,36 +51,36 @@ final class GlobalDrain {
         .isPresent();
   }
 
-  private static boolean hasOthers(SwarmView view, NodeId node) {
-    return alive(view, node).anyMatch(task -> !isGlobal(view, task.serviceId()));
+  private static boolean hasNonGlobalTasks(SwarmView view, NodeId node) {
+    return liveTasks(view, node).anyMatch(task -> !isGlobal(view, task.serviceId()));
   }
 
   /** Plans for a slot on a draining node. */
-  void draft(SlotTasks slot) {
+  void plan(SlotTasks slot) {
     NodeId node = Objects.requireNonNull(slot.slot().node());
-    for (SlotTask task : slot.wanted()) {
-      if (pace.runs(task) && hasOthers(service.view(), node)) {
-        service.keep(task, DrainWait.GLOBAL);
-      } else if (pace.runs(task) && isLast(task)) {
-        service.keep(task, DrainWait.LAST);
+    for (SlotTask task : slot.desiredTasks()) {
+      if (pace.keepsRunning(task) && hasNonGlobalTasks(service.view(), node)) {
+        service.deferDrain(task, DrainWait.GLOBAL);
+      } else if (pace.keepsRunning(task) && isLastServing(task)) {
+        service.deferDrain(task, DrainWait.LAST_HEALTHY);
       } else {
-        service.draft().desire(task, TaskState.SHUTDOWN, service.causeOfInvalid(node));
+        service.plan().setDesired(task, TaskState.SHUTDOWN, service.vacateCause(node));
       }
     }
   }
 
   /** Whether no other task of the service is serving yet, though an active node should have one. */
-  private boolean isLast(SlotTask task) {
-    return slots.stream()
+  private boolean isLastServing(SlotTask task) {
+    return allSlots.stream()
             .flatMap(slot -> slot.tasks().stream())
-            .noneMatch(other -> pace.standsIn(other, task))
+            .noneMatch(other -> pace.canServeFor(other, task))
         && service.view().nodes().entrySet().stream()
             .anyMatch(each -> shouldServe(each.getKey(), each.getValue().value()));
   }
 
   private boolean shouldServe(NodeId id, Node node) {
     return node.isActive()
-        && !service.isInvalid(id)
+        && !service.mustVacate(id)
         && Eligibility.meets(id, node, service.template().placement());
   }
 }

@@ -31,9 +31,9 @@ final class GlobalPlan {
    * while a task waits to start on a paused node or to stop on a draining one, so that the next
    * plan considers all slots again.
    */
-  List<SlotTasks> draft() {
-    Set<NodeId> filled = new HashSet<>();
-    List<SlotTasks> kept = new ArrayList<>();
+  List<SlotTasks> plan() {
+    Set<NodeId> filledNodes = new HashSet<>();
+    List<SlotTasks> updatable = new ArrayList<>();
     List<SlotTasks> paused = new ArrayList<>();
     List<SlotTasks> refilled = new ArrayList<>();
     List<SlotTasks> draining = new ArrayList<>();
@@ -46,51 +46,53 @@ final class GlobalPlan {
       } else if (node.isDrained()) {
         draining.add(slot);
       } else if (rollingUpdate.isOccupied(slot)) {
-        filled.add(id);
-        restartSupervisor.tend(slot, rollingUpdate.isStartFirst());
-        (takesTasks(node) ? kept : paused).add(slot);
-      } else if (takesTasks(node)) {
+        filledNodes.add(id);
+        restartSupervisor.reconcile(slot, rollingUpdate.isStartFirst());
+        (acceptsTasks(node) ? updatable : paused).add(slot);
+      } else if (acceptsTasks(node)) {
         refilled.add(slot);
       }
     }
     Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
     nodes.forEach(
         (id, node) -> {
-          if (!filled.contains(id) && takesTasks(node.value()) && mayStay(id, node.value())) {
+          if (!filledNodes.contains(id)
+              && acceptsTasks(node.value())
+              && mayStay(id, node.value())) {
             long cause = Math.max(service.desiredIndex(), node.index());
-            service.createFirst(0, id, cause);
+            service.createImmediate(0, id, cause);
           }
         });
-    rollingUpdate.draft(kept, refilled);
-    rollingUpdate.tidy(paused);
-    draining.forEach(new GlobalDrain(service, all)::draft);
-    boolean leaves = draining.stream().anyMatch(SlotTasks::isRunning);
-    boolean starts =
+    rollingUpdate.plan(updatable, refilled);
+    rollingUpdate.stopSurplus(paused);
+    draining.forEach(new GlobalDrain(service, all)::plan);
+    boolean hasLeavingTask = draining.stream().anyMatch(SlotTasks::isRunning);
+    boolean hasWaitingTask =
         paused.stream()
-            .flatMap(slot -> slot.wanted().stream())
+            .flatMap(slot -> slot.desiredTasks().stream())
             .anyMatch(task -> task.task().desired() == TaskState.READY);
-    return starts || leaves ? List.of() : kept;
+    return hasWaitingTask || hasLeavingTask ? List.of() : updatable;
   }
 
   /**
    * Whether the node accepts new tasks. One with a blocking condition, such as a full disk, counts
    * as paused, because an update would stop its task and could not start another.
    */
-  private boolean takesTasks(Node node) {
-    return node.isActive() && sickNodes.blocking(node, service.service().spec()).isEmpty();
+  private boolean acceptsTasks(Node node) {
+    return node.isActive() && sickNodes.blockingCondition(node, service.service().spec()).isEmpty();
   }
 
   /** Whether existing tasks may stay on the node, as they may on paused and draining nodes. */
   private boolean mayStay(NodeId id, Node node) {
-    return !service.isInvalid(id) && Eligibility.meets(id, node, service.template().placement());
+    return !service.mustVacate(id) && Eligibility.meets(id, node, service.template().placement());
   }
 
   private void stop(SlotTasks slot) {
     NodeId node = slot.slot().node();
     long cause =
-        node != null && (service.isInvalid(node) || service.isDrained(node))
-            ? service.causeOfInvalid(node)
+        node != null && (service.mustVacate(node) || service.isDrained(node))
+            ? service.vacateCause(node)
             : service.desiredIndex();
-    slot.tasks().forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
+    slot.tasks().forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
   }
 }

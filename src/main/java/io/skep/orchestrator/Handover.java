@@ -19,41 +19,43 @@ import java.util.stream.Stream;
  * failures use up no restart attempts and pause no update.
  */
 record Handover(SlotTask old, SlotTask replacement) {
-  static List<Handover> in(ServiceContext service, SlotTasks slot) {
+  static List<Handover> findIn(ServiceContext service, SlotTasks slot) {
     List<Handover> all = new ArrayList<>();
-    List<SlotTask> wanted = slot.tasks().size() < 2 ? List.of() : slot.wanted();
-    for (SlotTask task : wanted) {
-      wanted.stream()
+    List<SlotTask> desiredTasks = slot.tasks().size() < 2 ? List.of() : slot.desiredTasks();
+    for (SlotTask task : desiredTasks) {
+      desiredTasks.stream()
           .filter(old -> old.id().equals(task.task().replaces()))
-          .filter(old -> !old.hasEnded() && !service.isInvalid(old.task().nodeId()))
+          .filter(old -> !old.hasEnded() && !service.mustVacate(old.task().nodeId()))
           .forEach(old -> all.add(new Handover(old, task)));
     }
     return all;
   }
 
-  static SlotTasks hidden(ServiceContext service, SlotTasks slot) {
-    List<SlotTask> hidden = in(service, slot).stream().map(Handover::replacement).toList();
-    return hidden.isEmpty()
+  static SlotTasks withoutReplacements(ServiceContext service, SlotTasks slot) {
+    List<SlotTask> replacements =
+        findIn(service, slot).stream().map(Handover::replacement).toList();
+    return replacements.isEmpty()
         ? slot
         : new SlotTasks(
-            slot.slot(), slot.tasks().stream().filter(task -> !hidden.contains(task)).toList());
+            slot.slot(),
+            slot.tasks().stream().filter(task -> !replacements.contains(task)).toList());
   }
 
   /**
    * Creates the replacement of a task. An outdated task is replaced with its own spec, because a
    * drain must not roll out the current one, which may be why an update is paused.
    */
-  static void begin(ServiceContext service, SlotTask old, Instant notBefore, long cause) {
+  static void begin(ServiceContext service, SlotTask old, Instant notBefore, long causeIndex) {
     Task task = old.task();
-    if (!SpecDrift.isOn(service.view(), service.service(), task)
-        || !hasAllItNeeds(service.view().shared(), task.spec())) {
-      service.createWaiting(task.slot(), null, notBefore, old.id(), cause);
+    if (!SpecDrift.isOutdated(service.view(), service.service(), task)
+        || !dependenciesExist(service.view().shared(), task.spec())) {
+      service.createWaiting(task.slot(), null, notBefore, old.id(), causeIndex);
       return;
     }
-    service.createCopy(old.id(), null, notBefore, cause);
+    service.createCopy(old.id(), null, notBefore, causeIndex);
   }
 
-  private static boolean hasAllItNeeds(SharedObjects shared, TaskSpec spec) {
+  private static boolean dependenciesExist(SharedObjects shared, TaskSpec spec) {
     Optional<ContainerSpec> container = Optional.ofNullable(spec.containerSpec());
     return container.map(ContainerSpec::secrets).orElse(List.of()).stream()
             .map(secret -> new SecretId(String.valueOf(secret.secretId())))

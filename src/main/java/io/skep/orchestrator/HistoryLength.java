@@ -16,60 +16,60 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides how many tasks, including ended ones, each slot of a service keeps as its history. */
 final class HistoryLength {
-  private static final long USUAL = 5;
+  private static final long DEFAULT_LENGTH = 5;
 
   private HistoryLength() {}
 
   /** Returns the length that the swarm or the restart policy requires, capped by the limits. */
   static long of(Limits limits, SwarmView view, Service service) {
-    return allowed(limits, view, service, asked(view.cluster(), service));
+    return capToLimits(limits, view, service, requestedLength(view.cluster(), service));
   }
 
   /** Returns how many runs a scheduled job keeps, whatever its restart policy is. */
   static long ofRuns(Limits limits, SwarmView view, Service service) {
-    return allowed(limits, view, service, asked(view.cluster()));
+    return capToLimits(limits, view, service, requestedLength(view.cluster()));
   }
 
-  private static long allowed(Limits limits, SwarmView view, Service service, long wanted) {
-    long length = wanted;
-    if (length > USUAL) {
+  private static long capToLimits(Limits limits, SwarmView view, Service service, long requested) {
+    long length = requested;
+    if (length > DEFAULT_LENGTH) {
       // Caps by memory, because each task may have a different revision and so its own spec.
-      long specs = limits.most(Limit.SWARM_MEMORY) / Size.of(service.spec()).memory();
-      length = Math.min(length, Math.max(USUAL, specs));
+      long specsThatFit = limits.max(Limit.SWARM_MEMORY) / Size.of(service.spec()).memory();
+      length = Math.min(length, Math.max(DEFAULT_LENGTH, specsThatFit));
     }
-    long most = limits.most(Limit.ENDED_TASKS);
-    if (view.tasks().size() <= most) {
+    long maxEndedTasks = limits.max(Limit.ENDED_TASKS);
+    if (view.tasks().size() <= maxEndedTasks) {
       return length;
     }
     long slots = 0;
     for (Map.Entry<ServiceId, Versioned<Service>> each : view.services().entrySet()) {
       Service other = each.getValue().value();
-      long asked =
+      long desiredTasks =
           other.spec().isGlobal() ? view.nodes().size() : ServiceLimits.tasks(other.spec());
-      slots += Math.min(asked, view.tasksOf(each.getKey()).size());
+      slots += Math.min(desiredTasks, view.tasksOf(each.getKey()).size());
     }
-    return view.tasks().size() - slots <= most
+    return view.tasks().size() - slots <= maxEndedTasks
         ? length
-        : Math.min(length, 1 + most / Math.max(1, slots));
+        : Math.min(length, 1 + maxEndedTasks / Math.max(1, slots));
   }
 
-  private static long asked(@Nullable Versioned<Cluster> cluster, Service service) {
+  private static long requestedLength(@Nullable Versioned<Cluster> cluster, Service service) {
     RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
     if (policy.attemptLimit() > 0) {
       return unlimitedIfNegative(policy.attemptLimit() + 1);
     }
     // Keeps one ended task, which alone distinguishes a periodic service from a crash loop.
     boolean isPeriodic = policy.isPeriodic() && !service.spec().runsToCompletion();
-    return Math.max(asked(cluster), isPeriodic ? 2 : 0);
+    return Math.max(requestedLength(cluster), isPeriodic ? 2 : 0);
   }
 
-  private static long asked(@Nullable Versioned<Cluster> cluster) {
+  private static long requestedLength(@Nullable Versioned<Cluster> cluster) {
     OrchestrationConfig config = cluster == null ? null : cluster.value().spec().orchestration();
     Long limit = config == null ? null : config.taskHistoryRetentionLimit();
-    return limit == null ? USUAL : unlimitedIfNegative(limit);
+    return limit == null ? DEFAULT_LENGTH : unlimitedIfNegative(limit);
   }
 
-  private static long unlimitedIfNegative(long asked) {
-    return asked < 0 ? Long.MAX_VALUE : asked;
+  private static long unlimitedIfNegative(long length) {
+    return length < 0 ? Long.MAX_VALUE : length;
   }
 }

@@ -30,21 +30,24 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
     UpdateStatus status = service == null ? null : service.updateStatus();
     return service == null || status == null || service.hasSettled() || service.hasPaused()
         ? Optional.empty()
-        : awaited(view, id, service).map(image -> new ImageWait(view, id, image, status));
+        : awaitedImage(view, id, service).map(image -> new ImageWait(view, id, image, status));
   }
 
   /** Returns the image needed before any task is replaced, even if the update has not begun. */
-  static Optional<PinnedImage> awaited(SwarmView view, ServiceId id, Service service) {
+  static Optional<PinnedImage> awaitedImage(SwarmView view, ServiceId id, Service service) {
     UpdateStatus status = service.updateStatus();
-    boolean isFree =
+    boolean needsNoWait =
         service.canaries() != null
-            || (status != null && (status.hasImage() || service.hasSettled()));
+            || (status != null && (status.hasImageDelivered() || service.hasSettled()));
     return PinnedImage.in(service.spec().taskTemplate())
-        .filter(_ -> !isFree && view.allows(Feature.IMAGE_SENDING))
-        .filter(_ -> wanted(view, id).anyMatch(task -> SpecDrift.isOn(view, service, task)));
+        .filter(_ -> !needsNoWait && view.allows(Feature.IMAGE_SENDING))
+        .filter(
+            _ ->
+                runnableTasks(view, id)
+                    .anyMatch(task -> SpecDrift.isOutdated(view, service, task)));
   }
 
-  private static Stream<Task> wanted(SwarmView view, ServiceId id) {
+  private static Stream<Task> runnableTasks(SwarmView view, ServiceId id) {
     return view.tasksOf(id).stream()
         .flatMap(task -> view.task(task).stream())
         .map(Versioned::value)
@@ -52,27 +55,33 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
   }
 
   /** Simulates the update to predict the nodes of the new tasks. May take a while. */
-  public List<NodeId> nodes(Instant now, Effort effort) {
+  public List<NodeId> targetNodes(Instant now, ForecastBudget budget) {
     long[] count = {0};
-    return Forecast.Move.startsOn(
+    return Forecast.Action.startNodes(
         Forecast.ofRollout(
-                view, id, now, () -> new TaskId("trial%010d".formatted(++count[0])), effort)
-            .moves());
+                view, id, now, () -> new TaskId("trial%010d".formatted(++count[0])), budget)
+            .actions());
   }
 
   /** Returns the command that lets the update continue. */
-  public PlannedCommand.ToService over() {
+  public PlannedCommand.ToService resumeCommand() {
     return new PlannedCommand.ToService(
         id,
-        new ServiceCommand.SetUpdateStatus(entry().value().revision(), status.withImage()),
+        new ServiceCommand.SetUpdateStatus(entry().value().revision(), status.withImageDelivered()),
         entry().index());
   }
 
   /** Returns the command that pauses or rolls back the update if the image cannot be delivered. */
-  public PlannedCommand.ToService failed(String reason, Instant now, Limits limits) {
+  public PlannedCommand.ToService failureCommand(String reason, Instant now, Limits limits) {
     ServiceContext service =
         new ServiceContext(
-            view, id, entry(), now, () -> ServiceContext.TRIAL, limits, new Plan.Draft());
+            view,
+            id,
+            entry(),
+            now,
+            () -> ServiceContext.DRY_RUN_TASK_ID,
+            limits,
+            new Plan.Builder());
     UpdateConfig config = entry().value().rolloutConfig();
     return new PlannedCommand.ToService(
         id,
@@ -81,7 +90,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
                 status,
                 config == null ? UpdateConfig.of(0) : config,
                 new UpdateTimeout(service))
-            .failure(UpdateStatus.MISSING_IMAGE + reason),
+            .failureCommand(UpdateStatus.MISSING_IMAGE + reason),
         entry().index());
   }
 

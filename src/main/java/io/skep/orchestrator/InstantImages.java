@@ -17,17 +17,19 @@ public record InstantImages() implements Planner<ServiceId> {
   @Override
   public Plan plan(SwarmView view, ServiceId id, Instant now) {
     return new Plan(
-        ImageWait.of(view, id).map(ImageWait::over).stream().<PlannedCommand>map(it -> it).toList(),
+        ImageWait.of(view, id).map(ImageWait::resumeCommand).stream()
+            .<PlannedCommand>map(it -> it)
+            .toList(),
         null);
   }
 
   @Override
-  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<ServiceId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     return event.kind() == EntityKind.SERVICE ? Set.of(new ServiceId(event.id())) : Set.of();
   }
 
   @Override
-  public Set<ServiceId> all(SwarmView view) {
+  public Set<ServiceId> allKeys(SwarmView view) {
     return view.services().keySet();
   }
 }

@@ -26,41 +26,43 @@ import org.jspecify.annotations.Nullable;
 final class JobPlan {
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
-  private boolean waits;
+  private boolean mustWait;
 
   JobPlan(ServiceContext service) {
     this.service = service;
     this.restartSupervisor = new RestartSupervisor(service);
-    this.waits = service.service().rests();
+    this.mustWait = service.service().runsNoTasks();
   }
 
   /** Plans a replicated job; returns whether this iteration may begin. */
-  boolean draft(ReplicatedJob job) {
-    draft(job, SlotTasks.byNumber(service.view(), service.id()), 0);
-    return !waits;
+  boolean plan(ReplicatedJob job) {
+    plan(job, SlotTasks.byNumber(service.view(), service.id()), 0);
+    return !mustWait;
   }
 
-  /** Plans for the given slots, which exclude the first {@code done} completed ones. */
-  void draft(ReplicatedJob job, List<SlotTasks> slots, long done) {
+  /** Plans for the given slots, which exclude the first {@code completedSlots} completed ones. */
+  void plan(ReplicatedJob job, List<SlotTasks> slots, long completedSlots) {
     long concurrent = orOne(job.maxConcurrent());
     long total = job.totalCompletions() == null ? concurrent : job.totalCompletions();
-    Set<Long> taken = new HashSet<>();
+    Set<Long> usedSlots = new HashSet<>();
     long running = 0;
     for (SlotTasks slot : ofThisIteration(slots)) {
-      taken.add(slot.slot().number());
+      usedSlots.add(slot.slot().number());
       if (isRunning(slot) || willRunAgain(slot)) {
         running++;
       }
-      restartSupervisor.tend(slot, false);
+      restartSupervisor.reconcile(slot, false);
     }
-    long most =
-        Math.min(service.limits().most(Limit.COMPLETIONS), service.limits().most(Limit.TASKS));
+    long maxCompletions =
+        Math.min(service.limits().max(Limit.COMPLETIONS), service.limits().max(Limit.TASKS));
     long missing =
-        service.addable(
-            Math.min(concurrent - running, Math.min(total, most) - done - taken.size()));
-    for (long number = done; missing > 0 && !waits; number++) {
-      if (taken.add(number)) {
-        service.createFirst(number, null, service.desiredIndex());
+        service.allowedNewSlots(
+            Math.min(
+                concurrent - running,
+                Math.min(total, maxCompletions) - completedSlots - usedSlots.size()));
+    for (long number = completedSlots; missing > 0 && !mustWait; number++) {
+      if (usedSlots.add(number)) {
+        service.createImmediate(number, null, service.desiredIndex());
         missing--;
       }
     }
@@ -70,34 +72,34 @@ final class JobPlan {
     return number == null || number == 0 ? 1 : number;
   }
 
-  void draftGlobal() {
-    Set<NodeId> filled = new HashSet<>();
+  void planGlobal() {
+    Set<NodeId> filledNodes = new HashSet<>();
     for (SlotTasks slot : ofThisIteration(SlotTasks.byNode(service.view(), service.id()))) {
       NodeId node = slot.slot().node();
       if (node != null && isFilled(slot)) {
-        filled.add(node);
+        filledNodes.add(node);
       }
-      if (service.isInvalid(node) || service.isDrained(node)) {
-        long cause = node == null ? service.desiredIndex() : service.causeOfInvalid(node);
+      if (service.mustVacate(node) || service.isDrained(node)) {
+        long cause = node == null ? service.desiredIndex() : service.vacateCause(node);
         slot.tasks().stream()
             .filter(task -> !task.hasEnded() && restartSupervisor.mustLeave(task))
-            .forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
+            .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
       } else {
-        restartSupervisor.tend(slot, false);
+        restartSupervisor.reconcile(slot, false);
       }
     }
-    if (waits) {
+    if (mustWait) {
       return;
     }
     Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
     SickNodes sickNodes = new SickNodes(service.view());
     nodes.forEach(
         (id, node) -> {
-          if (!filled.contains(id)
+          if (!filledNodes.contains(id)
               && node.value().isReady()
               && isEligible(id, node.value())
-              && sickNodes.blocking(node.value(), service.service().spec()).isEmpty()) {
-            service.createFirst(0, id, Math.max(service.desiredIndex(), node.index()));
+              && sickNodes.blockingCondition(node.value(), service.service().spec()).isEmpty()) {
+            service.createImmediate(0, id, Math.max(service.desiredIndex(), node.index()));
           }
         });
   }
@@ -126,7 +128,7 @@ final class JobPlan {
 
   /** Returns the slots with only this iteration's tasks, and stops or removes the other tasks. */
   private List<SlotTasks> ofThisIteration(List<SlotTasks> slots) {
-    List<SlotTasks> present = new ArrayList<>();
+    List<SlotTasks> current = new ArrayList<>();
     long iteration = service.service().revision();
     for (SlotTasks slot : slots) {
       List<SlotTask> tasks = new ArrayList<>();
@@ -138,20 +140,21 @@ final class JobPlan {
         }
       }
       if (!tasks.isEmpty()) {
-        present.add(new SlotTasks(slot.slot(), tasks));
+        current.add(new SlotTasks(slot.slot(), tasks));
       }
     }
-    return present;
+    return current;
   }
 
   private void retire(SlotTask task) {
-    boolean scheduled = Schedule.isAsked(service.service().spec());
-    boolean stays = scheduled || service.service().rests();
+    boolean scheduled = Schedule.isRequested(service.service().spec());
+    boolean keepsHistory = scheduled || service.service().runsNoTasks();
     service
-        .draft()
-        .desire(task, stays ? TaskState.SHUTDOWN : TaskState.REMOVE, service.desiredIndex());
+        .plan()
+        .setDesired(
+            task, keepsHistory ? TaskState.SHUTDOWN : TaskState.REMOVE, service.desiredIndex());
     if (scheduled || task.task().serviceLabels().containsKey(Schedule.LABEL)) {
-      waits |= !service.hasStopped(task);
+      mustWait |= !service.hasStopped(task);
     }
   }
 }

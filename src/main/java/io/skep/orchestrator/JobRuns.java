@@ -15,22 +15,22 @@ public final class JobRuns {
   private JobRuns() {}
 
   /** Whether a task of the job is pending, running or stopping, or is about to be created. */
-  public static boolean isUnderWay(SwarmView view, ServiceId id, Instant now, Limits limits) {
+  public static boolean isInProgress(SwarmView view, ServiceId id, Instant now, Limits limits) {
     Versioned<Service> entry = view.services().get(id);
     if (entry == null) {
       return false;
     }
     ServiceContext job =
         new ServiceContext(
-            view, id, entry, now, () -> ServiceContext.TRIAL, limits, new Plan.Draft());
+            view, id, entry, now, () -> ServiceContext.DRY_RUN_TASK_ID, limits, new Plan.Builder());
     if (view.tasksOf(id).stream()
         .map(task -> new SlotTask(task, view.task(task).orElseThrow()))
         .anyMatch(task -> !job.hasStopped(task))) {
       return true;
     }
-    var _ = ServicePlanner.draft(job);
-    Plan plan = job.draft().done();
-    return plan.wakeAt() != null || plan.orders().stream().anyMatch(PlannedCommand::creates);
+    var _ = ServicePlanner.planAllSlots(job);
+    Plan plan = job.plan().build();
+    return plan.wakeAt() != null || plan.commands().stream().anyMatch(PlannedCommand::creates);
   }
 
   /**
@@ -39,9 +39,11 @@ public final class JobRuns {
    * has started later runs.
    */
   public static boolean isSuperseded(Service service, Task task) {
-    Automatic last = service.automation().automatic();
-    long asked =
-        last != null && last.kind() == Automatic.Kind.RUN ? last.since() - 1 : service.revision();
-    return Schedule.isAsked(service.spec()) && task.revision() < asked;
+    Automatic lastAutomatic = service.automation().automatic();
+    long lastUserRevision =
+        lastAutomatic != null && lastAutomatic.kind() == Automatic.Kind.RUN
+            ? lastAutomatic.since() - 1
+            : service.revision();
+    return Schedule.isRequested(service.spec()) && task.revision() < lastUserRevision;
   }
 }

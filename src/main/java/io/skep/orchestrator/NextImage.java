@@ -39,26 +39,26 @@ public record NextImage(String image, List<NodeId> nodes) {
     if (service == null
         || template == null
         || image == null
-        || !isPulledAhead(template, image)
+        || !mayPrePull(template, image)
         || PinnedImage.of(image).isPresent()
         || service.hasSettled()
         || service.hasPaused()) {
       return Optional.empty();
     }
-    List<Task> wanted =
+    List<Task> desiredTasks =
         view.tasksOf(id).stream()
             .flatMap(task -> view.task(task).stream())
             .map(Versioned::value)
             .filter(task -> task.desired().compareTo(TaskState.RUNNING) <= 0)
             .toList();
-    Set<Slot> begun =
-        wanted.stream()
+    Set<Slot> updatedSlots =
+        desiredTasks.stream()
             .filter(task -> image.equals(imageOf(task.spec())))
             .map(NextImage::slotOf)
             .collect(Collectors.toSet());
     List<NodeId> nodes =
-        wanted.stream()
-            .filter(task -> !begun.contains(slotOf(task)))
+        desiredTasks.stream()
+            .filter(task -> !updatedSlots.contains(slotOf(task)))
             .sorted(Comparator.comparing(NextImage::slotOf, SlotTasks.ORDER))
             .flatMap(task -> Stream.ofNullable(task.nodeId()))
             .distinct()
@@ -68,7 +68,7 @@ public record NextImage(String image, List<NodeId> nodes) {
   }
 
   /** A tag is pre-pulled only under ALWAYS, as pulling it would replace the node's own image. */
-  private static boolean isPulledAhead(TaskSpec template, String image) {
+  private static boolean mayPrePull(TaskSpec template, String image) {
     return switch (PullPolicy.of(template).orElse(PullPolicy.ALWAYS)) {
       case ALWAYS -> true;
       case MISSING, TAKEN_OVER -> image.contains("@");
@@ -80,7 +80,7 @@ public record NextImage(String image, List<NodeId> nodes) {
     return view.node(id)
         .map(Versioned::value)
         .filter(node -> node.isReady() && node.isActive())
-        .filter(node -> SickNodes.hindering(node, false).findAny().isEmpty())
+        .filter(node -> SickNodes.preventingStart(node, false).findAny().isEmpty())
         .filter(node -> Eligibility.meets(id, node, template.placement()))
         .isPresent();
   }

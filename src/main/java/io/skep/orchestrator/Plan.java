@@ -20,65 +20,65 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commands to send now, and when to plan again if no event comes first.
  *
- * @param orders in the order in which they were planned; none depends on the outcome of another
+ * @param commands in the order in which they were planned; none depends on the outcome of another
  * @param wakeAt null if only an event can change the plan
  */
-public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
+public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
   /**
    * The longest wait for {@code wakeAt} before planning again. Timers do not follow the wall clock,
    * so this bounds how late a change of the clock is noticed.
    */
-  public static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+  public static final Duration MAX_WAKE_DELAY = Duration.ofMinutes(1);
 
   public Plan {
-    orders = List.copyOf(orders);
+    commands = List.copyOf(commands);
   }
 
   /** Collects a plan. A {@code cause} is the index of the triggering event. Not thread-safe. */
-  static final class Draft {
-    private final List<PlannedCommand> orders = new ArrayList<>();
-    private final Set<TaskId> told = new HashSet<>();
-    private final Set<Long> filled = new HashSet<>();
-    private final Map<TaskId, DrainWait> waits = new HashMap<>();
+  static final class Builder {
+    private final List<PlannedCommand> commands = new ArrayList<>();
+    private final Set<TaskId> tasksWithStateChange = new HashSet<>();
+    private final Set<Long> filledSlots = new HashSet<>();
+    private final Map<TaskId, DrainWait> drainWaits = new HashMap<>();
     private @Nullable Instant wakeAt;
 
     void create(TaskId id, TaskCreated task, long cause) {
-      orders.add(new PlannedCommand.ToTask(id, new CreateTask(task), cause));
-      filled.add(task.slot());
+      commands.add(new PlannedCommand.ToTask(id, new CreateTask(task), cause));
+      filledSlots.add(task.slot());
     }
 
-    boolean fills(long slot) {
-      return filled.contains(slot);
+    boolean createsTaskIn(long slot) {
+      return filledSlots.contains(slot);
     }
 
     /** Records why a task stays on a draining node. */
-    void waits(TaskId task, DrainWait why) {
-      waits.put(task, why);
+    void recordDrainWait(TaskId task, DrainWait reason) {
+      drainWaits.put(task, reason);
     }
 
-    Optional<DrainWait> waitOf(TaskId task) {
-      return Optional.ofNullable(waits.get(task));
+    Optional<DrainWait> drainWaitOf(TaskId task) {
+      return Optional.ofNullable(drainWaits.get(task));
     }
 
     /** Sets the task's desired state, unless it already has that or a later one. */
-    void desire(SlotTask task, TaskState desired, long cause) {
-      if (desired.isAfter(task.task().desired()) && told.add(task.id())) {
-        orders.add(new PlannedCommand.ToTask(task.id(), new DesireTaskState(desired), cause));
+    void setDesired(SlotTask task, TaskState desired, long cause) {
+      if (desired.isAfter(task.task().desired()) && tasksWithStateChange.add(task.id())) {
+        commands.add(new PlannedCommand.ToTask(task.id(), new DesireTaskState(desired), cause));
       }
     }
 
     /** Sends any other command to a task. */
-    void tell(TaskId id, TaskCommand command, long cause) {
-      orders.add(new PlannedCommand.ToTask(id, command, cause));
+    void addTaskCommand(TaskId id, TaskCommand command, long cause) {
+      commands.add(new PlannedCommand.ToTask(id, command, cause));
     }
 
     void add(PlannedCommand plannedCommand) {
-      orders.add(plannedCommand);
+      commands.add(plannedCommand);
     }
 
     /** Whether this plan already changes the desired state of the task. */
-    boolean hasTold(SlotTask task) {
-      return told.contains(task.id());
+    boolean hasStateChange(SlotTask task) {
+      return tasksWithStateChange.contains(task.id());
     }
 
     /** Requests a new plan at this time, unless one is due earlier. */
@@ -88,8 +88,8 @@ public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
       }
     }
 
-    Plan done() {
-      return new Plan(orders, wakeAt);
+    Plan build() {
+      return new Plan(commands, wakeAt);
     }
   }
 }

@@ -54,14 +54,23 @@ public sealed interface PlannedCommand {
   record OfDeployment(DeploymentCause source, Meta origin, DeploymentOrder order, long cause)
       implements PlannedCommand {
     /** Returns the command's metadata. Changes that a user requested carry that user's name. */
-    public Meta meta(Meta own) {
-      if (order instanceof DeploymentOrder.ToItself) {
-        return own;
+    public Meta meta(Meta plannerMeta) {
+      if (order instanceof DeploymentOrder.ToDeployment) {
+        return plannerMeta;
       }
-      return source.back()
-          ? new Meta(own.time(), own.principal(), source.cause(), null, own.clockOffset())
+      return source.rollback()
+          ? new Meta(
+              plannerMeta.time(),
+              plannerMeta.principal(),
+              source.cause(),
+              null,
+              plannerMeta.clockOffset())
           : new Meta(
-              own.time(), origin.principal(), source.cause(), origin.approved(), own.clockOffset());
+              plannerMeta.time(),
+              origin.principal(),
+              source.cause(),
+              origin.approved(),
+              plannerMeta.clockOffset());
     }
   }
 }

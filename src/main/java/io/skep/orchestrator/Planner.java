@@ -19,8 +19,8 @@ public interface Planner<K> {
   }
 
   /** Returns the objects whose plans may change with this event. */
-  Set<K> touched(SwarmView before, SwarmView after, LoggedEvent event);
+  Set<K> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event);
 
   /** Returns all objects that may need a plan. */
-  Set<K> all(SwarmView view);
+  Set<K> allKeys(SwarmView view);
 }

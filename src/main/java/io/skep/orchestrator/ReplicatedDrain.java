@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 final class ReplicatedDrain {
   /** The minimum delay before a failed replacement is retried, because retries are unlimited. */
-  private static final Duration LEAST_RETRY = Duration.ofSeconds(5);
+  private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(5);
 
   private final ServiceContext service;
   private final RestartSupervisor restarts;
@@ -40,10 +40,10 @@ final class ReplicatedDrain {
   private final List<Handover> handovers;
 
   /** The slots that are waiting for the update delay after a move. */
-  private final Set<Long> resting = new HashSet<>();
+  private final Set<Long> slotsInDelay = new HashSet<>();
 
   /** The slots in that delay, plus those in which no task runs. */
-  private final Set<Long> unsettled = new HashSet<>();
+  private final Set<Long> unavailableSlots = new HashSet<>();
 
   /** {@code slots} are those that the service keeps, without the handovers' replacements. */
   ReplicatedDrain(ServiceContext service, List<SlotTasks> slots, List<Handover> handovers) {
@@ -69,75 +69,81 @@ final class ReplicatedDrain {
         && task.task().isRunnable()
         && !task.isUnplaceable()
         && service.view().task(old).filter(it -> service.isDrained(it.value().nodeId())).isPresent()
-        && !drift.isOn(task);
+        && !drift.isOutdated(task);
   }
 
   /** Whether a drain currently affects the service. */
-  boolean isUnderWay() {
-    return !handovers.isEmpty() || leaving().findAny().isPresent() || load().busy() > 0;
+  boolean isInProgress() {
+    return !handovers.isEmpty() || leavingTasks().findAny().isPresent() || load().busy() > 0;
   }
 
   private Stream<SlotTask> tasks() {
     return slots.stream().flatMap(slot -> slot.tasks().stream());
   }
 
-  private Stream<SlotTask> leaving() {
+  private Stream<SlotTask> leavingTasks() {
     return tasks().filter(this::isLeaving);
   }
 
   private boolean isLeaving(SlotTask task) {
     return task.task().isRunnable()
-        && (service.isDraining(task.task().nodeId()) || service.stopForMove(task).isPresent());
+        && (service.isDraining(task.task().nodeId())
+            || service.dataMoveStopIndex(task).isPresent());
   }
 
   /** Runs after the restart and update logic, and skips the tasks that those have handled. */
-  void draft() {
-    leaving()
+  void plan() {
+    leavingTasks()
         .flatMap(task -> NodeDrain.of(service.view(), task.task().nodeId()).stream())
         .map(NodeDrain::since)
         .min(Instant::compareTo)
-        .ifPresent(this::survey);
-    Map<TaskId, Handover> current = new LinkedHashMap<>();
+        .ifPresent(this::classifySlots);
+    Map<TaskId, Handover> latestByOldTask = new LinkedHashMap<>();
     for (Handover each : handovers) {
-      Handover earlier = current.put(each.old().id(), each);
+      Handover earlier = latestByOldTask.put(each.old().id(), each);
       if (earlier != null) {
         stop(earlier.replacement(), earlier.replacement().entry().index());
       }
     }
-    current.values().stream().filter(each -> isFree(each.old())).forEach(this::advance);
-    Set<Long> moving = new HashSet<>();
-    handovers.forEach(each -> moving.add(each.old().task().slot()));
+    latestByOldTask.values().stream()
+        .filter(each -> isUnplanned(each.old()))
+        .forEach(this::advance);
+    Set<Long> movingSlots = new HashSet<>();
+    handovers.forEach(each -> movingSlots.add(each.old().task().slot()));
     for (SlotTasks slot : slots) {
       for (SlotTask task : slot.tasks()) {
-        if (isLeaving(task) && !current.containsKey(task.id()) && isFree(task)) {
-          obstacle(slot, task, moving)
-              .ifPresentOrElse(why -> service.keep(task, why), () -> begin(task, moving));
+        if (isLeaving(task) && !latestByOldTask.containsKey(task.id()) && isUnplanned(task)) {
+          reasonToWait(slot, task, movingSlots)
+              .ifPresentOrElse(
+                  reason -> service.deferDrain(task, reason),
+                  () -> beginHandover(task, movingSlots));
         }
       }
     }
   }
 
-  private void survey(Instant drainedAt) {
+  private void classifySlots(Instant drainedAt) {
     for (SlotTasks slot : slots) {
-      if (pace.rests(slot)) {
-        resting.add(slot.slot().number());
+      if (pace.isInDelay(slot)) {
+        slotsInDelay.add(slot.slot().number());
       } else if (pace.isDown(slot, drainedAt)) {
-        unsettled.add(slot.slot().number());
+        unavailableSlots.add(slot.slot().number());
       }
     }
-    unsettled.addAll(resting);
+    unavailableSlots.addAll(slotsInDelay);
   }
 
-  private boolean isFree(SlotTask task) {
-    return !service.draft().hasTold(task) && !service.draft().fills(task.task().slot());
+  private boolean isUnplanned(SlotTask task) {
+    return !service.plan().hasStateChange(task)
+        && !service.plan().createsTaskIn(task.task().slot());
   }
 
-  private Optional<DrainWait> obstacle(SlotTasks slot, SlotTask task, Set<Long> moving) {
-    if (service.stopForMove(task).isPresent()) {
+  private Optional<DrainWait> reasonToWait(SlotTasks slot, SlotTask task, Set<Long> movingSlots) {
+    if (service.dataMoveStopIndex(task).isPresent()) {
       return Optional.empty();
     }
     if (Moves.destination(service.view(), task.task()).isPresent()) {
-      return Optional.of(DrainWait.DATA);
+      return Optional.of(DrainWait.DATA_COPY);
     }
     if (pace.staysForMaintenance(task)) {
       return Optional.of(DrainWait.MAINTENANCE);
@@ -146,61 +152,62 @@ final class ReplicatedDrain {
       return Optional.of(DrainWait.NO_RESTART);
     }
     if (pace.isMonitored(task)
-        || slot.tasks().stream().anyMatch(other -> !pace.runs(other) && pace.isMonitored(other))) {
-      return Optional.of(DrainWait.UPDATE);
+        || slot.tasks().stream()
+            .anyMatch(other -> !pace.keepsRunning(other) && pace.isMonitored(other))) {
+      return Optional.of(DrainWait.UPDATE_MONITOR);
     }
-    if (!pace.runs(task)) {
+    if (!pace.keepsRunning(task)) {
       return Optional.empty();
     }
-    if (isFull(moving, resting)) {
-      return Optional.of(DrainWait.TURN);
+    if (isParallelismUsedUp(movingSlots, slotsInDelay)) {
+      return Optional.of(DrainWait.PARALLELISM);
     }
-    if (!pace.startsFirst(task) && isFull(moving, unsettled)) {
-      return Optional.of(DrainWait.OTHERS);
+    if (!pace.startsFirst(task) && isParallelismUsedUp(movingSlots, unavailableSlots)) {
+      return Optional.of(DrainWait.OTHERS_UNHEALTHY);
     }
-    return pace.hasData(task) ? againstStop(task) : Optional.empty();
+    return pace.hasLocalData(task) ? reasonNotToStop(task) : Optional.empty();
   }
 
-  private boolean isFull(Set<Long> moving, Set<Long> others) {
-    return moving.size() + (long) others.size() >= pace.places()
-        && moving.stream().filter(slot -> !others.contains(slot)).count() + others.size()
-            >= pace.places();
+  private boolean isParallelismUsedUp(Set<Long> movingSlots, Set<Long> busySlots) {
+    return movingSlots.size() + (long) busySlots.size() >= pace.parallelism()
+        && movingSlots.stream().filter(slot -> !busySlots.contains(slot)).count() + busySlots.size()
+            >= pace.parallelism();
   }
 
-  private void begin(SlotTask task, Set<Long> moving) {
+  private void beginHandover(SlotTask task, Set<Long> movingSlots) {
     Handover.begin(service, task, service.now(), cause(task));
-    moving.add(task.task().slot());
-    service.keep(task, DrainWait.REPLACEMENT);
+    movingSlots.add(task.task().slot());
+    service.deferDrain(task, DrainWait.REPLACEMENT);
   }
 
   private void advance(Handover handover) {
     SlotTask old = handover.old();
-    SlotTask next = handover.replacement();
-    NodeId target = next.task().nodeId();
+    SlotTask replacement = handover.replacement();
+    NodeId target = replacement.task().nodeId();
     if (!isLeaving(old)) {
-      stop(next, cause(old)); // The drain was cancelled.
+      stop(replacement, cause(old)); // The drain was cancelled.
       return;
     }
-    service.keep(old, DrainWait.REPLACEMENT);
-    if (service.stopForMove(old).isPresent()) {
+    service.deferDrain(old, DrainWait.REPLACEMENT);
+    if (service.dataMoveStopIndex(old).isPresent()) {
       stop(old, cause(old));
-    } else if (drift.isOn(next) && !drift.isOn(old)) {
+    } else if (drift.isOutdated(replacement) && !drift.isOutdated(old)) {
       // Only the placement has changed, which triggers no update. The next plan starts over.
-      stop(next, service.desiredIndex());
-    } else if (!pace.runs(old)) {
+      stop(replacement, service.desiredIndex());
+    } else if (!pace.keepsRunning(old)) {
       stop(old, cause(old));
-    } else if (service.isInvalid(target) || service.isDraining(target)) {
+    } else if (service.mustVacate(target) || service.isDraining(target)) {
       // The next plan starts over, so that the task never has two replacements that may run.
-      stop(next, service.causeOfInvalid(Objects.requireNonNull(target)));
-    } else if (service.hasCome(next.task().notBefore())) {
-      if (next.hasEnded()) {
+      stop(replacement, service.vacateCause(Objects.requireNonNull(target)));
+    } else if (service.isDueElseWake(replacement.task().notBefore())) {
+      if (replacement.hasEnded()) {
         retry(
             handover,
-            Collections.max(List.of(restarts.delay(next), LEAST_RETRY)),
-            next.entry().index());
+            Collections.max(List.of(restarts.delay(replacement), MIN_RETRY_DELAY)),
+            replacement.entry().index());
       } else if (pace.startsFirst(old)) {
-        startFirst(old, next);
-      } else if (pace.hasData(old) || isPrepared(next)) {
+        startFirst(old, replacement);
+      } else if (pace.hasLocalData(old) || isPrepared(replacement)) {
         stopFirst(old);
       }
     }
@@ -211,20 +218,20 @@ final class ReplicatedDrain {
     stop(handover.replacement(), cause);
   }
 
-  private void startFirst(SlotTask old, SlotTask next) {
-    service.draft().desire(next, TaskState.RUNNING, next.entry().createdIndex());
-    if (pace.standsIn(next, old)) {
+  private void startFirst(SlotTask old, SlotTask replacement) {
+    service.plan().setDesired(replacement, TaskState.RUNNING, replacement.entry().createdIndex());
+    if (pace.canServeFor(replacement, old)) {
       stop(old, cause(old));
     }
   }
 
   private void stopFirst(SlotTask old) {
-    againstStop(old)
+    reasonNotToStop(old)
         .ifPresentOrElse(
-            why -> service.keep(old, why),
+            reason -> service.deferDrain(old, reason),
             () -> {
               stop(old, cause(old));
-              unsettled.add(old.task().slot());
+              unavailableSlots.add(old.task().slot());
             });
   }
 
@@ -233,17 +240,17 @@ final class ReplicatedDrain {
    * replacement has a node go first: otherwise one of them could be left as the last serving task,
    * and would stay until the deadline.
    */
-  private boolean isPrepared(SlotTask next) {
-    return !TaskState.READY.isAfter(next.task().state())
-        || (next.isUnplaceable()
+  private boolean isPrepared(SlotTask replacement) {
+    return !TaskState.READY.isAfter(replacement.task().state())
+        || (replacement.isUnplaceable()
             && handovers.stream().allMatch(each -> each.replacement().isUnplaceable()));
   }
 
-  private Optional<DrainWait> againstStop(SlotTask old) {
-    if (unsettled.size() >= pace.places()) {
-      return Optional.of(DrainWait.OTHERS);
+  private Optional<DrainWait> reasonNotToStop(SlotTask old) {
+    if (unavailableSlots.size() >= pace.parallelism()) {
+      return Optional.of(DrainWait.OTHERS_UNHEALTHY);
     }
-    boolean alone =
+    boolean isOnlyReplica =
         slots.size() >= service.service().spec().replicas().orElse(1L)
             && tasks()
                 .noneMatch(
@@ -253,19 +260,19 @@ final class ReplicatedDrain {
                             && pace.awaitedDrainedNode(task)
                                 .filter(node -> node.equals(old.task().nodeId()))
                                 .isEmpty());
-    return alone || tasks().anyMatch(task -> pace.standsIn(task, old))
+    return isOnlyReplica || tasks().anyMatch(task -> pace.canServeFor(task, old))
         ? Optional.empty()
-        : Optional.of(DrainWait.LAST);
+        : Optional.of(DrainWait.LAST_HEALTHY);
   }
 
   private void stop(SlotTask task, long cause) {
-    service.draft().desire(task, TaskState.SHUTDOWN, cause);
+    service.plan().setDesired(task, TaskState.SHUTDOWN, cause);
   }
 
   /** Returns the index of the causing event: a data move, or else the node's last spec change. */
   private long cause(SlotTask task) {
     return service
-        .stopForMove(task)
+        .dataMoveStopIndex(task)
         .orElseGet(
             () ->
                 Optional.ofNullable(task.task().nodeId())

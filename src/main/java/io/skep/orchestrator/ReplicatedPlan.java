@@ -13,9 +13,9 @@ final class ReplicatedPlan {
   private final RestartSupervisor restartSupervisor;
   private final RollingUpdate rollingUpdate;
 
-  ReplicatedPlan(ServiceContext whole) {
-    this.canaries = new CanaryPlan(whole);
-    this.service = whole.stable();
+  ReplicatedPlan(ServiceContext unfiltered) {
+    this.canaries = new CanaryPlan(unfiltered);
+    this.service = unfiltered.withStableSpec();
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
@@ -24,20 +24,22 @@ final class ReplicatedPlan {
    * Plans the service, and returns the slots for which later plans may be incremental. Returns none
    * during a drain or a canary phase, whose plans need all slots.
    */
-  List<SlotTasks> draft() {
+  List<SlotTasks> plan() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
     List<Handover> handovers = new ArrayList<>();
-    for (SlotTasks whole : canaries.setApart(SlotTasks.byNumber(service.view(), service.id()))) {
-      handovers.addAll(Handover.in(service, whole));
-      SlotTasks slot = Handover.hidden(service, whole);
+    for (SlotTasks unfiltered :
+        canaries.extractCanaries(SlotTasks.byNumber(service.view(), service.id()))) {
+      handovers.addAll(Handover.findIn(service, unfiltered));
+      SlotTasks slot = Handover.withoutReplacements(service, unfiltered);
       (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
     }
-    long asked = service.service().spec().replicas().orElse(1L);
-    long present = occupied.size() + (long) vacant.size();
-    long wanted = Math.min(asked, present + service.addable(asked - present));
+    long replicas = service.service().spec().replicas().orElse(1L);
+    long existingSlots = occupied.size() + (long) vacant.size();
+    long desiredSlots =
+        Math.min(replicas, existingSlots + service.allowedNewSlots(replicas - existingSlots));
     SlotChoice choice = SlotChoice.of(service.view(), service.service());
-    List<SlotTasks> kept = choice.keep(occupied, wanted);
+    List<SlotTasks> kept = choice.selectToKeep(occupied, desiredSlots);
     Set<Long> keptNumbers = new HashSet<>();
     kept.forEach(slot -> keptNumbers.add(slot.slot().number()));
     occupied.stream()
@@ -48,33 +50,33 @@ final class ReplicatedPlan {
             .filter(rollingUpdate::awaitsStart)
             .map(slot -> slot.slot().number())
             .toList();
-    Set<Long> added = choice.fill(keptNumbers, stopped, wanted);
-    added.forEach(number -> service.createFirst(number, null, service.desiredIndex()));
+    Set<Long> added = choice.selectToFill(keptNumbers, stopped, desiredSlots);
+    added.forEach(number -> service.createImmediate(number, null, service.desiredIndex()));
     List<SlotTasks> refilled =
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
-    kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
+    kept.forEach(slot -> restartSupervisor.reconcile(slot, rollingUpdate.isStartFirst()));
     handovers.stream()
         .filter(each -> !keptNumbers.contains(each.old().task().slot()))
         .forEach(
             each ->
                 service
-                    .draft()
-                    .desire(each.replacement(), TaskState.REMOVE, service.desiredIndex()));
+                    .plan()
+                    .setDesired(each.replacement(), TaskState.REMOVE, service.desiredIndex()));
     ReplicatedDrain drain = new ReplicatedDrain(service, kept, handovers);
-    if (canaries.holdsUpdate()) {
-      rollingUpdate.tidy(kept);
+    if (canaries.awaitsPromotion()) {
+      rollingUpdate.stopSurplus(kept);
     } else {
-      rollingUpdate.draft(kept, refilled, drain.load());
+      rollingUpdate.plan(kept, refilled, drain.load());
     }
-    boolean drains = drain.isUnderWay();
-    if (drains) {
-      drain.draft();
+    boolean isDraining = drain.isInProgress();
+    if (isDraining) {
+      drain.plan();
     }
-    if (canaries.holdsUpdate()) {
-      canaries.draft(kept, added);
+    if (canaries.awaitsPromotion()) {
+      canaries.plan(kept, added);
     }
-    if (drains || canaries.holdsUpdate()) {
+    if (isDraining || canaries.awaitsPromotion()) {
       return List.of();
     }
     return kept;
@@ -82,6 +84,6 @@ final class ReplicatedPlan {
 
   private void remove(SlotTasks slot) {
     slot.tasks()
-        .forEach(task -> service.draft().desire(task, TaskState.REMOVE, service.desiredIndex()));
+        .forEach(task -> service.plan().setDesired(task, TaskState.REMOVE, service.desiredIndex()));
   }
 }

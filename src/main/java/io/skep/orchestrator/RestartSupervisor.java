@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestartSupervisor {
   /** How long a replacement waits for the old task to stop. */
-  static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+  static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
   private final ServiceContext service;
 
@@ -31,15 +31,15 @@ final class RestartSupervisor {
   }
 
   /** Replaces tasks that have ended or lost their node, and starts waiting tasks when due. */
-  void tend(SlotTasks slot, boolean startFirst) {
-    for (SlotTask task : slot.wanted()) {
+  void reconcile(SlotTasks slot, boolean startFirst) {
+    for (SlotTask task : slot.desiredTasks()) {
       if (task.hasEnded() || mustLeave(task)) {
         if (service.isJob() && task.task().state() == TaskState.COMPLETE) {
           continue;
         }
         replace(slot, task);
       } else if (task.task().desired() == TaskState.READY) {
-        promote(slot, task, startFirst);
+        startIfDue(slot, task, startFirst);
       }
     }
   }
@@ -48,12 +48,12 @@ final class RestartSupervisor {
   boolean mustLeave(SlotTask task) {
     NodeId node = task.task().nodeId();
     if (!service.isJob() || !service.isDraining(node)) {
-      return service.isInvalid(node);
+      return service.mustVacate(node);
     }
     if (task.task().desired() != TaskState.COMPLETE || task.task().state() == TaskState.PENDING) {
       return true;
     }
-    service.keep(task, DrainWait.JOB);
+    service.deferDrain(task, DrainWait.JOB);
     return false;
   }
 
@@ -63,8 +63,7 @@ final class RestartSupervisor {
       return;
     }
     NodeId node = task.task().nodeId();
-    long cause =
-        task.hasEnded() || node == null ? task.entry().index() : service.causeOfInvalid(node);
+    long cause = task.hasEnded() || node == null ? task.entry().index() : service.vacateCause(node);
     if (!slot.hasWantedAfter(task) && mayRestart(slot, task)) {
       service.createWaiting(
           slot.slot().number(),
@@ -73,12 +72,12 @@ final class RestartSupervisor {
               .now()
               .plus(
                   task.task().countsAsAttempt()
-                      ? RestartBackoff.after(service.view(), task.entry(), service.now())
+                      ? RestartBackoff.delayAfter(service.view(), task.entry(), service.now())
                       : Duration.ZERO),
           task.id(),
           cause);
     }
-    service.draft().desire(task, TaskState.SHUTDOWN, cause);
+    service.plan().setDesired(task, TaskState.SHUTDOWN, cause);
   }
 
   /**
@@ -96,8 +95,8 @@ final class RestartSupervisor {
     if (policy.neverRestarts() || isDone) {
       return false;
     }
-    long attempts = policy.attemptLimit();
-    if (attempts == 0 || !task.task().countsAsAttempt()) {
+    long maxAttempts = policy.attemptLimit();
+    if (maxAttempts == 0 || !task.task().countsAsAttempt()) {
       return true;
     }
     Optional<RestartHistory> history =
@@ -105,20 +104,20 @@ final class RestartSupervisor {
             .view()
             .restartsOf(slot.slot())
             .filter(
-                seen ->
-                    seen.revision() == task.task().revision()
-                        || seen.revision() == service.service().revision());
-    return history.isEmpty() || restarts(history.get(), policy, task) < attempts;
+                each ->
+                    each.revision() == task.task().revision()
+                        || each.revision() == service.service().revision());
+    return history.isEmpty() || restartsInWindow(history.get(), policy, task) < maxAttempts;
   }
 
-  private long restarts(RestartHistory history, RestartPolicy policy, SlotTask task) {
-    Long window = policy.window();
-    if (window == null || window == 0) {
+  private long restartsInWindow(RestartHistory history, RestartPolicy policy, SlotTask task) {
+    Long windowNanos = policy.window();
+    if (windowNanos == null || windowNanos == 0) {
       return history.restarts().size();
     }
     Instant ended = task.task().endedAt();
     Instant until = ended == null ? service.now() : ended;
-    Instant from = until.minusNanos(window);
+    Instant from = until.minusNanos(windowNanos);
     return history.restarts().stream()
         .filter(time -> !time.isBefore(from) && !time.isAfter(until))
         .count();
@@ -132,20 +131,21 @@ final class RestartSupervisor {
   }
 
   private boolean isDue(SlotTask task) {
-    return service.hasCome(RestartBackoff.due(service.view(), task.entry()));
+    return service.isDueElseWake(RestartBackoff.earliestStart(service.view(), task.entry()));
   }
 
-  private void promote(SlotTasks slot, SlotTask task, boolean startFirst) {
+  private void startIfDue(SlotTasks slot, SlotTask task, boolean startFirst) {
     if (!isDue(task)) {
       return;
     }
     SlotTask blocker = blocker(slot, task, startFirst);
     if (blocker == null) {
-      service.draft().desire(task, service.goal(), causeOfPromotion(slot, task));
+      service.plan().setDesired(task, service.targetState(), causeOfStart(slot, task));
       return;
     }
-    if (!blocker.isWanted() && service.hasCome(waitsFrom(task, blocker).plus(LONGEST_WAIT))) {
-      service.draft().desire(task, service.goal(), blocker.entry().index());
+    if (!blocker.isWanted()
+        && service.isDueElseWake(stopTimeoutStart(task, blocker).plus(STOP_TIMEOUT))) {
+      service.plan().setDesired(task, service.targetState(), blocker.entry().index());
     }
   }
 
@@ -154,8 +154,8 @@ final class RestartSupervisor {
    * null if there is none. Prefers one not yet told to stop, because that wait has no timeout.
    */
   private @Nullable SlotTask blocker(SlotTasks slot, SlotTask task, boolean startFirst) {
-    return slot.before(task).stream()
-        .filter(other -> task.isMadeByUpdate() ? !startFirst : precedes(other, task))
+    return slot.olderThan(task).stream()
+        .filter(other -> task.isMadeByUpdate() ? !startFirst : blocksStart(other, task))
         .filter(other -> other.isWanted() || !service.hasStopped(other))
         .max(Comparator.comparing(SlotTask::isWanted))
         .orElse(null);
@@ -166,33 +166,33 @@ final class RestartSupervisor {
    * older than the order to stop, so the timeout begins two grace periods after that order: one for
    * open requests, and one after the signal.
    */
-  private Instant waitsFrom(SlotTask task, SlotTask blocker) {
+  private Instant stopTimeoutStart(SlotTask task, SlotTask blocker) {
     Instant created = task.task().createdAt();
     Node node = service.node(blocker.task().nodeId());
     if (task.task().replaces() == null || node == null || node.isLeaving()) {
       return created;
     }
-    long grace =
+    long graceNanos =
         Optional.ofNullable(blocker.task().spec().containerSpec())
             .map(ContainerSpec::stopGracePeriod)
             .filter(_ -> !node.isSilent())
             .orElse(0L);
     return Collections.max(
-        List.of(created, blocker.task().updatedAt().plusNanos(grace).plusNanos(grace)));
+        List.of(created, blocker.task().updatedAt().plusNanos(graceNanos).plusNanos(graceNanos)));
   }
 
   /**
    * Whether the task must wait for {@code other}: the task that it replaces, or one that is
    * stopping on a drained node, which may outlast its first replacement.
    */
-  private boolean precedes(SlotTask other, SlotTask task) {
+  private boolean blocksStart(SlotTask other, SlotTask task) {
     return other.id().equals(task.task().replaces())
         || (!other.isWanted() && service.isDrained(other.task().nodeId()));
   }
 
   /** Returns the index of the last event waited for: the task's creation or an older task's end. */
-  private static long causeOfPromotion(SlotTasks slot, SlotTask task) {
-    return slot.before(task).stream()
+  private static long causeOfStart(SlotTasks slot, SlotTask task) {
+    return slot.olderThan(task).stream()
         .filter(SlotTask::hasEnded)
         .mapToLong(other -> other.entry().index())
         .reduce(task.entry().createdIndex(), Math::max);

@@ -12,16 +12,16 @@ public final class Restarts {
   private Restarts() {}
 
   /** Whether the restart policy allows a replacement. The task and its service must exist. */
-  public static boolean follow(SwarmView view, Slot slot, TaskId id, Instant now) {
+  public static boolean willReplace(SwarmView view, Slot slot, TaskId id, Instant now) {
     ServiceContext service =
         new ServiceContext(
             view,
             slot.service(),
             view.service(slot.service()).orElseThrow(),
             now,
-            () -> ServiceContext.TRIAL,
+            () -> ServiceContext.DRY_RUN_TASK_ID,
             Limits.DEFAULT,
-            new Plan.Draft());
+            new Plan.Builder());
     SlotTask task = new SlotTask(id, view.task(id).orElseThrow());
     return new RestartSupervisor(service).mayRestart(new SlotTasks(slot, List.of(task)), task);
   }

@@ -22,14 +22,14 @@ import java.util.stream.Stream;
  * supersedes it.
  */
 final class RollingUpdate {
-  private static final UpdateConfig DEFAULT = UpdateConfig.of(0);
+  private static final UpdateConfig DEFAULT_CONFIG = UpdateConfig.of(0);
 
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
   private final SpecDrift specDrift;
   private final UpdateConfig config;
   private final UpdateTransitions transitions;
-  private final UpdateTimeout limit;
+  private final UpdateTimeout timeout;
   private final UpdateFailures failures;
   private final SickNodes sickNodes;
 
@@ -38,19 +38,19 @@ final class RollingUpdate {
     this.restartSupervisor = restartSupervisor;
     this.sickNodes = new SickNodes(service.view());
     this.specDrift = new SpecDrift(service);
-    UpdateConfig chosen = service.service().rolloutConfig();
-    this.config = chosen == null ? DEFAULT : chosen;
-    this.limit = new UpdateTimeout(service);
-    this.failures = new UpdateFailures(limit, config);
+    UpdateConfig configured = service.service().rolloutConfig();
+    this.config = configured == null ? DEFAULT_CONFIG : configured;
+    this.timeout = new UpdateTimeout(service);
+    this.failures = new UpdateFailures(timeout, config);
     this.transitions =
-        new UpdateTransitions(service, service.service().updateStatus(), config, limit);
+        new UpdateTransitions(service, service.service().updateStatus(), config, timeout);
   }
 
   private boolean isPaused() {
     return service.service().hasPaused();
   }
 
-  boolean isUnderWay() {
+  boolean isInProgress() {
     return transitions.isState(UpdateState.UPDATING)
         || transitions.isState(UpdateState.ROLLBACK_STARTED);
   }
@@ -64,7 +64,7 @@ final class RollingUpdate {
    * and may not restart. A rollback replaces the latter too, so that it always converges.
    */
   boolean isOccupied(SlotTasks slot) {
-    if (!slot.wanted().isEmpty()) {
+    if (!slot.desiredTasks().isEmpty()) {
       return true;
     }
     return slot.newest().task().desired() != TaskState.REMOVE
@@ -86,30 +86,33 @@ final class RollingUpdate {
   }
 
   /** Plans the next steps. Failures also count in {@code refilled} slots, which get a new task. */
-  void draft(List<SlotTasks> slots, List<SlotTasks> refilled) {
-    draft(slots, refilled, UpdateLoad.NONE);
+  void plan(List<SlotTasks> slots, List<SlotTasks> refilled) {
+    plan(slots, refilled, UpdateLoad.NONE);
   }
 
-  /** Plans for some of the slots, given the load of the others; see {@link UpdateWindow}. */
-  void draft(List<SlotTasks> slots, List<SlotTasks> refilled, UpdateLoad others) {
+  /**
+   * Plans for some of the slots, given the load of the others; see {@link
+   * IncrementalUpdatePlanner}.
+   */
+  void plan(List<SlotTasks> slots, List<SlotTasks> refilled, UpdateLoad otherLoad) {
     if (isPaused()) {
-      tidy(slots);
+      stopSurplus(slots);
       return;
     }
-    List<SlotTasks> dirty = slots.stream().filter(this::hasDrifted).toList();
+    List<SlotTasks> dirty = slots.stream().filter(this::needsUpdate).toList();
     List<SlotTasks> all = Stream.concat(slots.stream(), refilled.stream()).toList();
-    if (transitions.status() == null && !madeIn(all).isEmpty()) {
+    if (transitions.status() == null && !tasksOfUpdate(all).isEmpty()) {
       // The first plan's tasks were stored, but not its status. Begins the update first, so that
       // their failures count before it continues.
       transitions.begin();
-      tidy(slots);
+      stopSurplus(slots);
       return;
     }
-    if (isUnderWay() && hasFailed(all, others)) {
+    if (isInProgress() && failIfTooManyFailures(all, otherLoad)) {
       return;
     }
-    if (isUnderWay() && dirty.stream().allMatch(this::isGivenUp)) {
-      transitions.complete(madeIn(slots));
+    if (isInProgress() && dirty.stream().allMatch(this::hasTimedOut)) {
+      transitions.complete(tasksOfUpdate(slots));
     }
     if (dirty.isEmpty()) {
       return;
@@ -117,63 +120,63 @@ final class RollingUpdate {
     if (transitions.status() == null && dirty.stream().anyMatch(this::isOutdated)) {
       transitions.begin();
     }
-    dirty.forEach(this::finish);
-    if (ImageWait.awaited(service.view(), service.id(), service.service()).isEmpty()) {
-      start(slots, others);
+    dirty.forEach(this::stopSurplusIn);
+    if (ImageWait.awaitedImage(service.view(), service.id(), service.service()).isEmpty()) {
+      startNextSlots(slots, otherLoad);
     }
   }
 
   /** Plans for this slot alone and returns its load; empty if it has a failure that counts. */
-  Optional<UpdateLoad> draftAlone(SlotTasks slot) {
-    List<SlotTasks> alone = List.of(slot);
-    tidy(alone);
-    return failures.tooMany(failedIn(slot), 0).isPresent()
+  Optional<UpdateLoad> planSingleSlot(SlotTasks slot) {
+    List<SlotTasks> single = List.of(slot);
+    stopSurplus(single);
+    return failures.firstOverRatio(failedIn(slot), 0).isPresent()
         ? Optional.empty()
-        : Optional.of(load(alone).plus(new UpdateLoad(0, 0, 0, affected(alone))));
+        : Optional.of(load(single).plus(new UpdateLoad(0, 0, 0, countAffected(single))));
   }
 
   /** Stops surplus tasks in slots that get no new ones. */
-  void tidy(List<SlotTasks> slots) {
-    slots.forEach(this::finish);
+  void stopSurplus(List<SlotTasks> slots) {
+    slots.forEach(this::stopSurplusIn);
   }
 
   /** Whether the task has run for the monitor period. If not yet, schedules a new plan for then. */
-  private boolean runsWell(SlotTask task) {
+  private boolean hasPassedMonitor(SlotTask task) {
     Instant since = task.task().runningAt();
     return since != null
         && task.task().isServing()
-        && !isOver(task)
-        && service.hasCome(since.plus(config.monitorOrDefault()));
+        && !isBeingReplaced(task)
+        && service.isDueElseWake(since.plus(config.monitorOrDefault()));
   }
 
   /** Returns the tasks that represent the slot: those that should run, or else the last one. */
-  private static List<SlotTask> judged(SlotTasks slot) {
-    List<SlotTask> wanted = slot.wanted();
-    return wanted.isEmpty() ? List.of(slot.newest()) : wanted;
+  private static List<SlotTask> currentTasks(SlotTasks slot) {
+    List<SlotTask> desiredTasks = slot.desiredTasks();
+    return desiredTasks.isEmpty() ? List.of(slot.newest()) : desiredTasks;
   }
 
   /** Whether the slot is outdated or has a surplus task, which a restart may also leave. */
-  private boolean hasDrifted(SlotTasks slot) {
-    List<SlotTask> judged = judged(slot);
-    return judged.size() > 1 || specDrift.isOn(judged.getFirst());
+  private boolean needsUpdate(SlotTasks slot) {
+    List<SlotTask> current = currentTasks(slot);
+    return current.size() > 1 || specDrift.isOutdated(current.getFirst());
   }
 
   private boolean isOutdated(SlotTasks slot) {
-    return judged(slot).stream().anyMatch(specDrift::isOn);
+    return currentTasks(slot).stream().anyMatch(specDrift::isOutdated);
   }
 
-  private List<SlotTask> clean(SlotTasks slot) {
-    return slot.wanted().stream().filter(task -> !specDrift.isOn(task)).toList();
+  private List<SlotTask> upToDateTasks(SlotTasks slot) {
+    return slot.desiredTasks().stream().filter(task -> !specDrift.isOutdated(task)).toList();
   }
 
   /**
    * Whether the update no longer waits for this slot, because its new task has not started in time.
    * The old task stays until a new one runs.
    */
-  private boolean isGivenUp(SlotTasks slot) {
-    List<SlotTask> clean = clean(slot);
-    return clean.stream().noneMatch(task -> task.task().state() == TaskState.RUNNING)
-        && limit.isPast(madeIn(slot), clean);
+  private boolean hasTimedOut(SlotTasks slot) {
+    List<SlotTask> upToDate = upToDateTasks(slot);
+    return upToDate.stream().noneMatch(task -> task.task().state() == TaskState.RUNNING)
+        && timeout.hasSlotTimedOut(tasksOfUpdate(slot), upToDate);
   }
 
   /**
@@ -181,32 +184,33 @@ final class RollingUpdate {
    * slot is still outdated at its deadline, returns its new task, whoever created that.
    */
   private List<SlotTask> failedIn(SlotTasks slot) {
-    List<SlotTask> made = madeIn(slot);
-    List<SlotTask> failed = made.stream().filter(failures::hasFailed).toList();
+    List<SlotTask> created = tasksOfUpdate(slot);
+    List<SlotTask> failed = created.stream().filter(failures::hasFailed).toList();
     boolean isLate =
         failed.isEmpty()
-            && slot.wanted().stream().anyMatch(task -> specDrift.isOn(task) && !isOver(task))
-            && isGivenUp(slot);
-    return isLate ? List.of(fresh(slot).orElseGet(made::getLast)) : failed;
+            && slot.desiredTasks().stream()
+                .anyMatch(task -> specDrift.isOutdated(task) && !isBeingReplaced(task))
+            && hasTimedOut(slot);
+    return isLate ? List.of(bestUpToDateTask(slot).orElseGet(created::getLast)) : failed;
   }
 
-  private List<SlotTask> madeIn(List<SlotTasks> slots) {
-    return slots.stream().flatMap(slot -> madeIn(slot).stream()).toList();
+  private List<SlotTask> tasksOfUpdate(List<SlotTasks> slots) {
+    return slots.stream().flatMap(slot -> tasksOfUpdate(slot).stream()).toList();
   }
 
-  private List<SlotTask> madeIn(SlotTasks slot) {
-    return slot.tasks().stream().filter(this::isMade).toList();
+  private List<SlotTask> tasksOfUpdate(SlotTasks slot) {
+    return slot.tasks().stream().filter(this::isOfUpdate).toList();
   }
 
-  private boolean isMade(SlotTask task) {
+  private boolean isOfUpdate(SlotTask task) {
     return task.isMadeByUpdate()
         ? task.task().revision() == service.service().revision()
         : CanaryOutcome.isPromoted(service.service(), task);
   }
 
   /** Whether the task is being replaced, because it has ended or must leave its node. */
-  private boolean isOver(SlotTask task) {
-    return task.hasEnded() || service.isInvalid(task.task().nodeId());
+  private boolean isBeingReplaced(SlotTask task) {
+    return task.hasEnded() || service.mustVacate(task.task().nodeId());
   }
 
   /**
@@ -216,24 +220,24 @@ final class RollingUpdate {
    * <p>If neither finds a node, a paused update stops its new task, so that the next free capacity
    * does not go to the spec that caused the pause.
    */
-  private void finish(SlotTasks slot) {
-    List<SlotTask> wanted = slot.wanted();
-    if (wanted.size() < 2) {
+  private void stopSurplusIn(SlotTasks slot) {
+    List<SlotTask> desiredTasks = slot.desiredTasks();
+    if (desiredTasks.size() < 2) {
       return;
     }
-    SlotTask next = fresh(slot).orElse(null);
-    SlotTask old = mostAdvanced(wanted.stream().filter(task -> !task.equals(next)));
+    SlotTask next = bestUpToDateTask(slot).orElse(null);
+    SlotTask old = closestToRunning(desiredTasks.stream().filter(task -> !task.equals(next)));
     boolean isEarly = next != null && isBeforeItsTurn(slot, old, next);
     boolean keepsOld = next == null || isEarly || needsOld(slot, old, next);
     boolean keepsNext =
         next != null && !isEarly && !(isPaused() && old.isUnplaceable() && next.isUnplaceable());
     long cause =
-        next != null && isStartFirst() && runs(next)
+        next != null && isStartFirst() && isRunning(next)
             ? next.entry().index()
             : service.desiredIndex();
-    wanted.stream()
+    desiredTasks.stream()
         .filter(task -> !(keepsOld && task.equals(old)) && !(keepsNext && task.equals(next)))
-        .forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
+        .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
   }
 
   /**
@@ -244,11 +248,11 @@ final class RollingUpdate {
   private boolean isBeforeItsTurn(SlotTasks slot, SlotTask old, SlotTask next) {
     return !isPaused()
         && !isStartFirst()
-        && madeIn(slot).isEmpty()
-        && runs(old)
-        && specDrift.isOn(old)
-        && !runs(next)
-        && !servesDataOnSickNode(slot);
+        && tasksOfUpdate(slot).isEmpty()
+        && isRunning(old)
+        && specDrift.isOutdated(old)
+        && !isRunning(next)
+        && !holdsDataOnBlockedNode(slot);
   }
 
   /**
@@ -258,81 +262,84 @@ final class RollingUpdate {
    */
   private boolean needsOld(SlotTasks slot, SlotTask old, SlotTask next) {
     if (isPaused()) {
-      return !runsWell(next);
+      return !hasPassedMonitor(next);
     }
-    boolean needsRoom = next.task().needsRoom();
-    boolean waitsForData = next.task().state() == TaskState.PENDING && servesDataOnSickNode(slot);
+    boolean needsRoom = next.task().waitsForPredecessor();
+    boolean waitsForData = next.task().state() == TaskState.PENDING && holdsDataOnBlockedNode(slot);
     boolean overlaps = (isStartFirst() || waitsForData) && !needsRoom;
-    return overlaps && !runs(next) && old.task().state() != TaskState.PENDING;
+    return overlaps && !isRunning(next) && old.task().state() != TaskState.PENDING;
   }
 
   /** Of several equally advanced tasks, returns the newest. */
-  private SlotTask mostAdvanced(Stream<SlotTask> tasks) {
+  private SlotTask closestToRunning(Stream<SlotTask> tasks) {
     return tasks
         .max(
-            Comparator.comparing((SlotTask task) -> !isOver(task))
+            Comparator.comparing((SlotTask task) -> !isBeingReplaced(task))
                 .thenComparing(task -> task.task().state())
                 .thenComparingLong(task -> task.entry().createdIndex()))
         .orElseThrow();
   }
 
-  private boolean servesDataOnSickNode(SlotTasks slot) {
-    return slot.wanted().stream()
+  private boolean holdsDataOnBlockedNode(SlotTasks slot) {
+    return slot.desiredTasks().stream()
         .anyMatch(
-            task -> runs(task) && sickNodes.servesData(task.task(), service.service().spec()));
+            task ->
+                isRunning(task)
+                    && sickNodes.holdsDataOnBlockedNode(task.task(), service.service().spec()));
   }
 
   /** Returns the up-to-date task that the slot keeps. */
-  private Optional<SlotTask> fresh(SlotTasks slot) {
-    return clean(slot).stream()
+  private Optional<SlotTask> bestUpToDateTask(SlotTasks slot) {
+    return upToDateTasks(slot).stream()
         .max(
-            Comparator.comparing((SlotTask task) -> !isOver(task))
+            Comparator.comparing((SlotTask task) -> !isBeingReplaced(task))
                 .thenComparing(task -> task.task().desired())
                 .thenComparingLong(task -> -task.entry().createdIndex()));
   }
 
   /** Whether the task is running on a node where it may stay. */
-  private boolean runs(SlotTask task) {
-    return task.task().state() == TaskState.RUNNING && !isOver(task);
+  private boolean isRunning(SlotTask task) {
+    return task.task().state() == TaskState.RUNNING && !isBeingReplaced(task);
   }
 
   /** Creates new tasks for outdated slots, as far as parallelism and delay allow. */
-  private void start(List<SlotTasks> slots, UpdateLoad others) {
-    long free = places() - load(slots).plus(others).inProgress();
+  private void startNextSlots(List<SlotTasks> slots, UpdateLoad otherLoad) {
+    long freeParallelism = parallelism() - load(slots).plus(otherLoad).inProgress();
     List<SlotTasks> waiting =
         slots.stream()
             .filter(this::isWaiting)
             .sorted(Comparator.comparing(SlotTasks::isRunning))
             .toList();
     for (SlotTasks slot : waiting) {
-      if (free-- <= 0) {
+      if (freeParallelism-- <= 0) {
         return;
       }
-      if (slot.wanted().stream().anyMatch(service.draft()::hasTold)) {
+      if (slot.desiredTasks().stream().anyMatch(service.plan()::hasStateChange)) {
         continue;
       }
       service.createWaiting(
           slot.slot().number(), slot.slot().node(), service.now(), null, service.desiredIndex());
-      if (!isStartFirst() && !servesDataOnSickNode(slot)) {
-        slot.wanted()
+      if (!isStartFirst() && !holdsDataOnBlockedNode(slot)) {
+        slot.desiredTasks()
             .forEach(
-                task -> service.draft().desire(task, TaskState.SHUTDOWN, service.desiredIndex()));
+                task ->
+                    service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredIndex()));
       }
     }
   }
 
-  long places() {
+  long parallelism() {
     return config.parallelism() == 0 ? Long.MAX_VALUE : config.parallelism();
   }
 
   /** Whether the slot is outdated and has no new task yet. */
   boolean isWaiting(SlotTasks slot) {
-    return hasDrifted(slot) && clean(slot).isEmpty() && !isGivenUp(slot);
+    return needsUpdate(slot) && upToDateTasks(slot).isEmpty() && !hasTimedOut(slot);
   }
 
   private UpdateLoad load(List<SlotTasks> slots) {
     long inherited = slots.stream().filter(this::awaitsEarlierTask).count();
-    return new UpdateParallelism(service, this::madeIn, limit, config.delay())
+    return new UpdateParallelism(service, this::tasksOfUpdate, timeout, config.delay())
         .load(slots)
         .plus(new UpdateLoad(inherited, 0, 0, 0));
   }
@@ -342,23 +349,26 @@ final class RollingUpdate {
    * a slot counts against the parallelism, or each resumed update would start one more slot.
    */
   private boolean awaitsEarlierTask(SlotTasks slot) {
-    return madeIn(slot).isEmpty()
-        && slot.wanted().stream().anyMatch(task -> runs(task) && specDrift.isOn(task))
-        && clean(slot).stream()
-            .anyMatch(task -> task.isMadeByUpdate() && !isOver(task) && !runs(task))
-        && !isGivenUp(slot);
+    return tasksOfUpdate(slot).isEmpty()
+        && slot.desiredTasks().stream()
+            .anyMatch(task -> isRunning(task) && specDrift.isOutdated(task))
+        && upToDateTasks(slot).stream()
+            .anyMatch(task -> task.isMadeByUpdate() && !isBeingReplaced(task) && !isRunning(task))
+        && !hasTimedOut(slot);
   }
 
-  private long affected(List<SlotTasks> slots) {
-    return slots.stream().filter(slot -> hasDrifted(slot) || !madeIn(slot).isEmpty()).count();
+  private long countAffected(List<SlotTasks> slots) {
+    return slots.stream()
+        .filter(slot -> needsUpdate(slot) || !tasksOfUpdate(slot).isEmpty())
+        .count();
   }
 
-  private boolean hasFailed(List<SlotTasks> slots, UpdateLoad others) {
-    long affected = affected(slots) + others.affected();
+  private boolean failIfTooManyFailures(List<SlotTasks> slots, UpdateLoad otherLoad) {
+    long affected = countAffected(slots) + otherLoad.affected();
     List<SlotTask> failed = slots.stream().flatMap(slot -> failedIn(slot).stream()).toList();
-    SlotTask last = failures.tooMany(failed, affected).orElse(null);
+    SlotTask last = failures.firstOverRatio(failed, affected).orElse(null);
     if (last != null) {
-      transitions.fail(last, isMade(last) && failures.endedEarly(last));
+      transitions.fail(last, isOfUpdate(last) && failures.endedEarly(last));
     }
     return last != null;
   }

@@ -27,20 +27,21 @@ public final class RootRotationReconciler implements Planner<ClusterId> {
 
   @Override
   public Plan plan(SwarmView view, ClusterId id, Instant now) {
-    Plan.Draft draft = new Plan.Draft();
+    Plan.Builder builder = new Plan.Builder();
     Versioned<Cluster> cluster = view.cluster();
     if (cluster != null && cluster.value().rotation() != null) {
-      TlsInfo next = cluster.value().rotation().tlsInfo();
-      String key = next.certIssuerPublicKey();
-      if (key != null && allHave(view, next)) {
-        draft.add(new PlannedCommand.ToCluster(new FinishRootRotation(key), latest(view, cluster)));
+      TlsInfo newRoot = cluster.value().rotation().tlsInfo();
+      String key = newRoot.certIssuerPublicKey();
+      if (key != null && allNodesSignedBy(view, newRoot)) {
+        builder.add(
+            new PlannedCommand.ToCluster(new FinishRootRotation(key), causeIndex(view, cluster)));
       }
     }
-    return draft.done();
+    return builder.build();
   }
 
   /** Returns the event that ends the rotation: the last change of any node or of the cluster. */
-  private static long latest(SwarmView view, Versioned<Cluster> cluster) {
+  private static long causeIndex(SwarmView view, Versioned<Cluster> cluster) {
     long latest = cluster.index();
     for (Versioned<Node> node : view.nodes().values()) {
       latest = Math.max(latest, node.index());
@@ -48,29 +49,29 @@ public final class RootRotationReconciler implements Planner<ClusterId> {
     return latest;
   }
 
-  private static boolean allHave(SwarmView view, TlsInfo next) {
-    return view.nodes().values().stream().allMatch(node -> isFrom(node.value(), next));
+  private static boolean allNodesSignedBy(SwarmView view, TlsInfo newRoot) {
+    return view.nodes().values().stream().allMatch(node -> isSignedBy(node.value(), newRoot));
   }
 
-  private static boolean isFrom(Node node, TlsInfo next) {
-    @Nullable TlsInfo shown = node.description() == null ? null : node.description().tlsInfo();
-    return shown != null
-        && Objects.equals(shown.certIssuerPublicKey(), next.certIssuerPublicKey())
-        && Objects.equals(shown.certIssuerSubject(), next.certIssuerSubject());
+  private static boolean isSignedBy(Node node, TlsInfo newRoot) {
+    @Nullable TlsInfo reported = node.description() == null ? null : node.description().tlsInfo();
+    return reported != null
+        && Objects.equals(reported.certIssuerPublicKey(), newRoot.certIssuerPublicKey())
+        && Objects.equals(reported.certIssuerSubject(), newRoot.certIssuerSubject());
   }
 
   @Override
-  public Set<ClusterId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<ClusterId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     return switch (event.recorded().event()) {
-      case ClusterEvent.RootRotationStarted started -> all(after);
-      case NodeEvent.NodeDescribed described -> all(after);
-      case NodeEvent.NodeRemoved removed -> all(after);
+      case ClusterEvent.RootRotationStarted started -> allKeys(after);
+      case NodeEvent.NodeDescribed described -> allKeys(after);
+      case NodeEvent.NodeRemoved removed -> allKeys(after);
       default -> Set.of();
     };
   }
 
   @Override
-  public Set<ClusterId> all(SwarmView view) {
+  public Set<ClusterId> allKeys(SwarmView view) {
     Versioned<Cluster> cluster = view.cluster();
     return cluster == null || cluster.value().rotation() == null
         ? Set.of()

@@ -38,25 +38,26 @@ record ServiceContext(
     Instant now,
     Supplier<TaskId> ids,
     Limits limits,
-    Plan.Draft draft) {
+    Plan.Builder plan) {
   /** The limit on the slots that one plan adds; the next plan continues from there. */
-  static final int STEP = 5_000;
+  static final int MAX_NEW_SLOTS = 5_000;
 
-  static final TaskId TRIAL = new TaskId("trial");
+  static final TaskId DRY_RUN_TASK_ID = new TaskId("trial");
 
-  private static final TaskSpec EMPTY =
+  private static final TaskSpec EMPTY_TEMPLATE =
       new TaskSpec(null, null, null, null, null, null, null, null, 0, null);
 
   /** Returns the same input with an empty plan, to find out what a planner would do. */
-  ServiceContext withNewDraft() {
-    return new ServiceContext(view, id, entry, now, () -> TRIAL, limits, new Plan.Draft());
+  ServiceContext forDryRun() {
+    return new ServiceContext(
+        view, id, entry, now, () -> DRY_RUN_TASK_ID, limits, new Plan.Builder());
   }
 
   /** Returns the context with the service's pre-canary spec, and the same plan builder. */
-  ServiceContext stable() {
+  ServiceContext withStableSpec() {
     var stable =
         new Versioned<>(service().stable(), entry.createdIndex(), entry.index(), desiredIndex());
-    return new ServiceContext(view, id, stable, now, ids, limits, draft);
+    return new ServiceContext(view, id, stable, now, ids, limits, plan);
   }
 
   Service service() {
@@ -67,23 +68,23 @@ record ServiceContext(
    * Returns why the service cannot roll back to its previous spec; for example, a secret may have
    * been removed, or another service may use its port.
    */
-  Optional<Rejection> againstPrevious() {
+  Optional<Rejection> rollbackRejection() {
     return Optional.ofNullable(AutomatedSpecs.fallback(service()))
         .<Rejection>flatMap(previous -> ServiceLimits.check(limits, service().spec(), previous))
-        .or(() -> ServiceRules.goingBack(view, id).against(view));
+        .or(() -> ServiceRules.forFallback(view, id).check(view));
   }
 
   /** Returns how many of the missing slots this plan may add. */
-  long addable(long missing) {
-    return missing <= 0 || ServiceLimits.hold(limits, service().spec()).isPresent()
+  long allowedNewSlots(long missing) {
+    return missing <= 0 || ServiceLimits.checkStored(limits, service().spec()).isPresent()
         ? 0
-        : Math.min(missing, STEP);
+        : Math.min(missing, MAX_NEW_SLOTS);
   }
 
   /** Whether the time is null or has been reached. If not, schedules a new plan for that time. */
-  boolean hasCome(@Nullable Instant time) {
+  boolean isDueElseWake(@Nullable Instant time) {
     if (time != null && now.isBefore(time)) {
-      draft.wakeAt(time);
+      plan.wakeAt(time);
       return false;
     }
     return true;
@@ -100,7 +101,7 @@ record ServiceContext(
 
   static TaskSpec template(Service service) {
     TaskSpec template = service.spec().taskTemplate();
-    return template == null ? EMPTY : template;
+    return template == null ? EMPTY_TEMPLATE : template;
   }
 
   boolean isJob() {
@@ -108,7 +109,7 @@ record ServiceContext(
   }
 
   /** Returns the final desired state of the service's tasks. */
-  TaskState goal() {
+  TaskState targetState() {
     return isJob() ? TaskState.COMPLETE : TaskState.RUNNING;
   }
 
@@ -121,8 +122,8 @@ record ServiceContext(
     if (node == null) {
       return false;
     }
-    Node there = node(node);
-    return there == null || there.isDown();
+    Node state = node(node);
+    return state == null || state.isDown();
   }
 
   /** Whether there is no need, or no way, to wait for the task to end. */
@@ -131,79 +132,85 @@ record ServiceContext(
   }
 
   /** Whether tasks must leave the node: it is removed, down, leaving or past its drain deadline. */
-  boolean isInvalid(@Nullable NodeId node) {
-    Node there = node(node);
+  boolean mustVacate(@Nullable NodeId node) {
+    Node state = node(node);
     return node != null
-        && (there == null || there.isDown() || there.isLeaving() || hasExpired(node));
+        && (state == null || state.isDown() || state.isLeaving() || isDrainOver(node));
   }
 
-  private boolean hasExpired(NodeId node) {
+  private boolean isDrainOver(NodeId node) {
     return NodeDrain.of(view, node).filter(drain -> drain.isOver(now)).isPresent();
   }
 
   boolean isDrained(@Nullable NodeId node) {
-    Node there = node(node);
-    return there != null && there.isDrained();
+    Node state = node(node);
+    return state != null && state.isDrained();
   }
 
   /** Whether the node is set to drain, and its tasks still have time to leave. */
   boolean isDraining(@Nullable NodeId node) {
-    return isDrained(node) && !isInvalid(node);
+    return isDrained(node) && !mustVacate(node);
   }
 
   /**
    * Returns the index of the event that stops the task because its slot's data move to another node
    * or switch to an older copy. Tasks created later get no node until the move is over.
    */
-  OptionalLong stopForMove(SlotTask task) {
+  OptionalLong dataMoveStopIndex(SlotTask task) {
     return Stream.concat(
-            Moves.stopping(view, task.task()).map(Versioned::desiredIndex).stream(),
-            view.shared().homes().returnOf(task.task()).stream())
+            Moves.moveStopping(view, task.task()).map(Versioned::desiredIndex).stream(),
+            view.shared().homes().pendingReturnIndex(task.task()).stream())
         .mapToLong(Long::longValue)
         .filter(index -> index > task.entry().createdIndex())
         .findFirst();
   }
 
   /** Leaves a task on its draining node for now, and schedules a new plan at the deadline. */
-  void keep(SlotTask task, DrainWait why) {
-    draft.waits(task.id(), why);
-    NodeDrain.of(view, task.task().nodeId()).flatMap(NodeDrain::end).ifPresent(draft::wakeAt);
+  void deferDrain(SlotTask task, DrainWait reason) {
+    plan.recordDrainWait(task.id(), reason);
+    NodeDrain.of(view, task.task().nodeId())
+        .flatMap(NodeDrain::finiteDeadline)
+        .ifPresent(plan::wakeAt);
   }
 
   /** Returns the index of the event that forced tasks off the node, else {@link #desiredIndex}. */
-  long causeOfInvalid(NodeId node) {
-    Versioned<Node> there = view.nodes().get(node);
-    if (there == null) {
+  long vacateCause(NodeId node) {
+    Versioned<Node> state = view.nodes().get(node);
+    if (state == null) {
       return view.removalOf("node", node.value()).orElse(desiredIndex());
     }
-    boolean byDesired =
-        there.value().isDrained() && !there.value().isDown() && !there.value().isLeaving();
-    return byDesired ? there.desiredIndex() : there.index();
+    boolean byDrain =
+        state.value().isDrained() && !state.value().isDown() && !state.value().isLeaving();
+    return byDrain ? state.desiredIndex() : state.index();
   }
 
   /** Creates a task that starts immediately. */
-  void createFirst(long slot, @Nullable NodeId node, long cause) {
-    draft.create(ids.get(), task(service().stable(), slot, node, goal(), null, null), cause);
+  void createImmediate(long slot, @Nullable NodeId node, long cause) {
+    plan.create(
+        ids.get(), taskCreated(service().stable(), slot, node, targetState(), null, null), cause);
   }
 
   /** Creates a task that waits in state READY until it is due. */
   void createWaiting(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
     UpdateStatus status = service().updateStatus();
-    if (replaces != null && service().hasPaused() && status != null && status.lacksImage()) {
+    if (replaces != null
+        && service().hasPaused()
+        && status != null
+        && status.failedForMissingImage()) {
       createCopy(replaces, node, notBefore, cause); // The current spec's image is missing.
       return;
     }
-    draft.create(
+    plan.create(
         ids.get(),
-        task(service().stable(), slot, node, TaskState.READY, notBefore, replaces),
+        taskCreated(service().stable(), slot, node, TaskState.READY, notBefore, replaces),
         cause);
   }
 
   /** Creates a waiting task with the spec of the task that it replaces. */
   void createCopy(TaskId replaces, @Nullable NodeId node, Instant notBefore, long cause) {
     Task old = view.task(replaces).orElseThrow().value();
-    draft.create(
+    plan.create(
         ids.get(),
         new TaskCreated(
             id,
@@ -222,11 +229,11 @@ record ServiceContext(
 
   /** Creates a canary. No other task gets the current spec until the canaries are promoted. */
   void createCanary(long slot, long cause) {
-    draft.create(ids.get(), task(service(), slot, null, goal(), null, null), cause);
+    plan.create(ids.get(), taskCreated(service(), slot, null, targetState(), null, null), cause);
   }
 
-  private TaskCreated task(
-      Service of,
+  private TaskCreated taskCreated(
+      Service source,
       long slot,
       @Nullable NodeId node,
       TaskState desired,
@@ -235,12 +242,12 @@ record ServiceContext(
     return new TaskCreated(
         id,
         service().name(),
-        Immutable.sortedOrEmpty(of.spec().labels()),
+        Immutable.sortedOrEmpty(source.spec().labels()),
         slot,
         node,
-        of.revision(),
-        template(of),
-        of.spec().endpointSpec(),
+        source.revision(),
+        template(source),
+        source.spec().endpointSpec(),
         desired,
         notBefore,
         replaces);

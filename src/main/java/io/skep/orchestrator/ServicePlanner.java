@@ -58,48 +58,48 @@ public final class ServicePlanner implements Planner<ServiceId> {
 
   @Override
   public Plan plan(SwarmView view, ServiceId id, Instant now) {
-    Plan.Draft draft = new Plan.Draft();
+    Plan.Builder builder = new Plan.Builder();
     Versioned<Service> entry = view.services().get(id);
     if (entry == null) {
-      if (!OneOff.is(id)) {
-        removeOrphans(view, id, draft);
+      if (!OneOff.isOneOff(id)) {
+        removeOrphans(view, id, builder);
       }
-      return draft.done();
+      return builder.build();
     }
-    draft(new ServiceContext(view, id, entry, now, ids, limits, draft));
-    return draft.done();
+    planAllSlots(new ServiceContext(view, id, entry, now, ids, limits, builder));
+    return builder.build();
   }
 
   /**
    * Plans from all slots. Returns a factory for the incremental planner of the following steps,
    * which supplies null if the service has none.
    */
-  static Supplier<@Nullable Window> draft(ServiceContext service) {
+  static Supplier<@Nullable IncrementalPlanner> planAllSlots(ServiceContext service) {
     if (service.service().isStopped()) {
       endUpdate(service);
     }
-    if (service.service().rests() && !service.isJob()) {
+    if (service.service().runsNoTasks() && !service.isJob()) {
       SlotTasks.byNumber(service.view(), service.id()).stream()
-          .flatMap(slot -> slot.wanted().stream())
+          .flatMap(slot -> slot.desiredTasks().stream())
           .forEach(
-              task -> service.draft().desire(task, TaskState.SHUTDOWN, service.desiredIndex()));
+              task -> service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredIndex()));
       return () -> null;
     }
     ServiceMode mode = service.service().spec().mode();
     if (mode == null || mode.replicated() != null) {
-      List<SlotTasks> slots = new ReplicatedPlan(service).draft();
-      return () -> new UpdateWindow(service.id(), false, slots);
+      List<SlotTasks> slots = new ReplicatedPlan(service).plan();
+      return () -> new IncrementalUpdatePlanner(service.id(), false, slots);
     }
     if (mode.global() != null) {
-      List<SlotTasks> slots = new GlobalPlan(service).draft();
-      return () -> new UpdateWindow(service.id(), true, slots);
+      List<SlotTasks> slots = new GlobalPlan(service).plan();
+      return () -> new IncrementalUpdatePlanner(service.id(), true, slots);
     }
     ReplicatedJob job = mode.replicatedJob();
     if (job != null) {
-      boolean begun = new JobPlan(service).draft(job);
-      return () -> begun ? new JobWindow(service, job) : null;
+      boolean mayBegin = new JobPlan(service).plan(job);
+      return () -> mayBegin ? new IncrementalJobPlanner(service, job) : null;
     }
-    new JobPlan(service).draftGlobal();
+    new JobPlan(service).planGlobal();
     return () -> null;
   }
 
@@ -110,15 +110,15 @@ public final class ServicePlanner implements Planner<ServiceId> {
   private static void endUpdate(ServiceContext service) {
     UpdateStatus status = service.service().updateStatus();
     if (status == null || status.completedAt() == null) {
-      UpdateStatus done =
+      UpdateStatus completed =
           new UpdateStatus(
               UpdateState.COMPLETED, service.now(), service.now(), "the service is stopped");
       service
-          .draft()
+          .plan()
           .add(
               new PlannedCommand.ToService(
                   service.id(),
-                  new SetUpdateStatus(service.service().revision(), done),
+                  new SetUpdateStatus(service.service().revision(), completed),
                   service.desiredIndex()));
     }
   }
@@ -128,43 +128,47 @@ public final class ServicePlanner implements Planner<ServiceId> {
     return view.service(id).map(entry -> entry.value().revision()).orElse(-1L);
   }
 
-  private static void removeOrphans(SwarmView view, ServiceId id, Plan.Draft draft) {
+  private static void removeOrphans(SwarmView view, ServiceId id, Plan.Builder builder) {
     for (TaskId task : view.tasksOf(id)) {
       Versioned<Task> entry = view.tasks().get(task);
       if (entry != null) {
         long cause = view.removalOf("service", id.value()).orElse(entry.createdIndex());
-        draft.desire(new SlotTask(task, entry), TaskState.REMOVE, cause);
+        builder.setDesired(new SlotTask(task, entry), TaskState.REMOVE, cause);
       }
     }
   }
 
   @Override
-  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<ServiceId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     return switch (event.recorded().event()) {
       case ServiceEvent changed -> Set.of(new ServiceId(event.id()));
       case TaskEvent.TaskCreated created -> Set.of(created.serviceId());
       case TaskEvent.TaskAssigned assigned ->
-          Eligibility.isOutdated(after, assigned) || updatesData(after, new TaskId(event.id()))
+          Eligibility.isAssignmentStale(after, assigned)
+                  || isUpdateWithLocalData(after, new TaskId(event.id()))
               ? serviceOf(before, after, event)
               : Set.of();
-      case TaskEvent.TaskStatusChanged changed -> byStatus(before, after, event, changed);
+      case TaskEvent.TaskStatusChanged changed -> affectedByStatus(before, after, event, changed);
       case TaskEvent changed -> serviceOf(before, after, event);
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
-      case NodeEvent changed -> onNode(before, after, new NodeId(event.id()));
+      case NodeEvent changed -> affectedByNode(before, after, new NodeId(event.id()));
       case DataEvent.SlotsReturned changed ->
           changed.services().stream()
               .flatMap(name -> after.serviceNamed(name).stream())
               .collect(Collectors.toSet());
       case MoveEvent _ ->
           after.services().keySet().stream()
-              .filter(id -> mayMove(after, new MoveId(event.id()), after.services().get(id)))
+              .filter(
+                  id ->
+                      mayBeAffectedByMove(after, new MoveId(event.id()), after.services().get(id)))
               .collect(Collectors.toSet());
       default -> Set.of();
     };
   }
 
-  private static boolean mayMove(SwarmView view, MoveId id, @Nullable Versioned<Service> service) {
+  private static boolean mayBeAffectedByMove(
+      SwarmView view, MoveId id, @Nullable Versioned<Service> service) {
     String name = service == null ? "" : service.value().name();
     return !view.shared().homes().of(name).isEmpty()
         || view.shared().moves().get(id).stream()
@@ -174,7 +178,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
   }
 
   /** Whether the task is of an update that may wait for an unhealthy node with the slot's data. */
-  private static boolean updatesData(SwarmView view, TaskId id) {
+  private static boolean isUpdateWithLocalData(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
         .filter(task -> task.isMadeByUpdate() && !view.shared().homes().of(task).homes().isEmpty())
@@ -182,7 +186,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
   }
 
   /** Ignores a status unless the task runs, ended, cannot be placed or is ready to replace one. */
-  private static Set<ServiceId> byStatus(
+  private static Set<ServiceId> affectedByStatus(
       SwarmView before, SwarmView after, LoggedEvent event, TaskEvent.TaskStatusChanged changed) {
     TaskState state = changed.status().state();
     Task task = after.task(new TaskId(event.id())).map(Versioned::value).orElse(null);
@@ -192,7 +196,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
       after
           .task(new TaskId(event.id()))
           .or(() -> before.task(new TaskId(event.id())))
-          .ifPresent(ended -> services.addAll(GlobalDrain.after(after, ended.value())));
+          .ifPresent(ended -> services.addAll(GlobalDrain.unblockedBy(after, ended.value())));
       return services;
     }
     if (state == TaskState.READY
@@ -204,7 +208,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
       return Set.of(task.serviceId());
     }
     return state == TaskState.PENDING
-            || (task != null && task.needsRoom())
+            || (task != null && task.waitsForPredecessor())
             || (state != null && !TaskState.RUNNING.isAfter(state))
         ? serviceOf(after, after, event)
         : Set.of();
@@ -216,7 +220,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     return entry == null ? Set.of() : Set.of(entry.value().serviceId());
   }
 
-  private static Set<ServiceId> onNode(SwarmView before, SwarmView after, NodeId node) {
+  private static Set<ServiceId> affectedByNode(SwarmView before, SwarmView after, NodeId node) {
     Set<ServiceId> services = new HashSet<>();
     for (SwarmView view : new SwarmView[] {before, after}) {
       for (TaskId task : view.tasksOn(node)) {
@@ -238,7 +242,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
   }
 
   @Override
-  public Set<ServiceId> all(SwarmView view) {
+  public Set<ServiceId> allKeys(SwarmView view) {
     Set<ServiceId> all = new HashSet<>(view.services().keySet());
     all.addAll(view.tasksByService().keySet());
     return all;

@@ -22,19 +22,20 @@ import java.util.stream.Stream;
  * Chooses the slots that a replicated service keeps or fills when it is scaled. Slots with data in
  * a local volume, or in a cluster volume of a group, come first, whether they run or not.
  *
- * @param withData for each slot number with data, the log index at which the data were last used
+ * @param dataLastUsed for each slot number with data, the log index at which the data were last
+ *     used
  */
-record SlotChoice(Map<Long, Long> withData, Service service) {
+record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
 
   static SlotChoice of(SwarmView view, Service service) {
     Map<Long, Long> slots = new HashMap<>();
-    withMembers(view, service).forEach(slot -> slots.put(slot, 0L));
-    Map<Long, SlotData> homes = view.shared().homes().of(service.name());
-    if (!homes.isEmpty() && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely)) {
-      List<String> sources = LocalVolumes.withHomes(ServiceContext.template(service));
-      homes.forEach(
+    slotsWithGroupVolumes(view, service).forEach(slot -> slots.put(slot, 0L));
+    Map<Long, SlotData> dataBySlot = view.shared().homes().of(service.name());
+    if (!dataBySlot.isEmpty() && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely)) {
+      List<String> sources = LocalVolumes.allDataSources(ServiceContext.template(service));
+      dataBySlot.forEach(
           (slot, data) -> {
-            if (slot > 0 && !data.of(sources).isEmpty()) {
+            if (slot > 0 && !data.homesOf(sources).isEmpty()) {
               slots.put(slot, data.used());
             }
           });
@@ -42,7 +43,7 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
     return new SlotChoice(slots, service);
   }
 
-  private static Stream<Long> withMembers(SwarmView view, Service service) {
+  private static Stream<Long> slotsWithGroupVolumes(SwarmView view, Service service) {
     Volumes volumes = view.shared().volumes();
     return ClusterMount.of(service.spec().taskTemplate()).stream()
         .filter(mount -> mount.group().isPresent())
@@ -57,8 +58,8 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
    * first), with promoted canaries, with running tasks, those that keep the nodes evenly loaded,
    * and lower numbers.
    */
-  List<SlotTasks> keep(List<SlotTasks> occupied, long wanted) {
-    if (occupied.size() <= wanted) {
+  List<SlotTasks> selectToKeep(List<SlotTasks> occupied, long desiredSlots) {
+    if (occupied.size() <= desiredSlots) {
       return occupied;
     }
     List<SlotTasks> order = new ArrayList<>(occupied);
@@ -66,21 +67,22 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
         Comparator.comparing((SlotTasks slot) -> !slot.isRunning())
             .thenComparingLong(SlotChoice::number));
     Map<Long, Integer> rankOnNode = new HashMap<>();
-    Map<NodeId, Integer> onNode = new HashMap<>();
+    Map<NodeId, Integer> countOnNode = new HashMap<>();
     for (SlotTasks slot : order) {
-      List<SlotTask> tasks = slot.wanted();
+      List<SlotTask> tasks = slot.desiredTasks();
       NodeId node = tasks.size() == 1 ? tasks.getFirst().task().nodeId() : null;
       rankOnNode.put(
-          number(slot), node == null ? Integer.MAX_VALUE : onNode.merge(node, 1, Integer::sum));
+          number(slot),
+          node == null ? Integer.MAX_VALUE : countOnNode.merge(node, 1, Integer::sum));
     }
     order.sort(
         Comparator.comparingLong(
                 (SlotTasks slot) ->
-                    withData.containsKey(number(slot)) ? number(slot) : Long.MAX_VALUE)
+                    dataLastUsed.containsKey(number(slot)) ? number(slot) : Long.MAX_VALUE)
             .thenComparing(slot -> !hasPromotedCanary(slot))
             .thenComparing(slot -> !slot.isRunning())
             .thenComparingInt(slot -> rankOnNode.getOrDefault(number(slot), 0)));
-    List<SlotTasks> kept = new ArrayList<>(order.subList(0, (int) wanted));
+    List<SlotTasks> kept = new ArrayList<>(order.subList(0, (int) desiredSlots));
     kept.sort(Comparator.comparingLong(SlotChoice::number));
     return kept;
   }
@@ -88,25 +90,25 @@ record SlotChoice(Map<Long, Long> withData, Service service) {
   /** Matters because an update that lowers the replicas does so while promoted canaries serve. */
   private boolean hasPromotedCanary(SlotTasks slot) {
     return !service.hasSettled()
-        && slot.wanted().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
+        && slot.desiredTasks().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
   }
 
   /** Selects free slots to fill: most recently used data first, then stopped, then the lowest. */
-  SortedSet<Long> fill(Set<Long> taken, List<Long> stopped, long wanted) {
+  SortedSet<Long> selectToFill(Set<Long> taken, List<Long> stopped, long desiredSlots) {
     SortedSet<Long> added = new TreeSet<>();
-    withData.entrySet().stream()
+    dataLastUsed.entrySet().stream()
         .filter(slot -> !taken.contains(slot.getKey()))
         .sorted(
             Comparator.comparingLong((Map.Entry<Long, Long> slot) -> -slot.getValue())
                 .thenComparing(Map.Entry::getKey))
-        .limit(wanted - taken.size())
+        .limit(desiredSlots - taken.size())
         .forEach(slot -> added.add(slot.getKey()));
     for (long number : stopped) {
-      if (taken.size() + added.size() < wanted) {
+      if (taken.size() + added.size() < desiredSlots) {
         added.add(number);
       }
     }
-    for (long number = 1; taken.size() + added.size() < wanted; number++) {
+    for (long number = 1; taken.size() + added.size() < desiredSlots; number++) {
       if (!taken.contains(number)) {
         added.add(number);
       }

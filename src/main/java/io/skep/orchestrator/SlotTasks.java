@@ -42,17 +42,17 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return group(view, service, task -> new Slot(service, 0, task.nodeId()));
   }
 
-  private interface Place {
+  private interface SlotKey {
     Slot of(Task task);
   }
 
-  private static List<SlotTasks> group(SwarmView view, ServiceId service, Place place) {
+  private static List<SlotTasks> group(SwarmView view, ServiceId service, SlotKey slotKey) {
     Map<Slot, List<SlotTask>> slots = new HashMap<>();
     for (TaskId id : view.tasksOf(service)) {
       Versioned<Task> entry = view.tasks().get(id);
       if (entry != null) {
         slots
-            .computeIfAbsent(place.of(entry.value()), slot -> new ArrayList<>())
+            .computeIfAbsent(slotKey.of(entry.value()), slot -> new ArrayList<>())
             .add(new SlotTask(id, entry));
       }
     }
@@ -67,7 +67,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
   }
 
   /** Returns the tasks that should run. */
-  List<SlotTask> wanted() {
+  List<SlotTask> desiredTasks() {
     return tasks.stream().filter(SlotTask::isWanted).toList();
   }
 
@@ -85,7 +85,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return tasks.stream().anyMatch(other -> other.isWanted() && BY_AGE.compare(other, task) > 0);
   }
 
-  List<SlotTask> before(SlotTask task) {
+  List<SlotTask> olderThan(SlotTask task) {
     return tasks.stream().filter(other -> BY_AGE.compare(other, task) < 0).toList();
   }
 }

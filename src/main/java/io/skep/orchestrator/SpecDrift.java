@@ -28,45 +28,45 @@ public final class SpecDrift {
   private final ServiceContext service;
 
   /** Cached because a plan checks each task many times, and comparing specs dominates its cost. */
-  private final Map<TaskId, Boolean> known = new HashMap<>();
+  private final Map<TaskId, Boolean> cache = new HashMap<>();
 
   SpecDrift(ServiceContext service) {
     this.service = service;
   }
 
-  boolean isOn(SlotTask slotTask) {
+  boolean isOutdated(SlotTask slotTask) {
     return slotTask.task().revision() != service.service().revision()
-        && known.computeIfAbsent(
-            slotTask.id(), id -> isOn(service.view(), service.service(), slotTask.task()));
+        && cache.computeIfAbsent(
+            slotTask.id(), id -> isOutdated(service.view(), service.service(), slotTask.task()));
   }
 
   /** Whether the task is outdated. A placement change counts only if the node no longer fits. */
-  public static boolean isOn(SwarmView view, Service service, Task task) {
+  public static boolean isOutdated(SwarmView view, Service service, Task task) {
     if (task.revision() == service.revision()) {
       return false;
     }
     if (task.revision() < RebalanceLabel.revision(service.spec(), task.slot())
-        || view.shared().homes().isCalledBack(task)
+        || view.shared().homes().isOffRestoredHome(task)
         || !SocketLabels.of(service.spec())
             .equals(SocketLabels.of(task.serviceLabels(), task.spec()))
         || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())
         || !PublishLabels.of(service.spec().labels())
-            .bindsLike(PublishLabels.of(task.serviceLabels()), ports(task.endpoint()))) {
+            .hasSameBindings(PublishLabels.of(task.serviceLabels()), ports(task.endpoint()))) {
       return true;
     }
-    TaskSpec wanted = ServiceContext.template(service);
-    if (wanted.equals(task.spec())) {
+    TaskSpec template = ServiceContext.template(service);
+    if (template.equals(task.spec())) {
       return false;
     }
-    return !wanted.withPlacement(null).equals(task.spec().withPlacement(null))
-        || !nodeMeets(view, task.nodeId(), wanted.placement());
+    return !template.withPlacement(null).equals(task.spec().withPlacement(null))
+        || !nodeMeets(view, task.nodeId(), template.placement());
   }
 
   /**
    * Whether the task must be hidden from a waiting client. With a running canary in every slot, the
    * Docker CLI would wrongly report that the update has converged.
    */
-  public static boolean feignsConvergence(Service service, Task task) {
+  public static boolean wouldLookConverged(Service service, Task task) {
     return service.isCanary(task.revision())
         && task.state() == TaskState.RUNNING
         && CanaryPolicy.of(service.spec())

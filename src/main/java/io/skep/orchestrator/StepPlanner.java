@@ -13,14 +13,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the successive plans of one service in a {@link Forecast}. Uses a {@link Window} where
- * possible, so that the cost of a step does not depend on the number of slots. Not thread-safe.
+ * Computes the successive plans of one service in a {@link Forecast}. Uses a {@link
+ * IncrementalPlanner} where possible, so that the cost of a step does not depend on the number of
+ * slots. Not thread-safe.
  */
 class StepPlanner {
   private final ServiceId id;
   private final Supplier<TaskId> ids;
   private final Limits limits;
-  private @Nullable Window window;
+  private @Nullable IncrementalPlanner incremental;
 
   StepPlanner(ServiceId id, Supplier<TaskId> ids, Limits limits) {
     this.id = id;
@@ -32,16 +33,16 @@ class StepPlanner {
   Plan plan(SwarmView view, Instant now) {
     ServiceContext service =
         new ServiceContext(
-            view, id, view.service(id).orElseThrow(), now, ids, limits, new Plan.Draft());
-    if (window == null || !window.draft(service)) {
-      window = ServicePlanner.draft(service).get();
+            view, id, view.service(id).orElseThrow(), now, ids, limits, new Plan.Builder());
+    if (incremental == null || !incremental.planNextStep(service)) {
+      incremental = ServicePlanner.planAllSlots(service).get();
     }
-    return service.draft().done();
+    return service.plan().build();
   }
 
   /** Must be called for every event. */
-  void follow(SwarmView after, LoggedEvent event) {
-    if (window == null) {
+  void onEvent(SwarmView after, LoggedEvent event) {
+    if (incremental == null) {
       return;
     }
     TaskId taskId = new TaskId(event.id());
@@ -49,8 +50,8 @@ class StepPlanner {
         event.kind() == EntityKind.TASK
             ? after.task(taskId).map(Versioned::value).orElse(null)
             : null;
-    if (task == null || (task.serviceId().equals(id) && !window.follow(taskId, task))) {
-      window = null;
+    if (task == null || (task.serviceId().equals(id) && !incremental.onTaskChanged(taskId, task))) {
+      incremental = null;
     }
   }
 }

@@ -54,33 +54,33 @@ public final class TaskReaper implements Planner<ServiceId> {
 
   @Override
   public Plan plan(SwarmView view, ServiceId id, Instant now) {
-    Plan.Draft draft = new Plan.Draft();
+    Plan.Builder builder = new Plan.Builder();
     Service service = view.service(id).map(Versioned::value).orElse(null);
     List<SlotTasks> slots =
         service != null && service.spec().isGlobal()
             ? SlotTasks.byNode(view, id)
             : SlotTasks.byNumber(view, id);
-    long limit = service == null ? 0 : HistoryLength.of(limits, view, service);
-    if (service != null && Schedule.isAsked(service.spec())) {
-      slots = ofKeptRuns(view, id, slots, draft);
+    long historyLength = service == null ? 0 : HistoryLength.of(limits, view, service);
+    if (service != null && Schedule.isRequested(service.spec())) {
+      slots = slotsOfRecentRuns(view, id, slots, builder);
     }
     for (SlotTasks slot : slots) {
-      forgetRemoved(slot, draft);
+      reapRemoved(slot, builder);
       if (service != null) {
-        forgetOldest(new SlotContainers(view), slot, service, limit, draft);
+        reapOldest(new SlotContainers(view), slot, service, historyLength, builder);
       }
     }
-    return draft.done();
+    return builder.build();
   }
 
   /** Splits the slots by run for the most recent runs, and removes the tasks of older runs. */
-  private List<SlotTasks> ofKeptRuns(
-      SwarmView view, ServiceId id, List<SlotTasks> slots, Plan.Draft draft) {
+  private List<SlotTasks> slotsOfRecentRuns(
+      SwarmView view, ServiceId id, List<SlotTasks> slots, Plan.Builder builder) {
     Versioned<Service> job = view.service(id).orElseThrow();
-    long present = job.value().revision();
-    long oldest =
+    long currentRun = job.value().revision();
+    long oldestKeptRun =
         LongStream.concat(
-                LongStream.of(present),
+                LongStream.of(currentRun),
                 slots.stream()
                     .flatMap(slot -> slot.tasks().stream())
                     .mapToLong(task -> task.task().revision()))
@@ -88,8 +88,8 @@ public final class TaskReaper implements Planner<ServiceId> {
             .boxed()
             .sorted(Comparator.reverseOrder())
             .limit(HistoryLength.ofRuns(limits, view, job.value()))
-            .reduce(present, Math::min);
-    boolean crowded = view.tasks().size() > limits.most(Limit.ENDED_TASKS);
+            .reduce(currentRun, Math::min);
+    boolean overTaskLimit = view.tasks().size() > limits.max(Limit.ENDED_TASKS);
     List<SlotTasks> kept = new ArrayList<>();
     for (SlotTasks slot : slots) {
       Map<Long, List<SlotTask>> runs = new TreeMap<>();
@@ -99,50 +99,60 @@ public final class TaskReaper implements Planner<ServiceId> {
                   runs.computeIfAbsent(task.task().revision(), run -> new ArrayList<>()).add(task));
       runs.forEach(
           (run, tasks) -> {
-            int stay = run < oldest ? 0 : run < present && crowded ? 1 : tasks.size();
-            tasks.subList(0, tasks.size() - stay).stream()
-                .filter(TaskReaper::isOver)
-                .forEach(task -> draft.tell(task.id(), new RemoveTask(), job.desiredIndex()));
-            if (stay > 0) {
+            int keepCount =
+                run < oldestKeptRun ? 0 : run < currentRun && overTaskLimit ? 1 : tasks.size();
+            tasks.subList(0, tasks.size() - keepCount).stream()
+                .filter(TaskReaper::isFinished)
+                .forEach(
+                    task ->
+                        builder.addTaskCommand(task.id(), new RemoveTask(), job.desiredIndex()));
+            if (keepCount > 0) {
               kept.add(
-                  new SlotTasks(slot.slot(), tasks.subList(tasks.size() - stay, tasks.size())));
+                  new SlotTasks(
+                      slot.slot(), tasks.subList(tasks.size() - keepCount, tasks.size())));
             }
           });
     }
     return kept;
   }
 
-  private static boolean isOver(SlotTask task) {
+  private static boolean isFinished(SlotTask task) {
     return (task.hasEnded() && !task.isWanted()) || task.willNeverRun();
   }
 
-  private static void forgetRemoved(SlotTasks slot, Plan.Draft draft) {
+  private static void reapRemoved(SlotTasks slot, Plan.Builder builder) {
     for (SlotTask task : slot.tasks()) {
       TaskState state = task.task().state();
       if (task.task().desired() == TaskState.REMOVE
           && (state.compareTo(TaskState.ASSIGNED) < 0 || state.isTerminal())) {
-        draft.tell(task.id(), new RemoveTask(), task.entry().index());
+        builder.addTaskCommand(task.id(), new RemoveTask(), task.entry().index());
       }
     }
   }
 
-  private static void forgetOldest(
-      SlotContainers containers, SlotTasks slot, Service service, long limit, Plan.Draft draft) {
+  private static void reapOldest(
+      SlotContainers containers,
+      SlotTasks slot,
+      Service service,
+      long historyLength,
+      Plan.Builder builder) {
     List<SlotTask> kept =
         slot.tasks().stream().filter(task -> task.task().desired() != TaskState.REMOVE).toList();
-    long surplus = kept.size() - limit;
+    long surplus = kept.size() - historyLength;
     for (SlotTask task : kept) {
       if (surplus <= 0 || task.equals(kept.getLast())) {
         return;
       }
-      if (isOver(task) && !isProgress(task, service) && !containers.isHolder(task.id())) {
-        draft.tell(task.id(), new RemoveTask(), kept.getLast().entry().createdIndex());
+      if (isFinished(task)
+          && !isNeededByUpdate(task, service)
+          && !containers.hasReusableContainer(task.id())) {
+        builder.addTaskCommand(task.id(), new RemoveTask(), kept.getLast().entry().createdIndex());
         surplus--;
       }
     }
   }
 
-  private static boolean isProgress(SlotTask task, Service service) {
+  private static boolean isNeededByUpdate(SlotTask task, Service service) {
     UpdateStatus status = service.updateStatus();
     return status != null
         && (UpdateState.UPDATING.is(status.state())
@@ -152,7 +162,7 @@ public final class TaskReaper implements Planner<ServiceId> {
   }
 
   @Override
-  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<ServiceId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     return switch (event.recorded().event()) {
       case TaskEvent.TaskCreated created -> Set.of(created.serviceId());
       case TaskEvent.TaskDesired desired -> serviceOf(after, event);
@@ -161,7 +171,7 @@ public final class TaskReaper implements Planner<ServiceId> {
           after.tasksOf(new ServiceId(event.id())).isEmpty()
               ? Set.of()
               : Set.of(new ServiceId(event.id()));
-      case ClusterEvent.SwarmUpdated updated -> all(after);
+      case ClusterEvent.SwarmUpdated updated -> allKeys(after);
       default -> Set.of();
     };
   }
@@ -171,13 +181,13 @@ public final class TaskReaper implements Planner<ServiceId> {
         .filter(
             entry ->
                 !entry.value().isWanted()
-                    || new SlotContainers(view).isHolder(new TaskId(event.id())))
+                    || new SlotContainers(view).hasReusableContainer(new TaskId(event.id())))
         .map(entry -> Set.of(entry.value().serviceId()))
         .orElse(Set.of());
   }
 
   @Override
-  public Set<ServiceId> all(SwarmView view) {
+  public Set<ServiceId> allKeys(SwarmView view) {
     return new HashSet<>(view.tasksByService().keySet());
   }
 }

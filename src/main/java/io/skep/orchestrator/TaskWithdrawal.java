@@ -32,14 +32,14 @@ final class TaskWithdrawal {
   }
 
   /** Returns the final status of a task that must leave the node; empty if it stays. */
-  Optional<TaskStatus> of(Versioned<Task> entry, Instant now) {
+  Optional<TaskStatus> withdrawnStatus(Versioned<Task> entry, Instant now) {
     Task task = entry.value();
     if (node.value().conditions().isEmpty() || !task.isRunnable() || !isUnstarted(task)) {
       return Optional.empty();
     }
     return sickNodes
-        .blocking(node.value(), task)
-        .or(() -> widespread(entry))
+        .blockingCondition(node.value(), task)
+        .or(() -> widespreadCondition(entry))
         .map(
             condition ->
                 new TaskStatus(
@@ -55,9 +55,9 @@ final class TaskWithdrawal {
    * Returns a condition that most nodes share, if a healthy node exists and the task predates the
    * node's last change. Otherwise a replacement that lands here again would be withdrawn forever.
    */
-  private Optional<NodeCondition> widespread(Versioned<Task> entry) {
+  private Optional<NodeCondition> widespreadCondition(Versioned<Task> entry) {
     boolean usesNetworks = SickNodes.usesNetworks(entry.value().spec(), entry.value().endpoint());
-    return SickNodes.hindering(node.value(), usesNetworks)
+    return SickNodes.preventingStart(node.value(), usesNetworks)
         .findFirst()
         .filter(_ -> entry.createdIndex() < node.index() && hasHealthyNode(usesNetworks));
   }
@@ -66,7 +66,7 @@ final class TaskWithdrawal {
     return view.nodes().values().stream()
         .map(Versioned::value)
         .filter(other -> other.isReady() && other.isActive())
-        .anyMatch(other -> SickNodes.hindering(other, usesNetworks).findAny().isEmpty());
+        .anyMatch(other -> SickNodes.preventingStart(other, usesNetworks).findAny().isEmpty());
   }
 
   /**
@@ -85,7 +85,7 @@ final class TaskWithdrawal {
     ContainerStatus container = task.status().containerStatus();
     return task.desired() != TaskState.COMPLETE
         && !RestartPolicy.of(task.spec()).neverRestarts()
-        && LocalVolumes.of(task.spec()).isEmpty()
+        && LocalVolumes.writable(task.spec()).isEmpty()
         && task.volumes().isEmpty()
         && (container == null
             || container.pid() == 0

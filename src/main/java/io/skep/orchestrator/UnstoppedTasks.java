@@ -29,8 +29,8 @@ public record UnstoppedTasks(SwarmView view, List<Task> tasks) {
   }
 
   /** Describes the count of tasks and their unresponsive nodes; empty if there are no tasks. */
-  public Optional<String> words() {
-    String away =
+  public Optional<String> describe() {
+    String unresponsiveNodes =
         tasks.stream()
             .flatMap(task -> node(task).stream())
             .filter(node -> !node.isReady())
@@ -45,7 +45,7 @@ public record UnstoppedTasks(SwarmView view, List<Task> tasks) {
         : Optional.of(
             (tasks.size() == 1 ? "1 task has" : tasks.size() + " tasks have")
                 + " not stopped yet"
-                + (away.isEmpty() ? "" : "; no answer from " + away));
+                + (unresponsiveNodes.isEmpty() ? "" : "; no answer from " + unresponsiveNodes));
   }
 
   private Optional<Node> node(Task task) {

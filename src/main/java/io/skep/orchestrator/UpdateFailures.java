@@ -12,22 +12,23 @@ import java.util.Optional;
 
 /** Decides whether too many of the tasks that a rolling update has created have failed. */
 final class UpdateFailures {
-  private final UpdateTimeout limit;
+  private final UpdateTimeout timeout;
   private final UpdateConfig config;
 
-  UpdateFailures(UpdateTimeout limit, UpdateConfig config) {
-    this.limit = limit;
+  UpdateFailures(UpdateTimeout timeout, UpdateConfig config) {
+    this.timeout = timeout;
     this.config = config;
   }
 
   /** Returns the first of the failed tasks with which the failure ratio was exceeded, if any. */
-  Optional<SlotTask> tooMany(List<SlotTask> tasks, long affected) {
+  Optional<SlotTask> firstOverRatio(List<SlotTask> failedTasks, long affectedSlots) {
     if (FailureAction.CONTINUE.is(config.failureAction())) {
       return Optional.empty();
     }
-    List<SlotTask> failed = tasks.stream().sorted(Comparator.comparing(this::failedAt)).toList();
+    List<SlotTask> failed =
+        failedTasks.stream().sorted(Comparator.comparing(this::failedAt)).toList();
     for (int i = 0; i < failed.size(); i++) {
-      if ((float) (i + 1) / affected > config.maxFailureRatio()) {
+      if ((float) (i + 1) / affectedSlots > config.maxFailureRatio()) {
         return Optional.of(failed.get(i));
       }
     }
@@ -35,12 +36,14 @@ final class UpdateFailures {
   }
 
   private Instant failedAt(SlotTask task) {
-    Instant ended = task.task().endedAt();
-    return limit.isOver(task) || ended == null ? limit.end(task).orElse(Instant.MAX) : ended;
+    Instant endedAt = task.task().endedAt();
+    return timeout.hasTimedOut(task) || endedAt == null
+        ? timeout.deadlineOf(task).orElse(Instant.MAX)
+        : endedAt;
   }
 
   boolean hasFailed(SlotTask task) {
-    return endedEarly(task) || limit.isOver(task);
+    return endedEarly(task) || timeout.hasTimedOut(task);
   }
 
   /**
@@ -52,11 +55,12 @@ final class UpdateFailures {
     if (task.outcome() == TaskOutcome.STOPPED && task.desired() == TaskState.REMOVE) {
       return false;
     }
-    Instant since = task.runningAt();
-    Instant ended = task.endedAt();
+    Instant runningAt = task.runningAt();
+    Instant endedAt = task.endedAt();
     return switch (task.outcome()) {
       case COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED ->
-          ended != null && (since == null || !ended.isAfter(since.plus(config.monitorOrDefault())));
+          endedAt != null
+              && (runningAt == null || !endedAt.isAfter(runningAt.plus(config.monitorOrDefault())));
       case NOT_ENDED, INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST -> false;
     };
   }

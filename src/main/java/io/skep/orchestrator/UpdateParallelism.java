@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 /** Counts the slots that a rolling update is working on, to compare with its parallelism. */
 final class UpdateParallelism {
   private final ServiceContext service;
-  private final Function<SlotTasks, List<SlotTask>> madeIn;
-  private final UpdateTimeout limit;
+  private final Function<SlotTasks, List<SlotTask>> tasksOfUpdate;
+  private final UpdateTimeout timeout;
   private final long delayNanos;
 
   UpdateParallelism(
       ServiceContext service,
-      Function<SlotTasks, List<SlotTask>> madeIn,
-      UpdateTimeout limit,
+      Function<SlotTasks, List<SlotTask>> tasksOfUpdate,
+      UpdateTimeout timeout,
       long delayNanos) {
     this.service = service;
-    this.madeIn = madeIn;
-    this.limit = limit;
+    this.tasksOfUpdate = tasksOfUpdate;
+    this.timeout = timeout;
     this.delayNanos = delayNanos;
   }
 
@@ -31,10 +31,10 @@ final class UpdateParallelism {
     long unplaced = 0;
     long lost = 0;
     for (SlotTasks slot : slots) {
-      List<SlotTask> made = madeIn.apply(slot);
-      lost += (ranBefore(slot, made) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
-      for (SlotTask task : made) {
-        if (limit.isOver(task)) {
+      List<SlotTask> created = tasksOfUpdate.apply(slot);
+      lost += (ranBefore(slot, created) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
+      for (SlotTask task : created) {
+        if (timeout.hasTimedOut(task)) {
           continue; // The update no longer waits for this task.
         }
         if (task.isWanted() && task.isUnplaceable() && !slot.isRunning()) {
@@ -48,19 +48,20 @@ final class UpdateParallelism {
   }
 
   /** Whether the slot was running when the update reached it; if not reached, when it began. */
-  private boolean ranBefore(SlotTasks slot, List<SlotTask> made) {
-    if (made.isEmpty()) {
+  private boolean ranBefore(SlotTasks slot, List<SlotTask> created) {
+    if (created.isEmpty()) {
       UpdateStatus status = service.service().updateStatus();
       Instant start = status == null ? null : status.startedAt();
-      return slot.wanted().stream()
+      return slot.desiredTasks().stream()
           .anyMatch(task -> ranAt(task.task(), start == null ? service.now() : start));
     }
     // Skips tasks of earlier start-first updates that never ran, as the old task kept running.
     List<SlotTask> before =
-        slot.before(made.getFirst()).stream()
+        slot.olderThan(created.getFirst()).stream()
             .filter(task -> !task.isMadeByUpdate() || task.task().runningAt() != null)
             .toList();
-    return !before.isEmpty() && ranAt(before.getLast().task(), made.getFirst().task().createdAt());
+    return !before.isEmpty()
+        && ranAt(before.getLast().task(), created.getFirst().task().createdAt());
   }
 
   private static boolean ranAt(Task task, Instant time) {
@@ -71,8 +72,8 @@ final class UpdateParallelism {
 
   /** Whether the task is not running yet, or has been for less than the update delay. */
   private boolean isBusy(SlotTask task) {
-    Instant up = upAt(task);
-    return up == null || !service.hasCome(up.plusNanos(delayNanos));
+    Instant settled = settledAt(task);
+    return settled == null || !service.isDueElseWake(settled.plusNanos(delayNanos));
   }
 
   /**
@@ -80,7 +81,7 @@ final class UpdateParallelism {
    * these has happened. A task that was told to stop is not waited for, because on a node that is
    * down its end may be recorded only after a day.
    */
-  static @Nullable Instant upAt(SlotTask slotTask) {
+  static @Nullable Instant settledAt(SlotTask slotTask) {
     Task task = slotTask.task();
     if (task.runningAt() != null) {
       return task.runningAt();

@@ -14,37 +14,41 @@ import java.util.Optional;
  */
 final class UpdateTimeout {
   private final ServiceContext service;
-  private final Optional<Duration> deadline;
+  private final Optional<Duration> timeout;
 
   UpdateTimeout(ServiceContext service) {
     this.service = service;
-    this.deadline = UpdateDeadline.of(service.service().spec());
+    this.timeout = UpdateDeadline.of(service.service().spec());
   }
 
   /** Returns the task's deadline; empty if it has run or ended, or if there is no timeout. */
-  Optional<Instant> end(SlotTask task) {
-    return UpdateParallelism.upAt(task) == null
-        ? deadline.map(task.task().createdAt()::plus)
+  Optional<Instant> deadlineOf(SlotTask task) {
+    return UpdateParallelism.settledAt(task) == null
+        ? timeout.map(task.task().createdAt()::plus)
         : Optional.empty();
   }
 
   /** Whether the task has exceeded its deadline. If not, schedules a new plan for that time. */
-  boolean isOver(SlotTask task) {
-    return end(task).filter(service::hasCome).isPresent();
+  boolean hasTimedOut(SlotTask task) {
+    return deadlineOf(task).filter(service::isDueElseWake).isPresent();
   }
 
   /**
    * Whether a slot has exceeded its deadline. If not, schedules a new plan for that time.
    *
-   * @param made the tasks that the update has created in the slot; the last one sets the deadline
-   * @param clean the slot's up-to-date tasks, which count if the update has created none
+   * @param created the tasks that the update has created in the slot; the last one sets the
+   *     deadline
+   * @param upToDate the slot's up-to-date tasks, which count if the update has created none
    */
-  boolean isPast(List<SlotTask> made, List<SlotTask> clean) {
+  boolean hasSlotTimedOut(List<SlotTask> created, List<SlotTask> upToDate) {
     Optional<Instant> start =
-        made.isEmpty()
-            ? clean.stream().findFirst().map(task -> waitsSince(task.task()))
-            : Optional.of(made.getLast().task().createdAt());
-    return start.flatMap(since -> deadline.map(since::plus)).filter(service::hasCome).isPresent();
+        created.isEmpty()
+            ? upToDate.stream().findFirst().map(task -> waitsSince(task.task()))
+            : Optional.of(created.getLast().task().createdAt());
+    return start
+        .flatMap(since -> timeout.map(since::plus))
+        .filter(service::isDueElseWake)
+        .isPresent();
   }
 
   /**
@@ -63,8 +67,8 @@ final class UpdateTimeout {
 
   /** Returns the message for a task that has missed the deadline. */
   String reason(SlotTask task) {
-    String deadline = UpdateDeadline.text(service.service().spec()).orElse("");
+    String timeoutText = UpdateDeadline.labelValue(service.service().spec()).orElse("");
     return "task %s not running within %s (%s)"
-        .formatted(task.id(), deadline, UpdateDeadline.LABEL);
+        .formatted(task.id(), timeoutText, UpdateDeadline.LABEL);
   }
 }

@@ -21,7 +21,7 @@ record UpdateTransitions(
     ServiceContext service,
     @Nullable UpdateStatus status,
     UpdateConfig config,
-    UpdateTimeout limit) {
+    UpdateTimeout timeout) {
   /**
    * The minimum duration of a rollback, even one that replaces no task. A {@code docker service
    * update} that finds the old tasks running reports a rollback only if it sees {@code
@@ -34,78 +34,86 @@ record UpdateTransitions(
   }
 
   void begin() {
-    set(
+    setStatus(
         new UpdateStatus(UpdateState.UPDATING, service.now(), null, UpdateStatus.IN_PROGRESS),
         service.desiredIndex());
   }
 
   /** Pauses or rolls back the update, because this task has ended early or timed out. */
   void fail(SlotTask task, boolean endedEarly) {
-    order(
-        failure(
-            endedEarly ? "failure or early termination of task " + task.id() : limit.reason(task)),
+    addCommand(
+        failureCommand(
+            endedEarly
+                ? "failure or early termination of task " + task.id()
+                : timeout.reason(task)),
         task.entry().index());
   }
 
   /** Returns the command that pauses the update or rolls it back. */
-  ServiceCommand failure(String reason) {
+  ServiceCommand failureCommand(String reason) {
     boolean rollBack = FailureAction.ROLLBACK.is(config.failureAction());
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
-    boolean fallsBack =
+    boolean wantsRollback =
         rollBack && !rollingBack && AutomatedSpecs.fallback(service.service()) != null;
-    Optional<Rejection> obstacle = fallsBack ? service.againstPrevious() : Optional.empty();
-    boolean canFallBack = fallsBack && obstacle.isEmpty();
-    String what = canFallBack ? "update rolled back" : "update paused";
-    String words = rollBack && rollingBack ? "rollback paused" : what;
+    Optional<Rejection> rejection = wantsRollback ? service.rollbackRejection() : Optional.empty();
+    boolean canRollBack = wantsRollback && rejection.isEmpty();
+    String outcome = canRollBack ? "update rolled back" : "update paused";
+    String summary = rollBack && rollingBack ? "rollback paused" : outcome;
     String message =
-        words
+        summary
             + " due to "
             + reason
-            + obstacle.map(why -> "; it cannot be rolled back: " + why.message()).orElse("");
+            + rejection.map(cause -> "; it cannot be rolled back: " + cause.message()).orElse("");
     UpdateState state =
         rollingBack
             ? UpdateState.ROLLBACK_PAUSED
-            : canFallBack ? UpdateState.ROLLBACK_STARTED : UpdateState.PAUSED;
+            : canRollBack ? UpdateState.ROLLBACK_STARTED : UpdateState.PAUSED;
     Instant start = status == null ? null : status.startedAt();
     UpdateStatus next = new UpdateStatus(state, start, null, message);
     long revision = service.service().revision();
-    return canFallBack
-        ? new FallBackService(revision, next, RollbackLogin.stays(service.view(), service.id()))
+    return canRollBack
+        ? new FallBackService(
+            revision, next, RollbackLogin.keepsCurrent(service.view(), service.id()))
         : new SetUpdateStatus(revision, next);
   }
 
   /** Completes the update after the monitor period. All slots must be up to date or timed out. */
-  void complete(List<SlotTask> made) {
-    boolean back = isState(UpdateState.ROLLBACK_STARTED);
+  void complete(List<SlotTask> tasksOfUpdate) {
+    boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
     // If the clock was set back, the service's updatedAt is in the future and must delay nothing.
     Instant began = service.service().updatedAt();
-    Instant until =
-        back && !began.isAfter(service.now()) ? began.plus(MIN_ROLLBACK_TIME) : Instant.MIN;
-    for (SlotTask task : made) {
-      Instant up = limit.isOver(task) ? limit.end(task).orElse(null) : UpdateParallelism.upAt(task);
-      if (up == null) {
+    Instant completeAt =
+        rollingBack && !began.isAfter(service.now()) ? began.plus(MIN_ROLLBACK_TIME) : Instant.MIN;
+    for (SlotTask task : tasksOfUpdate) {
+      Instant settledAt =
+          timeout.hasTimedOut(task)
+              ? timeout.deadlineOf(task).orElse(null)
+              : UpdateParallelism.settledAt(task);
+      if (settledAt == null) {
         return;
       }
-      Instant settled = up.plusNanos(config.delay()).plus(config.monitorOrDefault());
-      until = settled.isAfter(until) ? settled : until;
+      Instant monitorEnd = settledAt.plusNanos(config.delay()).plus(config.monitorOrDefault());
+      completeAt = monitorEnd.isAfter(completeAt) ? monitorEnd : completeAt;
     }
-    if (!service.hasCome(until)) {
+    if (!service.isDueElseWake(completeAt)) {
       return;
     }
-    set(
+    setStatus(
         new UpdateStatus(
-            back ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
+            rollingBack ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
             status == null ? null : status.startedAt(),
             service.now(),
-            back ? "rollback completed" + CanaryOutcome.epilogue(status) : "update completed"),
+            rollingBack
+                ? "rollback completed" + CanaryOutcome.rollbackMessageSuffix(status)
+                : "update completed"),
         service.desiredIndex());
   }
 
-  private void set(UpdateStatus next, long cause) {
-    order(new SetUpdateStatus(service.service().revision(), next), cause);
+  private void setStatus(UpdateStatus next, long cause) {
+    addCommand(new SetUpdateStatus(service.service().revision(), next), cause);
   }
 
-  private void order(ServiceCommand command, long cause) {
-    service.draft().add(new PlannedCommand.ToService(service.id(), command, cause));
+  private void addCommand(ServiceCommand command, long cause) {
+    service.plan().add(new PlannedCommand.ToService(service.id(), command, cause));
   }
 }

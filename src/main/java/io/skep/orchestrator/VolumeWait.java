@@ -9,17 +9,19 @@ public final class VolumeWait {
   private VolumeWait() {}
 
   /** Returns the reason from the task's status; empty if the task is not waiting for a volume. */
-  public static Optional<String> of(Task task) {
+  public static Optional<String> reasonOf(Task task) {
     return Optional.ofNullable(task.status().err())
         .filter(
-            why ->
-                task.isRunnable() && lacksContainer(task) && why.startsWith("waiting for volume "));
+            reason ->
+                task.isRunnable()
+                    && lacksContainer(task)
+                    && reason.startsWith("waiting for volume "));
   }
 
   /** Whether the task has cluster volumes but no container, which is created after the mounts. */
   public static boolean lacksContainer(Task task) {
     return !task.volumes().isEmpty()
         && TaskState.RUNNING.isAfter(task.state())
-        && !task.status().namesContainer();
+        && !task.status().hasContainerId();
   }
 }

@@ -54,18 +54,18 @@ public interface AgentMessage {
       implements AgentMessage {}
 
   /** The agent must slow its periodic messages by this factor, which grows with swarm size. */
-  record Paced(Frame.Pace pace) implements AgentMessage {}
+  record PaceChanged(Frame.Pace pace) implements AgentMessage {}
 
   /** The reports of this batch are stored, and the agent need not repeat them. */
   record ReportsStored(long batch) implements AgentMessage {}
 
   /** There is a new dispatcher, with which the agent must register. */
-  record Dispatched(ActorRef<DispatcherMessage> dispatcher) implements AgentMessage {}
+  record DispatcherChanged(ActorRef<DispatcherMessage> dispatcher) implements AgentMessage {}
 
   /**
    * The dispatcher has no session with this agent, which must register again. The agent ignores
-   * this message if it has since received a newer {@link Dispatched}, because it would otherwise
-   * return to a former leader.
+   * this message if it has since received a newer {@link DispatcherChanged}, because it would
+   * otherwise return to a former leader.
    */
-  record Again(ActorRef<DispatcherMessage> dispatcher) implements AgentMessage {}
+  record RegisterAgain(ActorRef<DispatcherMessage> dispatcher) implements AgentMessage {}
 }

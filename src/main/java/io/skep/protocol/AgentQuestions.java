@@ -12,5 +12,5 @@ public interface AgentQuestions {
   AgentQuestions NONE = (_, _, _) -> CompletableFuture.completedStage(Optional.empty());
 
   /** Returns the node's response; empty if none arrives within the timeout. Never fails. */
-  CompletionStage<Optional<AgentAnswer>> ask(NodeId node, AgentQuestion question, Duration limit);
+  CompletionStage<Optional<AgentAnswer>> ask(NodeId node, AgentQuestion question, Duration timeout);
 }

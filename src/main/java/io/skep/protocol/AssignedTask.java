@@ -91,7 +91,7 @@ public record AssignedTask(
         surroundings);
   }
 
-  public AssignedTask in(@Nullable TaskDependencies others) {
+  public AssignedTask withDependencies(@Nullable TaskDependencies dependencies) {
     return new AssignedTask(
         id,
         serviceId,
@@ -106,15 +106,15 @@ public record AssignedTask(
         status,
         causeIndex,
         registryAuth,
-        others);
+        dependencies);
   }
 
   /** Returns the dependencies; empty ones if the manager did not send them. */
-  public TaskDependencies met() {
+  public TaskDependencies dependencies() {
     return surroundings == null ? TaskDependencies.NONE : surroundings;
   }
 
-  public AssignedTask desiring(TaskState other) {
+  public AssignedTask withDesired(TaskState state) {
     return new AssignedTask(
         id,
         serviceId,
@@ -125,7 +125,7 @@ public record AssignedTask(
         spec,
         endpoint,
         resources,
-        other,
+        state,
         status,
         causeIndex,
         registryAuth,

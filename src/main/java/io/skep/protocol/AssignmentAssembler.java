@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Reassembles a node's task assignments from several frames. Not thread-safe. */
 public final class AssignmentAssembler {
   /** Far more tasks than an engine can run. */
-  private static final int MOST = 200_000;
+  private static final int MAX_TASKS = 200_000;
 
   private final List<AssignedTask> tasks = new ArrayList<>();
 
@@ -20,13 +20,13 @@ public final class AssignmentAssembler {
    */
   public Optional<Assignments> add(Assign part) {
     tasks.addAll(part.tasks());
-    if (tasks.size() > MOST) {
-      throw new FrameException("assignment too large: more than " + MOST + " tasks");
+    if (tasks.size() > MAX_TASKS) {
+      throw new FrameException("assignment too large: more than " + MAX_TASKS + " tasks");
     }
     if (part.more()) {
       return Optional.empty();
     }
-    Assignments whole =
+    Assignments assembled =
         new Assignments(
             part.term(),
             part.generation(),
@@ -35,6 +35,6 @@ public final class AssignmentAssembler {
             part.dropped(),
             part.position());
     tasks.clear();
-    return Optional.of(whole);
+    return Optional.of(assembled);
   }
 }

@@ -15,21 +15,21 @@ import org.apache.pekko.util.ByteString;
  */
 public final class ByteBatches {
   /** Writers block while this many bytes are buffered. */
-  private static final int MOST_BYTES = 64 << 10;
+  private static final int MAX_BUFFERED_BYTES = 64 << 10;
 
   /** Waits after a small batch, so that chunks are joined even if the consumer is fast. */
-  private static final Executor PAUSE =
+  private static final Executor BATCH_DELAY =
       CompletableFuture.delayedExecutor(4, TimeUnit.MILLISECONDS, Runnable::run);
 
   private final SourceQueueWithComplete<ByteString> out;
-  private ByteArrayOutputStream waiting = new ByteArrayOutputStream();
+  private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
   private boolean isOffering;
   private boolean isComplete;
   private boolean hasEnded;
 
   private ByteBatches(SourceQueueWithComplete<ByteString> out) {
     this.out = out;
-    out.watchCompletion().whenComplete((_, _) -> ended());
+    out.watchCompletion().whenComplete((_, _) -> onEnded());
   }
 
   /** Returns a source that emits the bytes added to its materialized value. */
@@ -39,10 +39,10 @@ public final class ByteBatches {
   }
 
   /** Adds a chunk; blocks while the buffer is full. Does nothing if the stream has ended. */
-  public void add(ByteString part) {
+  public void add(ByteString chunk) {
     synchronized (this) {
       try {
-        while (waiting.size() >= MOST_BYTES && !hasEnded && !isComplete) {
+        while (buffer.size() >= MAX_BUFFERED_BYTES && !hasEnded && !isComplete) {
           wait();
         }
       } catch (InterruptedException e) {
@@ -51,7 +51,7 @@ public final class ByteBatches {
       if (hasEnded || isComplete) {
         return;
       }
-      waiting.writeBytes(part.toArrayUnsafe());
+      buffer.writeBytes(chunk.toArrayUnsafe());
     }
     offer();
   }
@@ -73,12 +73,12 @@ public final class ByteBatches {
   private void offer() {
     ByteString batch;
     synchronized (this) {
-      if (isOffering || hasEnded || (waiting.size() == 0 && !isComplete)) {
+      if (isOffering || hasEnded || (buffer.size() == 0 && !isComplete)) {
         return;
       }
       isOffering = true;
-      batch = ByteString.fromArrayUnsafe(waiting.toByteArray());
-      waiting = new ByteArrayOutputStream();
+      batch = ByteString.fromArrayUnsafe(buffer.toByteArray());
+      buffer = new ByteArrayOutputStream();
       notifyAll();
     }
     if (batch.isEmpty()) {
@@ -86,18 +86,19 @@ public final class ByteBatches {
     } else {
       out.offer(batch)
           .whenCompleteAsync(
-              (_, _) -> offered(), batch.size() < MOST_BYTES ? PAUSE : Runnable::run);
+              (_, _) -> onOffered(),
+              batch.size() < MAX_BUFFERED_BYTES ? BATCH_DELAY : Runnable::run);
     }
   }
 
-  private void offered() {
+  private void onOffered() {
     synchronized (this) {
       isOffering = false;
     }
     offer();
   }
 
-  private synchronized void ended() {
+  private synchronized void onEnded() {
     hasEnded = true;
     notifyAll();
   }

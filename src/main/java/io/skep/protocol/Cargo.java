@@ -14,5 +14,5 @@ public interface Cargo {
    * Returns a key for the destination on the receiver. Before a transfer begins, the receiver ends
    * every earlier transfer with the same key.
    */
-  String place();
+  String destination();
 }

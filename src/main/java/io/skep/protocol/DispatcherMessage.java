@@ -14,14 +14,17 @@ public interface DispatcherMessage {
   /**
    * Opens a session; answered by a complete {@link AgentMessage.Assignments}.
    *
-   * @param lacking tasks whose containers need their secrets and configs again, because the node
-   *     kept them only in memory and has lost them
+   * @param needPayloads tasks whose containers need their secrets and configs again, because the
+   *     node kept them only in memory and has lost them
    */
   record Register(
-      NodeId node, NodeDescription description, List<TaskId> lacking, ActorRef<AgentMessage> agent)
+      NodeId node,
+      NodeDescription description,
+      List<TaskId> needPayloads,
+      ActorRef<AgentMessage> agent)
       implements DispatcherMessage {
     public Register {
-      lacking = List.copyOf(lacking);
+      needPayloads = List.copyOf(needPayloads);
     }
 
     /** Creates a registration of a node that has lost no secrets or configs. */
@@ -42,8 +45,8 @@ public interface DispatcherMessage {
   }
 
   /**
-   * The node is alive. There is no answer, except {@link AgentMessage.Again} if the dispatcher has
-   * no session with this agent.
+   * The node is alive. There is no answer, except {@link AgentMessage.RegisterAgain} if the
+   * dispatcher has no session with this agent.
    *
    * @param at the time by the node's clock; null from a release that does not send it
    * @param conditions all current faults of the node, such as a full disk
@@ -68,8 +71,8 @@ public interface DispatcherMessage {
    * The faults of a node that sends no heartbeats, such as one that cannot register because its
    * engine is down. Does not count as a sign of life, and needs no registration.
    */
-  record Unwell(NodeId node, List<NodeCondition> conditions) implements DispatcherMessage {
-    public Unwell {
+  record Unhealthy(NodeId node, List<NodeCondition> conditions) implements DispatcherMessage {
+    public Unhealthy {
       conditions = List.copyOf(conditions);
     }
   }

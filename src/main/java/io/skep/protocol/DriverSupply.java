@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DriverSupply(List<String> supplied, @Nullable String failure) {
   /** The leader has called the drivers, and sends the task again when they have answered. */
-  public static final DriverSupply AWAITED = new DriverSupply(List.of(), null);
+  public static final DriverSupply PENDING = new DriverSupply(List.of(), null);
 
   public DriverSupply {
     supplied = List.copyOf(supplied);

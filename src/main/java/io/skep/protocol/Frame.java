@@ -100,13 +100,13 @@ public sealed interface Frame {
    */
   record Pace(int factor) implements Frame {
     private static final int NODES_PER_STEP = 100;
-    private static final int SLOWEST = 32;
+    private static final int MAX_FACTOR = 32;
 
     /** The pace of swarms with up to 100 nodes. */
     public static final Pace NORMAL = new Pace(1);
 
     public Pace {
-      factor = Math.clamp(factor, 1, SLOWEST);
+      factor = Math.clamp(factor, 1, MAX_FACTOR);
     }
 
     /**
@@ -122,14 +122,14 @@ public sealed interface Frame {
      * Starts or replaces a periodic timer at this pace. It first fires at a random time within the
      * interval, because all nodes change their pace together.
      */
-    public <M> void repeat(TimerScheduler<M> timers, M message, Duration normal) {
-      Duration interval = times(normal);
+    public <M> void startTimer(TimerScheduler<M> timers, M message, Duration normal) {
+      Duration interval = scale(normal);
       Duration first = Duration.ofNanos(ThreadLocalRandom.current().nextLong(interval.toNanos()));
       timers.startTimerWithFixedDelay(message, message, first, interval);
     }
 
     /** Scales an interval or a timeout by the factor. */
-    public Duration times(Duration normal) {
+    public Duration scale(Duration normal) {
       return Duration.ofNanos(normal.toNanos() * factor);
     }
   }
@@ -287,7 +287,7 @@ public sealed interface Frame {
   /**
    * From the manager: send the log of this task to the control port, under this id.
    *
-   * @param deflate whether the manager accepts {@linkplain LogProtocol#deflated compressed} records
+   * @param deflate whether the manager accepts {@linkplain LogProtocol#deflate compressed} records
    */
   record Logs(
       String id,

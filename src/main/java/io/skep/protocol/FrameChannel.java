@@ -27,13 +27,13 @@ public final class FrameChannel implements FrameStream.Out {
   private static final Logger LOG = LoggerFactory.getLogger(FrameChannel.class);
 
   /** How many frames the actor may hold without acknowledging them. */
-  private static final int AHEAD = 4;
+  private static final int MAX_UNACKED_FRAMES = 4;
 
   /** A Java char takes up to three bytes in UTF-8. */
-  private static final int LARGEST_BYTES = 3 * FrameCodec.LARGEST;
+  private static final int MAX_FRAME_BYTES = 3 * FrameCodec.MAX_FRAME_CHARS;
 
   /** Queued frames are written together, up to this size. */
-  private static final int TOGETHER_BYTES = 16 << 10;
+  private static final int WRITE_BATCH_BYTES = 16 << 10;
 
   /** How long the last frames may take once the session has ended. */
   private static final long LINGER_SECONDS = 2;
@@ -42,15 +42,15 @@ public final class FrameChannel implements FrameStream.Out {
    * The first 200 sessions get platform threads. Virtual threads wake more slowly, and wait while
    * others compute, which the short timeouts of a small swarm do not allow.
    */
-  private static final Semaphore OWN_THREADS = new Semaphore(200);
+  private static final Semaphore PLATFORM_PERMITS = new Semaphore(200);
 
   private static final Executor POOL =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("skep-session").factory());
 
   private final MessageChannel channel;
   private final Executor threads;
-  private final Semaphore ahead = new Semaphore(AHEAD);
-  private final Queue<Frame> waiting = new ArrayDeque<>();
+  private final Semaphore readPermits = new Semaphore(MAX_UNACKED_FRAMES);
+  private final Queue<Frame> sendQueue = new ArrayDeque<>();
   private boolean writing;
   private volatile boolean ended;
 
@@ -61,34 +61,35 @@ public final class FrameChannel implements FrameStream.Out {
 
   /** Starts the actor, blocks until the session ends, and closes the channel. */
   public static <M> void run(MessageChannel channel, SessionActor<M> session) {
-    boolean own = OWN_THREADS.tryAcquire();
-    FrameChannel frames = new FrameChannel(channel, own ? POOL : Thread::startVirtualThread);
+    boolean usePlatform = PLATFORM_PERMITS.tryAcquire();
+    FrameChannel frames =
+        new FrameChannel(channel, usePlatform ? POOL : Thread::startVirtualThread);
     try {
       ActorRef<M> actor = session.start().apply(frames).toCompletableFuture().join();
-      String why =
+      String reason =
           CompletableFuture.supplyAsync(
                   () -> frames.read(event -> actor.tell(session.wrap().apply(event))),
-                  own ? POOL : Runnable::run)
+                  usePlatform ? POOL : Runnable::run)
               .exceptionally(Throwable::toString)
               .join();
-      actor.tell(session.wrap().apply(new FrameStream.Event.Closed(why)));
+      actor.tell(session.wrap().apply(new FrameStream.Event.Closed(reason)));
     } catch (CompletionException | IllegalStateException e) {
       LOG.debug("the actor of a session did not start", e);
     } finally {
-      OWN_THREADS.release(own ? 1 : 0);
+      PLATFORM_PERMITS.release(usePlatform ? 1 : 0);
       channel.close();
     }
   }
 
   /** Reads frames until the connection fails or closes, and returns the reason. */
   private String read(Consumer<FrameStream.Event> actor) {
-    Runnable done = ahead::release;
+    Runnable done = readPermits::release;
     try {
       while (true) {
         Optional<Frame> frame =
-            FrameCodec.decode(new String(channel.read(LARGEST_BYTES), StandardCharsets.UTF_8));
+            FrameCodec.decode(new String(channel.read(MAX_FRAME_BYTES), StandardCharsets.UTF_8));
         if (frame.isPresent() && !ended) {
-          ahead.acquireUninterruptibly();
+          readPermits.acquireUninterruptibly();
           actor.accept(new FrameStream.Event.Received(frame.get(), done));
         }
       }
@@ -99,10 +100,10 @@ public final class FrameChannel implements FrameStream.Out {
 
   @Override
   public synchronized boolean send(Frame frame) {
-    if (ended || waiting.size() >= FrameStream.WAITING) {
+    if (ended || sendQueue.size() >= FrameStream.SEND_QUEUE_SIZE) {
       return false;
     }
-    waiting.add(frame);
+    sendQueue.add(frame);
     startWriting();
     return true;
   }
@@ -111,7 +112,7 @@ public final class FrameChannel implements FrameStream.Out {
   public synchronized void end() {
     if (!ended) {
       ended = true;
-      ahead.release();
+      readPermits.release();
       startWriting();
       CompletableFuture.delayedExecutor(LINGER_SECONDS, TimeUnit.SECONDS).execute(channel::close);
     }
@@ -127,7 +128,7 @@ public final class FrameChannel implements FrameStream.Out {
   private void write() {
     try {
       while (hasMore()) {
-        channel.write(encodeSome());
+        channel.write(encodeBatch());
       }
     } catch (IOException e) {
       // The reader still gets the remaining frames, and then the same error.
@@ -139,17 +140,17 @@ public final class FrameChannel implements FrameStream.Out {
   }
 
   private synchronized boolean hasMore() {
-    writing = !waiting.isEmpty();
+    writing = !sendQueue.isEmpty();
     if (!writing && ended) {
       channel.finish();
     }
     return writing;
   }
 
-  private List<byte[]> encodeSome() {
+  private List<byte[]> encodeBatch() {
     List<byte[]> messages = new ArrayList<>();
     int bytes = 0;
-    for (Frame frame = next(); frame != null; frame = bytes < TOGETHER_BYTES ? next() : null) {
+    for (Frame frame = next(); frame != null; frame = bytes < WRITE_BATCH_BYTES ? next() : null) {
       messages.add(FrameCodec.encode(frame).getBytes(StandardCharsets.UTF_8));
       bytes += messages.getLast().length;
     }
@@ -157,6 +158,6 @@ public final class FrameChannel implements FrameStream.Out {
   }
 
   private synchronized @Nullable Frame next() {
-    return waiting.poll();
+    return sendQueue.poll();
   }
 }

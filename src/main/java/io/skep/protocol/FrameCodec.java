@@ -28,11 +28,11 @@ public final class FrameCodec {
   private static final Logger LOG = LoggerFactory.getLogger(FrameCodec.class);
 
   /** Shares Jackson's buffers, which are per thread by default; each session has two threads. */
-  private static final JsonFactory SHARING_BUFFERS =
+  private static final JsonFactory JSON_FACTORY =
       JsonFactory.builder().recyclerPool(JsonRecyclerPools.newBoundedPool(8)).build();
 
   private static final ObjectMapper JSON =
-      JsonMapper.builder(SHARING_BUFFERS)
+      JsonMapper.builder(JSON_FACTORY)
           .addModule(new JavaTimeModule())
           .addModule(IsoTimes.module())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -44,36 +44,37 @@ public final class FrameCodec {
   private static final ObjectWriter WRITER = JSON.writerFor(Frame.class);
   private static final ObjectReader READER = JSON.readerFor(Frame.class);
 
-  public static final int LARGEST = 16 << 20;
+  public static final int MAX_FRAME_CHARS = 16 << 20;
 
-  static final int PART = 64;
+  static final int MAX_TASKS_PER_PART = 64;
 
   /** The maximum number of objects of one kind in one part of a {@link NetworkUpdate}. */
-  private static final int ENTRIES = 5_000;
+  private static final int MAX_ENTRIES_PER_PART = 5_000;
 
   /** Heartbeats are all that an idle node sends, so they are coded without Jackson. */
-  private static final String BEAT = "{\"t\":\"beat\",\"well\":true}";
+  private static final String HEARTBEAT = "{\"t\":\"beat\",\"well\":true}";
 
-  private static final String BEAT_AT = "{\"t\":\"beat\",\"well\":true,\"at\":\"";
-  private static final String BEAT_END = "\"}";
+  private static final String HEARTBEAT_PREFIX = "{\"t\":\"beat\",\"well\":true,\"at\":\"";
+  private static final String HEARTBEAT_SUFFIX = "\"}";
 
   private FrameCodec() {}
 
   /**
    * Encodes a frame as JSON.
    *
-   * @throws FrameException if it is larger than {@link #LARGEST}
+   * @throws FrameException if it is larger than {@link #MAX_FRAME_CHARS}
    */
   public static String encode(Frame frame) {
     if (frame instanceof Frame.Heartbeat beat && beat.well() && beat.conditions().isEmpty()) {
       Instant at = beat.at();
-      return at == null ? BEAT : BEAT_AT + IsoTimes.format(at) + BEAT_END;
+      return at == null ? HEARTBEAT : HEARTBEAT_PREFIX + IsoTimes.format(at) + HEARTBEAT_SUFFIX;
     }
     try {
       String text = WRITER.writeValueAsString(frame);
-      if (text.length() > LARGEST) {
+      if (text.length() > MAX_FRAME_CHARS) {
         throw new FrameException(
-            "frame too large: %d characters (expected: <= %d)".formatted(text.length(), LARGEST));
+            "frame too large: %d characters (expected: <= %d)"
+                .formatted(text.length(), MAX_FRAME_CHARS));
       }
       return text;
     } catch (JsonProcessingException e) {
@@ -87,21 +88,24 @@ public final class FrameCodec {
    * @throws FrameException if the text is not a frame
    */
   public static Optional<Frame> decode(String text) {
-    if (text.equals(BEAT)) {
+    if (text.equals(HEARTBEAT)) {
       return Optional.of(new Frame.Heartbeat(true));
     }
-    int end = text.length() - BEAT_END.length();
+    int end = text.length() - HEARTBEAT_SUFFIX.length();
     Optional<Instant> at =
-        text.startsWith(BEAT_AT) && text.endsWith(BEAT_END) && end > BEAT_AT.length()
-            ? IsoTimes.parse(text.substring(BEAT_AT.length(), end))
+        text.startsWith(HEARTBEAT_PREFIX)
+                && text.endsWith(HEARTBEAT_SUFFIX)
+                && end > HEARTBEAT_PREFIX.length()
+            ? IsoTimes.parse(text.substring(HEARTBEAT_PREFIX.length(), end))
             : Optional.empty();
     return at.isPresent() ? Optional.of(new Frame.Heartbeat(true, at.get())) : read(text);
   }
 
   private static Optional<Frame> read(String text) {
-    if (text.length() > LARGEST) {
+    if (text.length() > MAX_FRAME_CHARS) {
       throw new FrameException(
-          "frame too large: %d characters (expected: <= %d)".formatted(text.length(), LARGEST));
+          "frame too large: %d characters (expected: <= %d)"
+              .formatted(text.length(), MAX_FRAME_CHARS));
     }
     try {
       Frame frame = READER.readValue(text);
@@ -109,7 +113,7 @@ public final class FrameCodec {
         LOG.info("ignored a frame of unknown type: {}", beginning(text));
         return Optional.empty();
       }
-      if (required(frame).anyMatch(Objects::isNull)) {
+      if (requiredFields(frame).anyMatch(Objects::isNull)) {
         throw new FrameException(
             "not a frame: " + frame.getClass().getSimpleName() + " lacks a field");
       }
@@ -121,7 +125,7 @@ public final class FrameCodec {
   }
 
   /** Returns the fields that must not be null. Constructors check the lists when copying them. */
-  private static Stream<?> required(Frame frame) {
+  private static Stream<?> requiredFields(Frame frame) {
     return switch (frame) {
       case Frame.Register each -> Stream.of(each.node(), each.description());
       case Frame.Describe each -> Stream.of(each.description());
@@ -158,66 +162,69 @@ public final class FrameCodec {
   /**
    * Splits an assignment into parts that fit into a frame each, unless a single task is too large.
    */
-  public static List<Assign> parts(Assignments order) {
+  public static List<Assign> split(Assignments assignments) {
     List<Assign> parts = new ArrayList<>();
-    List<AssignedTask> tasks = order.tasks();
+    List<AssignedTask> tasks = assignments.tasks();
     int from = 0;
     do {
-      int to = end(tasks, from);
+      int to = partEnd(tasks, from);
       boolean more = to < tasks.size();
       parts.add(
           new Assign(
-              order.term(),
-              order.generation(),
-              order.complete(),
+              assignments.term(),
+              assignments.generation(),
+              assignments.complete(),
               more,
               tasks.subList(from, to),
-              more ? List.of() : order.dropped(),
-              order.position()));
+              more ? List.of() : assignments.dropped(),
+              assignments.position()));
       from = to;
     } while (from < tasks.size());
     return parts;
   }
 
   /** Splits an update into parts that fit into a frame each. */
-  public static List<Frame.Networks> parts(NetworkUpdate update) {
+  public static List<Frame.Networks> split(NetworkUpdate update) {
     List<Frame.Networks> parts = new ArrayList<>();
-    int most =
+    int maxEntries =
         Stream.of(update.nodes(), update.networks(), update.services(), update.tasks())
             .mapToInt(List::size)
             .max()
             .orElse(0);
     int from = 0;
     do {
-      int to = from + ENTRIES;
+      int to = from + MAX_ENTRIES_PER_PART;
       parts.add(
           new Frame.Networks(
               new NetworkUpdate(
                   update.version(),
                   update.complete() && from == 0,
-                  to < most,
+                  to < maxEntries,
                   update.port(),
-                  part(update.nodes(), from, to),
-                  part(update.networks(), from, to),
-                  part(update.services(), from, to),
-                  part(update.tasks(), from, to),
+                  slice(update.nodes(), from, to),
+                  slice(update.networks(), from, to),
+                  slice(update.services(), from, to),
+                  slice(update.tasks(), from, to),
                   from == 0 ? update.removed() : List.of())));
       from = to;
-    } while (from < most);
+    } while (from < maxEntries);
     return parts;
   }
 
-  private static <T> List<T> part(List<T> all, int from, int to) {
+  private static <T> List<T> slice(List<T> all, int from, int to) {
     return all.subList(Math.min(from, all.size()), Math.min(to, all.size()));
   }
 
   /** Returns the end index of the part that starts at {@code from}, so that it fits a frame. */
-  private static int end(List<AssignedTask> tasks, int from) {
+  private static int partEnd(List<AssignedTask> tasks, int from) {
     int to = from;
     long size = 0;
-    while (to < tasks.size() && to < from + PART) {
-      size += tasks.get(to).met().payloads().stream().mapToLong(p -> p.base64().length()).sum();
-      if (to > from && size > LARGEST / 2) {
+    while (to < tasks.size() && to < from + MAX_TASKS_PER_PART) {
+      size +=
+          tasks.get(to).dependencies().payloads().stream()
+              .mapToLong(p -> p.base64().length())
+              .sum();
+      if (to > from && size > MAX_FRAME_CHARS / 2) {
         break;
       }
       to++;

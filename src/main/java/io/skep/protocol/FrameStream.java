@@ -30,9 +30,9 @@ public final class FrameStream {
    * How long a WebSocket waits for its actor to start. Generous, because a busy manager that timed
    * out would waste the handshake and have to repeat it.
    */
-  public static final Duration OPENING = Duration.ofMinutes(1);
+  public static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
-  static final int WAITING = 4096;
+  static final int SEND_QUEUE_SIZE = 4096;
 
   private FrameStream() {}
 
@@ -61,20 +61,21 @@ public final class FrameStream {
   /** Returns the handler of one WebSocket. */
   public static <M> Flow<Message, Message, NotUsed> of(SessionActor<M> actor) {
     return Flow.<Message, Message, NotUsed>fromMaterializer(
-            (materializer, how) -> join(actor.start(), actor.wrap(), materializer))
+            (materializer, attributes) -> connect(actor.start(), actor.wrap(), materializer))
         .mapMaterializedValue(used -> NotUsed.getInstance());
   }
 
-  private static <M> Flow<Message, Message, NotUsed> join(
+  private static <M> Flow<Message, Message, NotUsed> connect(
       Function<Out, CompletionStage<ActorRef<M>>> actor,
       Function<Event, M> wrap,
       Materializer materializer) {
     var queue =
-        Source.<Frame>queue(WAITING)
+        Source.<Frame>queue(SEND_QUEUE_SIZE)
             .toMat(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.both())
             .withAttributes(
                 ActorAttributes.streamSubscriptionTimeout(
-                    OPENING.multipliedBy(2), StreamSubscriptionTimeoutTerminationMode.cancel()))
+                    OPEN_TIMEOUT.multipliedBy(2),
+                    StreamSubscriptionTimeoutTerminationMode.cancel()))
             .run(materializer);
     Out frames = new QueueOut(queue.first());
     Source<Message, NotUsed> out =
@@ -83,7 +84,8 @@ public final class FrameStream {
     CompletionStage<Flow<Message, Message, NotUsed>> both =
         actor
             .apply(frames)
-            .thenApply(ref -> Flow.fromSinkAndSourceCoupled(in(ref, wrap, materializer), out));
+            .thenApply(
+                ref -> Flow.fromSinkAndSourceCoupled(inboundSink(ref, wrap, materializer), out));
     both.whenComplete(
         (flow, failure) -> {
           if (failure != null) {
@@ -93,7 +95,7 @@ public final class FrameStream {
     return Flow.completionStageFlow(both).mapMaterializedValue(used -> NotUsed.getInstance());
   }
 
-  private static <M> Sink<Message, NotUsed> in(
+  private static <M> Sink<Message, NotUsed> inboundSink(
       ActorRef<M> actor, Function<Event, M> wrap, Materializer materializer) {
     Sink<Frame, NotUsed> sink =
         ActorSink.actorRefWithBackpressure(
@@ -125,11 +127,12 @@ public final class FrameStream {
             .thenApply(StringBuilder::toString);
   }
 
-  private static StringBuilder append(StringBuilder all, String piece) {
-    if (all.length() + piece.length() > FrameCodec.LARGEST) {
-      throw new FrameException("frame too large: more than " + FrameCodec.LARGEST + " characters");
+  private static StringBuilder append(StringBuilder all, String chunk) {
+    if (all.length() + chunk.length() > FrameCodec.MAX_FRAME_CHARS) {
+      throw new FrameException(
+          "frame too large: more than " + FrameCodec.MAX_FRAME_CHARS + " characters");
     }
-    return all.append(piece);
+    return all.append(chunk);
   }
 
   private record QueueOut(BoundedSourceQueue<Frame> queue) implements Out {

@@ -12,18 +12,18 @@ import java.util.List;
  */
 public record HostLoad(List<Double> load, long memoryUsed, long memoryTotal, List<Disk> disks)
     implements AgentAnswer {
-  private static final int MOST_DISKS = 8;
-  private static final int LONGEST_PATH = 200;
+  private static final int MAX_DISKS = 8;
+  private static final int MAX_PATH_LENGTH = 200;
 
   public HostLoad {
     load = load.stream().limit(3).toList();
-    disks = disks.stream().limit(MOST_DISKS).toList();
+    disks = disks.stream().limit(MAX_DISKS).toList();
   }
 
   /** The usage of the file system that holds a directory of the engine or the daemon. */
   public record Disk(String path, DiskUse use) {
     public Disk {
-      path = PlainText.shortened(path, LONGEST_PATH);
+      path = PlainText.shortened(path, MAX_PATH_LENGTH);
     }
   }
 }

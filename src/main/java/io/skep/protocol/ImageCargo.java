@@ -6,7 +6,7 @@ import io.skep.model.image.PinnedImage;
 public record ImageCargo(PinnedImage image) implements Cargo {
   /** One key for all images: they arrive one at a time, so that shared layers are sent once. */
   @Override
-  public String place() {
+  public String destination() {
     return "images";
   }
 }

@@ -8,7 +8,7 @@ public record LogLine(Stream stream, Instant time, byte[] data) {
   private static final long LAST_SECOND = Instant.parse("9999-12-31T23:59:59Z").getEpochSecond();
 
   /** Whether the epoch second fits RFC 3339, whose years have four digits. */
-  public static boolean isTime(long seconds) {
+  public static boolean isValidTime(long seconds) {
     return seconds >= FIRST_SECOND && seconds <= LAST_SECOND;
   }
 

@@ -20,71 +20,71 @@ import org.jspecify.annotations.Nullable;
  * an error message or nothing; if it is missing, the log was cut off.
  */
 public final class LogProtocol {
-  private static final int HEAD = 1 + 8 + 4 + 4;
-  private static final int LARGEST = 4 << 20;
+  private static final int HEADER_BYTES = 1 + 8 + 4 + 4;
+  private static final int MAX_RECORD_BYTES = 4 << 20;
   private static final int NANOS_PER_SECOND = 1_000_000_000;
-  private static final byte NOTHING = 0;
+  private static final byte KEEPALIVE = 0;
   private static final byte STDOUT = 1;
   private static final byte STDERR = 2;
   private static final byte END = 3;
   private static final byte DEFLATED = 4;
 
   /** Only large batches are compressed, so that packet sizes reveal little about single lines. */
-  private static final int LEAST_DEFLATED = 8 << 10;
+  private static final int MIN_DEFLATE_BYTES = 8 << 10;
 
-  private static final int MOST_DEFLATED = 256 << 10;
+  private static final int MAX_DEFLATE_BYTES = 256 << 10;
 
   private LogProtocol() {}
 
-  public static ByteString nothing() {
-    return piece(NOTHING, Instant.EPOCH, new byte[0]);
+  public static ByteString keepalive() {
+    return encode(KEEPALIVE, Instant.EPOCH, new byte[0]);
   }
 
   public static ByteString line(LogLine line) {
     byte kind = line.stream() == LogLine.Stream.STDERR ? STDERR : STDOUT;
-    return piece(kind, line.time(), line.data());
+    return encode(kind, line.time(), line.data());
   }
 
   /** Encodes the end; the error is null if the log is complete. */
   public static ByteString end(@Nullable String error) {
     byte[] text = (error == null ? "" : error).getBytes(StandardCharsets.UTF_8);
-    return piece(END, Instant.EPOCH, text);
+    return encode(END, Instant.EPOCH, text);
   }
 
   /**
    * Compresses complete records into one, if that is shorter. This pays off because text is
    * compressed faster than it is encrypted.
    */
-  public static ByteString deflated(ByteString pieces) {
-    if (pieces.size() < LEAST_DEFLATED || pieces.size() > MOST_DEFLATED) {
-      return pieces;
+  public static ByteString deflate(ByteString records) {
+    if (records.size() < MIN_DEFLATE_BYTES || records.size() > MAX_DEFLATE_BYTES) {
+      return records;
     }
     try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
-      deflater.setInput(pieces.toArrayUnsafe());
+      deflater.setInput(records.toArrayUnsafe());
       deflater.finish();
-      byte[] shorter = new byte[pieces.size() - HEAD];
-      int size = deflater.deflate(shorter);
+      byte[] compressed = new byte[records.size() - HEADER_BYTES];
+      int size = deflater.deflate(compressed);
       return deflater.finished()
-          ? piece(DEFLATED, Instant.EPOCH, Arrays.copyOf(shorter, size))
-          : pieces;
+          ? encode(DEFLATED, Instant.EPOCH, Arrays.copyOf(compressed, size))
+          : records;
     }
   }
 
-  private static ByteString inflated(byte[] data) {
+  private static ByteString inflate(byte[] data) {
     try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(data))) {
-      byte[] pieces = in.readNBytes(MOST_DEFLATED);
+      byte[] records = in.readNBytes(MAX_DEFLATE_BYTES);
       if (in.read() >= 0) {
-        throw new IOException("more than " + MOST_DEFLATED + " bytes");
+        throw new IOException("more than " + MAX_DEFLATE_BYTES + " bytes");
       }
-      return ByteString.fromArrayUnsafe(pieces);
+      return ByteString.fromArrayUnsafe(records);
     } catch (IOException e) {
       throw new FrameException("invalid deflated piece of a log: " + e.getMessage());
     }
   }
 
-  private static ByteString piece(byte kind, Instant time, byte[] data) {
+  private static ByteString encode(byte kind, Instant time, byte[] data) {
     ByteBuffer bytes =
-        ByteBuffer.allocate(HEAD + data.length)
+        ByteBuffer.allocate(HEADER_BYTES + data.length)
             .put(kind)
             .putLong(time.getEpochSecond())
             .putInt(time.getNano())
@@ -96,10 +96,10 @@ public final class LogProtocol {
   /** Decodes a stream of records. Not thread-safe. */
   public static final class Reader {
     private final Consumer<LogLine> lines;
-    private ByteString rest = ByteString.emptyByteString();
+    private ByteString buffer = ByteString.emptyByteString();
 
     /** The buffer size needed for the next record, so that a record is copied only once. */
-    private int wanted = HEAD;
+    private int neededBytes = HEADER_BYTES;
 
     private boolean ended;
     private @Nullable String error;
@@ -114,51 +114,51 @@ public final class LogProtocol {
      * @throws FrameException if they are invalid
      */
     public void read(ByteString bytes) {
-      rest = rest.concat(bytes);
-      if (rest.size() < wanted) {
+      buffer = buffer.concat(bytes);
+      if (buffer.size() < neededBytes) {
         return;
       }
-      wanted = HEAD;
-      rest = read(rest.compact(), DEFLATED).compact();
+      neededBytes = HEADER_BYTES;
+      buffer = read(buffer.compact(), DEFLATED).compact();
     }
 
     /** Decodes the complete records, allowing kinds up to {@code maxKind}; returns the rest. */
-    private ByteString read(ByteString all, byte highest) {
-      int at = 0;
-      while (all.size() - at >= HEAD) {
-        ByteBuffer head = all.slice(at, at + HEAD).asByteBuffer();
-        byte kind = head.get();
-        long seconds = head.getLong();
-        int nanos = head.getInt();
-        int size = head.getInt();
-        if (kind < NOTHING || kind > highest || size < 0 || size > LARGEST) {
+    private ByteString read(ByteString all, byte maxKind) {
+      int offset = 0;
+      while (all.size() - offset >= HEADER_BYTES) {
+        ByteBuffer header = all.slice(offset, offset + HEADER_BYTES).asByteBuffer();
+        byte kind = header.get();
+        long seconds = header.getLong();
+        int nanos = header.getInt();
+        int size = header.getInt();
+        if (kind < KEEPALIVE || kind > maxKind || size < 0 || size > MAX_RECORD_BYTES) {
           throw new FrameException(
               "invalid piece of a log: kind %d, %d bytes".formatted(kind, size));
         }
-        if (!LogLine.isTime(seconds) || nanos < 0 || nanos >= NANOS_PER_SECOND) {
+        if (!LogLine.isValidTime(seconds) || nanos < 0 || nanos >= NANOS_PER_SECOND) {
           throw new FrameException(
               "invalid time in a log: " + seconds + " s and " + nanos + " ns since 1970");
         }
-        if (all.size() - at - HEAD < size) {
-          wanted = HEAD + size;
+        if (all.size() - offset - HEADER_BYTES < size) {
+          neededBytes = HEADER_BYTES + size;
           break;
         }
-        byte[] data = all.slice(at + HEAD, at + HEAD + size).toArray();
-        take(kind, seconds, nanos, data);
-        at += HEAD + size;
+        byte[] data = all.slice(offset + HEADER_BYTES, offset + HEADER_BYTES + size).toArray();
+        handleRecord(kind, seconds, nanos, data);
+        offset += HEADER_BYTES + size;
       }
-      return all.drop(at);
+      return all.drop(offset);
     }
 
-    private void take(byte kind, long seconds, int nanos, byte[] data) {
+    private void handleRecord(byte kind, long seconds, int nanos, byte[] data) {
       if (kind == DEFLATED) {
-        if (read(inflated(data), END).nonEmpty()) {
+        if (read(inflate(data), END).nonEmpty()) {
           throw new FrameException("invalid deflated piece of a log: it ends within a line");
         }
       } else if (kind == END) {
         ended = true;
         error = data.length == 0 ? null : new String(data, StandardCharsets.UTF_8);
-      } else if (kind != NOTHING) {
+      } else if (kind != KEEPALIVE) {
         LogLine.Stream stream = kind == STDERR ? LogLine.Stream.STDERR : LogLine.Stream.STDOUT;
         lines.accept(new LogLine(stream, Instant.ofEpochSecond(seconds, nanos), data));
       }

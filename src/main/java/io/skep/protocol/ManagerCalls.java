@@ -16,7 +16,7 @@ public interface ManagerCalls {
    * @param manager the manager's control address, host:port
    * @return completes when the session is open; fails with the reason if it is refused or times out
    */
-  CompletionStage<?> session(String manager, Duration limit, SessionActor<?> actor);
+  CompletionStage<?> openSession(String manager, Duration timeout, SessionActor<?> actor);
 
   /**
    * Sends the log of a task.
@@ -24,5 +24,5 @@ public interface ManagerCalls {
    * @param id the id under which the manager has requested the log
    * @return completes when the manager has read the whole log, or has closed it
    */
-  CompletionStage<?> logs(String manager, String id, Source<ByteString, ?> lines);
+  CompletionStage<?> sendLog(String manager, String id, Source<ByteString, ?> lines);
 }

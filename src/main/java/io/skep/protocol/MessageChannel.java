@@ -10,7 +10,7 @@ public interface MessageChannel {
    *
    * @throws java.io.EOFException if the other end has closed the connection
    */
-  byte[] read(int largest) throws IOException;
+  byte[] read(int maxBytes) throws IOException;
 
   /** Sends messages. Blocks while the other end does not read. */
   void write(List<byte[]> messages) throws IOException;

@@ -95,7 +95,8 @@ public record NetworkUpdate(
    * @param aliases the service's other names, by network; has a key for each of its networks
    * @param ports the ports published in the routing mesh
    * @param masquerade whether the tasks see the address of a node instead of the client's
-   * @param publishing the service's labels that begin with {@link #PUBLISH_LABELS}, prefix included
+   * @param publishing the service's labels that begin with {@link #PUBLISH_LABEL_PREFIX}, prefix
+   *     included
    */
   public record ServiceEndpoint(
       String id,
@@ -106,7 +107,7 @@ public record NetworkUpdate(
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean masquerade,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> publishing) {
     /** The prefix of the labels that say on which addresses ports are published. */
-    public static final String PUBLISH_LABELS = "io.skep.publish.";
+    public static final String PUBLISH_LABEL_PREFIX = "io.skep.publish.";
 
     public ServiceEndpoint {
       virtualIps = Immutable.sortedOrEmpty(virtualIps);
@@ -144,7 +145,7 @@ public record NetworkUpdate(
       String node,
       Map<String, String> addresses,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ready) {
-    private static final int SHORT_ID = 12;
+    private static final int SHORT_ID_LENGTH = 12;
 
     public TaskEndpoint {
       aliases = aliases == null ? List.of() : List.copyOf(aliases);
@@ -153,11 +154,11 @@ public record NetworkUpdate(
 
     /** Returns the short container ID, which is a DNS name and the default host name. */
     public static String shortId(String container) {
-      return container.substring(0, Math.min(SHORT_ID, container.length()));
+      return container.substring(0, Math.min(SHORT_ID_LENGTH, container.length()));
     }
 
     /** Returns the endpoint ID of a standalone container in a network. */
-    public static String plain(String network, String container) {
+    public static String standaloneId(String network, String container) {
       return container + " " + network;
     }
 

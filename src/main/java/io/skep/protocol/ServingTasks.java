@@ -16,16 +16,16 @@ public final class ServingTasks {
    * nodes (unresponsive but not down yet), because such a node may be cut off only from the
    * managers, or be back before a client times out.
    */
-  public static List<TaskEndpoint> among(
-      List<TaskEndpoint> tasks, Function<String, Optional<Peer>> nodes) {
-    List<TaskEndpoint> heard = new ArrayList<>();
+  public static List<TaskEndpoint> select(
+      List<TaskEndpoint> tasks, Function<String, Optional<Peer>> nodeById) {
+    List<TaskEndpoint> responsive = new ArrayList<>();
     List<TaskEndpoint> silent = new ArrayList<>();
     for (TaskEndpoint task : tasks) {
-      nodes
+      nodeById
           .apply(task.node())
           .filter(node -> task.ready() && !node.down())
-          .ifPresent(node -> (node.silent() ? silent : heard).add(task));
+          .ifPresent(node -> (node.silent() ? silent : responsive).add(task));
     }
-    return heard.isEmpty() ? silent : heard;
+    return responsive.isEmpty() ? silent : responsive;
   }
 }

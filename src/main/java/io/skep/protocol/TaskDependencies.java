@@ -104,16 +104,16 @@ public record TaskDependencies(
   }
 
   /** Returns a copy without the secrets and configs, which must not be written to disk. */
-  public TaskDependencies bare() {
-    return supplied(List.of(), drivers);
+  public TaskDependencies withoutPayloads() {
+    return withPayloads(List.of(), drivers);
   }
 
-  public TaskDependencies supplied(List<Payload> others, @Nullable DriverSupply supply) {
+  public TaskDependencies withPayloads(List<Payload> newPayloads, @Nullable DriverSupply supply) {
     return new TaskDependencies(
         hostname,
         os,
         architecture,
-        others,
+        newPayloads,
         networksNotCarried,
         networks,
         overlays,

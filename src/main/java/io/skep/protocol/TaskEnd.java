@@ -11,7 +11,7 @@ package io.skep.protocol;
  */
 public record TaskEnd(
     String node, String task, String network, String address, String protocol, int port) {
-  public static final int MOST_PER_NODE = 128;
+  public static final int MAX_PER_NODE = 128;
 
   /**
    * A socket that a probe did not reach.

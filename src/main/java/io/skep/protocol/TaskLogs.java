@@ -19,8 +19,8 @@ public interface TaskLogs {
     void end(@Nullable String error);
 
     /** Called instead of {@link #end} if the node is unavailable, so a retry may get more. */
-    default void interrupted(String why) {
-      end(why);
+    default void interrupted(String reason) {
+      end(reason);
     }
   }
 }

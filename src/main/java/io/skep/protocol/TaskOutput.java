@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record TaskOutput(
     List<Line> lines, boolean cut, @Nullable String healthCheck, @Nullable String note) {
-  public static final int MOST_LINES = 50;
+  public static final int MAX_LINES = 50;
 
   /** The limit for the text of all lines together, in UTF-8. */
-  public static final int MOST_BYTES = 8192;
+  public static final int MAX_BYTES = 8192;
 
   /** In code points; also limits a health check's output and a note. */
-  public static final int LONGEST_LINE = 1000;
+  public static final int MAX_LINE_LENGTH = 1000;
 
   private static final Pattern COLORS = Pattern.compile("\\e\\[[0-9;]{0,40}m");
   private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\t\\n]]");
@@ -34,7 +34,7 @@ public record TaskOutput(
   /** A line without its line break. */
   public record Line(Instant time, boolean stderr, String text) {
     public Line {
-      text = plain(text).replace('\n', '\uFFFD');
+      text = sanitize(text).replace('\n', '\uFFFD');
     }
   }
 
@@ -44,15 +44,15 @@ public record TaskOutput(
     int bytes = 0;
     for (Line line : lines.reversed()) {
       bytes += line.text().getBytes(StandardCharsets.UTF_8).length;
-      if (bytes > MOST_BYTES || fitting.size() == MOST_LINES) {
+      if (bytes > MAX_BYTES || fitting.size() == MAX_LINES) {
         cut = true;
         break;
       }
       fitting.addFirst(line);
     }
     lines = List.copyOf(fitting);
-    healthCheck = healthCheck == null ? null : plain(healthCheck.replace("\r\n", "\n"));
-    note = note == null ? null : plain(note);
+    healthCheck = healthCheck == null ? null : sanitize(healthCheck.replace("\r\n", "\n"));
+    note = note == null ? null : sanitize(note);
   }
 
   /** Returns an output without lines; the note says why they are unavailable. */
@@ -64,9 +64,9 @@ public record TaskOutput(
    * Drops colors, replaces other control characters, and truncates. Idempotent, because managers
    * compare their copies.
    */
-  private static String plain(String text) {
-    String plain = CONTROLS.matcher(COLORS.matcher(text).replaceAll("")).replaceAll("\uFFFD");
-    return PlainText.shortened(plain, LONGEST_LINE);
+  private static String sanitize(String text) {
+    String cleaned = CONTROLS.matcher(COLORS.matcher(text).replaceAll("")).replaceAll("\uFFFD");
+    return PlainText.shortened(cleaned, MAX_LINE_LENGTH);
   }
 
   /** Leaves out the text, which may hold passwords. */

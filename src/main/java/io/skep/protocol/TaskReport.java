@@ -13,10 +13,10 @@ import java.time.Duration;
  */
 public record TaskReport(TaskId id, TaskStatus status, long causeIndex) {
   /** How long a transient report may be delayed, to be stored with later ones in one write. */
-  public static final Duration HOLD = Duration.ofSeconds(1);
+  public static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
   /** Whether this is an intermediate state without a process, on which no decision depends. */
-  public boolean isPassing(TaskState desired) {
+  public boolean isTransient(TaskState desired) {
     ContainerStatus container = status.containerStatus();
     TaskState state = status.state();
     return state != null

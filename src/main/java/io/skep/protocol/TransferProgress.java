@@ -10,42 +10,42 @@ import java.util.concurrent.ConcurrentHashMap;
  * the leader. Thread-safe.
  */
 public final class TransferProgress {
-  private final Map<Key, Line> lines = new ConcurrentHashMap<>();
-  private final Map<String, String> troubles = new ConcurrentHashMap<>();
+  private final Map<Key, Progress> transfers = new ConcurrentHashMap<>();
+  private final Map<String, String> problems = new ConcurrentHashMap<>();
 
-  private record Key(NodeId to, String place) {}
+  private record Key(NodeId to, String destination) {}
 
   /** The progress of one transfer, in bytes; {@code total} is 0 while it is unknown. */
-  public record Line(NodeId from, NodeId to, Cargo cargo, long done, long total) {
+  public record Progress(NodeId from, NodeId to, Cargo cargo, long done, long total) {
     private Key key() {
-      return new Key(to, cargo.place());
+      return new Key(to, cargo.destination());
     }
   }
 
   /** Registers a transfer; returns false if another has the same node and destination. */
-  public boolean begin(Line line) {
-    return lines.putIfAbsent(line.key(), line) == null;
+  public boolean begin(Progress progress) {
+    return transfers.putIfAbsent(progress.key(), progress) == null;
   }
 
-  public void set(Line line) {
-    lines.put(line.key(), line);
+  public void update(Progress progress) {
+    transfers.put(progress.key(), progress);
   }
 
   public void end(NodeId to, Cargo cargo) {
-    lines.remove(new Key(to, cargo.place()));
+    transfers.remove(new Key(to, cargo.destination()));
   }
 
   /** Records why the work for a destination is stalled; an empty message clears that. */
-  public void trouble(String place, String words) {
-    troubles.compute(place, (_, _) -> words.isEmpty() ? null : words);
+  public void setProblem(String destination, String message) {
+    problems.compute(destination, (_, _) -> message.isEmpty() ? null : message);
   }
 
   /** Returns why the work for a destination is stalled; empty if it is not. */
-  public String trouble(String place) {
-    return troubles.getOrDefault(place, "");
+  public String problem(String destination) {
+    return problems.getOrDefault(destination, "");
   }
 
-  public List<Line> lines() {
-    return List.copyOf(lines.values());
+  public List<Progress> transfers() {
+    return List.copyOf(transfers.values());
   }
 }

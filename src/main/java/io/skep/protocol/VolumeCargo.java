@@ -18,12 +18,12 @@ public record VolumeCargo(String move, long version, List<String> volumes, boole
   }
 
   @Override
-  public String place() {
-    return place(move);
+  public String destination() {
+    return destination(move);
   }
 
   /** Returns the destination key that all passes of a move share. */
-  public static String place(String move) {
+  public static String destination(String move) {
     return "move " + move;
   }
 }

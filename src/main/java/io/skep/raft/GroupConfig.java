@@ -35,7 +35,7 @@ public record GroupConfig(
   private static final int MEBIBYTE = 1 << 20;
 
   /** The maximum size of an entry in bytes, which all managers of a swarm agree on. */
-  public static final int LARGEST_ENTRY = 8 * MEBIBYTE;
+  public static final int MAX_ENTRY_BYTES = 8 * MEBIBYTE;
 
   public GroupConfig {
     if (start != Start.FOUND && listen.isEmpty()) {
@@ -87,7 +87,7 @@ public record GroupConfig(
   }
 
   /** A group of one without a port, with the default limits and segments of 4 MiB. */
-  public static GroupConfig alone(Path dir, String self) {
+  public static GroupConfig standalone(Path dir, String self) {
     return new GroupConfig(
         dir,
         DEFAULT_GROUP,
@@ -96,7 +96,7 @@ public record GroupConfig(
         Optional.empty(),
         Duration.ofMillis(300),
         4L * MEBIBYTE,
-        LARGEST_ENTRY);
+        MAX_ENTRY_BYTES);
   }
 
   public GroupConfig with(Start newStart, Optional<Listen> newListen, Duration newTimeout) {
@@ -105,7 +105,7 @@ public record GroupConfig(
   }
 
   /** The address that other members use; a placeholder if this member opens no port. */
-  public String advertised() {
+  public String advertisedAddress() {
     return listen.map(Listen::advertise).orElse("127.0.0.1:0");
   }
 

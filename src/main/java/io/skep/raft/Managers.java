@@ -31,16 +31,16 @@ public interface Managers {
    * Whether more than half of the selected members are reachable. Only the leader knows the
    * reachability of all members.
    *
-   * @param chosen selects the members by id
+   * @param filter selects the members by id
    */
-  default boolean isQuorum(Predicate<String> chosen) {
-    List<Manager> all = members().stream().filter(each -> chosen.test(each.id())).toList();
-    long answering =
+  default boolean isQuorum(Predicate<String> filter) {
+    List<Manager> all = members().stream().filter(each -> filter.test(each.id())).toList();
+    long reachable =
         all.stream()
             .filter(
                 each -> each.id().equals(self()) || each.reachability() == Reachability.REACHABLE)
             .count();
-    return answering > all.size() / 2;
+    return reachable > all.size() / 2;
   }
 
   /**
@@ -50,7 +50,7 @@ public interface Managers {
    * @return the term in which this manager was the leader at some time after this call; 0 if it was
    *     not, or if too few have responded after two seconds; never fails
    */
-  CompletionStage<Long> confirm();
+  CompletionStage<Long> confirmLeadership();
 
   /**
    * Adds a running manager that waits to join ({@link GroupConfig.Start#JOIN}), after bringing it

@@ -23,9 +23,9 @@ public record TransportSecurity(
   /** Authorizes peers on open connections. */
   public interface Peers {
     /** The member id in a certificate that the trust manager has already accepted. */
-    String member(X509Certificate certificate);
+    String memberId(X509Certificate certificate);
 
     /** Whether the member may still send messages. Called for each message, so it must be fast. */
-    boolean maySpeak(String member);
+    boolean isAuthorized(String member);
   }
 }

@@ -29,7 +29,7 @@ record Claim(
     NodeId node = task.nodeId();
     if (node == null
         || task.state().compareTo(TaskState.ASSIGNED) < 0
-        || (task.state().isTerminal() && !isKept(task))) {
+        || (task.state().isTerminal() && !outlivesTask(task))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -41,10 +41,10 @@ record Claim(
    * Whether an ended task keeps its claim until it is replaced, so that no other task takes the
    * resources on the node that has its local volumes.
    */
-  static boolean isKept(Task task) {
+  static boolean outlivesTask(Task task) {
     return task.state().isTerminal()
         && !task.desired().isAfter(TaskState.RUNNING)
         && task.slot() > 0
-        && !LocalVolumes.of(task.spec()).isEmpty();
+        && !LocalVolumes.writable(task.spec()).isEmpty();
   }
 }

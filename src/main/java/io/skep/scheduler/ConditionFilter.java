@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 
 /** Accepts nodes without a condition (a reported fault, such as a full disk) that blocks tasks. */
 record ConditionFilter(boolean usesNetworks) implements Filter {
-  private static final int MAX_NAMED = 3;
+  private static final int MAX_NODES_IN_MESSAGE = 3;
 
   static ConditionFilter of(TaskGroup group) {
     return new ConditionFilter(SickNodes.usesNetworks(group.spec(), group.endpoint()));
@@ -31,7 +31,7 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
   /** Stricter than {@link #check}, which tolerates a condition that most nodes share. */
   boolean isHealthy(NodeInfo node) {
     return node.node().conditions().isEmpty()
-        || SickNodes.hindering(node.node(), usesNetworks).findAny().isEmpty();
+        || SickNodes.preventingStart(node.node(), usesNetworks).findAny().isEmpty();
   }
 
   @Override
@@ -41,12 +41,12 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
 
   @Override
   public String explain(int nodes) {
-    return Filter.on("a condition", nodes);
+    return Filter.onNodes("a condition", nodes);
   }
 
   @Override
   public String explain(List<NodeInfo> refused) {
-    return refused.size() > MAX_NAMED
+    return refused.size() > MAX_NODES_IN_MESSAGE
         ? explain(refused.size()) + ", see skep health"
         : refused.stream()
             .map(node -> explain(node) + " on " + node.facts().hostname())

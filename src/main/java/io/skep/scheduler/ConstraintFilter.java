@@ -14,7 +14,7 @@ record ConstraintFilter(List<Constraint> constraints) implements Filter {
     List<String> texts = placement == null ? null : placement.constraints();
     List<Constraint> constraints = new ArrayList<>();
     if (texts != null) {
-      texts.forEach(text -> constraints.add(Constraint.lenient(text)));
+      texts.forEach(text -> constraints.add(Constraint.parseLenient(text)));
     }
     return new ConstraintFilter(List.copyOf(constraints));
   }
@@ -53,6 +53,6 @@ record ConstraintFilter(List<Constraint> constraints) implements Filter {
 
   @Override
   public String explain(int nodes) {
-    return Filter.on("scheduling constraints not satisfied", nodes);
+    return Filter.onNodes("scheduling constraints not satisfied", nodes);
   }
 }

@@ -27,7 +27,7 @@ interface Filter {
   }
 
   /** Formats {@code MESSAGE on N nodes}. */
-  static String on(String words, int nodes) {
-    return words + " on " + nodes + (nodes == 1 ? " node" : " nodes");
+  static String onNodes(String message, int nodes) {
+    return message + " on " + nodes + (nodes == 1 ? " node" : " nodes");
   }
 }

@@ -22,23 +22,23 @@ final class GenericPool {
     }
   }
 
-  boolean has(Map<String, Long> wanted) {
-    return wanted.isEmpty()
-        || wanted.entrySet().stream().allMatch(e -> left(e.getKey()) >= e.getValue());
+  boolean has(Map<String, Long> requested) {
+    return requested.isEmpty()
+        || requested.entrySet().stream().allMatch(e -> available(e.getKey()) >= e.getValue());
   }
 
-  private long left(String kind) {
+  private long available(String kind) {
     NavigableSet<String> names = named.get(kind);
     return names == null ? counted.getOrDefault(kind, 0L) : names.size();
   }
 
   /** Returns the resources for a task, or null if none are requested. Requires {@link #has}. */
-  @Nullable List<GenericResource> choose(Map<String, Long> wanted) {
-    if (wanted.isEmpty()) {
+  @Nullable List<GenericResource> choose(Map<String, Long> requested) {
+    if (requested.isEmpty()) {
       return null;
     }
     List<GenericResource> chosen = new ArrayList<>();
-    wanted.forEach(
+    requested.forEach(
         (kind, count) -> {
           NavigableSet<String> names = named.get(kind);
           if (names == null) {
@@ -57,7 +57,7 @@ final class GenericPool {
     change(taken, -1);
   }
 
-  void giveBack(@Nullable List<GenericResource> taken) {
+  void release(@Nullable List<GenericResource> taken) {
     change(taken, 1);
   }
 

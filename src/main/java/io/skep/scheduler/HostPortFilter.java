@@ -21,6 +21,6 @@ record HostPortFilter(List<HostModePort> ports) implements Filter {
 
   @Override
   public String explain(int nodes) {
-    return Filter.on("host-mode port already in use", nodes);
+    return Filter.onNodes("host-mode port already in use", nodes);
   }
 }

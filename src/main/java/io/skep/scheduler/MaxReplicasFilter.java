@@ -16,7 +16,7 @@ record MaxReplicasFilter(ServiceId service, long limit) implements Filter {
 
   @Override
   public boolean check(NodeInfo node) {
-    return node.activeOf(service) < limit;
+    return node.activeTasksOf(service) < limit;
   }
 
   @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks which nodes could run slots whose local volumes are to move there. Not thread-safe. */
 public final class MoveTargets {
   /** A slot that is to move. If it has no current task, only its placement rules are checked. */
-  public record Mover(String name, TaskGroup group, @Nullable Task task) {}
+  public record MovingSlot(String name, TaskGroup group, @Nullable Task task) {}
 
   private final Map<NodeId, NodeInfo> nodes;
   private final VolumeUses volumes;
@@ -28,30 +28,30 @@ public final class MoveTargets {
   /** Returns all nodes, those with the fewest tasks first. */
   public List<NodeId> byLoad() {
     return nodes.values().stream()
-        .sorted(Comparator.comparingInt(NodeInfo::active).thenComparing(NodeInfo::id))
+        .sorted(Comparator.comparingInt(NodeInfo::activeTasks).thenComparing(NodeInfo::id))
         .map(NodeInfo::id)
         .toList();
   }
 
   /** Returns why a node cannot take all of these slots. */
-  public Optional<String> refusal(NodeId id, List<Mover> slots) {
+  public Optional<String> refusal(NodeId id, List<MovingSlot> slots) {
     NodeInfo node = nodes.get(id);
     if (node == null || !node.isAvailable()) {
       return Optional.of("it is not ready and active");
     }
-    List<Claim> tried = new ArrayList<>();
+    List<Claim> trialClaims = new ArrayList<>();
     Optional<String> refusal = Optional.empty();
-    for (Mover slot : slots) {
+    for (MovingSlot slot : slots) {
       refusal = refusal.or(() -> refusal(node, slot).map(why -> why + ", for " + slot.name()));
       if (refusal.isEmpty()) {
-        tried.addAll(take(node, slot));
+        trialClaims.addAll(reserve(node, slot));
       }
     }
-    tried.forEach(node::remove);
+    trialClaims.forEach(node::remove);
     return refusal;
   }
 
-  private Optional<String> refusal(NodeInfo node, Mover slot) {
+  private Optional<String> refusal(NodeInfo node, MovingSlot slot) {
     Pipeline pipeline = Pipeline.of(slot.group());
     Task task = slot.task();
     if (!ConditionFilter.of(slot.group()).isHealthy(node)) {
@@ -60,27 +60,28 @@ public final class MoveTargets {
     if (task == null) {
       return pipeline.exclusion(node);
     }
-    VolumeFilter cluster = VolumeFilter.of(volumes, task);
+    VolumeFilter clusterVolumes = VolumeFilter.of(volumes, task);
     return pipeline
         .refusal(node)
         .or(
             () ->
-                cluster.applies() && !cluster.alone().check(node)
+                clusterVolumes.applies() && !clusterVolumes.ignoringOwnSlot().check(node)
                     ? Optional.of("a cluster volume is out of its reach")
                     : Optional.empty());
   }
 
   /** Reserves what these slots need on a node that can take them. */
-  public void take(NodeId id, List<Mover> slots) {
-    slots.forEach(slot -> take(Objects.requireNonNull(nodes.get(id)), slot));
+  public void reserve(NodeId id, List<MovingSlot> slots) {
+    slots.forEach(slot -> reserve(Objects.requireNonNull(nodes.get(id)), slot));
   }
 
-  private static List<Claim> take(NodeInfo node, Mover slot) {
+  private static List<Claim> reserve(NodeInfo node, MovingSlot slot) {
     if (slot.task() == null) {
       return List.of();
     }
     ResourceDemand demand = ResourceDemand.of(slot.group());
-    Claim claim = demand.on(node.id(), node.generic().choose(demand.reservation().generic()));
+    Claim claim =
+        demand.activeClaim(node.id(), node.generic().choose(demand.reservation().generic()));
     node.add(claim);
     return List.of(claim);
   }

@@ -24,7 +24,7 @@ final class NodeInfo {
   private GenericPool generic;
   private long nanoCpusFree;
   private long memoryFree;
-  private int active;
+  private int activeTasks;
   private final Map<ServiceId, Integer> activeByService = new HashMap<>();
   private final Map<HostModePort, Integer> ports = new HashMap<>();
 
@@ -46,13 +46,13 @@ final class NodeInfo {
     return resources == null ? new Resources(0, 0, null) : resources;
   }
 
-  /** Whether the resources are the same, so that {@link #describe} suffices for an update. */
+  /** Whether the resources are the same, so that {@link #update} suffices for an update. */
   boolean hasSameResources(Node other) {
     return resources(node).equals(resources(other));
   }
 
   /** Updates everything except the resources. */
-  void describe(Node other) {
+  void update(Node other) {
     this.node = other;
     this.available = isAvailable(other);
     this.facts = NodeFacts.of(id, other);
@@ -77,7 +77,7 @@ final class NodeInfo {
 
   /** Returns a reported fault of the node, such as a full disk, that keeps tasks from starting. */
   Optional<NodeCondition> blockingCondition(boolean usesNetworks) {
-    return sickNodes.get().blocking(node, usesNetworks);
+    return sickNodes.get().blockingCondition(node, usesNetworks);
   }
 
   ConstrainedNode facts() {
@@ -96,16 +96,16 @@ final class NodeInfo {
     return memoryFree;
   }
 
-  int active() {
-    return active;
+  int activeTasks() {
+    return activeTasks;
   }
 
   /** Returns the task count for ranking; -1 on the preferred node, so that it ranks as emptiest. */
-  int load(@Nullable NodeId usual) {
-    return id.equals(usual) ? -1 : active;
+  int load(@Nullable NodeId preferred) {
+    return id.equals(preferred) ? -1 : activeTasks;
   }
 
-  int activeOf(ServiceId service) {
+  int activeTasksOf(ServiceId service) {
     return activeByService.getOrDefault(service, 0);
   }
 
@@ -113,8 +113,8 @@ final class NodeInfo {
    * Returns the service's task count for spreading; 0 on a drained node, so that the leaving tasks
    * do not keep their replacements out of the same zone.
    */
-  int stayingOf(ServiceId service) {
-    return node.isDrained() ? 0 : activeOf(service);
+  int stayingTasksOf(ServiceId service) {
+    return node.isDrained() ? 0 : activeTasksOf(service);
   }
 
   boolean uses(HostModePort port) {
@@ -127,7 +127,7 @@ final class NodeInfo {
     generic.take(claim.generic());
     claim.ports().forEach(port -> ports.merge(port, 1, Integer::sum));
     if (claim.active()) {
-      active++;
+      activeTasks++;
       activeByService.merge(claim.service(), 1, Integer::sum);
     }
   }
@@ -135,10 +135,10 @@ final class NodeInfo {
   void remove(Claim claim) {
     nanoCpusFree += claim.reservation().nanoCpus();
     memoryFree += claim.reservation().memoryBytes();
-    generic.giveBack(claim.generic());
+    generic.release(claim.generic());
     claim.ports().forEach(port -> ports.computeIfPresent(port, (p, n) -> n == 1 ? null : n - 1));
     if (claim.active()) {
-      active--;
+      activeTasks--;
       activeByService.computeIfPresent(claim.service(), (s, n) -> n == 1 ? null : n - 1);
     }
   }

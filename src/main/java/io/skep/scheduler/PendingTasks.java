@@ -22,28 +22,28 @@ final class PendingTasks {
   private final Map<TaskId, Versioned<Task>> all = new LinkedHashMap<>();
 
   /** Each task's position in {@link #all}. {@link #untried} has the due tasks by position. */
-  private final Map<TaskId, Long> places = new HashMap<>();
+  private final Map<TaskId, Long> positions = new HashMap<>();
 
   private final Map<Long, TaskId> untried = new TreeMap<>();
-  private long nextPlace;
+  private long nextPosition;
 
   /** The tasks that are on {@link #hold}, by the service whose changes trigger their retry. */
   private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
 
   private final Map<TaskId, Instant> deadlines = new HashMap<>();
   private final Map<TaskId, String> reasons = new HashMap<>();
-  private boolean roomMayHaveCome;
+  private boolean mayHaveCapacity;
 
   void put(TaskId id, Versioned<Task> entry) {
     if (all.put(id, entry) == null) {
-      places.put(id, nextPlace);
-      untried.put(nextPlace++, id);
+      positions.put(id, nextPosition);
+      untried.put(nextPosition++, id);
     }
   }
 
   void remove(TaskId id) {
     all.remove(id);
-    Optional.ofNullable(places.remove(id)).ifPresent(untried::remove);
+    Optional.ofNullable(positions.remove(id)).ifPresent(untried::remove);
     deadlines.remove(id);
     reasons.remove(id);
   }
@@ -61,13 +61,13 @@ final class PendingTasks {
   }
 
   /** Skips the task in later rounds until capacity may have been freed. */
-  void tried(TaskId id) {
-    Optional.ofNullable(places.get(id)).ifPresent(untried::remove);
+  void markTried(TaskId id) {
+    Optional.ofNullable(positions.get(id)).ifPresent(untried::remove);
   }
 
-  /** Like {@link #tried}, and records why the task got no node. */
-  void waits(TaskId id, String reason) {
-    tried(id);
+  /** Like {@link #markTried}, and records why the task got no node. */
+  void markWaiting(TaskId id, String reason) {
+    markTried(id);
     reasons.put(id, reason);
   }
 
@@ -78,7 +78,7 @@ final class PendingTasks {
 
   /** Retries the task in any round, and requests one when its service or a sibling changes. */
   void hold(TaskId id) {
-    tried(id);
+    markTried(id);
     watch(id, task(id).serviceId());
   }
 
@@ -92,34 +92,34 @@ final class PendingTasks {
     deadlines.put(id, time);
   }
 
-  void changed(ServiceId service) {
+  void serviceChanged(ServiceId service) {
     Optional.ofNullable(held.remove(service)).ifPresent(ids -> ids.forEach(this::tryAgain));
   }
 
   private void tryAgain(TaskId id) {
-    Optional.ofNullable(places.get(id)).ifPresent(place -> untried.put(place, id));
+    Optional.ofNullable(positions.get(id)).ifPresent(position -> untried.put(position, id));
   }
 
-  void roomMayHaveCome() {
-    roomMayHaveCome = true;
+  void capacityChanged() {
+    mayHaveCapacity = true;
   }
 
   boolean hasWork() {
-    return roomMayHaveCome ? !all.isEmpty() : !untried.isEmpty();
+    return mayHaveCapacity ? !all.isEmpty() : !untried.isEmpty();
   }
 
-  Optional<Instant> firstDeadline(Predicate<Task> counted) {
+  Optional<Instant> firstDeadline(Predicate<Task> filter) {
     return deadlines.entrySet().stream()
-        .filter(each -> counted.test(task(each.getKey())))
+        .filter(each -> filter.test(task(each.getKey())))
         .map(Map.Entry::getValue)
         .min(Instant::compareTo);
   }
 
   /** Returns the tasks for a new round, the oldest first. */
   List<TaskId> takeDue() {
-    List.copyOf(held.keySet()).forEach(this::changed);
-    List<TaskId> due = List.copyOf(roomMayHaveCome ? all.keySet() : untried.values());
-    roomMayHaveCome = false;
+    List.copyOf(held.keySet()).forEach(this::serviceChanged);
+    List<TaskId> due = List.copyOf(mayHaveCapacity ? all.keySet() : untried.values());
+    mayHaveCapacity = false;
     deadlines.clear();
     return due;
   }

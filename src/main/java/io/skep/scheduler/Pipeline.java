@@ -55,7 +55,7 @@ final class Pipeline {
     return filters.stream()
         .filter(filter -> filter instanceof ConstraintFilter || filter instanceof PlatformFilter)
         .filter(filter -> !filter.check(node))
-        .map(filter -> LeftData.EXCLUDED + filter.name())
+        .map(filter -> LeftData.EXCLUDED_PREFIX + filter.name())
         .findFirst();
   }
 
@@ -64,7 +64,7 @@ final class Pipeline {
     return filters.stream()
         .filter(filter -> !filter.check(node))
         .findFirst()
-        .map(filter -> filter.explain(node).replace(Filter.on("", 1), ""));
+        .map(filter -> filter.explain(node).replace(Filter.onNodes("", 1), ""));
   }
 
   /** Returns each filter's result; omits the conditions filter if the node has no conditions. */

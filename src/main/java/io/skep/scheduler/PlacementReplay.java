@@ -40,7 +40,7 @@ public final class PlacementReplay {
   }
 
   /** Access to a view before the round, and to the log after it. */
-  public interface Past {
+  public interface History {
     /** Returns a view without events after this index or this time. It may be older, or empty. */
     SwarmView before(long index, Instant time);
 
@@ -49,9 +49,9 @@ public final class PlacementReplay {
   }
 
   /** Returns the verdicts on all nodes for an assignment event; empty if its task is not found. */
-  public static Optional<List<Verdict>> verdicts(LoggedEvent task, Past past) {
-    return task.recorded().event() instanceof TaskAssigned event
-        ? new PlacementReplay(task, event).decideAgain(past)
+  public static Optional<List<Verdict>> verdicts(LoggedEvent assignment, History history) {
+    return assignment.recorded().event() instanceof TaskAssigned event
+        ? new PlacementReplay(assignment, event).replay(history)
         : Optional.empty();
   }
 
@@ -59,14 +59,14 @@ public final class PlacementReplay {
    * Returns a view that is old enough to see all recent failures, including those of tasks that
    * were removed since.
    */
-  private SwarmView start(Past past) {
+  private SwarmView startingView(History history) {
     Instant time = assigned.recorded().meta().time();
-    return past.before(schedulingRound.seen(), time.minus(RecentFailures.WINDOW));
+    return history.before(schedulingRound.seen(), time.minus(RecentFailures.WINDOW));
   }
 
-  private Optional<List<Verdict>> decideAgain(Past past) {
-    SwarmView view = start(past);
-    Iterator<LoggedEvent> log = past.after(view.index());
+  private Optional<List<Verdict>> replay(History history) {
+    SwarmView view = startingView(history);
+    Iterator<LoggedEvent> log = history.after(view.index());
     Scheduler scheduler = Scheduler.of(view);
     Map<Integer, LoggedEvent> earlier = new TreeMap<>();
     while (log.hasNext()) {
@@ -74,7 +74,7 @@ public final class PlacementReplay {
       if (next.index() <= schedulingRound.seen()) {
         view = view.apply(next);
         scheduler.follow(view, List.of(next));
-      } else if (!noteEarlier(next, earlier)) {
+      } else if (!collectEarlier(next, earlier)) {
         break;
       }
     }
@@ -91,15 +91,15 @@ public final class PlacementReplay {
   }
 
   /** Collects a task placed earlier in the same round. Returns false once the round is over. */
-  private boolean noteEarlier(LoggedEvent next, Map<Integer, LoggedEvent> earlier) {
+  private boolean collectEarlier(LoggedEvent next, Map<Integer, LoggedEvent> earlier) {
     if (!(next.recorded().event() instanceof TaskAssigned other)) {
       return true;
     }
-    SchedulingRound theirs = round(next, other);
-    if (theirs.seen() == schedulingRound.seen() && theirs.turn() < schedulingRound.turn()) {
-      earlier.put(theirs.turn(), next);
+    SchedulingRound otherRound = round(next, other);
+    if (otherRound.seen() == schedulingRound.seen() && otherRound.turn() < schedulingRound.turn()) {
+      earlier.put(otherRound.turn(), next);
     }
-    return theirs.seen() <= schedulingRound.seen();
+    return otherRound.seen() <= schedulingRound.seen();
   }
 
   private static void assume(Scheduler scheduler, LoggedEvent logged) {

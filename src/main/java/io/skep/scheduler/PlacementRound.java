@@ -32,59 +32,60 @@ final class PlacementRound {
   private final PendingTasks pending;
   private final RecentFailures failures;
   private final Map<NodeId, NodeInfo> nodes;
-  private final Homing homing;
-  private final Turnover turnover;
-  private final StartOrder order;
+  private final DataLocality locality;
+  private final SlotPredecessors predecessors;
+  private final StartOrder startOrder;
   private final List<Placed> placed = new ArrayList<>();
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<TaskId> preassigned = new ArrayList<>();
   private final Map<TaskGroup.Key, List<TaskId>> groups = new LinkedHashMap<>();
-  private final Map<TaskId, String> leaving = new HashMap<>();
+  private final Map<TaskId, String> reasonsForLeavingData = new HashMap<>();
 
   /** Claims that hold a place under max-replicas-per-node for tasks that wait for that node. */
-  private final List<Claim> seats = new ArrayList<>();
+  private final List<Claim> placeholders = new ArrayList<>();
 
-  PlacementRound(PendingTasks pending, RecentFailures failures, SlotIndex slots, Homing homing) {
+  PlacementRound(
+      PendingTasks pending, RecentFailures failures, SlotIndex slots, DataLocality locality) {
     this.pending = pending;
     this.failures = failures;
-    this.homing = homing;
-    this.nodes = homing.nodes();
-    this.turnover = new Turnover(homing.view(), slots);
-    this.order = new StartOrder(homing.view());
+    this.locality = locality;
+    this.nodes = locality.nodes();
+    this.predecessors = new SlotPredecessors(locality.view(), slots);
+    this.startOrder = new StartOrder(locality.view());
   }
 
-  void sort(TaskId id) {
+  void classify(TaskId id) {
     Task task = pending.task(id);
-    Optional<String> awaited = order.awaitedBy(task);
+    Optional<String> awaited = startOrder.awaitedBy(task);
     if (awaited.isPresent()) {
       pending.hold(id);
-      homing.view().serviceNamed(awaited.get()).ifPresent(service -> pending.watch(id, service));
-      wait(id, StartOrder.message(awaited.get()));
-    } else if (needsRoom(task)) {
+      locality.view().serviceNamed(awaited.get()).ifPresent(service -> pending.watch(id, service));
+      wait(id, StartOrder.waitingMessage(awaited.get()));
+    } else if (needsOldTaskToStop(task)) {
       pending.hold(id);
-      wait(id, TaskStatus.NEEDS_ROOM);
+      wait(id, TaskStatus.NEEDS_RESOURCES);
     } else if (task.nodeId() != null) {
-      if (Moves.closed(homing.view(), task).contains(task.nodeId())) {
+      if (Moves.excludedNodes(locality.view(), task).contains(task.nodeId())) {
         pending.hold(id);
-        wait(id, Homing.CLOSED);
+        wait(id, DataLocality.WAITING_FOR_MOVE);
       } else {
         preassigned.add(id);
       }
-    } else if (turnover.isEarly(pending.entry(id))) {
+    } else if (predecessors.awaitsRestOfPlan(pending.entry(id))) {
       pending.hold(id);
     } else {
-      switch (homing.choose(task).orElse(null)) {
+      switch (locality.choose(task).orElse(null)) {
         case null ->
             containerNode(task)
                 .ifPresentOrElse(
                     node -> reserve(id, ResourceDemand.of(TaskGroup.of(task)), node),
-                    () -> group(id));
-        case Homing.Return(NodeInfo node) ->
+                    () -> addToGroup(id));
+        case DataLocality.Return(NodeInfo node) ->
             reserve(id, ResourceDemand.of(TaskGroup.of(task)), node);
-        case Homing.Wait wait -> waitForData(id, wait);
-        case Homing.Leave(String why) -> {
-          leaving.put(id, why);
-          group(id);
+        case DataLocality.Wait wait -> waitForData(id, wait);
+        case DataLocality.Leave(String why) -> {
+          reasonsForLeavingData.put(id, why);
+          addToGroup(id);
         }
       }
     }
@@ -93,24 +94,24 @@ final class PlacementRound {
   /** Returns the node of the container that the task would reuse, if it is healthy and fits. */
   Optional<NodeInfo> containerNode(Task task) {
     TaskGroup group = TaskGroup.of(task);
-    return turnover
-        .containerNode(task, node -> failures.penalty(node, group.key(), homing.now()) > 0)
+    return predecessors
+        .containerNode(task, node -> failures.penalty(node, group.key(), locality.now()) > 0)
         .map(nodes::get)
-        .filter(node -> !volumes(task).applies() && ConditionFilter.of(group).isHealthy(node))
+        .filter(node -> !volumeFilter(task).applies() && ConditionFilter.of(group).isHealthy(node))
         .filter(node -> Pipeline.of(group).fits(node));
   }
 
   /** Whether a start-first update's task can get its cluster volumes only if the old task stops. */
-  private boolean needsRoom(Task task) {
+  private boolean needsOldTaskToStop(Task task) {
     if (!task.isMadeByUpdate()) {
       return false;
     }
-    VolumeFilter volumes = volumes(task);
+    VolumeFilter volumes = volumeFilter(task);
     if (!volumes.applies()
-        || homing
+        || locality
             .view()
             .service(task.serviceId())
-            .filter(it -> homing.view().startsFirst(it.value()))
+            .filter(it -> locality.view().startsFirst(it.value()))
             .isEmpty()) {
       return false;
     }
@@ -122,34 +123,37 @@ final class PlacementRound {
             .filter(node -> pipeline.exclusion(node).isEmpty())
             .toList();
     return allowed.stream().noneMatch(pipeline.and(volumes)::fits)
-        && allowed.stream().anyMatch(node -> !volumes.check(node) && volumes.alone().check(node));
+        && allowed.stream()
+            .anyMatch(node -> !volumes.check(node) && volumes.ignoringOwnSlot().check(node));
   }
 
-  private VolumeFilter volumes(Task task) {
-    return VolumeFilter.of(homing.volumes(), task);
+  private VolumeFilter volumeFilter(Task task) {
+    return VolumeFilter.of(locality.volumes(), task);
   }
 
   Placements finish() {
-    seats.forEach(seat -> Objects.requireNonNull(nodes.get(seat.node())).add(seat));
+    placeholders.forEach(
+        placeholder -> Objects.requireNonNull(nodes.get(placeholder.node())).add(placeholder));
     Map<TaskGroup.Key, Pipeline> pipelines = new HashMap<>();
-    preassigned.forEach(id -> confirm(id, pipelines));
+    preassigned.forEach(id -> confirmPreassigned(id, pipelines));
     groups.values().forEach(this::placeGroup);
-    seats.forEach(seat -> Objects.requireNonNull(nodes.get(seat.node())).remove(seat));
+    placeholders.forEach(
+        placeholder -> Objects.requireNonNull(nodes.get(placeholder.node())).remove(placeholder));
     return new Placements(placed, waiting);
   }
 
-  private void group(TaskId id) {
+  private void addToGroup(TaskId id) {
     groups.computeIfAbsent(TaskGroup.Key.of(pending.task(id)), key -> new ArrayList<>()).add(id);
   }
 
-  private void waitForData(TaskId id, Homing.Wait wait) {
+  private void waitForData(TaskId id, DataLocality.Wait wait) {
     pending.hold(id);
     wait(id, wait.error());
     Optional.ofNullable(wait.until()).ifPresent(until -> pending.retryAt(id, until));
     Task task = pending.task(id);
     Placement placement = task.spec().placement();
     if (placement != null && placement.maxReplicas() > 0 && nodes.containsKey(wait.node())) {
-      seats.add(
+      placeholders.add(
           new Claim(
               wait.node(),
               task.serviceId(),
@@ -160,49 +164,54 @@ final class PlacementRound {
     }
   }
 
-  private void confirm(TaskId id, Map<TaskGroup.Key, Pipeline> pipelines) {
+  private void confirmPreassigned(TaskId id, Map<TaskGroup.Key, Pipeline> pipelines) {
     Task task = pending.task(id);
     TaskGroup group = TaskGroup.of(task);
-    Pipeline others = pipelines.computeIfAbsent(group.key(), key -> Pipeline.of(group));
-    Pipeline pipeline = others.and(volumes(task));
+    Pipeline otherFilters = pipelines.computeIfAbsent(group.key(), key -> Pipeline.of(group));
+    Pipeline pipeline = otherFilters.and(volumeFilter(task));
     NodeInfo node = task.nodeId() == null ? null : nodes.get(task.nodeId());
     if (node == null) {
-      pending.tried(id);
+      pending.markTried(id);
     } else if (pipeline.fits(node)) {
       reserve(id, ResourceDemand.of(group), node);
     } else {
       wait(
           id,
           pipeline.explain(List.of(node))
-              + volumes(task).reasons(Stream.of(node).filter(others::fits)));
+              + volumeFilter(task).reasons(Stream.of(node).filter(otherFilters::fits)));
     }
   }
 
   private void placeGroup(List<TaskId> ids) {
-    if (volumes(pending.task(ids.getFirst())).applies()) {
+    if (volumeFilter(pending.task(ids.getFirst())).applies()) {
       ids.stream()
           .sorted(Comparator.comparingLong(id -> pending.task(id).slot()))
           .forEach(this::placeWithVolumes);
       return;
     }
-    if (ids.stream().allMatch(id -> turnover.usualNode(pending.task(id)).isEmpty())) {
+    if (ids.stream().allMatch(id -> predecessors.preferredNode(pending.task(id)).isEmpty())) {
       spread(ids, null);
     } else {
-      ids.forEach(id -> spread(List.of(id), turnover.usualNode(pending.task(id)).orElse(null)));
+      ids.forEach(
+          id -> spread(List.of(id), predecessors.preferredNode(pending.task(id)).orElse(null)));
     }
   }
 
-  private void spread(List<TaskId> ids, @Nullable NodeId usual) {
-    Instant now = homing.now();
+  private void spread(List<TaskId> ids, @Nullable NodeId preferred) {
+    Instant now = locality.now();
     TaskGroup group = TaskGroup.of(pending.task(ids.getFirst()));
     ResourceDemand resourceDemand = ResourceDemand.of(group);
     Pipeline pipeline = Pipeline.of(group);
     TaskGroup.Key key = group.key();
     int next = 0;
-    for (List<NodeInfo> among : healthyFirst(group)) {
+    for (List<NodeInfo> candidates : healthyFirst(group)) {
       SpreadTree tree =
           SpreadTree.of(
-              among, group, pipeline, node -> failures.penalty(node.id(), key, now), usual);
+              candidates,
+              group,
+              pipeline,
+              node -> failures.penalty(node.id(), key, now),
+              preferred);
       for (Optional<NodeInfo> best = tree.take(); best.isPresent(); best = tree.take()) {
         NodeInfo node = best.get();
         reserve(ids.get(next++), resourceDemand, node);
@@ -215,7 +224,7 @@ final class PlacementRound {
     String why = pipeline.explain(nodes.values());
     String error = why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")";
     boolean hasData =
-        !homing.view().shared().homes().of(pending.task(ids.getLast()).serviceName()).isEmpty();
+        !locality.view().shared().homes().of(pending.task(ids.getLast()).serviceName()).isEmpty();
     for (TaskId id : ids.subList(next, ids.size())) {
       wait(id, error);
       if (hasData) {
@@ -236,28 +245,34 @@ final class PlacementRound {
   private void placeWithVolumes(TaskId id) {
     Task task = pending.task(id);
     TaskGroup group = TaskGroup.of(task);
-    VolumeFilter volumes = volumes(task);
-    Pipeline others = Pipeline.of(group);
-    Pipeline pipeline = others.and(volumes);
-    NodeId unable =
+    VolumeFilter volumes = volumeFilter(task);
+    Pipeline otherFilters = Pipeline.of(group);
+    Pipeline pipeline = otherFilters.and(volumes);
+    NodeId rejectingNode =
         Optional.ofNullable(task.replaces())
-            .flatMap(homing.view()::task)
+            .flatMap(locality.view()::task)
             .filter(old -> old.value().wasRejectedForVolume())
             .map(old -> old.value().nodeId())
             .orElse(null);
     ToIntFunction<NodeInfo> penalty =
         node ->
-            failures.penalty(node.id(), group.key(), homing.now())
-                + (node.id().equals(unable) || !ConditionFilter.of(group).isHealthy(node) ? 1 : 0);
-    boolean rebalanced = turnover.isRebalanced(task);
-    NodeId usual = turnover.usualNode(task).orElse(null);
+            failures.penalty(node.id(), group.key(), locality.now())
+                + (node.id().equals(rejectingNode) || !ConditionFilter.of(group).isHealthy(node)
+                    ? 1
+                    : 0);
+    boolean rebalanced = predecessors.isRebalanced(task);
+    NodeId preferred = predecessors.preferredNode(task).orElse(null);
     Optional<NodeInfo> best =
         nodes.values().stream()
             .filter(node -> !rebalanced && penalty.applyAsInt(node) == 0)
-            .filter(node -> pipeline.fits(node) && volumes.savesAMove(node))
+            .filter(node -> pipeline.fits(node) && volumes.avoidsVolumeMove(node))
             .findFirst()
-            .or(() -> SpreadTree.of(forSharers(task), group, pipeline, penalty, usual).take())
-            .or(() -> SpreadTree.of(nodes.values(), group, pipeline, penalty, usual).take());
+            .or(
+                () ->
+                    SpreadTree.of(
+                            nodesForSharingServices(task), group, pipeline, penalty, preferred)
+                        .take())
+            .or(() -> SpreadTree.of(nodes.values(), group, pipeline, penalty, preferred).take());
     if (best.isPresent()) {
       reserve(id, ResourceDemand.of(group), best.get());
     } else {
@@ -265,28 +280,29 @@ final class PlacementRound {
       wait(
           id,
           (why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")")
-              + volumes.reasons(nodes.values().stream().filter(others::fits)));
+              + volumes.reasons(nodes.values().stream().filter(otherFilters::fits)));
     }
   }
 
   /** Returns the nodes that suit all services sharing the task's volume; none if unconstrained. */
-  private List<NodeInfo> forSharers(Task task) {
-    List<ConstraintFilter> wanted = VolumeSharers.constraints(homing.view(), task);
-    return wanted.isEmpty()
+  private List<NodeInfo> nodesForSharingServices(Task task) {
+    List<ConstraintFilter> constraints = VolumeSharers.constraints(locality.view(), task);
+    return constraints.isEmpty()
         ? List.of()
         : nodes.values().stream()
-            .filter(node -> wanted.stream().allMatch(filter -> filter.check(node)))
+            .filter(node -> constraints.stream().allMatch(filter -> filter.check(node)))
             .toList();
   }
 
   private void reserve(TaskId id, ResourceDemand resourceDemand, NodeInfo node) {
     Task task = pending.task(id);
-    String why = leaving.getOrDefault(id, "its other volumes are elsewhere");
+    String why = reasonsForLeavingData.getOrDefault(id, "its other volumes are elsewhere");
     Claim claim =
-        resourceDemand.on(node.id(), node.generic().choose(resourceDemand.reservation().generic()));
-    List<TaskVolume> volumes = volumes(task).choose(node).volumes();
-    homing.volumes().add(id, task, node.id(), volumes);
-    homing.claims().put(id, claim);
+        resourceDemand.activeClaim(
+            node.id(), node.generic().choose(resourceDemand.reservation().generic()));
+    List<TaskVolume> volumes = volumeFilter(task).choose(node).volumes();
+    locality.volumes().add(id, task, node.id(), volumes);
+    locality.claims().put(id, claim);
     node.add(claim);
     pending.remove(id);
 
@@ -296,12 +312,12 @@ final class PlacementRound {
             node.id(),
             claim.generic(),
             task.nodeId() != null,
-            homing.leftBehind(task, node, why),
+            locality.leftBehind(task, node, why),
             volumes));
   }
 
   private void wait(TaskId id, String error) {
-    pending.waits(id, error);
+    pending.markWaiting(id, error);
     pending.newReason(id).ifPresent(reason -> waiting.add(new Waiting(id, reason)));
   }
 }

@@ -26,12 +26,12 @@ record PlatformFilter(List<Platform> platforms) implements Filter {
   @Override
   public boolean check(NodeInfo node) {
     NodeDescription description = node.node().description();
-    Platform has = description == null ? null : description.platform();
-    return has != null && platforms.stream().anyMatch(wanted -> wanted.suits(has));
+    Platform actual = description == null ? null : description.platform();
+    return actual != null && platforms.stream().anyMatch(supported -> supported.matches(actual));
   }
 
   @Override
   public String explain(int nodes) {
-    return Filter.on("unsupported platform", nodes);
+    return Filter.onNodes("unsupported platform", nodes);
   }
 }

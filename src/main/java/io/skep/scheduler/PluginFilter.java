@@ -26,8 +26,8 @@ record PluginFilter(List<String> volumeDrivers, @Nullable String logDriver) impl
             : mounts.stream().map(PluginFilter::driverOf).flatMap(Optional::stream).toList();
     LogDriver log = spec.logDriver();
     String name = log == null ? null : log.name();
-    boolean asks = name != null && !name.isEmpty() && !"none".equals(name);
-    return new PluginFilter(volumes, asks ? name : null);
+    boolean needsLogPlugin = name != null && !name.isEmpty() && !"none".equals(name);
+    return new PluginFilter(volumes, needsLogPlugin ? name : null);
   }
 
   private static Optional<String> driverOf(Mount mount) {
@@ -75,6 +75,6 @@ record PluginFilter(List<String> volumeDrivers, @Nullable String logDriver) impl
 
   @Override
   public String explain(int nodes) {
-    return Filter.on("missing plugin", nodes);
+    return Filter.onNodes("missing plugin", nodes);
   }
 }

@@ -21,8 +21,8 @@ record ReadyFilter() implements Filter {
 
   /** Returns the state of the node, which is more precise than Swarm's message. */
   @Override
-  public String explain(NodeInfo load) {
-    Node node = load.node();
+  public String explain(NodeInfo info) {
+    Node node = info.node();
     return !node.isReady() ? node.status().state() : node.isDrained() ? "drained" : "paused";
   }
 

@@ -14,17 +14,17 @@ import java.util.Map;
  */
 final class RecentFailures {
   /** A node is avoided only after this many failures. */
-  static final int LIMIT = 5;
+  static final int MIN_FAILURES = 5;
 
   /** How long a failure counts. */
   static final Duration WINDOW = Duration.ofMinutes(5);
 
-  private record Place(NodeId node, TaskGroup.Key group) {}
+  private record Key(NodeId node, TaskGroup.Key group) {}
 
-  private final Map<Place, Deque<Instant>> times = new HashMap<>();
+  private final Map<Key, Deque<Instant>> times = new HashMap<>();
 
   void add(NodeId node, TaskGroup.Key group, Instant time) {
-    Deque<Instant> all = times.computeIfAbsent(new Place(node, group), p -> new ArrayDeque<>());
+    Deque<Instant> all = times.computeIfAbsent(new Key(node, group), p -> new ArrayDeque<>());
     all.addLast(time);
     while (all.peekFirst() != null && isOld(all.getFirst(), time)) {
       all.removeFirst();
@@ -35,25 +35,25 @@ final class RecentFailures {
     return time.isBefore(now.minus(WINDOW));
   }
 
-  /** Returns the number of failures, or 0 if there are fewer than {@link #LIMIT}. */
+  /** Returns the number of failures, or 0 if there are fewer than {@link #MIN_FAILURES}. */
   int penalty(NodeId node, TaskGroup.Key group, Instant now) {
     if (times.isEmpty()) {
       return 0;
     }
-    Deque<Instant> all = times.get(new Place(node, group));
+    Deque<Instant> all = times.get(new Key(node, group));
     if (all == null) {
       return 0;
     }
     int count = (int) all.stream().filter(time -> !isOld(time, now)).count();
-    return count < LIMIT ? 0 : count;
+    return count < MIN_FAILURES ? 0 : count;
   }
 
   void forget(NodeId node) {
-    times.keySet().removeIf(place -> place.node().equals(node));
+    times.keySet().removeIf(key -> key.node().equals(node));
   }
 
-  void shift(Duration step) {
+  void shift(Duration clockJump) {
     times.replaceAll(
-        (_, all) -> new ArrayDeque<>(all.stream().map(time -> time.plus(step)).toList()));
+        (_, all) -> new ArrayDeque<>(all.stream().map(time -> time.plus(clockJump)).toList()));
   }
 }

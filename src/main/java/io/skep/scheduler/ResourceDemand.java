@@ -18,7 +18,7 @@ record ResourceDemand(ServiceId service, Reservation reservation, List<HostModeP
     return new ResourceDemand(service, Reservation.of(spec), HostModePort.of(endpoint));
   }
 
-  Claim on(NodeId node, @Nullable List<GenericResource> generic) {
+  Claim activeClaim(NodeId node, @Nullable List<GenericResource> generic) {
     return claim(node, generic, true);
   }
 

@@ -21,6 +21,6 @@ record ResourceFilter(Reservation reservation) implements Filter {
 
   @Override
   public String explain(int nodes) {
-    return Filter.on("insufficient resources", nodes);
+    return Filter.onNodes("insufficient resources", nodes);
   }
 }

@@ -44,14 +44,14 @@ public final class Scheduler {
   /** Ended tasks that still hold their resources, and whose failure is already counted. */
   private final Set<TaskId> ended = new HashSet<>();
 
-  private Instant leadsSince;
-  private SwarmView seen;
+  private Instant leaderSince;
+  private SwarmView currentView;
   private SickNodes sickNodes;
 
-  private Scheduler(SwarmView view, Instant leadsSince) {
-    this.seen = view;
+  private Scheduler(SwarmView view, Instant leaderSince) {
+    this.currentView = view;
     this.sickNodes = new SickNodes(view);
-    this.leadsSince = leadsSince;
+    this.leaderSince = leaderSince;
   }
 
   public static Scheduler of(SwarmView view) {
@@ -59,8 +59,8 @@ public final class Scheduler {
   }
 
   /** Creates the scheduler of a leader that took office at the given time. */
-  public static Scheduler of(SwarmView view, Instant leadsSince) {
-    Scheduler scheduler = new Scheduler(view, leadsSince);
+  public static Scheduler of(SwarmView view, Instant leaderSince) {
+    Scheduler scheduler = new Scheduler(view, leaderSince);
     view.nodes()
         .forEach((id, node) -> scheduler.nodes.put(id, scheduler.newInfo(id, node.value())));
     view.tasks().entrySet().stream()
@@ -70,8 +70,8 @@ public final class Scheduler {
               Task task = entry.getValue().value();
               scheduler.setClaim(entry.getKey(), Claim.of(task).orElse(null));
               scheduler.setPending(entry.getKey(), entry.getValue());
-              scheduler.noteFailure(task);
-              if (Claim.isKept(task)) {
+              scheduler.recordFailure(task);
+              if (Claim.outlivesTask(task)) {
                 scheduler.ended.add(entry.getKey());
               }
             });
@@ -80,33 +80,33 @@ public final class Scheduler {
 
   /** Updates the model with these events, given the view that results from them. */
   public void follow(SwarmView view, List<LoggedEvent> events) {
-    see(view);
+    setView(view);
     for (LoggedEvent event : events) {
       switch (event.kind()) {
         case TASK -> refresh(view, new TaskId(event.id()));
         case NODE -> refresh(view, new NodeId(event.id()));
         case SERVICE -> {
-          pending.changed(new ServiceId(event.id()));
+          pending.serviceChanged(new ServiceId(event.id()));
           slots.forget(new ServiceId(event.id()));
           if (!view.shared().volumes().all().isEmpty()) {
             // The service's slots may have released their volumes of a volume group.
-            pending.roomMayHaveCome();
+            pending.capacityChanged();
           }
         }
-        case SWARM, VOLUME, MOVE, DATA -> pending.roomMayHaveCome();
+        case SWARM, VOLUME, MOVE, DATA -> pending.capacityChanged();
         default -> {}
       }
     }
   }
 
   /** Switches to a newer view. If the clock has jumped, shifts all stored times by the jump. */
-  private void see(SwarmView view) {
-    Duration step = Duration.ofMillis(view.clockOffset() - seen.clockOffset());
-    seen = view;
-    if (!step.isZero()) {
-      leadsSince = leadsSince.equals(Instant.MIN) ? leadsSince : leadsSince.plus(step);
-      failures.shift(step);
-      pending.shift(step, view.tasks());
+  private void setView(SwarmView view) {
+    Duration clockJump = Duration.ofMillis(view.clockOffset() - currentView.clockOffset());
+    currentView = view;
+    if (!clockJump.isZero()) {
+      leaderSince = leaderSince.equals(Instant.MIN) ? leaderSince : leaderSince.plus(clockJump);
+      failures.shift(clockJump);
+      pending.shift(clockJump, view.tasks());
     }
   }
 
@@ -114,38 +114,38 @@ public final class Scheduler {
   public void refresh(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     Task task = entry == null ? null : entry.value();
-    see(view);
-    Claim had = claims.get(id);
+    setView(view);
+    Claim previous = claims.get(id);
     boolean hadEnded = ended.remove(id);
     if (task != null) {
-      pending.changed(task.serviceId());
+      pending.serviceChanged(task.serviceId());
       slots.add(id, task);
-      if (Claim.isKept(task)) {
+      if (Claim.outlivesTask(task)) {
         ended.add(id);
       }
     }
     setClaim(id, task == null ? null : Claim.of(task).orElse(null));
-    if (had != null && !hadEnded && task != null && task.state().isTerminal()) {
-      noteFailure(task);
+    if (previous != null && !hadEnded && task != null && task.state().isTerminal()) {
+      recordFailure(task);
     }
     setPending(id, entry);
   }
 
   private void refresh(SwarmView view, NodeId id) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
-    NodeInfo load = nodes.get(id);
+    NodeInfo info = nodes.get(id);
     sickNodes = new SickNodes(view);
-    pending.roomMayHaveCome();
+    pending.capacityChanged();
     if (node == null) {
       nodes.remove(id);
       failures.forget(id);
-    } else if (load != null && load.hasSameResources(node)) {
-      load.describe(node);
+    } else if (info != null && info.hasSameResources(node)) {
+      info.update(node);
     } else {
       NodeInfo fresh = newInfo(id, node);
       // A new node has no placements in flight, so the view knows all of its claims.
       Stream<Claim> all =
-          load == null
+          info == null
               ? view.tasksOn(id).stream().filter(claims::containsKey).map(claims::get)
               : claims.values().stream();
       all.filter(claim -> claim.node().equals(id)).forEach(fresh::add);
@@ -158,7 +158,7 @@ public final class Scheduler {
   }
 
   /** Counts a task's end against its node if the node may have caused it, as Swarm does. */
-  private void noteFailure(Task task) {
+  private void recordFailure(Task task) {
     boolean counts =
         switch (task.outcome()) {
           case CRASHED, REJECTED, EVICTED, INTERRUPTED, WITHDRAWN -> true;
@@ -170,16 +170,16 @@ public final class Scheduler {
   }
 
   private void setClaim(TaskId id, @Nullable Claim claim) {
-    Claim had = claim == null ? claims.remove(id) : claims.put(id, claim);
-    if (Objects.equals(had, claim)) {
+    Claim previous = claim == null ? claims.remove(id) : claims.put(id, claim);
+    if (Objects.equals(previous, claim)) {
       return;
     }
-    if (had != null) {
-      Optional.ofNullable(nodes.get(had.node())).ifPresent(load -> load.remove(had));
-      pending.roomMayHaveCome();
+    if (previous != null) {
+      Optional.ofNullable(nodes.get(previous.node())).ifPresent(info -> info.remove(previous));
+      pending.capacityChanged();
     }
     if (claim != null) {
-      Optional.ofNullable(nodes.get(claim.node())).ifPresent(load -> load.add(claim));
+      Optional.ofNullable(nodes.get(claim.node())).ifPresent(info -> info.add(claim));
     }
   }
 
@@ -220,8 +220,8 @@ public final class Scheduler {
    * reported again.
    */
   public Placements place(Instant now) {
-    PlacementRound round = new PlacementRound(pending, failures, slots, homing(now));
-    pending.takeDue().forEach(round::sort);
+    PlacementRound round = new PlacementRound(pending, failures, slots, locality(now));
+    pending.takeDue().forEach(round::classify);
     return round.finish();
   }
 
@@ -229,12 +229,12 @@ public final class Scheduler {
    * Orders healthy nodes first, then as Swarm does: nodes without repeated failures, then those
    * with the fewest tasks of the service, then those with the fewest tasks.
    */
-  Comparator<NodeInfo> rank(TaskGroup group, @Nullable NodeId usual, Instant now) {
+  Comparator<NodeInfo> rank(TaskGroup group, @Nullable NodeId preferred, Instant now) {
     ConditionFilter conditions = ConditionFilter.of(group);
     return Comparator.<NodeInfo, Boolean>comparing(node -> !conditions.isHealthy(node))
         .thenComparingInt(node -> failures.penalty(node.id(), group.key(), now))
-        .thenComparingInt(node -> node.activeOf(group.service()))
-        .thenComparingInt(node -> node.load(usual))
+        .thenComparingInt(node -> node.activeTasksOf(group.service()))
+        .thenComparingInt(node -> node.load(preferred))
         .thenComparing(NodeInfo::id);
   }
 
@@ -243,23 +243,25 @@ public final class Scheduler {
     return verdicts(group, null, now);
   }
 
-  private List<Verdict> verdicts(TaskGroup group, @Nullable NodeId usual, Instant now) {
-    return new Verdicts(nodes.values(), group, failures, now).inOrder(rank(group, usual, now));
+  private List<Verdict> verdicts(TaskGroup group, @Nullable NodeId preferred, Instant now) {
+    return new Verdicts(nodes.values(), group, failures, now).inOrder(rank(group, preferred, now));
   }
 
   /** Returns the verdicts for one task, with an extra check if its data tie it to a node. */
   public List<Verdict> explain(Task task, Instant now) {
-    Homing homing = homing(now);
-    NodeId usual = new Turnover(homing.view(), slots).usualNode(task).orElse(null);
+    DataLocality locality = locality(now);
+    NodeId preferred =
+        new SlotPredecessors(locality.view(), slots).preferredNode(task).orElse(null);
     List<Verdict> verdicts =
         withVolumes(
-            verdicts(TaskGroup.of(task), usual, now), VolumeFilter.of(homing.volumes(), task));
-    return switch (homing.choose(task).orElse(null)) {
-      case Homing.Return home -> Verdicts.boundTo(home.node().id(), "volume", verdicts);
-      case Homing.Wait wait -> Verdicts.boundTo(wait.node(), "volume", verdicts);
-      case Homing.Leave leave -> verdicts;
+            verdicts(TaskGroup.of(task), preferred, now),
+            VolumeFilter.of(locality.volumes(), task));
+    return switch (locality.choose(task).orElse(null)) {
+      case DataLocality.Return home -> Verdicts.boundTo(home.node().id(), "volume", verdicts);
+      case DataLocality.Wait wait -> Verdicts.boundTo(wait.node(), "volume", verdicts);
+      case DataLocality.Leave leave -> verdicts;
       case null ->
-          new PlacementRound(pending, failures, slots, homing)
+          new PlacementRound(pending, failures, slots, locality)
               .containerNode(task)
               .map(node -> Verdicts.boundTo(node.id(), "container", verdicts))
               .orElse(verdicts);
@@ -278,18 +280,20 @@ public final class Scheduler {
                     new Verdict.Check(filter.name(), filter.choose(node.apply(each)).refusal())))
         .sorted(
             Comparator.comparing((Verdict each) -> !each.fits())
-                .thenComparing(each -> !filter.savesAMove(node.apply(each))))
+                .thenComparing(each -> !filter.avoidsVolumeMove(node.apply(each))))
         .toList();
   }
 
-  private Homing homing(Instant now) {
-    return new Homing(seen, nodes, claims, new VolumeUses(seen), leadsSince, now);
+  private DataLocality locality(Instant now) {
+    return new DataLocality(
+        currentView, nodes, claims, new VolumeUses(currentView), leaderSince, now);
   }
 
   /** Assigns a pending task to this node, as if {@link #place} had decided so. */
   void assume(TaskId id, NodeId nodeId, @Nullable List<GenericResource> resources) {
     if (pending.contains(id)) {
-      setClaim(id, ResourceDemand.of(TaskGroup.of(pending.task(id))).on(nodeId, resources));
+      setClaim(
+          id, ResourceDemand.of(TaskGroup.of(pending.task(id))).activeClaim(nodeId, resources));
       setPending(id, null);
     }
   }

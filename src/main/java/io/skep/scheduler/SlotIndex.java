@@ -32,7 +32,7 @@ final class SlotIndex {
   }
 
   /** Returns all tasks in the given task's slot, including that task. */
-  List<Versioned<Task>> beside(SwarmView view, Task task) {
+  List<Versioned<Task>> tasksInSlotOf(SwarmView view, Task task) {
     if (services.putIfAbsent(task.serviceId(), new HashMap<>()) == null) {
       for (TaskId id : view.tasksOf(task.serviceId())) {
         view.task(id).ifPresent(entry -> add(id, entry.value()));

@@ -26,9 +26,9 @@ record SpreadLabel(String descriptor, boolean ofEngine, String key) {
       for (PlacementPreference preference : preferences) {
         SpreadOver spread = preference.spread();
         String descriptor = spread == null ? null : spread.spreadDescriptor();
-        if (descriptor != null && isUnder(NODE_LABEL, descriptor)) {
+        if (descriptor != null && hasPrefix(NODE_LABEL, descriptor)) {
           labels.add(new SpreadLabel(descriptor, false, descriptor.substring(NODE_LABEL.length())));
-        } else if (descriptor != null && isUnder(ENGINE_LABEL, descriptor)) {
+        } else if (descriptor != null && hasPrefix(ENGINE_LABEL, descriptor)) {
           labels.add(
               new SpreadLabel(descriptor, true, descriptor.substring(ENGINE_LABEL.length())));
         }
@@ -37,7 +37,7 @@ record SpreadLabel(String descriptor, boolean ofEngine, String key) {
     return labels;
   }
 
-  private static boolean isUnder(String prefix, String descriptor) {
+  private static boolean hasPrefix(String prefix, String descriptor) {
     return descriptor.length() > prefix.length()
         && descriptor.regionMatches(true, 0, prefix, 0, prefix.length());
   }

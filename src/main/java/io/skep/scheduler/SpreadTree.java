@@ -22,45 +22,45 @@ import org.jspecify.annotations.Nullable;
  */
 final class SpreadTree {
   /** A node with its sort keys; the order is that of {@link Scheduler#rank}. */
-  private static final class Seat implements Comparable<Seat> {
+  private static final class Candidate implements Comparable<Candidate> {
     private final NodeInfo node;
     private final int penalty;
-    private final int number;
-    private int ofService;
-    private int active;
+    private final int position;
+    private int serviceTasks;
+    private int activeTasks;
 
-    private Seat(NodeInfo node, int penalty, int number, int ofService, int active) {
+    private Candidate(NodeInfo node, int penalty, int position, int serviceTasks, int activeTasks) {
       this.node = node;
       this.penalty = penalty;
-      this.number = number;
-      this.ofService = ofService;
-      this.active = active;
+      this.position = position;
+      this.serviceTasks = serviceTasks;
+      this.activeTasks = activeTasks;
     }
 
-    private Seat withOneMore() {
-      ofService++;
-      active++;
+    private Candidate addTask() {
+      serviceTasks++;
+      activeTasks++;
       return this;
     }
 
     @Override
-    public int compareTo(Seat other) {
+    public int compareTo(Candidate other) {
       int order = Integer.compare(penalty, other.penalty);
-      order = order == 0 ? Integer.compare(ofService, other.ofService) : order;
-      order = order == 0 ? Integer.compare(active, other.active) : order;
-      return order == 0 ? Integer.compare(number, other.number) : order;
+      order = order == 0 ? Integer.compare(serviceTasks, other.serviceTasks) : order;
+      order = order == 0 ? Integer.compare(activeTasks, other.activeTasks) : order;
+      return order == 0 ? Integer.compare(position, other.position) : order;
     }
   }
 
   /** All nodes, or those with one value of a label. Contains either further branches, or nodes. */
   private static final class Branch implements Comparable<Branch> {
     private final String value;
-    private final Map<String, Branch> all = new HashMap<>();
+    private final Map<String, Branch> children = new HashMap<>();
 
     /** The child branches that contain a node with capacity. */
-    private final PriorityQueue<Branch> open = new PriorityQueue<>();
+    private final PriorityQueue<Branch> available = new PriorityQueue<>();
 
-    private final PriorityQueue<Seat> seats = new PriorityQueue<>();
+    private final PriorityQueue<Candidate> candidates = new PriorityQueue<>();
     private int tasks;
 
     private Branch(String value) {
@@ -68,37 +68,37 @@ final class SpreadTree {
     }
 
     private boolean isFull() {
-      return open.isEmpty() && seats.isEmpty();
+      return available.isEmpty() && candidates.isEmpty();
     }
 
-    private void open() {
-      for (Branch branch : all.values()) {
-        branch.open();
+    private void buildHeaps() {
+      for (Branch branch : children.values()) {
+        branch.buildHeaps();
         if (!branch.isFull()) {
-          open.add(branch);
+          available.add(branch);
         }
       }
     }
 
-    private @Nullable Seat take() {
-      Branch best = open.peek();
-      return best == null ? seats.poll() : best.take();
+    private @Nullable Candidate take() {
+      Branch best = available.peek();
+      return best == null ? candidates.poll() : best.take();
     }
 
     /**
      * Updates the branches on the path of the last {@link #take}, which are still at the heads of
      * their heaps.
      */
-    private void placed(Seat seat, boolean hasRoom) {
+    private void placed(Candidate candidate, boolean hasCapacity) {
       tasks++;
-      Branch best = open.poll();
+      Branch best = available.poll();
       if (best != null) {
-        best.placed(seat, hasRoom);
+        best.placed(candidate, hasCapacity);
         if (!best.isFull()) {
-          open.add(best);
+          available.add(best);
         }
-      } else if (hasRoom) {
-        seats.add(seat);
+      } else if (hasCapacity) {
+        candidates.add(candidate);
       }
     }
 
@@ -110,7 +110,7 @@ final class SpreadTree {
   }
 
   private final Branch root = new Branch("");
-  private @Nullable Seat taken;
+  private @Nullable Candidate taken;
 
   private SpreadTree() {}
 
@@ -119,28 +119,30 @@ final class SpreadTree {
    *
    * @param all the nodes, in the order that breaks ties
    * @param penalty the number of recent failures; nodes with a lower one are preferred
-   * @param usual a node that wins among those with equally many tasks of the service; may be null
+   * @param preferred a node that wins among those with equally many tasks of the service; may be
+   *     null
    */
   static SpreadTree of(
       Collection<NodeInfo> all,
       TaskGroup group,
       Pipeline pipeline,
       ToIntFunction<NodeInfo> penalty,
-      @Nullable NodeId usual) {
+      @Nullable NodeId preferred) {
     SpreadTree tree = new SpreadTree();
     List<SpreadLabel> labels = SpreadLabel.of(group.spec().placement());
     ServiceId service = group.service();
-    int number = 0;
+    int position = 0;
     for (NodeInfo node : all) {
-      int ofService = node.stayingOf(service);
-      Branch leaf = tree.leafFor(node, labels, ofService);
+      int serviceTasks = node.stayingTasksOf(service);
+      Branch leaf = tree.leafFor(node, labels, serviceTasks);
       if (pipeline.fits(node)) {
-        leaf.seats.add(
-            new Seat(node, penalty.applyAsInt(node), number, ofService, node.load(usual)));
+        leaf.candidates.add(
+            new Candidate(
+                node, penalty.applyAsInt(node), position, serviceTasks, node.load(preferred)));
       }
-      number++;
+      position++;
     }
-    tree.root.open();
+    tree.root.buildHeaps();
     return tree;
   }
 
@@ -148,7 +150,7 @@ final class SpreadTree {
     Branch branch = root;
     branch.tasks += tasks;
     for (SpreadLabel label : labels) {
-      branch = branch.all.computeIfAbsent(label.value(node), Branch::new);
+      branch = branch.children.computeIfAbsent(label.value(node), Branch::new);
       branch.tasks += tasks;
     }
     return branch;
@@ -157,15 +159,15 @@ final class SpreadTree {
   /** Removes and returns the best node for one task; empty if no node has capacity. */
   Optional<NodeInfo> take() {
     taken = root.take();
-    return Optional.ofNullable(taken).map(seat -> seat.node);
+    return Optional.ofNullable(taken).map(candidate -> candidate.node);
   }
 
   /** Puts the last taken node back after it got its task, if it can run another. */
-  void placed(boolean hasRoom) {
-    Seat seat = taken;
-    if (seat != null) {
+  void placed(boolean hasCapacity) {
+    Candidate candidate = taken;
+    if (candidate != null) {
       taken = null;
-      root.placed(seat.withOneMore(), hasRoom);
+      root.placed(candidate.addTask(), hasCapacity);
     }
   }
 }

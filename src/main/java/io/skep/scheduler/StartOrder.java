@@ -30,7 +30,7 @@ final class StartOrder {
     return awaited.computeIfAbsent(task.serviceId(), this::firstAwaited);
   }
 
-  static String message(String service) {
+  static String waitingMessage(String service) {
     return "waiting for service %s to run; remove the label %s to start without it"
         .formatted(service, StartAfter.LABEL);
   }

@@ -18,7 +18,8 @@ import java.util.SequencedSet;
  */
 public final class UnreportedReasons {
   private final PendingTasks pending;
-  private final SequencedMap<ServiceId, SequencedSet<TaskId>> turns = new LinkedHashMap<>();
+  private final SequencedMap<ServiceId, SequencedSet<TaskId>> tasksByService =
+      new LinkedHashMap<>();
 
   public UnreportedReasons(Scheduler scheduler) {
     this.pending = scheduler.pending();
@@ -26,25 +27,25 @@ public final class UnreportedReasons {
 
   public void add(List<Waiting> found) {
     for (Waiting waiting : found) {
-      turns
+      tasksByService
           .computeIfAbsent(pending.task(waiting.task()).serviceId(), id -> new LinkedHashSet<>())
           .add(waiting.task());
     }
   }
 
   public boolean isEmpty() {
-    return turns.isEmpty();
+    return tasksByService.isEmpty();
   }
 
   /** Removes up to the given number of tasks that still wait, with their current reasons. */
-  public List<Waiting> take(int most) {
+  public List<Waiting> take(int maxCount) {
     List<Waiting> taken = new ArrayList<>();
-    while (taken.size() < most && !turns.isEmpty()) {
-      Map.Entry<ServiceId, SequencedSet<TaskId>> turn = turns.pollFirstEntry();
-      TaskId task = turn.getValue().removeFirst();
+    while (taken.size() < maxCount && !tasksByService.isEmpty()) {
+      Map.Entry<ServiceId, SequencedSet<TaskId>> next = tasksByService.pollFirstEntry();
+      TaskId task = next.getValue().removeFirst();
       pending.newReason(task).ifPresent(error -> taken.add(new Waiting(task, error)));
-      if (!turn.getValue().isEmpty()) {
-        turns.put(turn.getKey(), turn.getValue());
+      if (!next.getValue().isEmpty()) {
+        tasksByService.put(next.getKey(), next.getValue());
       }
     }
     return taken;

@@ -32,7 +32,7 @@ final class Verdicts {
     for (NodeInfo node : nodes) {
       List<String> path = path(node);
       for (int depth = 1; depth <= path.size(); depth++) {
-        tasks.merge(path.subList(0, depth), node.stayingOf(group.service()), Integer::sum);
+        tasks.merge(path.subList(0, depth), node.stayingTasksOf(group.service()), Integer::sum);
       }
     }
   }
@@ -46,14 +46,14 @@ final class Verdicts {
    * first, then by the branches of the spread preferences, then by the ranking.
    */
   List<Verdict> inOrder(Comparator<NodeInfo> rank) {
-    record Judged(NodeInfo node, Verdict verdict) {}
+    record NodeVerdict(NodeInfo node, Verdict verdict) {}
     return nodes.stream()
-        .map(node -> new Judged(node, verdict(node)))
+        .map(node -> new NodeVerdict(node, verdict(node)))
         .sorted(
-            Comparator.comparing((Judged judged) -> !judged.verdict().fits())
-                .thenComparing(Judged::verdict, Verdicts::byBranches)
-                .thenComparing(Judged::node, rank))
-        .map(Judged::verdict)
+            Comparator.comparing((NodeVerdict entry) -> !entry.verdict().fits())
+                .thenComparing(NodeVerdict::verdict, Verdicts::byBranches)
+                .thenComparing(NodeVerdict::node, rank))
+        .map(NodeVerdict::verdict)
         .toList();
   }
 
@@ -77,8 +77,8 @@ final class Verdicts {
         pipeline.checks(node),
         branches(node),
         failures.penalty(node.id(), group.key(), now),
-        node.activeOf(group.service()),
-        node.active());
+        node.activeTasksOf(group.service()),
+        node.activeTasks());
   }
 
   private List<Branch> branches(NodeInfo node) {
@@ -95,14 +95,16 @@ final class Verdicts {
   }
 
   /** Adds a check that only the node with the task's volume or container passes; ranks it first. */
-  static List<Verdict> boundTo(NodeId home, String kept, List<Verdict> verdicts) {
+  static List<Verdict> boundTo(NodeId home, String resource, List<Verdict> verdicts) {
     return verdicts.stream()
         .map(
             each ->
                 each.and(
                     new Verdict.Check(
                         "data",
-                        each.node().equals(home) ? null : "its " + kept + " is on another node")))
+                        each.node().equals(home)
+                            ? null
+                            : "its " + resource + " is on another node")))
         .sorted(Comparator.comparing(each -> !each.node().equals(home)))
         .toList();
   }

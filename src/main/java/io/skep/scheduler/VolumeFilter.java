@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record VolumeFilter(
     VolumeUses uses, Task task, List<ClusterMount> mounts, Predicate<VolumeUses.Use> ignored)
     implements Filter {
-  private static final int MOST_REASONS = 2;
+  private static final int MAX_REASONS = 2;
 
   /** The volumes for a task on a node, or, if {@code refusal} is not null, why it gets none. */
   record Choice(List<TaskVolume> volumes, @Nullable String refusal) {}
@@ -44,12 +44,12 @@ record VolumeFilter(
         task,
         ClusterMount.of(task.spec()),
         use ->
-            use.id().equals(task.replaces()) || (use.precedes(task) && !use.task().isRunnable()));
+            use.id().equals(task.replaces()) || (use.isInSlotOf(task) && !use.task().isRunnable()));
   }
 
   /** Returns the filter as it would be if the other tasks of the slot had stopped. */
-  VolumeFilter alone() {
-    return new VolumeFilter(uses, task, mounts, use -> use.precedes(task));
+  VolumeFilter ignoringOwnSlot() {
+    return new VolumeFilter(uses, task, mounts, use -> use.isInSlotOf(task));
   }
 
   @Override
@@ -69,7 +69,7 @@ record VolumeFilter(
 
   @Override
   public String explain(int nodes) {
-    return Filter.on("cannot fulfill requested CSI volume mounts", nodes);
+    return Filter.onNodes("cannot fulfill requested CSI volume mounts", nodes);
   }
 
   @Override
@@ -83,7 +83,7 @@ record VolumeFilter(
         nodes
             .flatMap(node -> Stream.ofNullable(choose(node).refusal()))
             .distinct()
-            .limit(MOST_REASONS)
+            .limit(MAX_REASONS)
             .collect(Collectors.joining("; "));
     return all.isEmpty() ? "" : ": " + all;
   }
@@ -92,16 +92,20 @@ record VolumeFilter(
     List<TaskVolume> chosen = new ArrayList<>();
     Set<VolumeId> taken = new HashSet<>();
     for (ClusterMount mount : mounts) {
-      List<VolumeId> offered = GroupMembers.of(uses, task, mount, taken);
+      List<VolumeId> candidates = VolumeGroupCandidates.of(uses, task, mount, taken);
       Optional<VolumeId> fit =
-          offered.stream().filter(id -> refusal(id, mount, node, taken).isEmpty()).findFirst();
+          candidates.stream().filter(id -> refusal(id, mount, node, taken).isEmpty()).findFirst();
       if (fit.isEmpty()) {
         return new Choice(
             List.of(),
-            offered.isEmpty()
-                ? nothingFor(mount)
-                : mount.group().filter(_ -> offered.size() > 1).map(this::full).orElse("")
-                    + refusal(offered.getFirst(), mount, node, taken).orElseThrow());
+            candidates.isEmpty()
+                ? noCandidateMessage(mount)
+                : mount
+                        .group()
+                        .filter(_ -> candidates.size() > 1)
+                        .map(this::groupFullPrefix)
+                        .orElse("")
+                    + refusal(candidates.getFirst(), mount, node, taken).orElseThrow());
       }
       chosen.add(new TaskVolume(fit.get(), mount.source(), mount.target()));
       taken.add(fit.get());
@@ -109,28 +113,28 @@ record VolumeFilter(
     return new Choice(chosen, null);
   }
 
-  private String full(String group) {
+  private String groupFullPrefix(String group) {
     return "no volume of group " + group + " is free; for example, ";
   }
 
   /** Whether a chosen single-node volume is already attached to this node. */
-  boolean savesAMove(NodeInfo node) {
+  boolean avoidsVolumeMove(NodeInfo node) {
     return choose(node).volumes().stream()
         .map(each -> volume(each.id()))
         .anyMatch(
             volume ->
-                volume.mode().onOneNode()
-                    && volume.on(node.id()).filter(Attachment::takesTasks).isPresent());
+                volume.mode().attachesToOneNode()
+                    && volume.attachmentOn(node.id()).filter(Attachment::acceptsTasks).isPresent());
   }
 
   private Volume volume(VolumeId id) {
     return uses.view().shared().volumes().get(id).orElseThrow();
   }
 
-  private String nothingFor(ClusterMount mount) {
+  private String noCandidateMessage(ClusterMount mount) {
     Volumes volumes = uses.view().shared().volumes();
     return volumes.selectedBy(mount).isEmpty()
-        ? Volumes.missing(uses.view(), mount)
+        ? Volumes.notFoundMessage(uses.view(), mount)
             + (task.serviceLabels().containsKey(StackSpec.NAMESPACE)
                 ? " (docker stack deploy creates none)"
                 : "")
@@ -142,19 +146,19 @@ record VolumeFilter(
     Volume volume = volume(id);
     return volume
         .whyUnavailable()
-        .or(() -> wrongWay(volume, mount))
-        .or(() -> wrongNode(id, volume, node, taken))
+        .or(() -> accessConflict(volume, mount))
+        .or(() -> nodeConflict(id, volume, node, taken))
         .or(() -> inUse(id, volume, mount, node))
         .map(why -> "volume " + volume.name() + " " + why);
   }
 
-  private static Optional<String> wrongWay(Volume volume, ClusterMount mount) {
-    return mount.writes() && volume.mode().onlyReads()
+  private static Optional<String> accessConflict(Volume volume, ClusterMount mount) {
+    return mount.writes() && volume.mode().forbidsWrites()
         ? Optional.of("has sharing readonly, and the mount " + mount.target() + " is not read-only")
         : Optional.empty();
   }
 
-  private Optional<String> wrongNode(
+  private Optional<String> nodeConflict(
       VolumeId id, Volume volume, NodeInfo node, Set<VolumeId> taken) {
     String name = volume.spec().driver();
     CsiInfo driver = node.node().driver(name).orElse(null);
@@ -162,21 +166,22 @@ record VolumeFilter(
     if (driver == null) {
       return Optional.of("needs driver %s, which %s lacks".formatted(name, hostname(node.id())));
     }
-    if (!info.reaches(driver.accessibleTopology())) {
+    if (!info.isAccessibleFrom(driver.accessibleTopology())) {
       return Optional.of(
           "is accessible only from "
               + info.accessibleTopology().stream()
-                  .map(Topology::words)
+                  .map(Topology::format)
                   .collect(Collectors.joining(" or ")));
     }
-    long most = driver.maxVolumesPerNode();
-    return most > 0 && count(name, id, node.id(), taken) > most
+    long maxVolumes = driver.maxVolumesPerNode();
+    return maxVolumes > 0 && volumeCount(name, id, node.id(), taken) > maxVolumes
         ? Optional.of(
-            "would exceed the %d that its driver allows on %s".formatted(most, hostname(node.id())))
+            "would exceed the %d that its driver allows on %s"
+                .formatted(maxVolumes, hostname(node.id())))
         : Optional.empty();
   }
 
-  private long count(String driver, VolumeId id, NodeId node, Set<VolumeId> taken) {
+  private long volumeCount(String driver, VolumeId id, NodeId node, Set<VolumeId> taken) {
     return Stream.of(uses.on(node), taken, Set.of(id))
         .flatMap(Set::stream)
         .distinct()
@@ -187,13 +192,14 @@ record VolumeFilter(
 
   private Optional<String> inUse(VolumeId id, Volume volume, ClusterMount mount, NodeInfo node) {
     AccessMode mode = volume.mode();
-    if (!mode.onOneNode() && mode.allows(mount.writes(), true)) {
+    if (!mode.attachesToOneNode() && mode.allows(mount.writes(), true)) {
       return Optional.empty();
     }
     String why = null;
     for (VolumeUses.Use use : uses.of(id)) {
       boolean clashes = !mode.allows(mount.writes(), use.writes());
-      boolean elsewhere = mode.onOneNode() && !use.node().equals(node.id()) && !makesWay(use, node);
+      boolean elsewhere =
+          mode.attachesToOneNode() && !use.node().equals(node.id()) && !willYield(use, node);
       if ((clashes || elsewhere) && !ignored.test(use)) {
         why =
             "is in use by %s on %s (%s)"
@@ -202,7 +208,7 @@ record VolumeFilter(
                     hostname(use.node()),
                     clashes ? "sharing " + mode.sharing() : "scope single");
         // Name the task's own predecessor only if no other task blocks it.
-        if (!use.precedes(task)) {
+        if (!use.isInSlotOf(task)) {
           break;
         }
       }
@@ -210,10 +216,11 @@ record VolumeFilter(
     return Optional.ofNullable(why);
   }
 
-  private boolean makesWay(VolumeUses.Use use, NodeInfo to) {
+  private boolean willYield(VolumeUses.Use use, NodeInfo to) {
     return VolumeMoves.mustLeave(uses.view(), use.task(), task, use.node())
         || (VolumeMoves.mayFollow(uses.view(), use.task(), task, use.node(), to.id())
-            && Pipeline.of(VolumeMoves.successor(uses.view(), use.task()).orElseThrow()).fits(to));
+            && Pipeline.of(VolumeMoves.replacement(uses.view(), use.task()).orElseThrow())
+                .fits(to));
   }
 
   private String hostname(NodeId node) {

@@ -20,25 +20,26 @@ public final class VolumeMoves {
   private VolumeMoves() {}
 
   /** Whether the holder stops, so that its replacement follows the requester. */
-  public static boolean makesWay(SwarmView view, Task holder, Task first, NodeId from, NodeId to) {
-    return mustLeave(view, holder, first, from) || mayFollow(view, holder, first, from, to);
+  public static boolean shouldYield(
+      SwarmView view, Task holder, Task requester, NodeId from, NodeId to) {
+    return mustLeave(view, holder, requester, from) || mayFollow(view, holder, requester, from, to);
   }
 
   /** Whether the holder's node is down or drained, or its service's newer spec excludes it. */
-  static boolean mustLeave(SwarmView view, Task holder, Task first, NodeId from) {
+  static boolean mustLeave(SwarmView view, Task holder, Task requester, NodeId from) {
     Node node = view.node(from).map(Versioned::value).orElse(null);
     if (node == null || node.isDown()) {
       return true;
     }
-    return lasts(view, first)
+    return isLongRunning(view, requester)
         && (node.isDrained()
-            || successor(view, holder)
-                .filter(next -> !admits(view, next.spec(), from))
+            || replacement(view, holder)
+                .filter(next -> !meetsConstraints(view, next.spec(), from))
                 .isPresent());
   }
 
   /** Returns the holder's replacement, whose constraints may be newer than the holder's. */
-  static Optional<TaskGroup> successor(SwarmView view, Task holder) {
+  static Optional<TaskGroup> replacement(SwarmView view, Task holder) {
     return view.service(holder.serviceId())
         .map(Versioned::value)
         .filter(service -> !service.hasPaused())
@@ -51,26 +52,28 @@ public final class VolumeMoves {
    * requester's node; such a move cannot bounce back. A holder stays if it would not be replaced,
    * or if it has other storage that it might lose.
    */
-  static boolean mayFollow(SwarmView view, Task holder, Task first, NodeId from, NodeId to) {
-    return !holder.serviceId().equals(first.serviceId())
+  static boolean mayFollow(SwarmView view, Task holder, Task requester, NodeId from, NodeId to) {
+    return !holder.serviceId().equals(requester.serviceId())
         && holder.slot() > 0
-        && lasts(view, holder)
-        && lasts(view, first)
-        && !admits(view, first.spec(), from)
-        && successor(view, holder).filter(next -> admits(view, next.spec(), to)).isPresent()
+        && isLongRunning(view, holder)
+        && isLongRunning(view, requester)
+        && !meetsConstraints(view, requester.spec(), from)
+        && replacement(view, holder)
+            .filter(next -> meetsConstraints(view, next.spec(), to))
+            .isPresent()
         && !RestartPolicy.of(holder.spec()).neverRestarts()
         && ClusterMount.of(holder.spec()).size() == 1
-        && LocalVolumes.of(holder.spec()).isEmpty();
+        && LocalVolumes.writable(holder.spec()).isEmpty();
   }
 
   /** False for jobs and one-off tasks, which need a volume too briefly to displace anything. */
-  private static boolean lasts(SwarmView view, Task task) {
+  private static boolean isLongRunning(SwarmView view, Task task) {
     return view.service(task.serviceId())
         .filter(service -> !service.value().spec().runsToCompletion())
         .isPresent();
   }
 
-  static boolean admits(SwarmView view, TaskSpec spec, NodeId id) {
+  static boolean meetsConstraints(SwarmView view, TaskSpec spec, NodeId id) {
     return view.node(id)
         .filter(
             node -> ConstraintFilter.of(spec.placement()).matches(NodeFacts.of(id, node.value())))

@@ -30,7 +30,8 @@ public final class VolumeSharers {
     Set<String> shared =
         ClusterMount.of(task.spec()).stream()
             .flatMap(mount -> volumes.named(mount.source()).flatMap(volumes::get).stream())
-            .filter(volume -> volume.mode().onOneNode() && volume.mode().allows(false, false))
+            .filter(
+                volume -> volume.mode().attachesToOneNode() && volume.mode().allows(false, false))
             .map(Volume::name)
             .collect(Collectors.toSet());
     if (shared.isEmpty()) {
@@ -41,7 +42,7 @@ public final class VolumeSharers {
     Deployments deployments = view.shared().deployments();
     deployments.underWay().keySet().stream()
         .flatMap(id -> deployments.get(id).stream())
-        .filter(deployment -> !deployment.goesBack())
+        .filter(deployment -> !deployment.hasFailed())
         .flatMap(deployment -> deployment.changes().services().stream())
         .forEach(
             step ->
@@ -66,7 +67,7 @@ public final class VolumeSharers {
       view.shared()
           .volumes()
           .named(mount.source())
-          .flatMap(id -> displaces(view, spec, id))
+          .flatMap(id -> excludedHost(view, spec, id))
           .ifPresent(
               host ->
                   warnings.add(
@@ -77,19 +78,21 @@ public final class VolumeSharers {
   }
 
   /** Returns the host on which other services use the volume, if the spec excludes that host. */
-  private static Optional<String> displaces(SwarmView view, ServiceSpec spec, VolumeId id) {
+  private static Optional<String> excludedHost(SwarmView view, ServiceSpec spec, VolumeId id) {
     Volumes volumes = view.shared().volumes();
     Volume volume = volumes.get(id).orElseThrow();
     TaskSpec template = spec.taskTemplate();
-    if (template == null || !volume.mode().onOneNode() || !volume.mode().allows(false, false)) {
+    if (template == null
+        || !volume.mode().attachesToOneNode()
+        || !volume.mode().allows(false, false)) {
       return Optional.empty();
     }
     return volumes.usersOf(id).stream()
         .map(task -> view.task(task).orElseThrow().value())
         .filter(task -> task.isRunnable() && !task.serviceName().equals(spec.name()))
-        .flatMap(task -> volume.on(Objects.requireNonNull(task.nodeId())).stream())
-        .filter(held -> !VolumeMoves.admits(view, template, held.node()))
-        .map(held -> held.host().hostname())
+        .flatMap(task -> volume.attachmentOn(Objects.requireNonNull(task.nodeId())).stream())
+        .filter(attachment -> !VolumeMoves.meetsConstraints(view, template, attachment.node()))
+        .map(attachment -> attachment.host().hostname())
         .findFirst();
   }
 }

@@ -34,7 +34,7 @@ final class VolumeUses {
 
   record Use(TaskId id, Task task, NodeId node, boolean writes) {
     /** Whether this use belongs to the slot of the given pending task. */
-    boolean precedes(Task other) {
+    boolean isInSlotOf(Task other) {
       return task.serviceId().equals(other.serviceId())
           && task.slot() == other.slot()
           && (other.nodeId() == null || node.equals(other.nodeId()));

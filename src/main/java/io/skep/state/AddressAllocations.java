@@ -40,11 +40,15 @@ public record AddressAllocations(
     PMap<String, Long> lastPorts) {
   private static final long FIRST_VXLAN = 4096;
   private static final String DEFAULT_POOL = "10.0.0.0/8";
-  private static final int DEFAULT_SIZE = 24;
+  private static final int DEFAULT_PREFIX_LENGTH = 24;
 
   static final AddressAllocations NONE =
       new AddressAllocations(
-          HashTreePMap.empty(), HashTreePMap.empty(), -1, FIRST_VXLAN - 1, PortAllocations.BEFORE);
+          HashTreePMap.empty(),
+          HashTreePMap.empty(),
+          -1,
+          FIRST_VXLAN - 1,
+          PortAllocations.NONE_ASSIGNED);
 
   /** Returns the addresses of a network; empty if it has no subnets, or if they were in use. */
   public Optional<NetworkAddresses> of(NetworkId id) {
@@ -64,22 +68,22 @@ public record AddressAllocations(
    */
   public Optional<NetworkAllocation> allocate(
       NetworkSpec spec, @Nullable Versioned<Cluster> cluster, List<HostRoute> routes) {
-    if (spec.predefined() || !spec.spans()) {
+    if (spec.predefined() || !spec.spansSwarm()) {
       return Optional.empty();
     }
     List<IpamPool> pools =
-        new ArrayList<>(asked(spec).stream().map(IpamPool::withGateway).toList());
-    if (pools.stream().noneMatch(IpamPool::ofIpv4)) {
+        new ArrayList<>(requestedPools(spec).stream().map(IpamPool::withGateway).toList());
+    if (pools.stream().noneMatch(IpamPool::hasIpv4Subnet)) {
       Optional<Ipv4Block> free =
-          RoutedSubnets.choices(routes, pools(cluster)).stream()
-              .flatMap(avoided -> cut(cluster, avoided).stream())
+          RoutedSubnets.avoidanceLevels(routes, pools(cluster)).stream()
+              .flatMap(avoided -> nextFreeBlock(cluster, avoided).stream())
               .findFirst();
       if (free.isEmpty()) {
         return Optional.empty();
       }
       pools.addFirst(new IpamPool(free.get().toString(), null, null, null).withGateway());
     }
-    List<Long> vxlans = new ArrayList<>(spec.askedVxlans());
+    List<Long> vxlans = new ArrayList<>(spec.requestedVxlans());
     long next = lastVxlan;
     while (vxlans.size() < pools.size()) {
       next++;
@@ -104,47 +108,52 @@ public record AddressAllocations(
     return networks.values().stream().anyMatch(other -> other.vxlans().contains(vxlan));
   }
 
-  private static List<IpamPool> asked(NetworkSpec spec) {
+  private static List<IpamPool> requestedPools(NetworkSpec spec) {
     return spec.pools() == null ? List.of() : spec.pools();
   }
 
   /** Records what was allocated to a new network. */
-  AddressAllocations with(NetworkId id, NetworkSpec spec, NetworkAllocation decided) {
+  AddressAllocations with(NetworkId id, NetworkSpec spec, NetworkAllocation allocated) {
     List<Subnet> subnets =
-        decided.pools().stream().map(Subnet::of).flatMap(Optional::stream).toList();
-    List<IpamPool> ipv6 = decided.pools().stream().filter(pool -> !pool.ofIpv4()).toList();
-    boolean cut = asked(spec).stream().noneMatch(IpamPool::ofIpv4);
-    List<Long> own =
-        decided.vxlans().stream().filter(vxlan -> !spec.askedVxlans().contains(vxlan)).toList();
+        allocated.pools().stream().map(Subnet::of).flatMap(Optional::stream).toList();
+    List<IpamPool> ipv6 = allocated.pools().stream().filter(pool -> !pool.hasIpv4Subnet()).toList();
+    boolean fromSwarmPools = requestedPools(spec).stream().noneMatch(IpamPool::hasIpv4Subnet);
+    List<Long> assignedVxlans =
+        allocated.vxlans().stream()
+            .filter(vxlan -> !spec.requestedVxlans().contains(vxlan))
+            .toList();
     return new AddressAllocations(
-        networks.plus(id, new NetworkAddresses(subnets, decided.vxlans(), ipv6, decided.hostMtu())),
+        networks.plus(
+            id, new NetworkAddresses(subnets, allocated.vxlans(), ipv6, allocated.hostMtu())),
         services,
-        cut ? subnets.getFirst().block().last() : lastCut,
-        own.isEmpty() ? lastVxlan : own.getLast(),
+        fromSwarmPools ? subnets.getFirst().block().last() : lastCut,
+        assignedVxlans.isEmpty() ? lastVxlan : assignedVxlans.getLast(),
         lastPorts);
   }
 
   /** Derives the subnets and VXLAN ID of a new network whose event does not contain them. */
   AddressAllocations with(NetworkId id, NetworkSpec spec, @Nullable Versioned<Cluster> cluster) {
-    if (spec.predefined() || !spec.spans()) {
+    if (spec.predefined() || !spec.spansSwarm()) {
       return this;
     }
-    List<IpamPool> asked = asked(spec);
-    Optional<Ipv4Block> cut = asked.isEmpty() ? cut(cluster, RoutedSubnets.NONE) : Optional.empty();
+    List<IpamPool> requested = requestedPools(spec);
+    Optional<Ipv4Block> fromSwarmPools =
+        requested.isEmpty() ? nextFreeBlock(cluster, RoutedSubnets.NONE) : Optional.empty();
     List<Subnet> subnets = new ArrayList<>();
-    if (cut.isPresent()) {
-      Subnet.of(new IpamPool(cut.get().toString(), null, null, null)).ifPresent(subnets::add);
+    if (fromSwarmPools.isPresent()) {
+      Subnet.of(new IpamPool(fromSwarmPools.get().toString(), null, null, null))
+          .ifPresent(subnets::add);
     }
-    asked.stream().map(Subnet::of).flatMap(Optional::stream).forEach(subnets::add);
+    requested.stream().map(Subnet::of).flatMap(Optional::stream).forEach(subnets::add);
     boolean taken = subnets.stream().anyMatch(subnet -> isTaken(subnet.block()));
-    if (taken || subnets.size() < Math.max(1, asked.size())) {
+    if (taken || subnets.size() < Math.max(1, requested.size())) {
       return this;
     }
     long vxlan = lastVxlan + 1;
     return new AddressAllocations(
         networks.plus(id, new NetworkAddresses(subnets, List.of(vxlan), List.of(), 0)),
         services,
-        cut.map(Ipv4Block::last).orElse(lastCut),
+        fromSwarmPools.map(Ipv4Block::last).orElse(lastCut),
         vxlan,
         lastPorts);
   }
@@ -154,36 +163,38 @@ public record AddressAllocations(
   }
 
   /** Returns the next free block after the one allocated last, or else the first free one. */
-  private Optional<Ipv4Block> cut(@Nullable Versioned<Cluster> cluster, RoutedSubnets avoided) {
+  private Optional<Ipv4Block> nextFreeBlock(
+      @Nullable Versioned<Cluster> cluster, RoutedSubnets avoided) {
     long size = cluster == null ? 0 : cluster.value().subnetSize();
-    int bits = size < 1 || size > 30 ? DEFAULT_SIZE : (int) size;
+    int bits = size < 1 || size > 30 ? DEFAULT_PREFIX_LENGTH : (int) size;
     List<Ipv4Block> blocks = pools(cluster);
-    Optional<Ipv4Block> behind = free(blocks, bits, lastCut, avoided);
-    return behind.isPresent() ? behind : free(blocks, bits, -1, avoided);
+    Optional<Ipv4Block> afterLast = findFreeBlock(blocks, bits, lastCut, avoided);
+    return afterLast.isPresent() ? afterLast : findFreeBlock(blocks, bits, -1, avoided);
   }
 
   private static List<Ipv4Block> pools(@Nullable Versioned<Cluster> cluster) {
-    List<String> given = cluster == null ? null : cluster.value().addressPools();
-    List<String> pools = given == null || given.isEmpty() ? List.of(DEFAULT_POOL) : given;
+    List<String> configured = cluster == null ? null : cluster.value().addressPools();
+    List<String> pools =
+        configured == null || configured.isEmpty() ? List.of(DEFAULT_POOL) : configured;
     return pools.stream().map(Ipv4Block::parse).flatMap(Optional::stream).toList();
   }
 
-  private Optional<Ipv4Block> free(
-      List<Ipv4Block> pools, int bits, long behind, RoutedSubnets avoided) {
+  private Optional<Ipv4Block> findFreeBlock(
+      List<Ipv4Block> pools, int bits, long searchAfter, RoutedSubnets avoided) {
     int begin = 0;
     for (int i = 0; i < pools.size(); i++) {
-      if (behind >= pools.get(i).base() && behind <= pools.get(i).last()) {
+      if (searchAfter >= pools.get(i).base() && searchAfter <= pools.get(i).last()) {
         begin = i;
       }
     }
     for (Ipv4Block pool : pools.subList(begin, pools.size())) {
       long step = new Ipv4Block(0, Math.max(bits, pool.bits())).size();
-      boolean within = behind >= pool.base() && behind < pool.last();
-      for (long at = within ? behind + 1 : pool.base(); at <= pool.last(); at += step) {
+      boolean within = searchAfter >= pool.base() && searchAfter < pool.last();
+      for (long at = within ? searchAfter + 1 : pool.base(); at <= pool.last(); at += step) {
         Ipv4Block block = new Ipv4Block(at, Math.max(bits, pool.bits()));
-        long routed = avoided.endOfOverlap(block);
-        if (routed >= 0) {
-          at += (routed - at) / step * step; // Skips the rest of a wide route.
+        long routeEnd = avoided.endOfOverlap(block);
+        if (routeEnd >= 0) {
+          at += (routeEnd - at) / step * step; // Skips the rest of a wide route.
         } else if (!isTaken(block)) {
           return Optional.of(block);
         }
@@ -194,13 +205,13 @@ public record AddressAllocations(
 
   /** Whether enough ports are free for the spec's dynamically assigned published ports. */
   public boolean hasPortsFor(ServiceId id, ServiceSpec spec) {
-    return PortAllocations.pick(this, id, spec).enough();
+    return PortAllocations.allocate(this, id, spec).hadFreePorts();
   }
 
   /** Whether the subnets of a new network overlap with no others. */
-  public boolean isFree(NetworkId id, NetworkSpec spec) {
+  public boolean hasFreeSubnets(NetworkId id, NetworkSpec spec) {
     List<Ipv4Block> blocks =
-        asked(spec).stream()
+        requestedPools(spec).stream()
             .map(IpamPool::subnet)
             .map(Ipv4Block::parse)
             .flatMap(Optional::stream)
@@ -216,7 +227,7 @@ public record AddressAllocations(
   }
 
   public boolean hasSubnetLeft(@Nullable Versioned<Cluster> cluster) {
-    return cut(cluster, RoutedSubnets.NONE).isPresent();
+    return nextFreeBlock(cluster, RoutedSubnets.NONE).isPresent();
   }
 
   AddressAllocations without(NetworkId id) {
@@ -235,20 +246,22 @@ public record AddressAllocations(
       SharedObjects shared,
       Predicate<AllocatedAddress> reserved,
       Instant now) {
-    if (!Endpoints.canBeReached(spec)) {
+    if (!Endpoints.hasValidPorts(spec)) {
       return ServiceAddresses.NONE;
     }
     ServiceAddresses before = services.getOrDefault(id, ServiceAddresses.NONE);
-    List<NetworkId> wanted = Endpoints.virtualNetworks(spec, shared);
+    List<NetworkId> desiredNetworks = Endpoints.virtualIpNetworks(spec, shared);
     List<AllocatedAddress> vips =
         new ArrayList<>(
-            before.virtualIps().stream().filter(vip -> wanted.contains(vip.network())).toList());
-    for (NetworkId network : wanted) {
+            before.virtualIps().stream()
+                .filter(vip -> desiredNetworks.contains(vip.network()))
+                .toList());
+    for (NetworkId network : desiredNetworks) {
       if (vips.stream().noneMatch(vip -> vip.network().equals(network))) {
         if (isPredefined(shared, network)) {
           vips.add(new AllocatedAddress(network, null));
         } else {
-          next(network, reserved, now)
+          nextFreeAddress(network, reserved, now)
               .or(
                   () ->
                       shared.ingress().equals(Optional.of(network))
@@ -258,98 +271,101 @@ public record AddressAllocations(
         }
       }
     }
-    return new ServiceAddresses(vips, PortAllocations.pick(this, id, spec).ports());
+    return new ServiceAddresses(vips, PortAllocations.allocate(this, id, spec).ports());
   }
 
   /** Returns a free address in an overlay network; empty if it has none left, or no subnets. */
-  public Optional<AllocatedAddress> next(
+  public Optional<AllocatedAddress> nextFreeAddress(
       NetworkId network, Predicate<AllocatedAddress> reserved, Instant now) {
     return of(network)
         .flatMap(
-            there -> there.next(cidr -> reserved.test(new AllocatedAddress(network, cidr)), now))
+            addresses ->
+                addresses.nextFree(cidr -> reserved.test(new AllocatedAddress(network, cidr)), now))
         .map(cidr -> new AllocatedAddress(network, cidr));
   }
 
   /** Returns a specific address; empty if it is outside the network or in use. */
-  public Optional<AllocatedAddress> wanted(NetworkId network, String ip) {
+  public Optional<AllocatedAddress> addressIfFree(NetworkId network, String ip) {
     return of(network)
-        .flatMap(there -> there.free(ip))
+        .flatMap(addresses -> addresses.cidrIfFree(ip))
         .map(cidr -> new AllocatedAddress(network, cidr));
   }
 
   /** Records the addresses that were allocated to a service, and releases its other ones. */
-  AddressAllocations with(ServiceId id, ServiceAddresses decided, Instant now) {
+  AddressAllocations with(ServiceId id, ServiceAddresses allocated, Instant now) {
     ServiceAddresses before = services.getOrDefault(id, ServiceAddresses.NONE);
     return new AddressAllocations(
-        exchanged(before.virtualIps(), decided.virtualIps(), now),
-        decided.isEmpty() ? services.minus(id) : services.plus(id, decided),
+        replaceAddresses(before.virtualIps(), allocated.virtualIps(), now),
+        allocated.isEmpty() ? services.minus(id) : services.plus(id, allocated),
         lastCut,
         lastVxlan,
-        PortAllocations.lastOf(lastPorts, before.ports(), decided.ports()));
+        PortAllocations.updateLastAssigned(lastPorts, before.ports(), allocated.ports()));
   }
 
   /** Replaces the addresses that a task or container held with those that it holds now. */
   AddressAllocations with(List<AllocatedAddress> had, List<AllocatedAddress> has, Instant now) {
     return new AddressAllocations(
-        exchanged(had, has, now), services, lastCut, lastVxlan, lastPorts);
+        replaceAddresses(had, has, now), services, lastCut, lastVxlan, lastPorts);
   }
 
-  private PMap<NetworkId, NetworkAddresses> exchanged(
+  private PMap<NetworkId, NetworkAddresses> replaceAddresses(
       List<AllocatedAddress> before, List<AllocatedAddress> after, Instant now) {
     PMap<NetworkId, NetworkAddresses> all = networks;
     for (AllocatedAddress each : before) {
       NetworkAddresses network = all.get(each.network());
       if (network != null && each.address() != null && !after.contains(each)) {
-        all = all.plus(each.network(), network.without(each.address(), now));
+        all = all.plus(each.network(), network.withReleased(each.address(), now));
       }
     }
     for (AllocatedAddress each : after) {
       NetworkAddresses network = all.get(each.network());
       if (network != null && each.address() != null && !before.contains(each)) {
-        all = all.plus(each.network(), network.with(each.address()));
+        all = all.plus(each.network(), network.withUsed(each.address()));
       }
     }
     return all;
   }
 
   /** Derives a service's addresses from its spec if the event lacks them; null releases them. */
-  AddressAllocations with(
+  AddressAllocations withDerivedAddresses(
       ServiceId id, @Nullable Service found, SharedObjects shared, Instant now) {
-    Service service = found != null && Endpoints.canBeReached(found.spec()) ? found : null;
+    Service service = found != null && Endpoints.hasValidPorts(found.spec()) ? found : null;
     ServiceAddresses before = services.get(id);
-    if (before == null && (service == null || Endpoints.needsNothing(service.spec()))) {
+    if (before == null && (service == null || Endpoints.hasNoPortsOrNetworks(service.spec()))) {
       return this;
     }
     List<AllocatedAddress> had = before == null ? List.of() : before.virtualIps();
-    List<NetworkId> wanted =
-        service == null ? List.of() : Endpoints.virtualNetworks(service.spec(), shared);
-    PMap<NetworkId, NetworkAddresses> left = networks;
+    List<NetworkId> desiredNetworks =
+        service == null ? List.of() : Endpoints.virtualIpNetworks(service.spec(), shared);
+    PMap<NetworkId, NetworkAddresses> updatedNetworks = networks;
     List<AllocatedAddress> vips = new ArrayList<>();
     for (AllocatedAddress vip : had) {
-      NetworkAddresses network = left.get(vip.network());
-      if (wanted.contains(vip.network())) {
+      NetworkAddresses network = updatedNetworks.get(vip.network());
+      if (desiredNetworks.contains(vip.network())) {
         vips.add(vip);
       } else if (network != null && vip.address() != null) {
-        left = left.plus(vip.network(), network.without(vip.address(), now));
+        updatedNetworks =
+            updatedNetworks.plus(vip.network(), network.withReleased(vip.address(), now));
       }
     }
-    for (NetworkId network : wanted) {
+    for (NetworkId network : desiredNetworks) {
       if (vips.stream().noneMatch(vip -> vip.network().equals(network))) {
-        NetworkAddresses addresses = left.get(network);
-        Optional<NetworkAddresses.Given> given =
-            addresses == null ? Optional.empty() : addresses.give();
-        if (given.isPresent()) {
-          left = left.plus(network, given.get().left());
-          vips.add(new AllocatedAddress(network, given.get().address()));
+        NetworkAddresses addresses = updatedNetworks.get(network);
+        Optional<NetworkAddresses.Allocation> allocation =
+            addresses == null ? Optional.empty() : addresses.allocateLegacy();
+        if (allocation.isPresent()) {
+          updatedNetworks = updatedNetworks.plus(network, allocation.get().updated());
+          vips.add(new AllocatedAddress(network, allocation.get().address()));
         } else if (isPredefined(shared, network)) {
           vips.add(new AllocatedAddress(network, null));
         }
       }
     }
-    PortAllocations ports = PortAllocations.pick(this, id, service == null ? null : service.spec());
+    PortAllocations ports =
+        PortAllocations.allocate(this, id, service == null ? null : service.spec());
     ServiceAddresses all = new ServiceAddresses(vips, ports.ports());
     return new AddressAllocations(
-        left,
+        updatedNetworks,
         all.isEmpty() ? services.minus(id) : services.plus(id, all),
         lastCut,
         lastVxlan,

@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 /**
  * The progress of a service's canary tasks while they wait for promotion.
  *
- * @param wanted how many canaries there should be: at most one for each replica
+ * @param desiredCount how many canaries there should be: at most one for each replica
  * @param tasks the canaries that have not been told to stop, sorted by slot and age
  */
 public record CanaryProgress(
-    CanaryPhase phase, CanaryPolicy policy, long wanted, List<Canary> tasks) {
+    CanaryPhase phase, CanaryPolicy policy, long desiredCount, List<Canary> tasks) {
   /** A canary task. It is healthy if it runs, passes its health check and its node is ready. */
   public record Canary(TaskId id, Versioned<Task> entry, boolean healthy) {
     public Task task() {
@@ -67,13 +67,13 @@ public record CanaryProgress(
             .isPresent();
   }
 
-  public long healthy() {
+  public long healthyCount() {
     return tasks.stream().filter(Canary::healthy).count();
   }
 
   /** Whether all canaries exist and are healthy, so that they may be promoted. */
   public boolean isReady() {
-    return tasks.size() >= wanted && healthy() == tasks.size();
+    return tasks.size() >= desiredCount && healthyCount() == tasks.size();
   }
 
   /** Returns the time of the automatic promotion; empty if there is none or it is not yet known. */
@@ -93,8 +93,9 @@ public record CanaryProgress(
   }
 
   /** Describes how many canaries are healthy, with the first error that a canary has. */
-  public String words() {
-    return "%s of %s %s healthy".formatted(healthy(), wanted, wanted == 1 ? "canary" : "canaries")
+  public String describe() {
+    return "%s of %s %s healthy"
+            .formatted(healthyCount(), desiredCount, desiredCount == 1 ? "canary" : "canaries")
         + tasks.stream()
             .flatMap(each -> Stream.ofNullable(each.task().status().explainedError()))
             .findFirst()

@@ -36,23 +36,23 @@ public final class ClockShift {
   }
 
   /** Returns the view shifted to the clock with this offset. Linear in the size of the view. */
-  public static SwarmView to(SwarmView view, long offset) {
+  public static SwarmView shiftTo(SwarmView view, long offset) {
     return offset == view.clockOffset()
         ? view
-        : new ClockShift(offset - view.clockOffset()).view(view);
+        : new ClockShift(offset - view.clockOffset()).shiftView(view);
   }
 
   /** Returns the view shifted to the clock of the event that is applied next. */
   static SwarmView forEvent(SwarmView view, LoggedEvent logged) {
     Long offset = logged.recorded().meta().clockOffset();
-    long wanted = Objects.requireNonNullElse(offset, 0L);
-    if (wanted == view.clockOffset() || !hasClock(logged)) {
+    long targetOffset = Objects.requireNonNullElse(offset, 0L);
+    if (targetOffset == view.clockOffset() || !hasClock(logged)) {
       return view;
     }
     return switch (logged.kind()) {
       // History retention may remove these events at any time, so no state may depend on them.
       case REQUEST, REFUSAL, EXEC -> view;
-      default -> to(view, wanted);
+      default -> shiftTo(view, targetOffset);
     };
   }
 
@@ -62,7 +62,7 @@ public final class ClockShift {
   }
 
   /** Returns the newest timestamp in the view from which a delay may be measured. */
-  public static Instant latest(SwarmView view) {
+  public static Instant latestTimestamp(SwarmView view) {
     Deployments deployments = view.shared().deployments();
     return Stream.of(
             view.tasks().values().stream().map(each -> each.value().updatedAt()),
@@ -75,31 +75,33 @@ public final class ClockShift {
         .orElse(Instant.EPOCH);
   }
 
-  private SwarmView view(SwarmView v) {
+  private SwarmView shiftView(SwarmView v) {
     Volumes volumes = v.shared().volumes();
     return new SwarmView(
         v.index(),
         v.cluster(),
-        entries(v.nodes(), this::node),
-        values(v.services(), each -> each.shifted(service(each.value()), 0)),
-        entries(v.tasks(), this::task),
+        shiftEntries(v.nodes(), this::shiftNode),
+        mapValues(v.services(), each -> each.shifted(shiftService(each.value()), 0)),
+        shiftEntries(v.tasks(), this::shiftTask),
         v.serviceNames(),
         v.tasksByService(),
         v.tasksByNode(),
-        values(v.restarts(), slots -> values(slots, this::restarts)),
+        mapValues(v.restarts(), slots -> mapValues(slots, this::shiftRestarts)),
         v.removals(),
         v.removedNodes(),
         v.shared()
-            .withDeployments(deployments(v.shared().deployments()))
+            .withDeployments(shiftDeployments(v.shared().deployments()))
             .withVolumes(
                 new Volumes(
-                    entries(volumes.all(), this::volume), volumes.names(), volumes.users())),
+                    shiftEntries(volumes.all(), this::shiftVolume),
+                    volumes.names(),
+                    volumes.users())),
         v.horizon(),
         v.policy(),
         v.clockOffset() + millis);
   }
 
-  private Task task(Task t) {
+  private Task shiftTask(Task t) {
     return new Task(
         t.serviceId(),
         t.serviceName(),
@@ -110,34 +112,34 @@ public final class ClockShift {
         t.spec(),
         t.endpoint(),
         t.desired(),
-        optional(t.notBefore()),
+        shiftNullable(t.notBefore()),
         t.replaces(),
         t.status(),
         t.resources(),
         t.addresses(),
         t.volumes(),
-        time(t.createdAt()),
-        time(t.updatedAt()),
-        optional(t.runningAt()),
-        optional(t.endedAt()),
+        shift(t.createdAt()),
+        shift(t.updatedAt()),
+        shiftNullable(t.runningAt()),
+        shiftNullable(t.endedAt()),
         t.removed());
   }
 
-  private Node node(Node n) {
+  private Node shiftNode(Node n) {
     return new Node(
         n.spec(),
         n.description(),
         n.status(),
         n.managerStatus(),
         n.revision(),
-        time(n.createdAt()),
-        time(n.updatedAt()),
-        optional(n.drainedAt()),
+        shift(n.createdAt()),
+        shift(n.updatedAt()),
+        shiftNullable(n.drainedAt()),
         n.removed(),
         n.conditions());
   }
 
-  private Service service(Service s) {
+  private Service shiftService(Service s) {
     UpdateStatus status = s.updateStatus();
     CanaryPhase phase = s.canaries();
     return new Service(
@@ -147,7 +149,7 @@ public final class ClockShift {
         status == null || status.completedAt() != null
             ? status
             : new UpdateStatus(
-                status.state(), optional(status.startedAt()), null, status.message()),
+                status.state(), shiftNullable(status.startedAt()), null, status.message()),
         s.createdAt(),
         s.updatedAt(),
         s.removed(),
@@ -159,75 +161,78 @@ public final class ClockShift {
             : new CanaryPhase(
                 phase.stable(),
                 phase.since(),
-                time(phase.startedAt()),
-                optional(phase.promotedAt())));
+                shift(phase.startedAt()),
+                shiftNullable(phase.promotedAt())));
   }
 
-  private RestartHistory restarts(RestartHistory history) {
+  private RestartHistory shiftRestarts(RestartHistory history) {
     return new RestartHistory(
-        history.revision(), history.restarts().stream().map(this::time).toList());
+        history.revision(), history.restarts().stream().map(this::shift).toList());
   }
 
-  private Volume volume(Volume v) {
+  private Volume shiftVolume(Volume v) {
     return new Volume(
         v.spec(),
         v.info(),
         v.detaches(),
         v.stage(),
         v.suspended(),
-        v.attachments().stream().map(this::attachment).toList(),
+        v.attachments().stream().map(this::shiftAttachment).toList(),
         v.epochs(),
         v.keepers(),
         v.faults(),
         v.createdAt(),
-        time(v.updatedAt()));
+        shift(v.updatedAt()));
   }
 
-  private Attachment attachment(Attachment a) {
+  private Attachment shiftAttachment(Attachment a) {
     return new Attachment(
-        a.host(), a.epoch(), a.phase(), time(a.since()), a.context(), a.grants(), a.presumed());
+        a.host(), a.epoch(), a.phase(), shift(a.since()), a.context(), a.grants(), a.presumed());
   }
 
-  private Deployments deployments(Deployments before) {
+  private Deployments shiftDeployments(Deployments before) {
     return new Deployments(
-        values(
+        mapValues(
             before.all(),
             each ->
-                each.value().state().hasEnded() ? each : each.shifted(deployment(each.value()), 0)),
-        values(before.underWay(), changes -> values(changes, this::applied)));
+                each.value().state().hasEnded()
+                    ? each
+                    : each.shifted(shiftDeployment(each.value()), 0)),
+        mapValues(before.underWay(), changes -> mapValues(changes, this::shiftApplied)));
   }
 
-  private Deployment deployment(Deployment d) {
-    Meta origin = d.origin().at(time(d.origin().time()), d.origin().clockOffset());
+  private Deployment shiftDeployment(Deployment d) {
+    Meta origin = d.origin().withTime(shift(d.origin().time()), d.origin().clockOffset());
     return new Deployment(
         d.spec(),
         d.labels(),
         d.changes(),
         origin,
-        time(d.updatedAt()),
+        shift(d.updatedAt()),
         d.state(),
         d.finished(),
         d.failure(),
         d.abandoned());
   }
 
-  private Deployments.Applied applied(Deployments.Applied change) {
-    return new Deployments.Applied(change.revision(), time(change.time()), change.rolledBack());
+  private Deployments.Applied shiftApplied(Deployments.Applied change) {
+    return new Deployments.Applied(change.revision(), shift(change.time()), change.rolledBack());
   }
 
-  private Instant time(Instant time) {
+  private Instant shift(Instant time) {
     return time.plusMillis(millis);
   }
 
-  private @Nullable Instant optional(@Nullable Instant time) {
-    return time == null ? null : time(time);
+  private @Nullable Instant shiftNullable(@Nullable Instant time) {
+    return time == null ? null : shift(time);
   }
 
-  private <K, T> PMap<K, Versioned<T>> entries(PMap<K, Versioned<T>> map, UnaryOperator<T> move) {
-    return values(map, each -> each.shifted(move.apply(each.value()), millis));
+  private <K, T> PMap<K, Versioned<T>> shiftEntries(
+      PMap<K, Versioned<T>> map, UnaryOperator<T> shifter) {
+    return mapValues(map, each -> each.shifted(shifter.apply(each.value()), millis));
   }
 
-  private static <K, V> PMap<K, V> values(PMap<K, V> map, UnaryOperator<V> change) {
+  private static <K, V> PMap<K, V> mapValues(PMap<K, V> map, UnaryOperator<V> change) {
     PMap<K, V> changed = map;
     for (Map.Entry<K, V> each : map.entrySet()) {
       changed = changed.plus(each.getKey(), change.apply(each.getValue()));

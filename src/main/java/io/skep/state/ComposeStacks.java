@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Presents the stacks of the swarm as Docker Compose projects with named containers. */
 public record ComposeStacks(SwarmView view) {
-  private Stream<Map.Entry<String, ServiceId>> members() {
+  private Stream<Map.Entry<String, ServiceId>> servicesByStack() {
     return view.services().entrySet().stream()
         .flatMap(
             each ->
@@ -29,28 +29,31 @@ public record ComposeStacks(SwarmView view) {
   }
 
   public List<ServiceId> services() {
-    return members().map(Map.Entry::getValue).toList();
+    return servicesByStack().map(Map.Entry::getValue).toList();
   }
 
   /** Returns the services of a stack; none if there is no such stack. */
   public List<ServiceId> services(String stack) {
-    return members().filter(it -> it.getKey().equals(stack)).map(Map.Entry::getValue).toList();
+    return servicesByStack()
+        .filter(it -> it.getKey().equals(stack))
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
-  public boolean has(String stack) {
-    return members().anyMatch(it -> it.getKey().equals(stack));
+  public boolean hasStack(String stack) {
+    return servicesByStack().anyMatch(it -> it.getKey().equals(stack));
   }
 
   /** Returns the name of a stack in which a service mounts the given local volume. */
-  public Optional<String> mounting(String volume) {
-    return members()
+  public Optional<String> stackMounting(String volume) {
+    return servicesByStack()
         .filter(
             each ->
                 Stream.<TaskSpec>ofNullable(service(each.getValue()).spec().taskTemplate())
                     .anyMatch(
                         task ->
-                            LocalVolumes.of(task).contains(volume)
-                                || LocalVolumes.onlyRead(task).contains(volume)))
+                            LocalVolumes.writable(task).contains(volume)
+                                || LocalVolumes.readOnly(task).contains(volume)))
         .map(Map.Entry::getKey)
         .findFirst();
   }
@@ -61,13 +64,13 @@ public record ComposeStacks(SwarmView view) {
    * up to date.
    */
   public Optional<Map<String, String>> labels(Task task) {
-    Map<String, String> ofService = ReadableViews.labels(view, task);
-    return ComposeService.key(task.serviceName(), ofService, task.spec())
+    Map<String, String> serviceLabels = ReadableViews.labels(view, task);
+    return ComposeService.key(task.serviceName(), serviceLabels, task.spec())
         .map(
             key ->
                 Map.of(
                     ComposeLabels.PROJECT,
-                    ofService.getOrDefault(ServiceSpec.STACK_LABEL, ""),
+                    serviceLabels.getOrDefault(ServiceSpec.STACK_LABEL, ""),
                     ComposeLabels.SERVICE,
                     key,
                     ComposeLabels.CONTAINER_NUMBER,
@@ -81,7 +84,7 @@ public record ComposeStacks(SwarmView view) {
   }
 
   /** Returns the name that Compose shows; {@code SERVICE.HOSTNAME} if global, to be unique. */
-  public String shownName(Task task) {
+  public String displayName(Task task) {
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> isGlobal(task))
         .flatMap(view::node)
@@ -94,7 +97,7 @@ public record ComposeStacks(SwarmView view) {
 
   /** Returns the name that Compose would give a task's container; empty outside of a stack. */
   public Optional<String> containerName(Task task) {
-    return OneOff.is(task.serviceId())
+    return OneOff.isOneOff(task.serviceId())
         ? Optional.empty()
         : ComposeService.containerName(
             task.serviceName(), ReadableViews.labels(view, task), task.spec(), task.slot());
@@ -102,7 +105,7 @@ public record ComposeStacks(SwarmView view) {
 
   /** Returns the tasks, including ended ones, whose container has this name in Compose. */
   public List<TaskId> tasksNamed(String name) {
-    return members()
+    return servicesByStack()
         .flatMap(each -> view.tasksOf(each.getValue()).stream())
         .filter(
             id ->
@@ -114,7 +117,7 @@ public record ComposeStacks(SwarmView view) {
   }
 
   /** Whether several services have a container of this name, as two stacks from one file may. */
-  public boolean isShared(String name) {
+  public boolean isNameAmbiguous(String name) {
     return tasksNamed(name).stream()
             .flatMap(id -> view.task(id).stream())
             .map(task -> task.value().serviceId())
@@ -131,13 +134,13 @@ public record ComposeStacks(SwarmView view) {
    * deployed from its Compose file.
    */
   public Optional<String> successorOf(HostContainer old) {
-    if (!old.isOfCompose()) {
+    if (!old.isFromComposeUp()) {
       return Optional.empty();
     }
     return view.serviceNamed(old.nameInStack())
         .map(this::service)
         .filter(it -> ComposeService.isOfComposeFile(it.spec()))
-        .filter(it -> old.precedes(it.name(), it.createdAt()))
+        .filter(it -> old.isPredecessorOf(it.name(), it.createdAt()))
         .map(Service::name)
         .or(
             () ->

@@ -46,10 +46,10 @@ import org.pcollections.PMap;
  */
 public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   static final DataHomes NONE = new DataHomes(HashTreePMap.empty());
-  private static final int MOST_REMOVED = 500;
+  private static final int MAX_REMOVED_SERVICES = 500;
 
   /** How many homes of volumes that a slot no longer mounts are remembered, for rollbacks. */
-  private static final int MOST_UNUSED = 8;
+  private static final int MAX_UNUSED_HOMES = 8;
 
   public SlotData of(Task task) {
     return of(task.serviceName()).getOrDefault(task.slot(), SlotData.NONE);
@@ -61,7 +61,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Whether a rollback has restored the slot's home to a node other than the task's. */
-  public boolean isCalledBack(Task task) {
+  public boolean isOffRestoredHome(Task task) {
     return task.nodeId() != null
         && of(task).homes().stream()
             .limit(1)
@@ -73,7 +73,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
    * until a task has run with that copy. Only such an event's index is stored both in the slot's
    * last move and as a home's {@code writer} (its last write).
    */
-  public Optional<Long> returnOf(Task task) {
+  public Optional<Long> pendingReturnIndex(Task task) {
     SlotData data = of(task);
     return Optional.ofNullable(data.move())
         .map(SlotData.Move::index)
@@ -81,32 +81,36 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Updates the homes in the view after a task or service event. */
-  static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
+  static SwarmView afterEvent(SwarmView before, SwarmView after, LoggedEvent logged) {
     DataHomes homes = after.shared().homes();
     Optional<DataHomes> next =
         switch (logged.recorded().event()) {
           case TaskEvent.TaskAssigned assigned ->
               after
                   .task(new TaskId(logged.id()))
-                  .flatMap(task -> homes.assigned(task.value(), assigned, logged.index()));
+                  .flatMap(task -> homes.afterAssignment(task.value(), assigned, logged.index()));
           case TaskEvent.TaskStatusChanged changed ->
               before
                   .task(new TaskId(logged.id()))
-                  .flatMap(task -> homes.reported(before, task, changed.status()));
-          case ServiceEvent.ServiceCreated created -> homes.named(after, logged);
+                  .flatMap(task -> homes.afterStatusReport(before, task, changed.status()));
+          case ServiceEvent.ServiceCreated created -> homes.applyHostsLabel(after, logged);
           case ServiceEvent.ServiceRemoved removed ->
               Optional.of(
-                  homes.inAllSlots(before, logged, slot -> slot).orElse(homes).bounded(after));
+                  homes
+                      .updateAllSlots(before, logged, slot -> slot)
+                      .orElse(homes)
+                      .evictRemovedServices(after));
           case ServiceEvent.ServiceRolledBack back ->
-              homes.inAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
+              homes.updateAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
           case ServiceEvent.ServiceUpdated updated
               when updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE -> {
-            Optional<DataHomes> settled = homes.inAllSlots(after, logged, SlotData::settled);
-            yield settled.orElse(homes).named(after, logged).or(() -> settled);
+            Optional<DataHomes> settled =
+                homes.updateAllSlots(after, logged, SlotData::withMoveFinal);
+            yield settled.orElse(homes).applyHostsLabel(after, logged).or(() -> settled);
           }
           case ServiceEvent.UpdateStatusChanged changed
               when changed.status().completedAt() != null ->
-              homes.inAllSlots(after, logged, SlotData::settled);
+              homes.updateAllSlots(after, logged, SlotData::withMoveFinal);
           default -> Optional.empty();
         };
     return next.map(each -> after.withShared(after.index(), after.shared().withHomes(each)))
@@ -114,12 +118,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Applies the service's {@code io.skep.data.on} label, which names the homes explicitly. */
-  private Optional<DataHomes> named(SwarmView view, LoggedEvent ofService) {
-    return view.service(new ServiceId(ofService.id()))
+  private Optional<DataHomes> applyHostsLabel(SwarmView view, LoggedEvent serviceEvent) {
+    return view.service(new ServiceId(serviceEvent.id()))
         .map(Versioned::value)
         .flatMap(
             service ->
-                NamedHomes.of(view, service.spec(), of(service.name()))
+                NamedHomes.apply(view, service.spec(), of(service.name()))
                     .map(
                         slots ->
                             slots.isEmpty()
@@ -132,23 +136,23 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
    * Applies a change to all slots of the event's service. Also records which slots have tasks,
    * because the event may scale the service down.
    */
-  private Optional<DataHomes> inAllSlots(
-      SwarmView view, LoggedEvent ofService, UnaryOperator<SlotData> change) {
-    return view.service(new ServiceId(ofService.id()))
+  private Optional<DataHomes> updateAllSlots(
+      SwarmView view, LoggedEvent serviceEvent, UnaryOperator<SlotData> change) {
+    return view.service(new ServiceId(serviceEvent.id()))
         .map(service -> service.value().name())
         .filter(services::containsKey)
         .map(
             name -> {
               Map<Long, SlotData> slots = new HashMap<>(of(name));
               slots.replaceAll((slot, data) -> change.apply(data));
-              view.tasksOf(new ServiceId(ofService.id())).stream()
+              view.tasksOf(new ServiceId(serviceEvent.id())).stream()
                   .flatMap(id -> view.task(id).stream())
                   .map(Versioned::value)
                   .filter(task -> task.desired() != TaskState.REMOVE)
                   .forEach(
                       task ->
                           slots.computeIfPresent(
-                              task.slot(), (slot, data) -> data.usedAt(ofService.index())));
+                              task.slot(), (slot, data) -> data.usedAt(serviceEvent.index())));
               return new DataHomes(services.plus(name, HashTreePMap.from(slots)));
             });
   }
@@ -167,23 +171,24 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
    * Records that the slot was assigned away from its data. Forgets an earlier such move if the slot
    * is assigned to a node other than that move's target.
    */
-  private Optional<DataHomes> assigned(Task task, TaskEvent.TaskAssigned event, long index) {
+  private Optional<DataHomes> afterAssignment(Task task, TaskEvent.TaskAssigned event, long index) {
     SlotData data = of(task);
     if (event.leftBehind() != null) {
       boolean byUpdate =
           task.isMadeByUpdate()
               && event.leftBehind().stream()
-                  .anyMatch(left -> left.why().startsWith(LeftData.EXCLUDED));
+                  .anyMatch(left -> left.why().startsWith(LeftData.EXCLUDED_PREFIX));
       List<SlotData.Home> undo =
           Optional.ofNullable(data.move())
               .map(SlotData.Move::undo)
               .filter(earlier -> !earlier.isEmpty())
-              .orElse(byUpdate ? data.of(LocalVolumes.withHomes(task.spec())) : List.of());
-      return Optional.of(with(task, data.with(new SlotData.Move(index, event.nodeId(), undo))));
+              .orElse(
+                  byUpdate ? data.homesOf(LocalVolumes.allDataSources(task.spec())) : List.of());
+      return Optional.of(with(task, data.withMove(new SlotData.Move(index, event.nodeId(), undo))));
     }
     return Optional.ofNullable(data.move())
         .filter(move -> !move.to().equals(event.nodeId()))
-        .map(move -> with(task, data.with(null)));
+        .map(move -> with(task, data.withMove(null)));
   }
 
   /**
@@ -191,11 +196,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
    * container first starts with it. The home changes only once a task is running elsewhere, so a
    * slot that cannot start without its data still returns to them.
    */
-  private Optional<DataHomes> reported(SwarmView view, Versioned<Task> entry, TaskStatus status) {
+  private Optional<DataHomes> afterStatusReport(
+      SwarmView view, Versioned<Task> entry, TaskStatus status) {
     Task task = entry.value();
     ContainerStatus container = status.containerStatus();
     // A task that starts after its service was removed serves nobody, so it changes no home.
-    boolean runs =
+    boolean isRunning =
         status.state() == TaskState.RUNNING
             && (view.service(OneOff.owner(task.serviceId())).isPresent()
                 || !view.allows(Feature.VOLUME_RECORDS));
@@ -208,7 +214,10 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             && view.allows(Feature.ANONYMOUS_VOLUMES);
     List<String> sources = sources(task, keepsVolumes);
     NodeId id = task.nodeId();
-    if (sources.isEmpty() || id == null || !view.nodes().containsKey(id) || !mayMove(view, task)) {
+    if (sources.isEmpty()
+        || id == null
+        || !view.nodes().containsKey(id)
+        || !canSetHome(view, task)) {
       return Optional.empty();
     }
     List<String> remote = container == null ? null : container.remoteVolumes();
@@ -220,34 +229,35 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
           ? !keepsVolumes
           : remote != null && remote.contains(source)) {
         homes.remove(source);
-      } else if (old == null || (runs && old.writer() < entry.createdIndex())) {
-        SlotData.Home next = home(source, entry, id, view.node(id).orElseThrow().value());
-        homes.put(source, old == null ? next : next.after(old));
+      } else if (old == null || (isRunning && old.writer() < entry.createdIndex())) {
+        SlotData.Home next = newHome(source, entry, id, view.node(id).orElseThrow().value());
+        homes.put(source, old == null ? next : next.succeeding(old));
       }
     }
-    List<SlotData.Home> kept =
+    List<SlotData.Home> retainedHomes =
         homes.values().stream()
             .sorted(Comparator.comparingLong(SlotData.Home::writer).reversed())
-            .limit((long) sources.size() + MOST_UNUSED)
+            .limit((long) sources.size() + MAX_UNUSED_HOMES)
             .toList();
     SlotData data = of(task).usedAt(entry.createdIndex());
-    return Optional.of(with(task, new SlotData(kept, data.move(), data.used())));
+    return Optional.of(with(task, new SlotData(retainedHomes, data.move(), data.used())));
   }
 
   /** Returns the task's local volumes, and its other mounts that have a home. */
   private List<String> sources(Task task, boolean keepsVolumes) {
     return Stream.concat(
             Stream.concat(
-                LocalVolumes.of(task.spec()).stream(),
+                LocalVolumes.writable(task.spec()).stream(),
                 Stream.of(AnonymousVolumes.SOURCE).filter(_ -> keepsVolumes)),
-            of(task).of(LocalVolumes.withHomes(task.spec())).stream().map(SlotData.Home::source))
+            of(task).homesOf(LocalVolumes.allDataSources(task.spec())).stream()
+                .map(SlotData.Home::source))
         .distinct()
         .toList();
   }
 
   /** Whether the task can set a home. Tasks of global services cannot, as they never move. */
-  private static boolean mayMove(SwarmView view, Task task) {
-    if (OneOff.is(task.serviceId())
+  private static boolean canSetHome(SwarmView view, Task task) {
+    if (OneOff.isOneOff(task.serviceId())
         && view.shared()
             .homes()
             .of(OneOff.ownerName(task.serviceName()))
@@ -268,11 +278,11 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         || (status.state() == TaskState.STARTING && container != null && container.pid() != 0);
   }
 
-  private static SlotData.Home home(String source, Versioned<Task> entry, NodeId id, Node node) {
+  private static SlotData.Home newHome(String source, Versioned<Task> entry, NodeId id, Node node) {
     MoveSpec.Host host = Moves.host(id, node);
     return new SlotData.Home(
         source,
-        expanded(source, entry.value(), id, node),
+        volumeName(source, entry.value(), id, node),
         id,
         host.hostname(),
         host.address(),
@@ -280,7 +290,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Returns the name of a task's volume on a node: the source with its template expanded. */
-  static String expanded(String source, Task task, NodeId id, Node node) {
+  static String volumeName(String source, Task task, NodeId id, Node node) {
     Optional<Platform> platform =
         Optional.ofNullable(node.description()).map(NodeDescription::platform);
     TaskContext context =
@@ -305,9 +315,9 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   /** Returns a copy without the slot's homes for the matching sources. */
   DataHomes without(String service, long slot, Predicate<String> sources) {
     SlotData data = of(service).getOrDefault(slot, SlotData.NONE);
-    List<SlotData.Home> left =
+    List<SlotData.Home> remaining =
         data.homes().stream().filter(home -> !sources.test(home.source())).toList();
-    return with(service, slot, new SlotData(left, null, data.used()));
+    return with(service, slot, new SlotData(remaining, null, data.used()));
   }
 
   /**
@@ -317,9 +327,10 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
    * @param followsMove whether a volume move that is missing from the log, as after a restore, took
    *     the data to that host
    */
-  DataHomes returned(SlotUse user, String volume, DataHost host, long index, boolean followsMove) {
+  DataHomes withSlotReturned(
+      SlotUse user, String volume, DataHost host, long index, boolean followsMove) {
     SlotData data = of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
-    SlotData.Home there =
+    SlotData.Home newHome =
         new SlotData.Home(
             user.source(),
             user.source().equals(AnonymousVolumes.SOURCE) ? user.source() : volume,
@@ -328,10 +339,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             host.address(),
             index);
     SlotData.Home home =
-        data.of(List.of(user.source())).stream()
+        data.homesOf(List.of(user.source())).stream()
             .findFirst()
-            .map(old -> followsMove ? there.after(old).movedFrom(old) : there.after(old))
-            .orElse(there);
+            .map(
+                old ->
+                    followsMove ? newHome.succeeding(old).movedFrom(old) : newHome.succeeding(old))
+            .orElse(newHome);
     List<SlotData.Home> homes =
         Stream.concat(
                 Stream.of(home),
@@ -344,20 +357,20 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Forgets the removed services that exceed the limit, least recently written first. */
-  private DataHomes bounded(SwarmView view) {
-    if (services.size() <= MOST_REMOVED) {
+  private DataHomes evictRemovedServices(SwarmView view) {
+    if (services.size() <= MAX_REMOVED_SERVICES) {
       return this;
     }
     return new DataHomes(
         services.minusAll(
             services.keySet().stream()
                 .filter(name -> view.serviceNamed(name).isEmpty())
-                .sorted(Comparator.comparingLong(this::lastWriter).reversed())
-                .skip(MOST_REMOVED)
+                .sorted(Comparator.comparingLong(this::lastWriteIndex).reversed())
+                .skip(MAX_REMOVED_SERVICES)
                 .toList()));
   }
 
-  private long lastWriter(String service) {
+  private long lastWriteIndex(String service) {
     return of(service).values().stream()
         .mapToLong(slot -> slot.homes().getFirst().writer())
         .max()

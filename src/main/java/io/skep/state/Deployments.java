@@ -33,8 +33,8 @@ public record Deployments(
     PMap<DeploymentId, PMap<String, Applied>> underWay) {
   static final Deployments NONE = new Deployments(HashTreePMap.empty(), HashTreePMap.empty());
 
-  private static final int KEPT_OF_A_STACK = 20;
-  private static final int KEPT = 1_000;
+  private static final int MAX_ENDED_PER_STACK = 20;
+  private static final int MAX_ENDED = 1_000;
 
   /**
    * A change that a deployment has made to a service.
@@ -57,9 +57,9 @@ public record Deployments(
   }
 
   /** Returns the IDs of the matching deployments, newest first. */
-  public List<DeploymentId> newest(Predicate<Deployment> wanted) {
+  public List<DeploymentId> newest(Predicate<Deployment> filter) {
     return all.entrySet().stream()
-        .filter(each -> wanted.test(each.getValue().value()))
+        .filter(each -> filter.test(each.getValue().value()))
         .sorted(Comparator.comparingLong(each -> -each.getValue().index()))
         .map(Map.Entry::getKey)
         .toList();
@@ -67,17 +67,18 @@ public record Deployments(
 
   /** Returns the change that a deployment in progress, or its rollback, has made to a service. */
   public Optional<Applied> applied(DeploymentCause cause, ServiceId service) {
-    return Optional.ofNullable(underWay.get(cause.id())).map(done -> done.get(key(cause, service)));
+    return Optional.ofNullable(underWay.get(cause.id()))
+        .map(changes -> changes.get(key(cause, service)));
   }
 
-  public boolean blames(ServiceId service) {
+  public boolean hasFailureOf(ServiceId service) {
     return all.values().stream()
         .flatMap(each -> Stream.ofNullable(each.value().failure()))
         .anyMatch(failure -> service.equals(failure.service()));
   }
 
   private static String key(DeploymentCause cause, ServiceId service) {
-    return (cause.back() ? "-" : "+") + service;
+    return (cause.rollback() ? "-" : "+") + service;
   }
 
   Deployments with(LoggedEvent logged, DeploymentEvent event) {
@@ -94,8 +95,8 @@ public record Deployments(
     var next = all.plus(id, before.with(after, logged.index(), event instanceof DeploymentFailed));
     return after.state().hasEnded()
         ? new Deployments(next, underWay.minus(id))
-            .keeping(KEPT_OF_A_STACK, each -> countTogether(each.spec(), after.spec()))
-            .keeping(KEPT, _ -> true)
+            .trimEnded(MAX_ENDED_PER_STACK, each -> shareHistoryLimit(each.spec(), after.spec()))
+            .trimEnded(MAX_ENDED, _ -> true)
         : new Deployments(next, underWay);
   }
 
@@ -103,13 +104,14 @@ public record Deployments(
    * Whether two deployments count against the same history limit. Stops and restarts are counted
    * separately, so that they cannot evict the deployment that defines the stack's start order.
    */
-  private static boolean countTogether(DeploymentSpec one, DeploymentSpec other) {
+  private static boolean shareHistoryLimit(DeploymentSpec one, DeploymentSpec other) {
     return one.stack().equals(other.stack())
         && (one.operation() == null) == (other.operation() == null);
   }
 
-  private Deployments keeping(int most, Predicate<Deployment> among) {
-    return without(newest(among.and(each -> each.state().hasEnded())).stream().skip(most).toList());
+  private Deployments trimEnded(int maxCount, Predicate<Deployment> filter) {
+    return without(
+        newest(filter.and(each -> each.state().hasEnded())).stream().skip(maxCount).toList());
   }
 
   Deployments without(List<DeploymentId> ids) {
@@ -117,25 +119,28 @@ public record Deployments(
   }
 
   /** Drops the ended deployments whose events history retention removes, up to this index. */
-  Deployments after(long horizon) {
+  Deployments withoutEndedUpTo(long horizonIndex) {
     return without(
         all.entrySet().stream()
             .filter(
-                each -> each.getValue().index() <= horizon && !underWay.containsKey(each.getKey()))
+                each ->
+                    each.getValue().index() <= horizonIndex && !underWay.containsKey(each.getKey()))
             .map(Map.Entry::getKey)
             .toList());
   }
 
   /** Records a service event, already applied to the view, if it affects a deployment. */
-  static SwarmView follow(SwarmView view, LoggedEvent logged) {
-    Deployments known = view.shared().deployments();
+  static SwarmView afterServiceEvent(SwarmView view, LoggedEvent logged) {
+    Deployments deployments = view.shared().deployments();
     Meta meta = logged.recorded().meta();
     DeploymentCause cause = DeploymentCause.of(meta.cause()).orElse(null);
-    PMap<String, Applied> done = cause == null ? null : known.underWay.get(cause.id());
+    PMap<String, Applied> changes = cause == null ? null : deployments.underWay.get(cause.id());
     ServiceId service = new ServiceId(logged.id());
-    if (cause == null || done == null) {
+    if (cause == null || changes == null) {
       return logged.recorded().event() instanceof ServiceRolledBack back
-          ? known.rolledBack(service, String.valueOf(back.status().message())).in(view, logged)
+          ? deployments
+              .withRollback(service, String.valueOf(back.status().message()))
+              .storeIn(view, logged)
           : view;
     }
     Applied applied =
@@ -144,27 +149,29 @@ public record Deployments(
             meta.time(),
             null);
     return new Deployments(
-            known.all, known.underWay.plus(cause.id(), done.plus(key(cause, service), applied)))
-        .in(view, logged);
+            deployments.all,
+            deployments.underWay.plus(cause.id(), changes.plus(key(cause, service), applied)))
+        .storeIn(view, logged);
   }
 
-  private Deployments rolledBack(ServiceId service, String why) {
+  private Deployments withRollback(ServiceId service, String reason) {
     var next = underWay;
     for (var each : underWay.entrySet()) {
       String key = key(new DeploymentCause(each.getKey(), false), service);
-      Applied was = each.getValue().get(key);
-      if (was != null) {
+      Applied previous = each.getValue().get(key);
+      if (previous != null) {
         next =
             next.plus(
                 each.getKey(),
-                each.getValue().plus(key, new Applied(was.revision(), was.time(), why)));
+                each.getValue()
+                    .plus(key, new Applied(previous.revision(), previous.time(), reason)));
       }
     }
     return new Deployments(all, next);
   }
 
   /** Returns the view with these deployments, at the index of the event. */
-  SwarmView in(SwarmView view, LoggedEvent logged) {
+  SwarmView storeIn(SwarmView view, LoggedEvent logged) {
     return view.withShared(logged.index(), view.shared().withDeployments(this));
   }
 }

@@ -20,11 +20,11 @@ import org.pcollections.PMap;
  * allocations and the locations of local volumes, which must survive when old events are removed.
  */
 public final class DerivedStates {
-  private static final long NANOS = 1_000_000_000;
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private DerivedStates() {}
 
-  public static DerivedState of(SwarmView view) {
+  public static DerivedState extract(SwarmView view) {
     List<DerivedState.Restarts> restarts = new ArrayList<>();
     for (PMap<Slot, RestartHistory> slots : view.restarts().values()) {
       slots.forEach(
@@ -35,11 +35,11 @@ public final class DerivedStates {
                       slot.number(),
                       slot.node(),
                       history.revision(),
-                      history.restarts().stream().map(DerivedStates::nanos).toList())));
+                      history.restarts().stream().map(DerivedStates::toEpochNanos).toList())));
     }
     AddressAllocations addresses = view.shared().addresses();
     Map<String, ServiceAddresses> services = new TreeMap<>();
-    addresses.services().forEach((id, held) -> services.put(id.value(), held));
+    addresses.services().forEach((id, allocated) -> services.put(id.value(), allocated));
     List<DerivedState.Homes> homes = new ArrayList<>();
     view.shared()
         .homes()
@@ -75,18 +75,18 @@ public final class DerivedStates {
     Map<String, Long> released = new TreeMap<>();
     subnet
         .released()
-        .forEach((address, time) -> released.put(String.valueOf(address), nanos(time)));
+        .forEach((address, time) -> released.put(String.valueOf(address), toEpochNanos(time)));
     return new DerivedState.Subnet(
         subnet.pool(), subnet.cursor(), subnet.used().stream().sorted().toList(), released);
   }
 
   /** Returns the view with its derived parts replaced by the stored ones. */
-  static SwarmView in(SwarmView before, DerivedState derived) {
-    SwarmView view = ClockShift.to(before, derived.clockOffset());
+  static SwarmView restore(SwarmView before, DerivedState derived) {
+    SwarmView view = ClockShift.shiftTo(before, derived.clockOffset());
     PMap<ServiceId, PMap<Slot, RestartHistory>> restarts = HashTreePMap.empty();
     for (DerivedState.Restarts each : derived.restarts()) {
       ServiceId service = each.service();
-      List<Instant> times = each.times().stream().map(DerivedStates::time).toList();
+      List<Instant> times = each.times().stream().map(DerivedStates::fromEpochNanos).toList();
       restarts =
           restarts.plus(
               service,
@@ -119,15 +119,15 @@ public final class DerivedStates {
         HashTreePMap.from(derived.removals()),
         view.shared()
             .withAddresses(addresses)
-            .withHomes(homes(view, derived))
-            .withLocalVolumes(records(view, derived)));
+            .withHomes(volumeLocations(view, derived))
+            .withLocalVolumes(volumeRecords(view, derived)));
   }
 
   /** Older releases stored no volume records, so missing ones are rebuilt from the locations. */
-  private static VolumeRecords records(SwarmView view, DerivedState derived) {
+  private static VolumeRecords volumeRecords(SwarmView view, DerivedState derived) {
     List<VolumeRecord> recorded = derived.volumes();
     if (recorded == null) {
-      return view.shared().localVolumes().completedFrom(homes(view, derived));
+      return view.shared().localVolumes().withMissingFrom(volumeLocations(view, derived));
     }
     VolumeRecords records = VolumeRecords.NONE;
     for (VolumeRecord record : recorded) {
@@ -137,7 +137,7 @@ public final class DerivedStates {
   }
 
   /** Returns the stored volume locations; if none were stored, those that the view has computed. */
-  private static DataHomes homes(SwarmView view, DerivedState derived) {
+  private static DataHomes volumeLocations(SwarmView view, DerivedState derived) {
     List<DerivedState.Homes> recorded = derived.homes();
     if (recorded == null) {
       return view.shared().homes();
@@ -157,7 +157,7 @@ public final class DerivedStates {
     Subnet fresh = Subnet.of(stored.pool()).orElseThrow();
     PMap<Long, Instant> released = HashTreePMap.empty();
     for (Map.Entry<String, Long> each : stored.released().entrySet()) {
-      released = released.plus(Long.valueOf(each.getKey()), time(each.getValue()));
+      released = released.plus(Long.valueOf(each.getKey()), fromEpochNanos(each.getValue()));
     }
     return new Subnet(
         fresh.pool(),
@@ -168,11 +168,13 @@ public final class DerivedStates {
         released);
   }
 
-  private static long nanos(Instant time) {
-    return Math.addExact(Math.multiplyExact(time.getEpochSecond(), NANOS), time.getNano());
+  private static long toEpochNanos(Instant time) {
+    return Math.addExact(
+        Math.multiplyExact(time.getEpochSecond(), NANOS_PER_SECOND), time.getNano());
   }
 
-  private static Instant time(long nanos) {
-    return Instant.ofEpochSecond(Math.floorDiv(nanos, NANOS), Math.floorMod(nanos, NANOS));
+  private static Instant fromEpochNanos(long nanos) {
+    return Instant.ofEpochSecond(
+        Math.floorDiv(nanos, NANOS_PER_SECOND), Math.floorMod(nanos, NANOS_PER_SECOND));
   }
 }

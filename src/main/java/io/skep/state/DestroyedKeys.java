@@ -18,7 +18,7 @@ public final class DestroyedKeys {
 
   private DestroyedKeys() {}
 
-  public static boolean concerns(String persistenceId) {
+  public static boolean canDestroyKey(String persistenceId) {
     return KINDS.contains(EntityKind.of(persistenceId));
   }
 
@@ -27,16 +27,16 @@ public final class DestroyedKeys {
    * archived events count too, because a manager may have been down when an object was removed, and
    * history retention may have emptied or archived the removal event since.
    */
-  public static Stream<String> after(LoggedEvent logged) {
-    Stream<String> own = Stream.of(logged.persistenceId());
+  public static Stream<String> ownersAfter(LoggedEvent logged) {
+    Stream<String> eventEntity = Stream.of(logged.persistenceId());
     return switch (logged.recorded().event()) {
       case SecretEvent.SecretRemoved _,
           ConfigEvent.ConfigRemoved _,
           SubscriptionEvent.SubscriptionRemoved _ ->
-          own;
+          eventEntity;
       case EmptiedEvent _
           when logged.kind() == EntityKind.SECRET || logged.kind() == EntityKind.CONFIG ->
-          own;
+          eventEntity;
       case DeploymentEnded ended -> ended.discarded().stream();
       default -> logged.archivedState().stream().flatMap(state -> state.destroyedKeys().stream());
     };

@@ -29,7 +29,7 @@ import org.pcollections.PMap;
  * the update was an old job run or scaling that the next update replaces entirely.
  */
 final class EmptiedFold {
-  private static final String UPDATE = "service-updated";
+  private static final String SERVICE_UPDATED_TYPE = "service-updated";
 
   private EmptiedFold() {}
 
@@ -37,7 +37,7 @@ final class EmptiedFold {
    * Whether an event still has its content although earlier events of its object were emptied, as
    * when it was restored from an older copy of the log. Such an event is treated as emptied too.
    */
-  static boolean isLeftOver(SwarmView view, LoggedEvent logged) {
+  static boolean isOrphaned(SwarmView view, LoggedEvent logged) {
     if (!view.horizon().isAhead()) {
       return false;
     }
@@ -69,39 +69,41 @@ final class EmptiedFold {
   }
 
   static SwarmView apply(SwarmView view, LoggedEvent logged) {
-    SwarmView before = view.withHorizon(logged.index(), view.horizon().ahead(true));
+    SwarmView before = view.withHorizon(logged.index(), view.horizon().withAhead(true));
     SharedObjects shared = view.shared();
     String id = logged.id();
     return switch (logged.kind()) {
-      case SERVICE -> isUpdate(logged) ? before : service(before, new ServiceId(id));
-      case TASK -> task(before, new TaskId(id));
+      case SERVICE -> isUpdate(logged) ? before : withoutService(before, new ServiceId(id));
+      case TASK -> withoutTask(before, new TaskId(id));
       case SECRET ->
           before.withShared(
               logged.index(),
-              shared.withSecrets(shared.secrets().minus(new SecretId(id)), names(shared, logged)));
+              shared.withSecrets(
+                  shared.secrets().minus(new SecretId(id)), namesWithout(shared, logged)));
       case CONFIG ->
           before.withShared(
               logged.index(),
-              shared.withConfigs(shared.configs().minus(new ConfigId(id)), names(shared, logged)));
+              shared.withConfigs(
+                  shared.configs().minus(new ConfigId(id)), namesWithout(shared, logged)));
       case NETWORK ->
           before.withShared(
               logged.index(),
               shared.withNetworks(
-                  shared.networks().minus(new NetworkId(id)), names(shared, logged)));
-      case VOLUME -> shared.volumes().without(new VolumeId(id)).in(before, logged);
+                  shared.networks().minus(new NetworkId(id)), namesWithout(shared, logged)));
+      case VOLUME -> shared.volumes().without(new VolumeId(id)).storeIn(before, logged);
       case DEPLOYMENT ->
-          shared.deployments().without(List.of(new DeploymentId(id))).in(before, logged);
+          shared.deployments().without(List.of(new DeploymentId(id))).storeIn(before, logged);
       case SWARM, NODE, SUBSCRIPTION, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
-          view.at(logged.index());
+          view.withIndex(logged.index());
     };
   }
 
   private static boolean isUpdate(LoggedEvent logged) {
     return logged.recorded().event() instanceof EmptiedEvent emptied
-        && emptied.type().equals(UPDATE);
+        && emptied.type().equals(SERVICE_UPDATED_TYPE);
   }
 
-  private static SwarmView service(SwarmView view, ServiceId id) {
+  private static SwarmView withoutService(SwarmView view, ServiceId id) {
     return view.service(id)
         .map(
             service -> {
@@ -118,22 +120,22 @@ final class EmptiedFold {
         .orElse(view);
   }
 
-  private static SwarmView task(SwarmView view, TaskId id) {
-    Versioned<Task> known = view.tasks().get(id);
-    if (known == null) {
+  private static SwarmView withoutTask(SwarmView view, TaskId id) {
+    Versioned<Task> entry = view.tasks().get(id);
+    if (entry == null) {
       return view;
     }
-    Task task = known.value();
+    Task task = entry.value();
     return view.withTasks(
         view.index(),
         view.tasks().minus(id),
-        MemberIndex.moved(view.tasksByService(), id, task.serviceId(), null),
-        MemberIndex.moved(view.tasksByNode(), id, task.nodeId(), null),
+        MemberIndex.move(view.tasksByService(), id, task.serviceId(), null),
+        MemberIndex.move(view.tasksByNode(), id, task.nodeId(), null),
         view.restarts(),
         view.removals());
   }
 
-  private static PMap<ObjectName, String> names(SharedObjects shared, LoggedEvent logged) {
+  private static PMap<ObjectName, String> namesWithout(SharedObjects shared, LoggedEvent logged) {
     EntityKind kind = logged.kind();
     return shared
         .nameOf(kind, logged.id())

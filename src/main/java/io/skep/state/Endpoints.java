@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries on the networks and published ports in a service spec. */
 public final class Endpoints {
-  private static final long LAST_PORT = 65_535;
+  private static final long MAX_PORT = 65_535;
 
   private Endpoints() {}
 
   /** Returns the networks that the service's tasks are attached to, as in the spec. */
   public static List<NetworkAttachment> networks(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
-    List<NetworkAttachment> ofTask = task == null ? null : task.networks();
-    if (ofTask != null && !ofTask.isEmpty()) {
-      return ofTask;
+    List<NetworkAttachment> taskNetworks = task == null ? null : task.networks();
+    if (taskNetworks != null && !taskNetworks.isEmpty()) {
+      return taskNetworks;
     }
     List<NetworkAttachment> legacy = spec.networks();
     return legacy == null ? List.of() : legacy;
@@ -41,12 +41,12 @@ public final class Endpoints {
   }
 
   /** Whether the spec leaves the published port number for the swarm to assign. */
-  public static boolean isOpen(PortConfig port) {
-    return PortAllocations.isOpen(port);
+  public static boolean isDynamic(PortConfig port) {
+    return PortAllocations.isDynamic(port);
   }
 
-  public static boolean mayBePicked(PortConfig port) {
-    return PortAllocations.mayPick(port.publishedPort());
+  public static boolean isInDynamicRange(PortConfig port) {
+    return PortAllocations.isInDynamicRange(port.publishedPort());
   }
 
   public static List<PortConfig> ports(ServiceSpec spec) {
@@ -56,16 +56,16 @@ public final class Endpoints {
   }
 
   /** Whether all published ports are valid. Docker Swarm allocates no addresses otherwise. */
-  public static boolean canBeReached(ServiceSpec spec) {
-    return ports(spec).stream().allMatch(port -> port.publishedPort() <= LAST_PORT);
+  public static boolean hasValidPorts(ServiceSpec spec) {
+    return ports(spec).stream().allMatch(port -> port.publishedPort() <= MAX_PORT);
   }
 
-  public static boolean needsNothing(ServiceSpec spec) {
+  public static boolean hasNoPortsOrNetworks(ServiceSpec spec) {
     return ports(spec).isEmpty() && networks(spec).isEmpty();
   }
 
   /** Returns the networks in which the service has a virtual IP, the ingress network first. */
-  public static List<NetworkId> virtualNetworks(ServiceSpec spec, SharedObjects shared) {
+  public static List<NetworkId> virtualIpNetworks(ServiceSpec spec, SharedObjects shared) {
     List<NetworkId> all = new ArrayList<>();
     if (usesIngress(spec)) {
       shared.ingress().ifPresent(all::add);
@@ -90,8 +90,11 @@ public final class Endpoints {
     if (usesIngress(service)) {
       shared.ingress().ifPresent(all::add);
     }
-    List<NetworkAttachment> own = task.networks();
-    for (NetworkAttachment each : own == null || own.isEmpty() ? networks(service) : own) {
+    List<NetworkAttachment> taskAttachments = task.networks();
+    for (NetworkAttachment each :
+        taskAttachments == null || taskAttachments.isEmpty()
+            ? networks(service)
+            : taskAttachments) {
       NetworkId id = idOf(each.target(), shared);
       if (id != null && !all.contains(id)) {
         all.add(id);

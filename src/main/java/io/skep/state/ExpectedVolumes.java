@@ -39,7 +39,7 @@ public record ExpectedVolumes(LocalData data) {
    * yet, because the single-writer rule applies to them too.
    */
   public List<ExpectedVolume> of(Task task, NodeId node) {
-    Stream<String> used =
+    Stream<String> usedNames =
         data
             .view()
             .shared()
@@ -55,29 +55,30 @@ public record ExpectedVolumes(LocalData data) {
     data.view().node(node).stream()
         .flatMap(
             it ->
-                LocalVolumes.of(task.spec()).stream()
-                    .map(source -> DataHomes.expanded(source, task, node, it.value())))
+                LocalVolumes.writable(task.spec()).stream()
+                    .map(source -> DataHomes.volumeName(source, task, node, it.value())))
         .forEach(name -> all.put(name, ExpectedVolume.unused(name, sharing)));
     Stream.concat(
-            used,
-            Stream.concat(all.keySet().stream(), LocalVolumes.withHomes(task.spec()).stream()))
+            usedNames,
+            Stream.concat(all.keySet().stream(), LocalVolumes.allDataSources(task.spec()).stream()))
         .distinct()
         .flatMap(name -> data.find(node, name).stream())
         .toList()
-        .forEach(record -> all.put(record.name(), ofTask(of(record, node), task)));
+        .forEach(
+            record -> all.put(record.name(), protectForRemovedService(of(record, node), task)));
     new VolumeBackups(data)
-        .leftBy(task)
-        .flatMap(this::elsewhere)
+        .sourceOnOtherNode(task)
+        .flatMap(this::forOtherNode)
         .ifPresent(volume -> all.put(volume.name(), volume));
     return all.values().stream().limit(ExpectedVolume.MAX_PER_NODE).toList();
   }
 
   /** A task of a removed service still needs its volume, or it could fill an empty one. */
-  private ExpectedVolume ofTask(ExpectedVolume volume, Task task) {
+  private ExpectedVolume protectForRemovedService(ExpectedVolume volume, Task task) {
     ContainerSpec container = task.spec().containerSpec();
     return container == null || data.view().service(OneOff.owner(task.serviceId())).isPresent()
         ? volume
-        : volume.neededBy(
+        : volume.withOnlyService(
             new ExpectedVolume.Service(
                 OneOff.ownerName(task.serviceName()), Program.of(container)));
   }
@@ -87,7 +88,7 @@ public record ExpectedVolumes(LocalData data) {
    *
    * @param unrecorded the node's entry in {@link #unrecorded}
    */
-  public List<ExpectedVolume> on(
+  public List<ExpectedVolume> forNode(
       NodeId node, List<VolumeRecord> records, List<ExpectedVolume> unrecorded) {
     Map<String, ExpectedVolume> all = new TreeMap<>();
     records.forEach(record -> all.put(record.name(), of(record, node)));
@@ -96,7 +97,7 @@ public record ExpectedVolumes(LocalData data) {
         .flatMap(part -> part.volumes().stream())
         .filter(name -> isClaimed(node, name))
         .forEach(name -> all.putIfAbsent(name, of(VolumeRecord.of(name, data.host(node)), node)));
-    unrecorded.forEach(volume -> all.merge(volume.name(), volume, ExpectedVolumes::merged));
+    unrecorded.forEach(volume -> all.merge(volume.name(), volume, ExpectedVolumes::merge));
     return all.values().stream()
         .sorted(Comparator.comparing(each -> !each.spared()))
         .limit(ExpectedVolume.MAX_PER_NODE)
@@ -107,31 +108,32 @@ public record ExpectedVolumes(LocalData data) {
    * Merges two entries for one volume. The unrecorded entry wins if the volume has moved away,
    * because the record does not say which services moved with it.
    */
-  private static ExpectedVolume merged(ExpectedVolume recorded, ExpectedVolume more) {
-    if (more.spared()) {
-      return recorded.sparing();
+  private static ExpectedVolume merge(ExpectedVolume recorded, ExpectedVolume unrecorded) {
+    if (unrecorded.spared()) {
+      return recorded.withPruneProtection();
     }
     return recorded.state() == CopyState.MOVED
             && recorded.services().isEmpty()
             && !recorded.claimed()
-        ? more
+        ? unrecorded
         : recorded;
   }
 
   private ExpectedVolume of(VolumeRecord record, NodeId node) {
-    List<ServiceSpec> needing = specs(data.needing(record));
+    List<ServiceSpec> neededBy = specs(data.usersInNeed(record));
     boolean claimed = isClaimed(node, record.name());
-    boolean never =
-        needing.stream().anyMatch(spec -> data.view().dataPolicy(spec) instanceof DataPolicy.Never);
+    boolean neverMoves =
+        neededBy.stream()
+            .anyMatch(spec -> data.view().dataPolicy(spec) instanceof DataPolicy.Never);
     return new ExpectedVolume(
         record.name(),
         record.content().id(),
         record.state(),
-        needing.stream().flatMap(ExpectedVolumes::service).toList(),
+        neededBy.stream().flatMap(ExpectedVolumes::expectedService).toList(),
         claimed || record.users().stream().anyMatch(user -> isSpared(record, user)),
         claimed,
         // Deleting a job's files is no loss: they are often output that is collected between runs.
-        never && needing.stream().noneMatch(ServiceSpec::runsToCompletion),
+        neverMoves && neededBy.stream().noneMatch(ServiceSpec::runsToCompletion),
         sharing(specs(data.currentUsers(record))));
   }
 
@@ -140,11 +142,14 @@ public record ExpectedVolumes(LocalData data) {
    * there does not mistake an empty volume of the same name for it. Returns empty if no service
    * needs the copy.
    */
-  public Optional<ExpectedVolume> elsewhere(VolumeRecord record) {
+  public Optional<ExpectedVolume> forOtherNode(VolumeRecord record) {
     List<ExpectedVolume.Service> services =
-        specs(data.needing(record).stream().filter(user -> user.slot() != SlotUse.GLOBAL).toList())
+        specs(
+                data.usersInNeed(record).stream()
+                    .filter(user -> user.slot() != SlotUse.GLOBAL)
+                    .toList())
             .stream()
-            .flatMap(ExpectedVolumes::service)
+            .flatMap(ExpectedVolumes::expectedService)
             .toList();
     return Optional.of(
             new ExpectedVolume(
@@ -162,7 +167,7 @@ public record ExpectedVolumes(LocalData data) {
   /** Returns, by node, the volumes without a record there that a prune or a script may affect. */
   public Map<NodeId, List<ExpectedVolume>> unrecorded() {
     Map<NodeId, List<ExpectedVolume>> all = new HashMap<>();
-    data.awaited()
+    data.declaredVolumes()
         .forEach(
             (node, names) ->
                 names.forEach(
@@ -170,25 +175,25 @@ public record ExpectedVolumes(LocalData data) {
                         all.computeIfAbsent(node, _ -> new ArrayList<>())
                             .add(
                                 ExpectedVolume.unused(name, ExpectedVolume.Sharing.OPEN)
-                                    .sparing())));
+                                    .withPruneProtection())));
     for (VolumeRecord record : data.all()) {
       data.currentUsers(record).stream()
           .flatMap(user -> data.home(user).stream())
           .flatMap(home -> home.movedFrom().stream())
           .distinct()
           .forEach(
-              left ->
-                  elsewhere(record)
+              formerNode ->
+                  forOtherNode(record)
                       .ifPresent(
                           volume ->
-                              all.computeIfAbsent(new NodeId(left), _ -> new ArrayList<>())
+                              all.computeIfAbsent(new NodeId(formerNode), _ -> new ArrayList<>())
                                   .add(volume)));
     }
     return all;
   }
 
   private boolean isClaimed(NodeId node, String volume) {
-    return data.view().shared().moves().claiming(node, volume).isPresent();
+    return data.view().shared().moves().claimingMove(node, volume).isPresent();
   }
 
   /**
@@ -204,27 +209,27 @@ public record ExpectedVolumes(LocalData data) {
       return false;
     }
     if (data.isCurrent(record, user)) {
-      return data.wants(user) || LocalData.mounts(service.previousSpec(), user);
+      return data.needsData(user) || LocalData.mounts(service.previousSpec(), user);
     }
     return user.loss() == SlotUse.Loss.ACCEPTED
-        || data.hasOpenLoss(user)
-        || (data.wants(user)
+        || data.hasUnresolvedLoss(user)
+        || (data.needsData(user)
             && data.currentCopy(record, user)
                 .filter(current -> current.state() == CopyState.FILLED)
-                .flatMap(current -> data.view().node(data.node(current.host())))
+                .flatMap(current -> data.view().node(data.currentNode(current.host())))
                 .filter(node -> node.value().isReady())
                 .isEmpty());
   }
 
   private ExpectedVolume.Sharing sharing(List<ServiceSpec> users) {
-    if (users.stream().anyMatch(DataPolicy::shares)) {
+    if (users.stream().anyMatch(DataPolicy::allowsSharing)) {
       return ExpectedVolume.Sharing.OPEN;
     }
     if (!data.view().has(Default.ONE_WRITER)) {
       return ExpectedVolume.Sharing.WATCHED;
     }
     return users.stream()
-            .anyMatch(spec -> DataPolicy.isChosenNever(spec, data.view().defaultDataPolicy()))
+            .anyMatch(spec -> DataPolicy.isExplicitlyNever(spec, data.view().defaultDataPolicy()))
         ? ExpectedVolume.Sharing.STACK
         : ExpectedVolume.Sharing.TASKS;
   }
@@ -238,7 +243,7 @@ public record ExpectedVolumes(LocalData data) {
         .toList();
   }
 
-  private static Stream<ExpectedVolume.Service> service(ServiceSpec spec) {
+  private static Stream<ExpectedVolume.Service> expectedService(ServiceSpec spec) {
     return Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec).stream()
         .map(
             container ->

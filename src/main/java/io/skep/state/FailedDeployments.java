@@ -17,11 +17,11 @@ public final class FailedDeployments {
   /** Returns each such service's deployment, unless the service has changed since it ended. */
   public static Map<ServiceId, DeploymentId> byService(SwarmView view) {
     Deployments all = view.shared().deployments();
-    Set<String> stacks = new HashSet<>();
+    Set<String> seenStacks = new HashSet<>();
     Map<ServiceId, DeploymentId> failed = new HashMap<>();
     for (DeploymentId id : all.newest(_ -> true)) {
       Deployment deployment = all.get(id).orElseThrow();
-      if (stacks.add(deployment.spec().stack())) {
+      if (seenStacks.add(deployment.spec().stack())) {
         Optional.ofNullable(deployment.failure())
             .map(DeploymentFailed::service)
             .filter(service -> !hasChangedSince(view, service, deployment))

@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
 public final class FixedAddresses {
   private FixedAddresses() {}
 
-  public static List<String> asked(@Nullable TaskSpec task) {
+  public static List<String> requestedBy(@Nullable TaskSpec task) {
     String value = ContainerOption.of(task).get(ContainerOption.IP);
     return value == null ? List.of() : List.of(value.split(",", -1));
   }
 
   /** Returns the fixed address of a task in a network; empty if it has none there. */
-  public static Optional<AllocatedAddress> in(
+  public static Optional<AllocatedAddress> inNetwork(
       SharedObjects shared, @Nullable TaskSpec task, NetworkId network) {
-    return asked(task).stream()
-        .flatMap(ip -> subnets(shared, network).flatMap(subnet -> subnet.reserved(ip).stream()))
+    return requestedBy(task).stream()
+        .flatMap(
+            ip -> subnets(shared, network).flatMap(subnet -> subnet.cidrIfAuxiliary(ip).stream()))
         .findFirst()
         .map(cidr -> new AllocatedAddress(network, cidr));
   }
@@ -36,7 +37,7 @@ public final class FixedAddresses {
   private static Stream<Subnet> subnets(SharedObjects shared, NetworkId id) {
     return Optional.ofNullable(shared.networks().get(id)).stream()
         .map(network -> network.value().spec())
-        .filter(NetworkSpec::spans)
+        .filter(NetworkSpec::spansSwarm)
         .flatMap(spec -> Stream.ofNullable(spec.pools()))
         .flatMap(List::stream)
         .flatMap(pool -> Subnet.of(pool).stream());
@@ -45,7 +46,7 @@ public final class FixedAddresses {
   public static List<AllocatedAddress> of(SharedObjects shared, ServiceSpec spec) {
     return Endpoints.networks(spec).stream()
         .flatMap(each -> Stream.ofNullable(Endpoints.idOf(each.target(), shared)))
-        .flatMap(network -> in(shared, spec.taskTemplate(), network).stream())
+        .flatMap(network -> inNetwork(shared, spec.taskTemplate(), network).stream())
         .toList();
   }
 }

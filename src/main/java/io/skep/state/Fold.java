@@ -56,68 +56,73 @@ final class Fold {
       return logged.archivedState().orElseThrow().view();
     }
     return switch (logged.place()) {
-      case LIVE -> applied(before, logged);
-      case KEPT -> incomplete(applied(incomplete(before, logged), logged), logged);
-      case DETACHED -> incomplete(before, logged);
+      case LIVE -> applyEvent(before, logged);
+      case KEPT -> markIncomplete(applyEvent(markIncomplete(before, logged), logged), logged);
+      case DETACHED -> markIncomplete(before, logged);
     };
   }
 
   /** Marks the view as incomplete: within the archived range it has only the retained objects. */
-  private static SwarmView incomplete(SwarmView view, LoggedEvent logged) {
-    return view.withHorizon(logged.index(), view.horizon().ahead(true));
+  private static SwarmView markIncomplete(SwarmView view, LoggedEvent logged) {
+    return view.withHorizon(logged.index(), view.horizon().withAhead(true));
   }
 
-  private static SwarmView applied(SwarmView before, LoggedEvent logged) {
+  private static SwarmView applyEvent(SwarmView before, LoggedEvent logged) {
     SwarmView view = ClockShift.forEvent(before, logged);
     SwarmView next =
-        logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isLeftOver(view, logged)
+        logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isOrphaned(view, logged)
             ? EmptiedFold.apply(view, logged)
-            : VolumeRecordFold.follow(
-                view, DataHomes.follow(view, changed(view, logged), logged), logged);
-    next = Volumes.follow(view, next, logged);
-    return logged.derived() == null ? next : DerivedStates.in(next, logged.derived());
+            : VolumeRecordFold.afterEvent(
+                view, DataHomes.afterEvent(view, applyToEntity(view, logged), logged), logged);
+    next = Volumes.updateUsers(view, next, logged);
+    return logged.derived() == null ? next : DerivedStates.restore(next, logged.derived());
   }
 
-  private static SwarmView changed(SwarmView view, LoggedEvent logged) {
+  private static SwarmView applyToEntity(SwarmView view, LoggedEvent logged) {
     Meta meta = logged.recorded().meta();
     Object event = logged.recorded().event();
     return switch (logged.kind()) {
-      case SWARM -> cluster(view, logged.index(), (ClusterEvent) event, meta);
+      case SWARM -> applyCluster(view, logged.index(), (ClusterEvent) event, meta);
       case NODE ->
-          lastLeader(numbered(node(view, logged, (NodeEvent) event, meta), logged), logged);
+          recordLeaderDefaults(
+              updateNodeNumbers(applyNode(view, logged, (NodeEvent) event, meta), logged), logged);
       case SERVICE ->
-          Deployments.follow(
-              addressed(service(view, logged, (ServiceEvent) event, meta), logged), logged);
-      case TASK -> addressed(view, task(view, logged, (TaskEvent) event, meta), logged);
-      case SECRET -> SharedFold.secret(view, logged, (SecretEvent) event, meta);
-      case CONFIG -> SharedFold.config(view, logged, (ConfigEvent) event, meta);
-      case NETWORK -> SharedFold.network(view, logged, (NetworkEvent) event, meta);
-      case SUBSCRIPTION -> SharedFold.subscription(view, logged, (SubscriptionEvent) event, meta);
+          Deployments.afterServiceEvent(
+              updateServiceAddresses(
+                  applyService(view, logged, (ServiceEvent) event, meta), logged),
+              logged);
+      case TASK ->
+          updateTaskAddresses(view, applyTask(view, logged, (TaskEvent) event, meta), logged);
+      case SECRET -> SharedFold.applySecret(view, logged, (SecretEvent) event, meta);
+      case CONFIG -> SharedFold.applyConfig(view, logged, (ConfigEvent) event, meta);
+      case NETWORK -> SharedFold.applyNetwork(view, logged, (NetworkEvent) event, meta);
+      case SUBSCRIPTION ->
+          SharedFold.applySubscription(view, logged, (SubscriptionEvent) event, meta);
       case VOLUME -> Volumes.apply(view, logged, (VolumeEvent) event);
       case DEPLOYMENT ->
-          view.shared().deployments().with(logged, (DeploymentEvent) event).in(view, logged);
+          view.shared().deployments().with(logged, (DeploymentEvent) event).storeIn(view, logged);
       case MOVE -> Moves.apply(view, logged, (MoveEvent) event);
-      case HISTORY -> horizon(view, logged, (HistoryEvent) event);
+      case HISTORY -> applyHistory(view, logged, (HistoryEvent) event);
       case ACCESS ->
           view.withPolicy(
               logged.index(), new PolicyDecider().apply(view.policy(), (AccessEvent) event, meta));
-      case DATA, REQUEST, REFUSAL, EXEC, TERM -> view.at(logged.index());
+      case DATA, REQUEST, REFUSAL, EXEC, TERM -> view.withIndex(logged.index());
     };
   }
 
-  private static SwarmView horizon(SwarmView v, LoggedEvent logged, HistoryEvent event) {
+  private static SwarmView applyHistory(SwarmView v, LoggedEvent logged, HistoryEvent event) {
     return event instanceof StateRecorded
-        ? v.at(logged.index())
+        ? v.withIndex(logged.index())
         : v.shared()
             .deployments()
-            .after(event.index())
-            .in(v, logged)
+            .withoutEndedUpTo(event.index())
+            .storeIn(v, logged)
             .withHorizon(logged.index(), v.horizon().after(event));
   }
 
-  private static SwarmView cluster(SwarmView v, long index, ClusterEvent event, Meta meta) {
+  private static SwarmView applyCluster(SwarmView v, long index, ClusterEvent event, Meta meta) {
     Cluster after = CLUSTER.apply(valueOf(v.cluster()), event, meta);
-    boolean desired =
+    boolean changesDesired =
         switch (event) {
           case ClusterEvent.SwarmInitialized e -> true;
           case ClusterEvent.SwarmUpdated e -> true;
@@ -132,23 +137,23 @@ final class Fold {
           case ClusterEvent.UpgradeFinished e -> false;
           case ClusterEvent.DefaultsAdopted e -> true;
         };
-    return v.withCluster(entry(v.cluster(), after, index, desired));
+    return v.withCluster(entry(v.cluster(), after, index, changesDesired));
   }
 
-  private static SwarmView node(SwarmView v, LoggedEvent logged, NodeEvent event, Meta meta) {
+  private static SwarmView applyNode(SwarmView v, LoggedEvent logged, NodeEvent event, Meta meta) {
     NodeId id = new NodeId(logged.id());
     Versioned<Node> before = v.nodes().get(id);
     Node after = new NodeDecider(id.value()).apply(valueOf(before), event, meta);
-    boolean desired = event instanceof NodeEvent.NodeUpdated;
+    boolean changesDesired = event instanceof NodeEvent.NodeUpdated;
     return after.removed()
         ? v.withNodes(
             logged.index(),
             v.nodes().minus(id),
-            removals(v, logged, v.tasksByNode().containsKey(id)),
-            v.removedNodes().and(id, logged.index()))
+            recordRemoval(v, logged, v.tasksByNode().containsKey(id)),
+            v.removedNodes().with(id, logged.index()))
         : v.withNodes(
             logged.index(),
-            v.nodes().plus(id, entry(before, after, logged.index(), desired)),
+            v.nodes().plus(id, entry(before, after, logged.index(), changesDesired)),
             v.removals(),
             v.removedNodes());
   }
@@ -157,7 +162,7 @@ final class Fold {
    * Records in the swarm which release's defaults the leader applies. A leader older than 0.5.0
    * applies its own defaults, whatever the swarm's format is.
    */
-  private static SwarmView lastLeader(SwarmView v, LoggedEvent logged) {
+  private static SwarmView recordLeaderDefaults(SwarmView v, LoggedEvent logged) {
     Versioned<Cluster> cluster = v.cluster();
     Node node = valueOf(v.nodes().get(new NodeId(logged.id())));
     ManagerStatus status = node == null ? null : node.managerStatus();
@@ -172,11 +177,11 @@ final class Fold {
     Cluster next = cluster.value().withDefaults(Math.max(v.format(), node.release().format()));
     return next.defaults() == cluster.value().defaults()
         ? v
-        : v.withCluster(cluster.shifted(next, 0)).at(logged.index());
+        : v.withCluster(cluster.shifted(next, 0)).withIndex(logged.index());
   }
 
   /** Gives a new node its routing mesh number; releases a removed node's number and addresses. */
-  private static SwarmView numbered(SwarmView v, LoggedEvent logged) {
+  private static SwarmView updateNodeNumbers(SwarmView v, LoggedEvent logged) {
     NodeId id = new NodeId(logged.id());
     NodeNumbers numbers = v.shared().nodeNumbers();
     return switch ((NodeEvent) logged.recorded().event()) {
@@ -185,85 +190,92 @@ final class Fold {
       case NodeEvent.NodeRemoved removed ->
           v.withShared(
               logged.index(),
-              SharedFold.without(v.shared(), id, logged.index(), logged.recorded().meta().time())
+              SharedFold.withoutNode(
+                      v.shared(), id, logged.index(), logged.recorded().meta().time())
                   .withNodeNumbers(numbers.without(id)));
       default -> v;
     };
   }
 
-  private static SwarmView service(SwarmView v, LoggedEvent logged, ServiceEvent event, Meta meta) {
+  private static SwarmView applyService(
+      SwarmView v, LoggedEvent logged, ServiceEvent event, Meta meta) {
     ServiceId id = new ServiceId(logged.id());
     Versioned<Service> before = v.services().get(id);
     Service old = valueOf(before);
     Service after =
-        OlderSchedules.noted(v, old, new ServiceDecider(id.value()).apply(old, event, meta));
+        OlderSchedules.markIfLegacy(v, old, new ServiceDecider(id.value()).apply(old, event, meta));
     if (after.removed()) {
       return v.withServices(
           logged.index(),
           v.services().minus(id),
           v.serviceNames().minus(after.name()),
           v.restarts().minus(id),
-          removals(v, logged, v.tasksByService().containsKey(id)));
+          recordRemoval(v, logged, v.tasksByService().containsKey(id)));
     }
-    boolean desired = !(event instanceof ServiceEvent.UpdateStatusChanged);
+    boolean changesDesired = !(event instanceof ServiceEvent.UpdateStatusChanged);
     return v.withServices(
         logged.index(),
-        v.services().plus(id, entry(before, after, logged.index(), desired)),
+        v.services().plus(id, entry(before, after, logged.index(), changesDesired)),
         before == null ? v.serviceNames().plus(after.name(), id) : v.serviceNames(),
         v.restarts(),
         v.removals());
   }
 
   /** Sets the service's addresses to those in the event, or derives them from its current spec. */
-  private static SwarmView addressed(SwarmView v, LoggedEvent logged) {
+  private static SwarmView updateServiceAddresses(SwarmView v, LoggedEvent logged) {
     ServiceId id = new ServiceId(logged.id());
     Instant now = logged.recorded().meta().time();
-    ServiceAddresses decided = ((ServiceEvent) logged.recorded().event()).addresses();
+    ServiceAddresses allocated = ((ServiceEvent) logged.recorded().event()).addresses();
     AddressAllocations before = v.shared().addresses();
     AddressAllocations next =
-        decided == null
-            ? before.with(id, valueOf(v.services().get(id)), v.shared(), now)
-            : before.with(id, decided, now);
+        allocated == null
+            ? before.withDerivedAddresses(id, valueOf(v.services().get(id)), v.shared(), now)
+            : before.with(id, allocated, now);
     // A task may use a virtual IP as its own address, which then stays allocated for the task.
-    List<AllocatedAddress> ofTasks =
+    List<AllocatedAddress> heldByTasks =
         before.of(id).stream()
             .flatMap(had -> had.virtualIps().stream())
-            .filter(vip -> decided == null || !decided.virtualIps().contains(vip))
-            .filter(vip -> new SlotAddresses(v).isOfTask(id, vip))
+            .filter(vip -> allocated == null || !allocated.virtualIps().contains(vip))
+            .filter(vip -> new SlotAddresses(v).isHeldByTask(id, vip))
             .toList();
-    next = ofTasks.isEmpty() ? next : next.with(List.of(), ofTasks, now);
+    next = heldByTasks.isEmpty() ? next : next.with(List.of(), heldByTasks, now);
     return v.withShared(logged.index(), v.shared().withAddresses(next));
   }
 
   /** Remembers the event that removed a service or node, if that still has tasks to stop. */
-  private static PMap<String, Long> removals(SwarmView v, LoggedEvent logged, boolean hasTasks) {
+  private static PMap<String, Long> recordRemoval(
+      SwarmView v, LoggedEvent logged, boolean hasTasks) {
     return hasTasks ? v.removals().plus(logged.persistenceId(), logged.index()) : v.removals();
   }
 
   /** Updates the allocations to the addresses that the task holds after the event. */
-  private static SwarmView addressed(SwarmView before, SwarmView after, LoggedEvent logged) {
+  private static SwarmView updateTaskAddresses(
+      SwarmView before, SwarmView after, LoggedEvent logged) {
     TaskId id = new TaskId(logged.id());
     Task old = valueOf(before.tasks().get(id));
     Task now = valueOf(after.tasks().get(id));
-    if (held(old).equals(held(now))) {
+    if (heldAddresses(old).equals(heldAddresses(now))) {
       return after;
     }
     List<AllocatedAddress> released =
-        old == null || !ComposeService.is(old.spec())
-            ? held(old)
-            : held(old).stream()
+        old == null || !ComposeService.hasComposeBehaviour(old.spec())
+            ? heldAddresses(old)
+            : heldAddresses(old).stream()
                 .filter(it -> !new SlotAddresses(after).isHeld(old.serviceId(), it))
                 .toList();
     AddressAllocations next =
-        after.shared().addresses().with(released, held(now), logged.recorded().meta().time());
+        after
+            .shared()
+            .addresses()
+            .with(released, heldAddresses(now), logged.recorded().meta().time());
     return after.withShared(logged.index(), after.shared().withAddresses(next));
   }
 
-  private static List<AllocatedAddress> held(@Nullable Task task) {
+  private static List<AllocatedAddress> heldAddresses(@Nullable Task task) {
     return task == null ? List.of() : task.heldAddresses();
   }
 
-  private static SwarmView task(SwarmView v, LoggedEvent logged, TaskEvent event, Meta meta) {
+  private static SwarmView applyTask(SwarmView v, LoggedEvent logged, TaskEvent event, Meta meta) {
     TaskId id = new TaskId(logged.id());
     Versioned<Task> before = v.tasks().get(id);
     Task old = valueOf(before);
@@ -271,52 +283,54 @@ final class Fold {
         new TaskDecider(id.value())
             .apply(
                 old,
-                event instanceof TaskEvent.TaskCreated first ? sharing(v, first) : event,
+                event instanceof TaskEvent.TaskCreated creation ? deduplicate(v, creation) : event,
                 meta);
     boolean gone = after.removed();
-    boolean desired = !(event instanceof TaskEvent.TaskStatusChanged);
+    boolean changesDesired = !(event instanceof TaskEvent.TaskStatusChanged);
     ServiceId oldService = old == null ? null : old.serviceId();
     NodeId oldNode = old == null ? null : old.nodeId();
     PMap<ServiceId, PSet<TaskId>> byService =
-        MemberIndex.moved(v.tasksByService(), id, oldService, gone ? null : after.serviceId());
+        MemberIndex.move(v.tasksByService(), id, oldService, gone ? null : after.serviceId());
     PMap<NodeId, PSet<TaskId>> byNode =
-        MemberIndex.moved(v.tasksByNode(), id, oldNode, gone ? null : after.nodeId());
+        MemberIndex.move(v.tasksByNode(), id, oldNode, gone ? null : after.nodeId());
     return v.withTasks(
         logged.index(),
         gone
             ? v.tasks().minus(id)
-            : v.tasks().plus(id, entry(before, after, logged.index(), desired)),
+            : v.tasks().plus(id, entry(before, after, logged.index(), changesDesired)),
         byService,
         byNode,
-        event instanceof TaskEvent.TaskCreated created ? restarts(v, created, meta) : v.restarts(),
-        gone ? settled(v.removals(), after, byService, byNode) : v.removals());
+        event instanceof TaskEvent.TaskCreated created
+            ? recordRestart(v, created, meta)
+            : v.restarts(),
+        gone ? pruneRemovals(v.removals(), after, byService, byNode) : v.removals());
   }
 
   /** Returns an equal event that shares its service's objects, so that tasks hold no copies. */
-  private static TaskEvent sharing(SwarmView v, TaskEvent.TaskCreated e) {
+  private static TaskEvent deduplicate(SwarmView v, TaskEvent.TaskCreated e) {
     Service service = valueOf(v.services().get(e.serviceId()));
     return service == null
         ? e
         : new TaskEvent.TaskCreated(
-            same(e.serviceId(), v.serviceNames().get(service.name())),
-            same(e.serviceName(), service.name()),
+            sharedIfEqual(e.serviceId(), v.serviceNames().get(service.name())),
+            sharedIfEqual(e.serviceName(), service.name()),
             e.serviceLabels(),
             e.slot(),
             e.nodeId(),
             e.revision(),
-            same(e.spec(), service.spec().taskTemplate()),
+            sharedIfEqual(e.spec(), service.spec().taskTemplate()),
             e.endpoint(),
             e.desired(),
             e.notBefore(),
             e.replaces());
   }
 
-  private static <T> T same(T own, @Nullable T shared) {
+  private static <T> T sharedIfEqual(T own, @Nullable T shared) {
     return shared != null && shared.equals(own) ? shared : own;
   }
 
   /** Drops the removal entries of a removed task's service and node if they have no tasks left. */
-  private static PMap<String, Long> settled(
+  private static PMap<String, Long> pruneRemovals(
       PMap<String, Long> removals,
       Task gone,
       PMap<ServiceId, PSet<TaskId>> byService,
@@ -332,7 +346,7 @@ final class Fold {
   }
 
   /** Counts a restart. Skips removed services, because their history would never be deleted. */
-  private static PMap<ServiceId, PMap<Slot, RestartHistory>> restarts(
+  private static PMap<ServiceId, PMap<Slot, RestartHistory>> recordRestart(
       SwarmView v, TaskEvent.TaskCreated created, Meta meta) {
     ServiceId service = created.serviceId();
     if (!isAttempt(v, created.replaces()) || !v.services().containsKey(service)) {
@@ -346,8 +360,9 @@ final class Fold {
         before != null && before.revision() == created.revision()
             ? before
             : RestartHistory.of(created.revision());
-    long kept = Math.max(RestartHistory.LIMIT, RestartPolicy.of(created.spec()).attemptLimit());
-    RestartHistory after = counted.and(meta.time(), kept);
+    long maxRestarts =
+        Math.max(RestartHistory.MAX_RESTARTS, RestartPolicy.of(created.spec()).attemptLimit());
+    RestartHistory after = counted.with(meta.time(), maxRestarts);
     return v.restarts().plus(service, slots.plus(slot, after));
   }
 
@@ -362,7 +377,9 @@ final class Fold {
   }
 
   private static <T> Versioned<T> entry(
-      @Nullable Versioned<T> before, T after, long index, boolean desired) {
-    return before == null ? Versioned.created(after, index) : before.with(after, index, desired);
+      @Nullable Versioned<T> before, T after, long index, boolean changesDesired) {
+    return before == null
+        ? Versioned.created(after, index)
+        : before.with(after, index, changesDesired);
   }
 }

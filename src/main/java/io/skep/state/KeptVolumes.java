@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /** Queries on the anonymous volumes that service slots keep from one task to the next. */
 public record KeptVolumes(LocalData data) {
   /** Returns the names of the anonymous volumes that a slot keeps. */
-  public List<String> anonymous(String service, long slot) {
+  public List<String> namesForSlot(String service, long slot) {
     return data.of(service).stream()
         .filter(
             record ->
@@ -29,8 +29,8 @@ public record KeptVolumes(LocalData data) {
   }
 
   /** Returns the non-empty anonymous volumes that the slots of a service keep. */
-  public List<VolumeRecord> keptFiles(String service) {
-    return data.filledFor(service, (_, user) -> user.source().equals(AnonymousVolumes.SOURCE))
+  public List<VolumeRecord> nonEmptyVolumes(String service) {
+    return data.filledVolumes(service, (_, user) -> user.source().equals(AnonymousVolumes.SOURCE))
         .toList();
   }
 
@@ -39,7 +39,7 @@ public record KeptVolumes(LocalData data) {
    * with the same name and stack adopted from existing containers. Stack files that are deployed
    * again do not list those volumes.
    */
-  public Map<String, String> withAdopted(Task task) {
+  public Map<String, String> labelsWithAdoptedVolumes(Task task) {
     Map<String, String> labels = new TreeMap<>(task.serviceLabels());
     List<AnonymousVolumes.Adopted> adopted =
         !AnonymousVolumes.KEEP.equals(labels.get(AnonymousVolumes.LABEL))
@@ -58,7 +58,7 @@ public record KeptVolumes(LocalData data) {
     if (adopted.isEmpty()) {
       return task.serviceLabels();
     }
-    labels.put(AnonymousVolumes.LABEL, AnonymousVolumes.value(adopted));
+    labels.put(AnonymousVolumes.LABEL, AnonymousVolumes.labelValue(adopted));
     return labels;
   }
 
@@ -69,7 +69,7 @@ public record KeptVolumes(LocalData data) {
    */
   public Map<String, Map<String, String>> inherited(ServiceSpec spec) {
     String service = String.valueOf(spec.name());
-    List<VolumeRecord> kept =
+    List<VolumeRecord> records =
         data.of(service).stream()
             .filter(
                 record ->
@@ -77,7 +77,7 @@ public record KeptVolumes(LocalData data) {
                         .anyMatch(user -> user.source().equals(AnonymousVolumes.SOURCE)))
             .toList();
     Map<String, Map<String, String>> all = new TreeMap<>();
-    kept.stream()
+    records.stream()
         .filter(
             record ->
                 Optional.ofNullable(record.owner().get(StackSpec.NAMESPACE))
@@ -87,15 +87,15 @@ public record KeptVolumes(LocalData data) {
                 all.merge(
                     record.name(),
                     record.owner(),
-                    (one, other) -> one.equals(other) ? one : common(one, other)));
+                    (one, other) -> one.equals(other) ? one : commonLabels(one, other)));
     data.view()
         .shared()
         .homes()
         .of(service)
         .forEach(
             (slot, data) -> {
-              if (kept.isEmpty()
-                  && data.of(List.of(AnonymousVolumes.SOURCE)).stream()
+              if (records.isEmpty()
+                  && data.homesOf(List.of(AnonymousVolumes.SOURCE)).stream()
                       .anyMatch(home -> !home.isNamed())) {
                 all.put(service + "." + slot + ".*", Map.of());
               }
@@ -103,7 +103,8 @@ public record KeptVolumes(LocalData data) {
     return all;
   }
 
-  private static Map<String, String> common(Map<String, String> one, Map<String, String> other) {
+  private static Map<String, String> commonLabels(
+      Map<String, String> one, Map<String, String> other) {
     Map<String, String> both = new TreeMap<>(one);
     both.entrySet().retainAll(other.entrySet());
     return both;

@@ -17,34 +17,35 @@ import java.util.function.LongFunction;
  * This manager's current view of the swarm, updated as events are committed to the log. One thread
  * feeds it; reading is thread-safe.
  *
- * <p>Listeners are called on the feeding thread, in order. The futures of {@link #reached} complete
- * on other threads by default, so that their callbacks do not delay the log.
+ * <p>Listeners are called on the feeding thread, in order. The futures of {@link #whenReached}
+ * complete on other threads by default, so that their callbacks do not delay the log.
  */
 public final class LiveView {
   /** The minimum number of events between snapshots; applying that many takes about 20 ms. */
-  private static final long MILESTONE = 1_000;
+  private static final long SNAPSHOT_INTERVAL_EVENTS = 1_000;
 
-  private static final int MILESTONES = 64;
+  private static final int MAX_SNAPSHOTS = 64;
 
   /** The limit on tasks in all snapshots together: about 100 MB if they share nothing. */
-  private static final long TASKS = 100_000;
+  private static final long MAX_SNAPSHOT_TASKS = 100_000;
 
-  /** On which thread a future of {@link #reached} completes. */
-  public enum Waking {
-    IN_A_POOL,
+  /** On which thread a future of {@link #whenReached} completes. */
+  public enum CompletionThread {
+    POOL,
     /** On the feeding thread, which saves a thread switch. Callbacks must not block. */
-    AT_ONCE
+    FEEDER
   }
 
-  private record Waiter(long index, Waking waking, CompletableFuture<SwarmView> promise) {}
+  private record Waiter(
+      long index, CompletionThread completionThread, CompletableFuture<SwarmView> promise) {}
 
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
   private final List<ViewListener> listeners = new ArrayList<>();
-  private final ViewSnapshots past;
+  private final ViewSnapshots snapshots;
   private final ManagerNodes managers;
   private volatile SwarmView current;
-  private boolean ended;
+  private boolean closed;
 
   /** Creates an empty view that stores no checkpoints. */
   public LiveView() {
@@ -55,7 +56,8 @@ public final class LiveView {
   public LiveView(ViewArchive archive) {
     this.current = archive.newest();
     this.managers = new ManagerNodes(current);
-    this.past = new ViewSnapshots(archive, MILESTONE, MILESTONES, TASKS);
+    this.snapshots =
+        new ViewSnapshots(archive, SNAPSHOT_INTERVAL_EVENTS, MAX_SNAPSHOTS, MAX_SNAPSHOT_TASKS);
   }
 
   /** Returns the managers, sorted by id; at least as new as those in {@link #current}. */
@@ -68,8 +70,8 @@ public final class LiveView {
   }
 
   /** Returns the newest snapshot with no event after this index or time, else the empty view. */
-  public SwarmView before(long index, Instant time) {
-    return past.before(index, time);
+  public SwarmView snapshotBefore(long index, Instant time) {
+    return snapshots.before(index, time);
   }
 
   /**
@@ -89,11 +91,11 @@ public final class LiveView {
    * cached. Incomplete views from before the {@link Horizon} are never cached, so each would
    * otherwise be replayed from the first event.
    *
-   * @param known a view at or before the index
+   * @param base a view at or before the index
    */
-  public SwarmView at(long index, SwarmView known, LongFunction<List<LoggedEvent>> history) {
-    SwarmView kept = past.before(index);
-    SwarmView view = kept.index() >= known.index() ? kept : known;
+  public SwarmView at(long index, SwarmView base, LongFunction<List<LoggedEvent>> history) {
+    SwarmView cached = snapshots.before(index);
+    SwarmView view = cached.index() >= base.index() ? cached : base;
     while (view.index() < index) {
       List<LoggedEvent> next =
           history.apply(view.index()).stream().filter(event -> event.index() <= index).toList();
@@ -102,7 +104,7 @@ public final class LiveView {
       }
       view = view.applyAll(next);
     }
-    past.restored(view);
+    snapshots.cache(view);
     return view;
   }
 
@@ -112,26 +114,26 @@ public final class LiveView {
       return;
     }
     SwarmView next = current.applyAll(events);
-    past.passed(next, events);
-    managers.follow(next, events);
-    List<ViewListener> told;
+    snapshots.offer(next, events);
+    managers.update(next, events);
+    List<ViewListener> listenersCopy;
     List<Waiter> due;
     synchronized (this) {
       current = next;
-      told = List.copyOf(listeners);
-      due = due(next.index());
+      listenersCopy = List.copyOf(listeners);
+      due = removeDueWaiters(next.index());
     }
     for (Waiter waiter : due) {
-      if (waiter.waking() == Waking.AT_ONCE) {
+      if (waiter.completionThread() == CompletionThread.FEEDER) {
         waiter.promise().complete(next);
       } else {
         var _ = waiter.promise().completeAsync(() -> next);
       }
     }
-    told.forEach(listener -> listener.changed(next, events));
+    listenersCopy.forEach(listener -> listener.changed(next, events));
   }
 
-  private List<Waiter> due(long index) {
+  private List<Waiter> removeDueWaiters(long index) {
     List<Waiter> due = new ArrayList<>();
     for (Waiter first = waiters.peek();
         first != null && first.index() <= index;
@@ -144,58 +146,58 @@ public final class LiveView {
   /**
    * Returns a future of a view that contains the event with this index; already completed if the
    * current view does. Listeners may or may not have been called by then. Fails with {@link
-   * CancellationException} if {@link #end} is called first.
+   * CancellationException} if {@link #close} is called first.
    */
-  public CompletionStage<SwarmView> reached(long index) {
-    return reached(index, Waking.IN_A_POOL);
+  public CompletionStage<SwarmView> whenReached(long index) {
+    return whenReached(index, CompletionThread.POOL);
   }
 
-  /** Like {@link #reached(long)}, with a choice of the thread that completes the future. */
-  public CompletionStage<SwarmView> reached(long index, Waking waking) {
-    SwarmView seen = current;
-    if (seen.index() >= index) {
-      return CompletableFuture.completedFuture(seen);
+  /** Like {@link #whenReached(long)}, with a choice of the thread that completes the future. */
+  public CompletionStage<SwarmView> whenReached(long index, CompletionThread completionThread) {
+    SwarmView view = current;
+    if (view.index() >= index) {
+      return CompletableFuture.completedFuture(view);
     }
     synchronized (this) {
       if (current.index() >= index) {
         return CompletableFuture.completedFuture(current);
       }
-      if (ended) {
-        return CompletableFuture.failedFuture(noMore());
+      if (closed) {
+        return CompletableFuture.failedFuture(closedException());
       }
-      Waiter waiter = new Waiter(index, waking, new CompletableFuture<>());
+      Waiter waiter = new Waiter(index, completionThread, new CompletableFuture<>());
       waiters.add(waiter);
       return waiter.promise();
     }
   }
 
   /** Adds a listener and returns the current view. The listener gets all later events. */
-  public synchronized SwarmView listen(ViewListener listener) {
+  public synchronized SwarmView addListener(ViewListener listener) {
     listeners.add(listener);
     return current;
   }
 
   /** Removes a listener; a call in progress continues. */
-  public synchronized void unlisten(ViewListener listener) {
+  public synchronized void removeListener(ViewListener listener) {
     listeners.remove(listener);
   }
 
   /** Closes the view when this node leaves the swarm or stops. Pending futures fail. */
-  public void end() {
-    List<Waiter> left;
+  public void close() {
+    List<Waiter> pending;
     synchronized (this) {
-      ended = true;
-      left = List.copyOf(waiters);
+      closed = true;
+      pending = List.copyOf(waiters);
       waiters.clear();
     }
-    left.forEach(waiter -> waiter.promise().completeExceptionally(noMore()));
+    pending.forEach(waiter -> waiter.promise().completeExceptionally(closedException()));
   }
 
-  public synchronized boolean hasEnded() {
-    return ended;
+  public synchronized boolean isClosed() {
+    return closed;
   }
 
-  private static CancellationException noMore() {
+  private static CancellationException closedException() {
     return new CancellationException("this node no longer follows the swarm");
   }
 }

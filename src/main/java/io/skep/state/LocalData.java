@@ -43,7 +43,7 @@ public record LocalData(SwarmView view) {
     return new RecordUsers(this);
   }
 
-  public KeptVolumes kept() {
+  public KeptVolumes keptVolumes() {
     return new KeptVolumes(this);
   }
 
@@ -66,32 +66,32 @@ public record LocalData(SwarmView view) {
 
   /** Returns the record of a volume on a node, even if the host has rejoined with a new ID. */
   public Optional<VolumeRecord> find(NodeId node, String name) {
-    PMap<NodeId, VolumeRecord> named = view.shared().localVolumes().named(name);
-    if (named.containsKey(node) || view.node(node).isEmpty()) {
-      return Optional.ofNullable(named.get(node));
+    PMap<NodeId, VolumeRecord> recordsByNode = view.shared().localVolumes().named(name);
+    if (recordsByNode.containsKey(node) || view.node(node).isEmpty()) {
+      return Optional.ofNullable(recordsByNode.get(node));
     }
     DataHost host = host(node);
-    return named.values().stream()
+    return recordsByNode.values().stream()
         .filter(each -> each.host().hostname().equals(host.hostname()))
-        .filter(each -> node(each.host()).equals(node))
+        .filter(each -> currentNode(each.host()).equals(node))
         .max(Comparator.comparingLong(VolumeRecord::version));
   }
 
   /** Returns the host's current node ID, which differs from the recorded one if it has rejoined. */
-  public NodeId node(DataHost host) {
-    return node(
+  public NodeId currentNode(DataHost host) {
+    return currentNode(
         host.id(),
         other ->
             other.hostname().equals(host.hostname()) && other.address().equals(host.address()));
   }
 
   /** Returns the current node ID of a home. A home set by a label is matched by host name only. */
-  public NodeId node(SlotData.Home home) {
-    return node(home.node(), other -> home.isOn(other.hostname(), other.address()));
+  public NodeId currentNode(SlotData.Home home) {
+    return currentNode(home.node(), other -> home.isSameHost(other.hostname(), other.address()));
   }
 
   /** Of the nodes of one host, prefers one that is not down, and then the newest. */
-  private NodeId node(NodeId recorded, Predicate<DataHost> isSameHost) {
+  private NodeId currentNode(NodeId recorded, Predicate<DataHost> isSameHost) {
     if (view.node(recorded).filter(node -> !node.value().isDown()).isPresent()) {
       return recorded;
     }
@@ -105,7 +105,7 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns, by node, the volumes that {@code io.skep.data.on} declares and no task has used. */
-  public Map<NodeId, Set<String>> awaited() {
+  public Map<NodeId, Set<String>> declaredVolumes() {
     Map<NodeId, Set<String>> all = new HashMap<>();
     view.shared()
         .homes()
@@ -128,11 +128,11 @@ public record LocalData(SwarmView view) {
                                                             .stream()
                                                             .filter(it -> it.slot() == slot)
                                                             .map(AnonymousVolumes.Adopted::volume))
-                                                    .filter(LocalVolumes::isName)
+                                                    .filter(LocalVolumes::isVolumeName)
                                                     .forEach(
                                                         volume ->
                                                             all.computeIfAbsent(
-                                                                    node(home),
+                                                                    currentNode(home),
                                                                     _ -> new TreeSet<>())
                                                                 .add(volume))))));
     return all;
@@ -150,12 +150,12 @@ public record LocalData(SwarmView view) {
   public Optional<SlotData.Home> home(SlotUse user) {
     SlotData slot =
         view.shared().homes().of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
-    return slot.of(List.of(user.source())).stream().findFirst();
+    return slot.homesOf(List.of(user.source())).stream().findFirst();
   }
 
   /** Returns the home for whose node the scheduler keeps a task pending. */
   public Optional<SlotData.Home> awaitedHome(Task task) {
-    return view.shared().homes().of(task).of(LocalVolumes.withHomes(task.spec())).stream()
+    return view.shared().homes().of(task).homesOf(LocalVolumes.allDataSources(task.spec())).stream()
         .findFirst()
         .filter(
             home ->
@@ -173,14 +173,15 @@ public record LocalData(SwarmView view) {
                     home ->
                         user.source().equals(AnonymousVolumes.SOURCE)
                             || home.volume().equals(record.name()))
-                .filter(home -> !home.isNamed() && node(home).equals(node(record.host())))
+                .filter(
+                    home -> !home.isNamed() && currentNode(home).equals(currentNode(record.host())))
                 .isPresent());
   }
 
   /** Whether only global services have used a volume, on a host that has left the swarm. */
   public boolean isOfRemovedHost(VolumeRecord record) {
     return record.users().stream().allMatch(user -> user.slot() == SlotUse.GLOBAL)
-        && view.node(node(record.host())).isEmpty();
+        && view.node(currentNode(record.host())).isEmpty();
   }
 
   /** Returns the users for which the volume is the current copy. Their services may be removed. */
@@ -189,22 +190,23 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the current users whose services need the volume, even at 0 replicas. */
-  public List<SlotUse> needing(VolumeRecord record) {
-    return currentUsers(record).stream().filter(this::wants).toList();
+  public List<SlotUse> usersInNeed(VolumeRecord record) {
+    return currentUsers(record).stream().filter(this::needsData).toList();
   }
 
   /** Returns the non-empty volumes that a service needs for a user that matches the filter. */
-  public Stream<VolumeRecord> filledFor(String service, BiPredicate<VolumeRecord, SlotUse> which) {
+  public Stream<VolumeRecord> filledVolumes(
+      String service, BiPredicate<VolumeRecord, SlotUse> filter) {
     return of(service).stream()
         .filter(record -> record.state() == CopyState.FILLED)
         .filter(
             record ->
-                needing(record).stream()
-                    .anyMatch(user -> user.service().equals(service) && which.test(record, user)));
+                usersInNeed(record).stream()
+                    .anyMatch(user -> user.service().equals(service) && filter.test(record, user)));
   }
 
   /** Whether the user's service exists, still has the mount, and may not move freely without it. */
-  public boolean wants(SlotUse user) {
+  public boolean needsData(SlotUse user) {
     return service(user.service())
         .map(Service::spec)
         .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely) && mounts(spec, user))
@@ -218,35 +220,37 @@ public record LocalData(SwarmView view) {
     }
     return user.source().equals(AnonymousVolumes.SOURCE)
         ? AnonymousVolumes.areKept(spec.labels())
-        : LocalVolumes.withHomes(task).contains(user.source());
+        : LocalVolumes.allDataSources(task).contains(user.source());
   }
 
   /** Whether a user has lost this volume's data, and the loss is neither repaired nor accepted. */
-  public boolean hasOpenLoss(VolumeRecord record, SlotUse user) {
+  public boolean hasUnresolvedLoss(VolumeRecord record, SlotUse user) {
     return switch (user.loss()) {
       case NONE, ACCEPTED -> false;
-      case LEFT -> record.state().needsProtection() && wants(user) && !isCurrent(record, user);
-      case STARTED_EMPTY, REVERTED -> wants(user);
+      case LEFT -> record.state().needsProtection() && needsData(user) && !isCurrent(record, user);
+      case STARTED_EMPTY, REVERTED -> needsData(user);
     };
   }
 
   /** Whether a slot has an unresolved loss in any volume, so that any old copy may be needed. */
-  public boolean hasOpenLoss(SlotUse slot) {
+  public boolean hasUnresolvedLoss(SlotUse slot) {
     return of(slot.service()).stream()
         .anyMatch(
             record ->
                 record.users().stream()
-                    .anyMatch(user -> user.sameAs(slot) && hasOpenLoss(record, user)));
+                    .anyMatch(user -> user.sameAs(slot) && hasUnresolvedLoss(record, user)));
   }
 
   /** Given an old copy, returns the user's current copy; empty if its slot has none. */
   public Optional<VolumeRecord> currentCopy(VolumeRecord old, SlotUse user) {
     Optional<NodeId> node =
-        user.slot() == SlotUse.GLOBAL ? Optional.of(node(old.host())) : home(user).map(this::node);
+        user.slot() == SlotUse.GLOBAL
+            ? Optional.of(currentNode(old.host()))
+            : home(user).map(this::currentNode);
     String name =
         home(user)
             .map(SlotData.Home::volume)
-            .filter(LocalVolumes::isName)
+            .filter(LocalVolumes::isVolumeName)
             .orElse(old.mountedName());
     return node.flatMap(id -> find(id, name));
   }
@@ -257,7 +261,7 @@ public record LocalData(SwarmView view) {
         .map(
             it ->
                 home(user)
-                    .map(home -> view.dataPolicy(it.spec(), node(home)))
+                    .map(home -> view.dataPolicy(it.spec(), currentNode(home)))
                     .orElseGet(() -> view.dataPolicy(it.spec())))
         .orElse(DataPolicy.DEFAULT);
   }
@@ -267,7 +271,7 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the tasks of a user's slot that run or may still run. */
-  public Stream<Task> tasks(VolumeRecord record, SlotUse user) {
+  public Stream<Task> runnableTasks(VolumeRecord record, SlotUse user) {
     return view.serviceNamed(user.service()).stream()
         .flatMap(id -> view.tasksOf(id).stream().sorted())
         .map(id -> view.task(id).orElseThrow().value())
@@ -275,7 +279,7 @@ public record LocalData(SwarmView view) {
         .filter(
             task ->
                 user.slot() == SlotUse.GLOBAL
-                    ? node(record.host()).equals(task.nodeId())
+                    ? currentNode(record.host()).equals(task.nodeId())
                     : task.slot() == user.slot());
   }
 }

@@ -19,7 +19,7 @@ final class ManagerNodes {
   }
 
   /** Updates the index from the view after these events. Must be called by a single thread. */
-  void follow(SwarmView view, List<LoggedEvent> events) {
+  void update(SwarmView view, List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       if (event.recorded().event() instanceof NodeEvent) {
         refresh(view, new NodeId(event.id()));
@@ -34,7 +34,7 @@ final class ManagerNodes {
     ManagerStatus status = view.node(id).map(node -> node.value().managerStatus()).orElse(null);
     if (!Objects.equals(status, managers.get(id))) {
       Map<NodeId, ManagerStatus> next = new TreeMap<>(managers);
-      next.compute(id, (same, before) -> status);
+      next.compute(id, (key, before) -> status);
       managers = Collections.unmodifiableMap(next);
     }
   }

@@ -11,26 +11,26 @@ final class MemberIndex {
   private MemberIndex() {}
 
   /** Moves a member from one key to another; null stands for no key. */
-  static <K, M> PMap<K, PSet<M>> moved(
+  static <K, M> PMap<K, PSet<M>> move(
       PMap<K, PSet<M>> index, M member, @Nullable K from, @Nullable K to) {
     if (Objects.equals(from, to)) {
       return index;
     }
-    PMap<K, PSet<M>> without = from == null ? index : dropped(index, from, member);
-    return to == null ? without : added(without, to, member);
+    PMap<K, PSet<M>> without = from == null ? index : remove(index, from, member);
+    return to == null ? without : add(without, to, member);
   }
 
-  private static <K, M> PMap<K, PSet<M>> added(PMap<K, PSet<M>> index, K key, M member) {
+  private static <K, M> PMap<K, PSet<M>> add(PMap<K, PSet<M>> index, K key, M member) {
     PSet<M> members = index.get(key);
     return index.plus(key, (members == null ? HashTreePSet.<M>empty() : members).plus(member));
   }
 
-  private static <K, M> PMap<K, PSet<M>> dropped(PMap<K, PSet<M>> index, K key, M member) {
+  private static <K, M> PMap<K, PSet<M>> remove(PMap<K, PSet<M>> index, K key, M member) {
     PSet<M> members = index.get(key);
     if (members == null) {
       return index;
     }
-    PSet<M> left = members.minus(member);
-    return left.isEmpty() ? index.minus(key) : index.plus(key, left);
+    PSet<M> remaining = members.minus(member);
+    return remaining.isEmpty() ? index.minus(key) : index.plus(key, remaining);
   }
 }

@@ -20,23 +20,24 @@ import org.pcollections.PMap;
  */
 record MovedHomes(Host from, Part part) {
   /** How many IDs and host names of a volume's former nodes are remembered. */
-  private static final int MOST_NAMES = 16;
+  private static final int MAX_MOVED_FROM = 16;
 
   /** Returns the homes after the part with this number has moved. */
-  static DataHomes after(DataHomes before, MoveSpec move, int number) {
-    MovedHomes moved = new MovedHomes(move.from(), move.parts().get(number));
+  static DataHomes after(DataHomes before, MoveSpec move, int partNumber) {
+    MovedHomes mover = new MovedHomes(move.from(), move.parts().get(partNumber));
     PMap<String, PMap<Long, SlotData>> all = before.services();
-    for (Use use : moved.part.uses()) {
+    for (Use use : mover.part.uses()) {
       PMap<Long, SlotData> slots = all.getOrDefault(use.service(), HashTreePMap.empty());
       all =
           all.plus(
               use.service(),
               slots.plus(
-                  use.slot(), moved.with(use, slots.getOrDefault(use.slot(), SlotData.NONE))));
+                  use.slot(),
+                  mover.ensureHome(use, slots.getOrDefault(use.slot(), SlotData.NONE))));
     }
     for (String service : List.copyOf(all.keySet())) {
       Map<Long, SlotData> slots = new HashMap<>(new DataHomes(all).of(service));
-      slots.replaceAll((slot, data) -> moved.of(service, slot, data));
+      slots.replaceAll((slot, data) -> mover.moveHomes(service, slot, data));
       if (!slots.equals(all.get(service))) {
         all = all.plus(service, HashTreePMap.from(slots));
       }
@@ -45,9 +46,9 @@ record MovedHomes(Host from, Part part) {
   }
 
   /** Adds a home on the old host for a slot that only reads the volume, so that it moves too. */
-  private SlotData with(Use use, SlotData data) {
+  private SlotData ensureHome(Use use, SlotData data) {
     Home home = new Home(use.source(), use.volume(), from.id(), from.hostname(), "", 0);
-    return data.of(List.of(use.source())).isEmpty()
+    return data.homesOf(List.of(use.source())).isEmpty()
         ? new SlotData(
             Stream.concat(data.homes().stream(), Stream.of(home)).toList(),
             data.move(),
@@ -56,34 +57,37 @@ record MovedHomes(Host from, Part part) {
   }
 
   /** Moves the slot's affected homes, including those that a rollback would restore. */
-  private SlotData of(String service, long slot, SlotData data) {
+  private SlotData moveHomes(String service, long slot, SlotData data) {
     List<String> sources =
         part.uses().stream()
             .filter(use -> use.slot() == slot && use.service().equals(service))
             .map(Use::source)
             .toList();
-    Function<List<Home>, List<Home>> all =
+    Function<List<Home>, List<Home>> moveAffected =
         homes ->
             homes.stream()
                 .map(
                     home ->
-                        Moves.shares(home, from, part)
+                        Moves.isVolumeOfPart(home, from, part)
                                 || (sources.contains(home.source()) && isOnOldHost(home))
-                            ? moved(home)
+                            ? onNewHost(home)
                             : home)
                 .toList();
-    SlotData.Move last = data.move();
+    SlotData.Move lastMove = data.move();
     return new SlotData(
-        all.apply(data.homes()),
-        last == null ? null : new SlotData.Move(last.index(), last.to(), all.apply(last.undo())),
+        moveAffected.apply(data.homes()),
+        lastMove == null
+            ? null
+            : new SlotData.Move(
+                lastMove.index(), lastMove.to(), moveAffected.apply(lastMove.undo())),
         data.used());
   }
 
   private boolean isOnOldHost(Home home) {
-    return home.node().equals(from.id()) || home.isOn(from.hostname(), from.address());
+    return home.node().equals(from.id()) || home.isSameHost(from.hostname(), from.address());
   }
 
-  private Home moved(Home home) {
+  private Home onNewHost(Home home) {
     Host to = part.to();
     return new Home(
         home.source(),
@@ -96,7 +100,7 @@ record MovedHomes(Host from, Part part) {
         home.earlier().stream().filter(node -> !node.equals(to.id())).toList(),
         Stream.concat(home.movedFrom().stream(), Stream.of(from.id().value(), from.hostname()))
             .distinct()
-            .limit(MOST_NAMES)
+            .limit(MAX_MOVED_FROM)
             .toList());
   }
 }

@@ -32,7 +32,7 @@ import org.pcollections.PMap;
 public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Versioned<Move>> ended) {
   static final Moves NONE = new Moves(HashTreePMap.empty(), HashTreePMap.empty());
 
-  private static final int KEPT = 100;
+  private static final int MAX_ENDED = 100;
 
   public Optional<Versioned<Move>> get(MoveId id) {
     return Optional.ofNullable(underWay.getOrDefault(id, ended.get(id)));
@@ -47,7 +47,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   }
 
   /** Returns the move that has yet to change this volume on this node. */
-  public Optional<MoveId> claiming(NodeId node, String volume) {
+  public Optional<MoveId> claimingMove(NodeId node, String volume) {
     return underWay.entrySet().stream()
         .filter(each -> each.getValue().value().claims(node, volume))
         .map(Map.Entry::getKey)
@@ -58,11 +58,11 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
    * Returns the move, started to drain the node, that this node update cancels. The node stays
    * active while its data move, so a request to make it active arrives as an unchanged spec.
    */
-  public static Optional<MoveId> cancelledBy(SwarmView view, NodeId node, NodeSpec sent) {
+  public static Optional<MoveId> cancelledBy(SwarmView view, NodeId node, NodeSpec requestedSpec) {
     boolean activates =
         view.node(node)
             .map(Versioned::value)
-            .filter(it -> it.isActive() && it.spec().equals(sent))
+            .filter(it -> it.isActive() && it.spec().equals(requestedSpec))
             .isPresent();
     return view.shared().moves().underWay.entrySet().stream()
         .filter(each -> each.getValue().value().problem().isEmpty())
@@ -73,10 +73,10 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   }
 
   /** Returns the move that currently requires the task's slot to be stopped. */
-  public static Optional<Versioned<Move>> stopping(SwarmView view, Task task) {
+  public static Optional<Versioned<Move>> moveStopping(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .filter(entry -> entry.value().phase().stopsTasks())
-        .filter(entry -> isIn(view, entry.value(), entry.value().present(), task))
+        .filter(entry -> movesWithPart(view, entry.value(), entry.value().currentPart(), task))
         .min(Comparator.comparingLong(Versioned::createdIndex));
   }
 
@@ -85,20 +85,25 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
     return view.shared().moves().underWay.values().stream()
         .sorted(Comparator.comparingLong(Versioned::createdIndex))
         .map(Versioned::value)
-        .flatMap(move -> move.outstanding().stream().filter(part -> isIn(view, move, part, task)))
+        .flatMap(
+            move ->
+                move.remainingParts().stream()
+                    .filter(part -> movesWithPart(view, move, part, task)))
         .map(Part::to)
         .findFirst();
   }
 
   /** Returns the nodes that the task must avoid, because a move makes their copy stale. */
-  public static List<NodeId> closed(SwarmView view, Task task) {
+  public static List<NodeId> excludedNodes(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .map(Versioned::value)
         .flatMap(
             move ->
-                move.closed().stream()
+                move.blockedCopies().stream()
                     .filter(
-                        each -> isIn(view, move, each.part(), task) || mounts(task, each.part())))
+                        each ->
+                            movesWithPart(view, move, each.part(), task)
+                                || mounts(task, each.part())))
         .flatMap(each -> node(view, each.host()).stream())
         .sorted()
         .toList();
@@ -106,32 +111,32 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
 
   /** Whether the task's spec mounts one of the part's volumes, on any node. */
   public static boolean mounts(Task task, Part part) {
-    return !Collections.disjoint(LocalVolumes.withHomes(task.spec()), part.volumes());
+    return !Collections.disjoint(LocalVolumes.allDataSources(task.spec()), part.volumes());
   }
 
   /** Whether the task's slot moves with a part: as planned, or because it now shares a volume. */
-  public static boolean isIn(SwarmView view, Move move, Part part, Task task) {
+  public static boolean movesWithPart(SwarmView view, Move move, Part part, Task task) {
     return part.uses().stream()
             .anyMatch(use -> use.slot() == task.slot() && use.service().equals(task.serviceName()))
         || view.shared().homes().of(task).homes().stream()
-            .anyMatch(home -> shares(home, move.spec().from(), part));
+            .anyMatch(home -> isVolumeOfPart(home, move.spec().from(), part));
   }
 
-  static boolean shares(Home home, Host from, Part part) {
+  static boolean isVolumeOfPart(Home home, Host from, Part part) {
     return home.node().equals(from.id()) && part.volumes().contains(home.volume());
   }
 
   /** Returns the current node ID of a host, which changes if the host rejoins. */
   public static Optional<NodeId> node(SwarmView view, Host host) {
-    Optional<Node> known = view.node(host.id()).map(Versioned::value);
-    return known.filter(node -> !node.isDown()).isPresent()
+    Optional<Node> recordedNode = view.node(host.id()).map(Versioned::value);
+    return recordedNode.filter(node -> !node.isDown()).isPresent()
         ? Optional.of(host.id())
         : view.nodes().entrySet().stream()
             .filter(each -> !each.getValue().value().isDown())
             .filter(each -> host(host.id(), each.getValue().value()).equals(host))
             .map(Map.Entry::getKey)
             .min(Comparator.naturalOrder())
-            .or(() -> known.map(_ -> host.id()));
+            .or(() -> recordedNode.map(_ -> host.id()));
   }
 
   public static Host host(NodeId id, Node node) {
@@ -143,9 +148,9 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
 
   /** Applies a move event. The move's desired index is that of the last order to stop tasks. */
   static SwarmView apply(SwarmView view, LoggedEvent logged, MoveEvent event) {
-    Moves known = view.shared().moves();
+    Moves moves = view.shared().moves();
     MoveId id = new MoveId(logged.id());
-    Versioned<Move> before = known.get(id).orElse(null);
+    Versioned<Move> before = moves.get(id).orElse(null);
     Move after =
         new MoveDecider(id.value())
             .apply(before == null ? null : before.value(), event, logged.recorded().meta());
@@ -155,8 +160,8 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
             : before.with(after, logged.index(), event instanceof MoveEvent.DataCopied);
     Moves next =
         after.phase().hasEnded()
-            ? new Moves(known.underWay.minus(id), bounded(known.ended.plus(id, entry)))
-            : new Moves(known.underWay.plus(id, entry), known.ended);
+            ? new Moves(moves.underWay.minus(id), trimEnded(moves.ended.plus(id, entry)))
+            : new Moves(moves.underWay.plus(id, entry), moves.ended);
     SharedObjects shared = view.shared().withMoves(next);
     return view.withShared(
         logged.index(),
@@ -165,11 +170,11 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
             : shared);
   }
 
-  private static PMap<MoveId, Versioned<Move>> bounded(PMap<MoveId, Versioned<Move>> ended) {
+  private static PMap<MoveId, Versioned<Move>> trimEnded(PMap<MoveId, Versioned<Move>> ended) {
     return ended.minusAll(
         ended.entrySet().stream()
             .sorted(Comparator.comparingLong(each -> -each.getValue().index()))
-            .skip(KEPT)
+            .skip(MAX_ENDED)
             .map(Map.Entry::getKey)
             .toList());
   }

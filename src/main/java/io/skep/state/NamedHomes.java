@@ -25,33 +25,36 @@ public final class NamedHomes {
   private NamedHomes() {}
 
   /** Returns the slots with their homes under this spec; empty if the spec lacks the label. */
-  static Optional<Map<Long, SlotData>> of(
-      SwarmView view, ServiceSpec spec, Map<Long, SlotData> known) {
+  static Optional<Map<Long, SlotData>> apply(
+      SwarmView view, ServiceSpec spec, Map<Long, SlotData> currentSlots) {
     TaskSpec task = spec.taskTemplate();
     if (task == null || spec.label(DataHosts.LABEL).isEmpty() || !view.allows(Feature.DATA_HOSTS)) {
       return Optional.empty();
     }
-    Map<Long, SlotData> slots = new HashMap<>(known);
+    Map<Long, SlotData> slots = new HashMap<>(currentSlots);
     slots.replaceAll(
         (_, data) ->
             new SlotData(
                 data.homes().stream().filter(home -> !home.isNamed()).toList(),
                 data.move(),
                 data.used()));
-    boolean adopts = !AnonymousVolumes.adopted(spec.labels()).isEmpty();
+    boolean adoptsVolumes = !AnonymousVolumes.adopted(spec.labels()).isEmpty();
     List<String> sources =
-        LocalVolumes.withHomes(task).stream()
-            .filter(source -> adopts || !source.equals(AnonymousVolumes.SOURCE))
+        LocalVolumes.allDataSources(task).stream()
+            .filter(source -> adoptsVolumes || !source.equals(AnonymousVolumes.SOURCE))
             .toList();
     DataHosts.of(spec)
         .forEach(
             (slot, host) -> {
               SlotData data = slots.getOrDefault(slot, SlotData.NONE);
-              if (data.of(sources).isEmpty()) {
+              if (data.homesOf(sources).isEmpty()) {
                 List<SlotData.Home> homes =
                     Stream.concat(
                             data.homes().stream(),
-                            sources.stream().map(source -> home(view, source, moved(known, host))))
+                            sources.stream()
+                                .map(
+                                    source ->
+                                        home(view, source, hostAfterMoves(currentSlots, host))))
                         .toList();
                 slots.put(slot, new SlotData(homes, null, data.used()));
               }
@@ -64,19 +67,20 @@ public final class NamedHomes {
    * Returns the named host for an unassigned task that mounts no local volume or host path. No home
    * is stored for such a task, so the host applies only while the service has the label.
    */
-  public static Optional<SlotData.Home> withoutData(SwarmView view, Task task) {
+  public static Optional<SlotData.Home> homeWithoutMounts(SwarmView view, Task task) {
     return view.service(task.serviceId())
         .map(service -> service.value().spec())
         .filter(spec -> spec.label(DataHosts.LABEL).isPresent())
         .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
         .map(spec -> DataHosts.of(spec).get(task.slot()))
         .filter(_ -> task.nodeId() == null && view.allows(Feature.DATA_HOSTS))
-        .filter(_ -> LocalVolumes.withHomes(task.spec()).equals(List.of(AnonymousVolumes.SOURCE)))
+        .filter(
+            _ -> LocalVolumes.allDataSources(task.spec()).equals(List.of(AnonymousVolumes.SOURCE)))
         .map(host -> home(view, "", host));
   }
 
   /** Returns the named host, or the node that its data have moved to, which new slots share. */
-  private static String moved(Map<Long, SlotData> slots, String host) {
+  private static String hostAfterMoves(Map<Long, SlotData> slots, String host) {
     return slots.values().stream()
         .flatMap(data -> data.homes().stream())
         .filter(home -> home.movedFrom().contains(host))

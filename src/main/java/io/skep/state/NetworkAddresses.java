@@ -25,7 +25,7 @@ public record NetworkAddresses(
   }
 
   /** A newly allocated address, and the network with that address marked as used. */
-  record Given(String address, NetworkAddresses left) {}
+  record Allocation(String address, NetworkAddresses updated) {}
 
   /** Returns the VXLAN network identifier that carries the traffic of all subnets. */
   public long vxlan() {
@@ -40,54 +40,55 @@ public record NetworkAddresses(
   }
 
   /** Allocates an address by the rule of early releases, whose events do not contain it. */
-  Optional<Given> give() {
+  Optional<Allocation> allocateLegacy() {
     for (int i = 0; i < subnets.size(); i++) {
-      Subnet next = subnets.get(i).giving();
+      Subnet next = subnets.get(i).allocateLegacy();
       if (next != null) {
-        return Optional.of(new Given(next.given(), with(i, next)));
+        return Optional.of(new Allocation(next.lastAllocated(), withSubnet(i, next)));
       }
     }
     return Optional.empty();
   }
 
   /** Returns a free, unreserved address as {@code a.b.c.d/n}; a recently released one last. */
-  Optional<String> next(Predicate<String> reserved, Instant now) {
-    return subnets.stream().flatMap(subnet -> subnet.next(reserved, now).stream()).findFirst();
+  Optional<String> nextFree(Predicate<String> reserved, Instant now) {
+    return subnets.stream().flatMap(subnet -> subnet.nextFree(reserved, now).stream()).findFirst();
   }
 
   /** Returns an address with the prefix length of its subnet; empty if it is not free. */
-  Optional<String> free(String ip) {
+  Optional<String> cidrIfFree(String ip) {
     return Ipv4Block.address(ip)
         .flatMap(
-            number -> subnets.stream().flatMap(subnet -> subnet.free(number).stream()).findFirst());
+            number ->
+                subnets.stream().flatMap(subnet -> subnet.cidrIfFree(number).stream()).findFirst());
   }
 
-  NetworkAddresses with(String cidr) {
-    long address = number(cidr);
+  NetworkAddresses withUsed(String cidr) {
+    long address = parseAddress(cidr);
     for (int i = 0; i < subnets.size(); i++) {
       if (subnets.get(i).block().contains(address)) {
-        return with(i, subnets.get(i).with(address));
+        return withSubnet(i, subnets.get(i).withUsed(address));
       }
     }
     return this;
   }
 
-  private NetworkAddresses with(int position, Subnet next) {
+  private NetworkAddresses withSubnet(int position, Subnet next) {
     List<Subnet> all = new ArrayList<>(subnets);
     all.set(position, next);
     return new NetworkAddresses(all, vxlans, ipv6, hostMtu);
   }
 
-  NetworkAddresses without(String cidr, Instant now) {
-    long address = number(cidr);
+  NetworkAddresses withReleased(String cidr, Instant now) {
+    long address = parseAddress(cidr);
     return new NetworkAddresses(
-        subnets.stream().map(subnet -> subnet.without(address, now)).toList(),
+        subnets.stream().map(subnet -> subnet.withReleased(address, now)).toList(),
         vxlans,
         ipv6,
         hostMtu);
   }
 
-  private static long number(String cidr) {
+  private static long parseAddress(String cidr) {
     return Ipv4Block.address(cidr.split("/", 2)[0]).orElse(-1L);
   }
 

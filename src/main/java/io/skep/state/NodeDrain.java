@@ -21,9 +21,9 @@ public record NodeDrain(Instant since, Instant deadline) {
       return Optional.empty();
     }
     // Draining a swarm's only node is meant to stop its tasks, so there is no grace period.
-    Instant usual = view.nodes().size() == 1 ? since : since.plus(DrainDeadline.DEFAULT);
+    Instant defaultDeadline = view.nodes().size() == 1 ? since : since.plus(DrainDeadline.DEFAULT);
     return Optional.of(
-        new NodeDrain(since, DrainDeadline.of(node.value().spec(), since).orElse(usual)));
+        new NodeDrain(since, DrainDeadline.of(node.value().spec(), since).orElse(defaultDeadline)));
   }
 
   /** Whether all tasks stop at once, as in Docker Swarm. */
@@ -41,7 +41,7 @@ public record NodeDrain(Instant since, Instant deadline) {
     return !isImmediate() && isOver(time);
   }
 
-  public Optional<Instant> end() {
+  public Optional<Instant> finiteDeadline() {
     return Optional.of(deadline).filter(time -> !time.equals(Instant.MAX));
   }
 }

@@ -6,15 +6,15 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Assigns nodes small numbers, from 1 to {@link #LAST}, in the order in which they joined. The
- * routing mesh uses the numbers in addresses and packet marks. The rule must never change, because
- * each manager derives the numbers from the log.
+ * Assigns nodes small numbers, from 1 to {@link #MAX_NUMBER}, in the order in which they joined.
+ * The routing mesh uses the numbers in addresses and packet marks. The rule must never change,
+ * because each manager derives the numbers from the log.
  *
  * @param last the most recently assigned number; the search for a free one starts after it
  */
 public record NodeNumbers(PMap<NodeId, Integer> byNode, int last) {
   /** The highest number, and so the limit on the nodes in the routing mesh. */
-  public static final int LAST = 16_000;
+  public static final int MAX_NUMBER = 16_000;
 
   static final NodeNumbers NONE = new NodeNumbers(HashTreePMap.empty(), 0);
 
@@ -24,12 +24,12 @@ public record NodeNumbers(PMap<NodeId, Integer> byNode, int last) {
   }
 
   NodeNumbers with(NodeId node) {
-    if (byNode.containsKey(node) || byNode.size() >= LAST) {
+    if (byNode.containsKey(node) || byNode.size() >= MAX_NUMBER) {
       return this;
     }
-    int next = last % LAST + 1;
+    int next = last % MAX_NUMBER + 1;
     while (byNode.containsValue(next)) {
-      next = next % LAST + 1;
+      next = next % MAX_NUMBER + 1;
     }
     return new NodeNumbers(byNode.plus(node, next), next);
   }

@@ -17,15 +17,17 @@ final class OlderSchedules {
   private OlderSchedules() {}
 
   /** Returns the service after an event, marked if an old leader has set an ambiguous schedule. */
-  static Service noted(SwarmView view, @Nullable Service before, Service after) {
+  static Service markIfLegacy(SwarmView view, @Nullable Service before, Service after) {
     if (view.cluster() == null || view.allows(Feature.SCHEDULE_DAYS)) {
       return after;
     }
-    Optional<String> kept =
+    Optional<String> previousSchedule =
         Optional.ofNullable(before).flatMap(Service::schedule).map(Schedule::text);
     return after
         .schedule()
-        .filter(schedule -> schedule.isAmbiguous() && !kept.equals(Optional.of(schedule.text())))
+        .filter(
+            schedule ->
+                schedule.isAmbiguous() && !previousSchedule.equals(Optional.of(schedule.text())))
         .filter(_ -> view.nodes().values().stream().noneMatch(node -> isNewerLeader(node.value())))
         .map(after::withOlderSchedule)
         .orElse(after);

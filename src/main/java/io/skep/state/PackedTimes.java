@@ -12,7 +12,7 @@ import java.util.RandomAccess;
  * An entry takes 16 bytes, compared with 56 in a persistent vector.
  */
 final class PackedTimes extends AbstractList<Instant> implements RandomAccess {
-  private static final int BLOCK = 16;
+  private static final int BLOCK_ENTRIES = 16;
 
   /** Pairs of epoch seconds and nanoseconds. Only the last block may be shorter. */
   private final long[][] blocks;
@@ -32,38 +32,43 @@ final class PackedTimes extends AbstractList<Instant> implements RandomAccess {
     if (times instanceof PackedTimes packed) {
       return packed;
     }
-    long[][] blocks = new long[Math.ceilDiv(times.size(), BLOCK)][];
-    Arrays.setAll(blocks, at -> new long[2 * Math.min(BLOCK, times.size() - at * BLOCK)]);
-    int place = 0;
+    long[][] blocks = new long[Math.ceilDiv(times.size(), BLOCK_ENTRIES)][];
+    Arrays.setAll(
+        blocks,
+        block -> new long[2 * Math.min(BLOCK_ENTRIES, times.size() - block * BLOCK_ENTRIES)]);
+    int position = 0;
     for (Instant time : times) {
-      put(blocks, place++, time);
+      put(blocks, position++, time);
     }
     return new PackedTimes(blocks, 0, times.size());
   }
 
-  private static void put(long[][] blocks, int place, Instant time) {
-    blocks[place / BLOCK][2 * (place % BLOCK)] = time.getEpochSecond();
-    blocks[place / BLOCK][2 * (place % BLOCK) + 1] = time.getNano();
+  private static void put(long[][] blocks, int position, Instant time) {
+    blocks[position / BLOCK_ENTRIES][2 * (position % BLOCK_ENTRIES)] = time.getEpochSecond();
+    blocks[position / BLOCK_ENTRIES][2 * (position % BLOCK_ENTRIES) + 1] = time.getNano();
   }
 
   /** Appends a timestamp, and drops the oldest one if the queue is full. */
-  PackedTimes plus(Instant time, long most) {
+  PackedTimes plus(Instant time, long maxSize) {
     int end = skipped + size;
-    int last = end / BLOCK;
+    int last = end / BLOCK_ENTRIES;
     long[][] next = Arrays.copyOf(blocks, last + 1);
     next[last] =
         last == blocks.length ? new long[2] : Arrays.copyOf(blocks[last], blocks[last].length + 2);
     put(next, end, time);
-    int first = size < most ? skipped : skipped + 1;
+    int first = size < maxSize ? skipped : skipped + 1;
     return new PackedTimes(
-        Arrays.copyOfRange(next, first / BLOCK, next.length), first % BLOCK, end + 1 - first);
+        Arrays.copyOfRange(next, first / BLOCK_ENTRIES, next.length),
+        first % BLOCK_ENTRIES,
+        end + 1 - first);
   }
 
   @Override
   public Instant get(int index) {
-    int place = skipped + Objects.checkIndex(index, size);
-    long[] block = blocks[place / BLOCK];
-    return Instant.ofEpochSecond(block[2 * (place % BLOCK)], block[2 * (place % BLOCK) + 1]);
+    int position = skipped + Objects.checkIndex(index, size);
+    long[] block = blocks[position / BLOCK_ENTRIES];
+    return Instant.ofEpochSecond(
+        block[2 * (position % BLOCK_ENTRIES)], block[2 * (position % BLOCK_ENTRIES) + 1]);
   }
 
   @Override

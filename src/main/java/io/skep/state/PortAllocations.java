@@ -20,86 +20,97 @@ import org.pcollections.PMap;
  * port is the next free one from 30000 to 32767 after the last assigned for its protocol.
  *
  * @param last the dynamic port most recently assigned to any service, by protocol
- * @param enough false if no port was free, so that one was assigned twice; old logs contain such
- *     services, but new ones are rejected
+ * @param hadFreePorts false if no port was free, so that one was assigned twice; old logs contain
+ *     such services, but new ones are rejected
  */
-record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean enough) {
-  private static final long FIRST = 30_000;
-  private static final long LAST = 32_767;
-  private static final long NONE = 0;
-  static final PMap<String, Long> BEFORE = HashTreePMap.empty();
+record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean hadFreePorts) {
+  private static final long MIN_DYNAMIC_PORT = 30_000;
+  private static final long MAX_DYNAMIC_PORT = 32_767;
+  private static final long NO_PORT = 0;
+  static final PMap<String, Long> NONE_ASSIGNED = HashTreePMap.empty();
 
-  static boolean mayPick(long port) {
-    return port >= FIRST && port <= LAST;
+  static boolean isInDynamicRange(long port) {
+    return port >= MIN_DYNAMIC_PORT && port <= MAX_DYNAMIC_PORT;
   }
 
-  static PortAllocations pick(AddressAllocations now, ServiceId id, @Nullable ServiceSpec spec) {
-    boolean enough = true;
+  static PortAllocations allocate(
+      AddressAllocations allocations, ServiceId id, @Nullable ServiceSpec spec) {
+    boolean hadFreePorts = true;
     List<PortConfig> all = new ArrayList<>();
-    PMap<String, Long> last = now.lastPorts();
-    ServiceAddresses before = now.services().get(id);
-    List<PortConfig> had = before == null ? List.of() : before.ports();
-    List<PortConfig> asked = spec == null ? List.of() : Endpoints.ports(spec);
-    asked.stream().filter(port -> !isOpen(port)).forEach(all::add);
-    List<PortConfig> open = asked.stream().filter(PortAllocations::isOpen).toList();
-    Map<PortConfig, Long> numbers = new HashMap<>();
-    had.forEach(port -> numbers.putIfAbsent(published(port, NONE), port.publishedPort()));
-    Map<String, BitSet> taken = open.isEmpty() ? Map.of() : taken(now, all);
-    for (PortConfig port : open) {
-      long kept = numbers.getOrDefault(port, NONE);
-      if (kept == 0) {
+    PMap<String, Long> last = allocations.lastPorts();
+    ServiceAddresses before = allocations.services().get(id);
+    List<PortConfig> previousPorts = before == null ? List.of() : before.ports();
+    List<PortConfig> requested = spec == null ? List.of() : Endpoints.ports(spec);
+    requested.stream().filter(port -> !isDynamic(port)).forEach(all::add);
+    List<PortConfig> dynamic = requested.stream().filter(PortAllocations::isDynamic).toList();
+    Map<PortConfig, Long> previousNumbers = new HashMap<>();
+    previousPorts.forEach(
+        port ->
+            previousNumbers.putIfAbsent(withPublishedPort(port, NO_PORT), port.publishedPort()));
+    Map<String, BitSet> taken = dynamic.isEmpty() ? Map.of() : takenPorts(allocations, all);
+    for (PortConfig port : dynamic) {
+      long assigned = previousNumbers.getOrDefault(port, NO_PORT);
+      if (assigned == 0) {
         String protocol = String.valueOf(port.protocol());
-        long newest = last.getOrDefault(protocol, FIRST - 1);
-        long next = next(taken.getOrDefault(protocol, new BitSet()), newest);
-        enough &= next != NONE;
-        kept = next == NONE ? newest : next;
-        last = last.plus(protocol, kept);
+        long newest = last.getOrDefault(protocol, MIN_DYNAMIC_PORT - 1);
+        long next = nextFree(taken.getOrDefault(protocol, new BitSet()), newest);
+        hadFreePorts &= next != NO_PORT;
+        assigned = next == NO_PORT ? newest : next;
+        last = last.plus(protocol, assigned);
       }
-      all.add(published(port, kept));
-      take(taken, all.getLast());
+      all.add(withPublishedPort(port, assigned));
+      markTaken(taken, all.getLast());
     }
-    return new PortAllocations(all, last, enough);
+    return new PortAllocations(all, last, hadFreePorts);
   }
 
   /** Returns the last assigned port of each protocol after a service's ports have changed. */
-  static PMap<String, Long> lastOf(
-      PMap<String, Long> last, List<PortConfig> before, List<PortConfig> now) {
+  static PMap<String, Long> updateLastAssigned(
+      PMap<String, Long> last, List<PortConfig> before, List<PortConfig> after) {
     PMap<String, Long> next = last;
-    Set<PortConfig> had = new HashSet<>(before);
-    for (PortConfig port : now) {
-      if (mayPick(port.publishedPort()) && Endpoints.isIngress(port) && !had.contains(port)) {
+    Set<PortConfig> previousPorts = new HashSet<>(before);
+    for (PortConfig port : after) {
+      if (isInDynamicRange(port.publishedPort())
+          && Endpoints.isIngress(port)
+          && !previousPorts.contains(port)) {
         next = next.plus(String.valueOf(port.protocol()), port.publishedPort());
       }
     }
     return next;
   }
 
-  static boolean isOpen(PortConfig port) {
+  static boolean isDynamic(PortConfig port) {
     return port.publishedPort() == 0 && Endpoints.isIngress(port);
   }
 
   /** Returns, by protocol, the dynamic-range ports that any service has or this one will get. */
-  private static Map<String, BitSet> taken(AddressAllocations now, List<PortConfig> own) {
+  private static Map<String, BitSet> takenPorts(
+      AddressAllocations allocations, List<PortConfig> ownPorts) {
     Map<String, BitSet> taken = new HashMap<>();
-    own.forEach(port -> take(taken, port));
-    now.services().values().forEach(service -> service.ports().forEach(port -> take(taken, port)));
+    ownPorts.forEach(port -> markTaken(taken, port));
+    allocations
+        .services()
+        .values()
+        .forEach(service -> service.ports().forEach(port -> markTaken(taken, port)));
     return taken;
   }
 
-  private static void take(Map<String, BitSet> taken, PortConfig port) {
-    if (mayPick(port.publishedPort()) && port.protocol() != null) {
-      taken.computeIfAbsent(port.protocol(), first -> new BitSet()).set((int) port.publishedPort());
+  private static void markTaken(Map<String, BitSet> taken, PortConfig port) {
+    if (isInDynamicRange(port.publishedPort()) && port.protocol() != null) {
+      taken
+          .computeIfAbsent(port.protocol(), protocol -> new BitSet())
+          .set((int) port.publishedPort());
     }
   }
 
   /** Returns the first free port after {@code last}, wrapping around; 0 if none is free. */
-  private static long next(BitSet taken, long last) {
-    long after = taken.nextClearBit((int) (last >= LAST ? FIRST : last + 1));
-    long next = after > LAST ? taken.nextClearBit((int) FIRST) : after;
-    return next > LAST ? NONE : next;
+  private static long nextFree(BitSet taken, long last) {
+    long after = taken.nextClearBit((int) (last >= MAX_DYNAMIC_PORT ? MIN_DYNAMIC_PORT : last + 1));
+    long next = after > MAX_DYNAMIC_PORT ? taken.nextClearBit((int) MIN_DYNAMIC_PORT) : after;
+    return next > MAX_DYNAMIC_PORT ? NO_PORT : next;
   }
 
-  private static PortConfig published(PortConfig port, long number) {
+  private static PortConfig withPublishedPort(PortConfig port, long number) {
     return new PortConfig(
         port.name(), port.protocol(), port.targetPort(), number, port.publishMode());
   }

@@ -1,7 +1,7 @@
 package io.skep.state;
 
+import io.skep.access.HistoryVisibility;
 import io.skep.access.Kind;
-import io.skep.access.Sight;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
@@ -21,40 +21,46 @@ public final class ReadableViews {
   private ReadableViews() {}
 
   /** Returns the view with only the readable objects. No event may be applied to the result. */
-  public static SwarmView of(SwarmView all, Sight sight) {
-    if (sight.isWhole()) {
+  public static SwarmView of(SwarmView all, HistoryVisibility access) {
+    if (access.isUnrestricted()) {
       return all;
     }
     var services =
-        only(all.services(), (id, each) -> sight.reads(Kind.SERVICE, each.value().spec().labels()));
+        filter(
+            all.services(),
+            (id, each) -> access.canSeeObject(Kind.SERVICE, each.value().spec().labels()));
     var tasks =
-        only(all.tasks(), (id, each) -> sight.reads(Kind.SERVICE, labels(all, each.value())));
+        filter(
+            all.tasks(),
+            (id, each) -> access.canSeeObject(Kind.SERVICE, labels(all, each.value())));
     Set<ServiceId> withTasks =
         tasks.values().stream().map(each -> each.value().serviceId()).collect(Collectors.toSet());
     var byNode = new HashMap<>(all.tasksByNode());
     byNode.replaceAll(
         (node, ids) -> ids.minusAll(ids.stream().filter(id -> !tasks.containsKey(id)).toList()));
-    var restarts = only(all.restarts(), (id, each) -> services.containsKey(id));
+    var restarts = filter(all.restarts(), (id, each) -> services.containsKey(id));
     long index = all.index();
     return all.withServices(
             index,
             services,
-            only(all.serviceNames(), (name, id) -> services.containsKey(id)),
+            filter(all.serviceNames(), (name, id) -> services.containsKey(id)),
             restarts,
             all.removals())
         .withTasks(
             index,
             tasks,
-            only(all.tasksByService(), (id, each) -> withTasks.contains(id)),
+            filter(all.tasksByService(), (id, each) -> withTasks.contains(id)),
             HashTreePMap.from(byNode),
             restarts,
             all.removals())
         .withNodes(
             index,
-            only(all.nodes(), (id, each) -> sight.reads(Kind.NODE, each.value().spec().labels())),
+            filter(
+                all.nodes(),
+                (id, each) -> access.canSeeObject(Kind.NODE, each.value().spec().labels())),
             all.removals(),
             all.removedNodes())
-        .withShared(index, shared(all.shared(), sight));
+        .withShared(index, filterShared(all.shared(), access));
   }
 
   /** Returns the labels that decide access to a task: the current labels of its service. */
@@ -64,49 +70,51 @@ public final class ReadableViews {
         .orElse(task.serviceLabels());
   }
 
-  private static SharedObjects shared(SharedObjects all, Sight sight) {
-    SharedObjects left =
+  private static SharedObjects filterShared(SharedObjects all, HistoryVisibility access) {
+    SharedObjects filtered =
         all.withSecrets(
-                only(
+                filter(
                     all.secrets(),
-                    (id, it) -> sight.reads(Kind.SECRET, it.value().spec().labels())),
+                    (id, it) -> access.canSeeObject(Kind.SECRET, it.value().spec().labels())),
                 all.names())
             .withConfigs(
-                only(
+                filter(
                     all.configs(),
-                    (id, it) -> sight.reads(Kind.CONFIG, it.value().spec().labels())),
+                    (id, it) -> access.canSeeObject(Kind.CONFIG, it.value().spec().labels())),
                 all.names())
             .withNetworks(
-                only(
+                filter(
                     all.networks(),
-                    (id, it) -> sight.reads(Kind.NETWORK, it.value().spec().labels())),
+                    (id, it) -> access.canSeeObject(Kind.NETWORK, it.value().spec().labels())),
                 all.names());
     Deployments deployments = all.deployments();
     Volumes volumes = all.volumes();
-    var shown =
-        only(
+    var readable =
+        filter(
             volumes.all(),
-            (id, it) -> sight.reads(Kind.CLUSTER_VOLUME, it.value().spec().labels()));
-    return left.withVolumes(
+            (id, it) -> access.canSeeObject(Kind.CLUSTER_VOLUME, it.value().spec().labels()));
+    return filtered
+        .withVolumes(
             new Volumes(
-                shown,
-                only(volumes.names(), (name, id) -> shown.containsKey(id)),
-                only(volumes.users(), (id, tasks) -> shown.containsKey(id))))
-        .withDeployments(deployments.without(deployments.newest(each -> !sight.sees(each.topic()))))
+                readable,
+                filter(volumes.names(), (name, id) -> readable.containsKey(id)),
+                filter(volumes.users(), (id, tasks) -> readable.containsKey(id))))
+        .withDeployments(
+            deployments.without(deployments.newest(each -> !access.canSee(each.topic()))))
         .withSubscriptions(
             HashTreePMap.empty(),
-            only(
+            filter(
                 all.names(),
                 (name, id) ->
                     name.kind() != EntityKind.SUBSCRIPTION
-                        && left.nameOf(name.kind(), id).isPresent()));
+                        && filtered.nameOf(name.kind(), id).isPresent()));
   }
 
   /** Returns the view with an existing service's spec replaced, and without its previous spec. */
   public static SwarmView withSpec(SwarmView view, ServiceId id, ServiceSpec spec) {
     Versioned<Service> entry = view.service(id).orElseThrow();
     Service old = entry.value();
-    Service other =
+    Service replaced =
         new Service(
             spec,
             null,
@@ -120,19 +128,19 @@ public final class ReadableViews {
             old.automation());
     return view.withServices(
         view.index(),
-        view.services().plus(id, entry.with(other, entry.index(), false)),
+        view.services().plus(id, entry.with(replaced, entry.index(), false)),
         view.serviceNames(),
         view.restarts(),
         view.removals());
   }
 
-  private static <K, V> PMap<K, V> only(PMap<K, V> all, BiPredicate<K, V> kept) {
-    PMap<K, V> left = HashTreePMap.empty();
+  private static <K, V> PMap<K, V> filter(PMap<K, V> all, BiPredicate<K, V> predicate) {
+    PMap<K, V> filtered = HashTreePMap.empty();
     for (Map.Entry<K, V> each : all.entrySet()) {
-      if (kept.test(each.getKey(), each.getValue())) {
-        left = left.plus(each.getKey(), each.getValue());
+      if (predicate.test(each.getKey(), each.getValue())) {
+        filtered = filtered.plus(each.getKey(), each.getValue());
       }
     }
-    return left;
+    return filtered;
   }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public record RecordUsers(LocalData data) {
   /** Whether the user is a job, and the volume also has a user that is not a job. */
-  public boolean isGuest(VolumeRecord record, SlotUse user) {
+  public boolean isGuestJob(VolumeRecord record, SlotUse user) {
     return isJob(user) && !record.users().stream().allMatch(this::isJob);
   }
 
@@ -32,13 +32,13 @@ public record RecordUsers(LocalData data) {
   }
 
   /** Returns the users that started elsewhere without this volume, unless that was accepted. */
-  public Stream<SlotUse> whoLeft(VolumeRecord record) {
+  public Stream<SlotUse> usersThatLeft(VolumeRecord record) {
     return record.users().stream()
-        .filter(user -> user.loss() == SlotUse.Loss.LEFT && data.hasOpenLoss(record, user));
+        .filter(user -> user.loss() == SlotUse.Loss.LEFT && data.hasUnresolvedLoss(record, user));
   }
 
   /** Whether the user's service is removed, and would find its files here if deployed again. */
-  public boolean mayComeBack(VolumeRecord record, SlotUse user) {
+  public boolean mayBeRedeployed(VolumeRecord record, SlotUse user) {
     return data.service(user.service()).isEmpty()
         && record.state().needsProtection()
         && !record.state().isLost();
@@ -52,7 +52,7 @@ public record RecordUsers(LocalData data) {
 
   /** Whether the volume at a job's home may have files that only jobs use; true if unrecorded. */
   public boolean hasFilesOfJobs(SlotData.Home home) {
-    return data.find(data.node(home), home.volume())
+    return data.find(data.currentNode(home), home.volume())
         .map(
             record ->
                 record.state().needsProtection() && record.users().stream().allMatch(this::isJob))
@@ -63,35 +63,38 @@ public record RecordUsers(LocalData data) {
    * Returns the homes of the slots that need one of the task's named volumes and have had files in
    * it: one home per node, lowest slot first. Slots without a task count only if no slot has one.
    */
-  public List<SlotData.Home> homesOfFiles(TaskSpec task) {
+  public List<SlotData.Home> homesWithFiles(TaskSpec task) {
     List<SlotUse> all = new ArrayList<>();
-    List<SlotUse> live = new ArrayList<>();
-    Stream.concat(LocalVolumes.of(task).stream(), LocalVolumes.onlyRead(task).stream())
+    List<SlotUse> withTasks = new ArrayList<>();
+    Stream.concat(LocalVolumes.writable(task).stream(), LocalVolumes.readOnly(task).stream())
         .flatMap(name -> data.named(name).stream())
         .filter(record -> record.state() == CopyState.FILLED || record.state().isLost())
         .forEach(
             record ->
-                data.needing(record).stream()
+                data.usersInNeed(record).stream()
                     .filter(user -> !isJob(user))
                     .forEach(
                         user -> {
                           all.add(user);
-                          data.tasks(record, user).findAny().ifPresent(_ -> live.add(user));
+                          data.runnableTasks(record, user)
+                              .findAny()
+                              .ifPresent(_ -> withTasks.add(user));
                         }));
     Map<NodeId, SlotData.Home> homes = new LinkedHashMap<>();
-    (live.isEmpty() ? all : live)
+    (withTasks.isEmpty() ? all : withTasks)
         .stream()
             .sorted(Comparator.comparingLong(SlotUse::slot))
             .flatMap(user -> data.home(user).stream())
-            .forEach(home -> homes.putIfAbsent(data.node(home), home));
+            .forEach(home -> homes.putIfAbsent(data.currentNode(home), home));
     return List.copyOf(homes.values());
   }
 
   /** Returns a non-empty volume that a running task of the service uses; empty for a job. */
-  public Optional<VolumeRecord> runningWithFiles(String service) {
-    return data.filledFor(
+  public Optional<VolumeRecord> filledVolumeInUse(String service) {
+    return data.filledVolumes(
             service,
-            (record, user) -> !isJob(user) && data.tasks(record, user).anyMatch(Task::isRunning))
+            (record, user) ->
+                !isJob(user) && data.runnableTasks(record, user).anyMatch(Task::isRunning))
         .findFirst();
   }
 }

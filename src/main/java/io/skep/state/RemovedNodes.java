@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
  */
 public record RemovedNodes(PSet<NodeId> all, PSortedMap<Long, NodeId> byIndex) {
   /** This many entries take about 20 MB. */
-  private static final int MOST = 100_000;
+  private static final int MAX_ENTRIES = 100_000;
 
   static final RemovedNodes NONE = new RemovedNodes(HashTreePSet.empty(), TreePMap.empty());
 
@@ -31,20 +31,20 @@ public record RemovedNodes(PSet<NodeId> all, PSortedMap<Long, NodeId> byIndex) {
   }
 
   /** Returns the index of the last removal; 0 if there was none. */
-  public long last() {
+  public long lastIndex() {
     return byIndex.isEmpty() ? 0 : byIndex.lastKey();
   }
 
-  public List<NodeId> after(long index) {
+  public List<NodeId> removedAfter(long index) {
     return List.copyOf(byIndex.tailMap(index, false).values());
   }
 
-  RemovedNodes and(NodeId node, long index) {
-    return and(node, index, MOST);
+  RemovedNodes with(NodeId node, long index) {
+    return with(node, index, MAX_ENTRIES);
   }
 
-  RemovedNodes and(NodeId node, long index, int most) {
-    if (all.size() < most) {
+  RemovedNodes with(NodeId node, long index, int maxEntries) {
+    if (all.size() < maxEntries) {
       return new RemovedNodes(all.plus(node), byIndex.plus(index, node));
     }
     Map.Entry<Long, NodeId> oldest = byIndex.firstEntry();

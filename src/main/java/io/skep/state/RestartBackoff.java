@@ -18,50 +18,58 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestartBackoff {
   /** How long a crash loop must last before the backoff starts. */
-  private static final Duration AFTER = Duration.ofMinutes(5);
+  private static final Duration BACKOFF_THRESHOLD = Duration.ofMinutes(5);
 
   /** A task that runs for this long resets the backoff. */
-  private static final Duration GOOD_RUN = Duration.ofMinutes(1);
+  private static final Duration STABLE_RUN_TIME = Duration.ofMinutes(1);
 
-  private static final List<Duration> STEPS =
+  private static final List<Duration> BACKOFF_DELAYS =
       List.of(Duration.ofSeconds(15), Duration.ofSeconds(30), Duration.ofSeconds(60));
 
   /** Allows for a task being created slightly after its delay has begun. */
-  private static final Duration INEXACT = Duration.ofSeconds(5);
+  private static final Duration CREATION_TOLERANCE = Duration.ofSeconds(5);
 
   private RestartBackoff() {}
 
   /** Returns the delay before the replacement of a task that has exited on its own. */
-  public static Duration after(SwarmView view, Versioned<Task> ended, Instant now) {
+  public static Duration delayAfter(SwarmView view, Versioned<Task> ended, Instant now) {
     Task task = ended.value();
     RestartPolicy policy = RestartPolicy.of(task.spec());
-    if (policy.delay() != null || isUpdated(view, ended) || ranWell(task, now)) {
+    if (policy.delay() != null || isServiceUpdatedSince(view, ended) || ranStably(task, now)) {
       return policy.delayOrDefault();
     }
-    Optional<Duration> before = of(task);
-    if (before.isPresent()) {
-      return STEPS.get(Math.min(STEPS.indexOf(before.get()) + 1, STEPS.size() - 1));
+    Optional<Duration> previousBackoff = backoffOf(task);
+    if (previousBackoff.isPresent()) {
+      return BACKOFF_DELAYS.get(
+          Math.min(BACKOFF_DELAYS.indexOf(previousBackoff.get()) + 1, BACKOFF_DELAYS.size() - 1));
     }
-    return keepsEnding(view, task, policy, now) ? STEPS.getFirst() : policy.delayOrDefault();
+    return isCrashLooping(view, task, policy, now)
+        ? BACKOFF_DELAYS.getFirst()
+        : policy.delayOrDefault();
   }
 
   /** Returns the backoff delay that a task was given; empty if it has the normal delay. */
-  public static Optional<Duration> of(Task task) {
+  public static Optional<Duration> backoffOf(Task task) {
     Instant notBefore = task.notBefore();
     if (notBefore == null || RestartPolicy.of(task.spec()).delay() != null) {
       return Optional.empty();
     }
-    Duration given = Duration.between(task.createdAt(), notBefore).plus(INEXACT);
-    return STEPS.reversed().stream().filter(step -> given.compareTo(step) >= 0).findFirst();
+    Duration delay = Duration.between(task.createdAt(), notBefore).plus(CREATION_TOLERANCE);
+    return BACKOFF_DELAYS.reversed().stream()
+        .filter(step -> delay.compareTo(step) >= 0)
+        .findFirst();
   }
 
   /** Returns a waiting task's start time; null if immediate. A service update ends the backoff. */
-  public static @Nullable Instant due(SwarmView view, Versioned<Task> waiting) {
-    return start(waiting.value(), isUpdated(view, waiting));
+  public static @Nullable Instant earliestStart(SwarmView view, Versioned<Task> waiting) {
+    return start(waiting.value(), isServiceUpdatedSince(view, waiting));
   }
 
-  /** Like {@link #due}, for messages: compares times, because callers lack the task's log index. */
-  static @Nullable Instant expected(SwarmView view, Task task) {
+  /**
+   * Like {@link #earliestStart}, for messages: compares times, because callers lack the task's log
+   * index.
+   */
+  static @Nullable Instant expectedStart(SwarmView view, Task task) {
     return start(
         task,
         view.service(task.serviceId())
@@ -72,58 +80,59 @@ public final class RestartBackoff {
   }
 
   private static @Nullable Instant start(Task task, boolean isUpdated) {
-    return of(task).isPresent() && isUpdated
+    return backoffOf(task).isPresent() && isUpdated
         ? task.createdAt().plus(RestartPolicy.DEFAULT_DELAY)
         : task.notBefore();
   }
 
   /** Describes the backoff, and when a waiting task starts; empty without a backoff. */
-  public static Optional<String> words(SwarmView view, Task task) {
-    Instant start = expected(view, task);
+  public static Optional<String> describe(SwarmView view, Task task) {
+    Instant start = expectedStart(view, task);
     String next =
         task.desired() == TaskState.READY && start != null && start.equals(task.notBefore())
             ? ", the next at " + start.truncatedTo(ChronoUnit.SECONDS)
             : "";
-    return of(task)
+    return backoffOf(task)
         .map(delay -> "restarts are slowed to one in " + delay.toSeconds() + " s" + next);
   }
 
-  private static boolean isUpdated(SwarmView view, Versioned<Task> task) {
+  private static boolean isServiceUpdatedSince(SwarmView view, Versioned<Task> task) {
     return view.service(task.value().serviceId())
         .filter(service -> service.desiredIndex() > task.createdIndex())
         .isPresent();
   }
 
-  private static boolean ranWell(Task task, Instant now) {
+  private static boolean ranStably(Task task, Instant now) {
     Instant since = task.runningAt();
     return since != null
-        && !Objects.requireNonNullElse(task.endedAt(), now).isBefore(since.plus(GOOD_RUN));
+        && !Objects.requireNonNullElse(task.endedAt(), now).isBefore(since.plus(STABLE_RUN_TIME));
   }
 
   /**
    * Whether the slot has been in a crash loop for long enough. With a limit of attempts in a
    * window, the loop must span that window, so that the backoff does not delay reaching the limit.
    */
-  private static boolean keepsEnding(SwarmView view, Task task, RestartPolicy policy, Instant now) {
+  private static boolean isCrashLooping(
+      SwarmView view, Task task, RestartPolicy policy, Instant now) {
     Duration window =
         Duration.ofNanos(
             policy.attemptLimit() == 0 ? 0 : Objects.requireNonNullElse(policy.window(), 0L));
-    Instant since = now.minus(Collections.max(List.of(AFTER, window)));
+    Instant since = now.minus(Collections.max(List.of(BACKOFF_THRESHOLD, window)));
     List<Instant> restarts =
         view.restartsOf(Slot.of(view, task))
             .filter(history -> history.revision() == task.revision())
             .map(RestartHistory::restarts)
             .orElse(List.of());
-    Instant later = now;
+    Instant nextRestart = now;
     for (Instant restart : restarts.reversed()) {
-      if (!later.isBefore(restart.plus(RestartPolicy.DEFAULT_DELAY).plus(GOOD_RUN))) {
+      if (!nextRestart.isBefore(restart.plus(RestartPolicy.DEFAULT_DELAY).plus(STABLE_RUN_TIME))) {
         return false;
       }
       if (!restart.isAfter(since)) {
         return true;
       }
-      later = restart;
+      nextRestart = restart;
     }
-    return restarts.size() >= Math.max(RestartHistory.LIMIT, policy.attemptLimit() + 1);
+    return restarts.size() >= Math.max(RestartHistory.MAX_RESTARTS, policy.attemptLimit() + 1);
   }
 }

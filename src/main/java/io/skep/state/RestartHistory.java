@@ -6,7 +6,7 @@ import java.util.List;
 /** The times at which a slot's tasks were restarted under one service revision, oldest first. */
 public record RestartHistory(long revision, List<Instant> restarts) {
   /** How many restarts are kept, unless the restart policy allows more attempts. */
-  public static final int LIMIT = 1000;
+  public static final int MAX_RESTARTS = 1000;
 
   public RestartHistory {
     restarts = PackedTimes.from(restarts);
@@ -16,7 +16,7 @@ public record RestartHistory(long revision, List<Instant> restarts) {
     return new RestartHistory(revision, List.of());
   }
 
-  RestartHistory and(Instant time, long maximum) {
-    return new RestartHistory(revision, PackedTimes.from(restarts).plus(time, maximum));
+  RestartHistory with(Instant time, long maxSize) {
+    return new RestartHistory(revision, PackedTimes.from(restarts).plus(time, maxSize));
   }
 }

@@ -23,15 +23,15 @@ public final class RollbackLogin {
   private RollbackLogin() {}
 
   /** Whether the current credentials stay in a rollback to the previous spec. */
-  public static boolean stays(SwarmView view, ServiceId id) {
+  public static boolean keepsCurrent(SwarmView view, ServiceId id) {
     return view.service(id)
         .map(entry -> entry.value().previousSpec())
-        .filter(previous -> stays(view, id, previous))
+        .filter(previous -> keepsCurrent(view, id, previous))
         .isPresent();
   }
 
   /** Whether the current credentials stay in a rollback to the target spec. */
-  public static boolean stays(SwarmView view, ServiceId id, ServiceSpec target) {
+  public static boolean keepsCurrent(SwarmView view, ServiceId id, ServiceSpec target) {
     Service service = view.service(id).orElseThrow().value();
     String image = service.spec().image();
     // If the specs are equal, the rollback is meant to restore the earlier credentials.
@@ -42,7 +42,7 @@ public final class RollbackLogin {
   }
 
   /** Returns the service's credentials for the registry of an image, the current ones first. */
-  public static List<Sealed> known(Service service, String image) {
+  public static List<Sealed> credentialsFor(Service service, String image) {
     ServiceSpec previous = service.previousSpec();
     return Stream.concat(
             Stream.ofNullable(service.registryAuth())
@@ -53,7 +53,7 @@ public final class RollbackLogin {
   }
 
   /** Whether an update with this login and image changes neither credentials nor registry. */
-  public static boolean isKept(Service service, @Nullable Sealed login, String image) {
+  public static boolean isUnchanged(Service service, @Nullable Sealed login, String image) {
     return Objects.equals(login, service.registryAuth())
         && ImageName.shareRegistry(service.spec().image(), image);
   }
@@ -62,7 +62,7 @@ public final class RollbackLogin {
   private static boolean wasRefused(SwarmView view, ServiceId id, String image) {
     return view.tasksOf(id).stream()
         .map(task -> view.task(task).orElseThrow())
-        .filter(entry -> entry.value().spec().image().equals(image) && hasTried(entry.value()))
+        .filter(entry -> entry.value().spec().image().equals(image) && hasTriedPull(entry.value()))
         .max(Comparator.comparingLong(Versioned::createdIndex))
         .flatMap(entry -> Optional.ofNullable(entry.value().status().err()))
         .flatMap(PullFailure::of)
@@ -70,7 +70,7 @@ public final class RollbackLogin {
         .isPresent();
   }
 
-  private static boolean hasTried(Task task) {
-    return task.state() == TaskState.REJECTED || task.status().namesContainer();
+  private static boolean hasTriedPull(Task task) {
+    return task.state() == TaskState.REJECTED || task.status().hasContainerId();
   }
 }

@@ -21,8 +21,8 @@ final class RoutedSubnets {
   private RoutedSubnets(List<Routed> routes, Predicate<Routed> avoided) {
     for (Routed each : routes) {
       Ipv4Block block = each.block();
-      Map.Entry<Long, Long> around = blocks.floorEntry(block.base());
-      if (avoided.test(each) && (around == null || around.getValue() < block.last())) {
+      Map.Entry<Long, Long> preceding = blocks.floorEntry(block.base());
+      if (avoided.test(each) && (preceding == null || preceding.getValue() < block.last())) {
         blocks.subMap(block.base(), true, block.last(), true).clear();
         blocks.put(block.base(), block.last());
       }
@@ -35,7 +35,7 @@ final class RoutedSubnets {
    * through a router before a host's own subnets. The Docker Engines' networks are dropped last,
    * because an engine refuses an overlay network that overlaps one of them.
    */
-  static List<RoutedSubnets> choices(List<HostRoute> routes, List<Ipv4Block> pools) {
+  static List<RoutedSubnets> avoidanceLevels(List<HostRoute> routes, List<Ipv4Block> pools) {
     List<Routed> all = new ArrayList<>();
     for (HostRoute route : routes) {
       Ipv4Block.parse(route.subnet())
@@ -45,8 +45,8 @@ final class RoutedSubnets {
         new RoutedSubnets(all, any -> true),
         new RoutedSubnets(all, each -> each.route().onLink() || !each.coversPool()),
         new RoutedSubnets(all, each -> each.route().onLink()),
-        new RoutedSubnets(all, each -> each.route().ofEngine() || !each.coversPool()),
-        new RoutedSubnets(all, each -> each.route().ofEngine()),
+        new RoutedSubnets(all, each -> each.route().belongsToEngine() || !each.coversPool()),
+        new RoutedSubnets(all, each -> each.route().belongsToEngine()),
         NONE);
   }
 

@@ -32,14 +32,14 @@ import org.pcollections.PMap;
 final class SharedFold {
   private SharedFold() {}
 
-  static SwarmView secret(SwarmView v, LoggedEvent logged, SecretEvent event, Meta meta) {
+  static SwarmView applySecret(SwarmView v, LoggedEvent logged, SecretEvent event, Meta meta) {
     SharedObjects shared = v.shared();
     SecretId id = new SecretId(logged.id());
     Versioned<SealedPayload> before = shared.secrets().get(id);
     SealedPayload after =
         new SecretDecider(id.value()).apply(before == null ? null : before.value(), event, meta);
     PMap<ObjectName, String> names =
-        renamed(
+        updateNames(
             shared.names(),
             new ObjectName(EntityKind.SECRET, after.name()),
             id.value(),
@@ -53,14 +53,14 @@ final class SharedFold {
             names));
   }
 
-  static SwarmView config(SwarmView v, LoggedEvent logged, ConfigEvent event, Meta meta) {
+  static SwarmView applyConfig(SwarmView v, LoggedEvent logged, ConfigEvent event, Meta meta) {
     SharedObjects shared = v.shared();
     ConfigId id = new ConfigId(logged.id());
     Versioned<SealedPayload> before = shared.configs().get(id);
     SealedPayload after =
         new ConfigDecider(id.value()).apply(before == null ? null : before.value(), event, meta);
     PMap<ObjectName, String> names =
-        renamed(
+        updateNames(
             shared.names(),
             new ObjectName(EntityKind.CONFIG, after.name()),
             id.value(),
@@ -74,7 +74,7 @@ final class SharedFold {
             names));
   }
 
-  static SwarmView subscription(
+  static SwarmView applySubscription(
       SwarmView v, LoggedEvent logged, SubscriptionEvent event, Meta meta) {
     SharedObjects shared = v.shared();
     SubscriptionId id = new SubscriptionId(logged.id());
@@ -83,7 +83,7 @@ final class SharedFold {
         new SubscriptionDecider(id.value())
             .apply(before == null ? null : before.value(), event, meta);
     PMap<ObjectName, String> names =
-        renamed(
+        updateNames(
             shared.names(),
             new ObjectName(EntityKind.SUBSCRIPTION, after.name()),
             id.value(),
@@ -97,14 +97,14 @@ final class SharedFold {
             names));
   }
 
-  static SwarmView network(SwarmView v, LoggedEvent logged, NetworkEvent event, Meta meta) {
+  static SwarmView applyNetwork(SwarmView v, LoggedEvent logged, NetworkEvent event, Meta meta) {
     SharedObjects shared = v.shared();
     NetworkId id = new NetworkId(logged.id());
     Versioned<Network> before = shared.networks().get(id);
     Network after =
         new NetworkDecider(id.value()).apply(before == null ? null : before.value(), event, meta);
     PMap<ObjectName, String> names =
-        renamed(
+        updateNames(
             shared.names(),
             new ObjectName(EntityKind.NETWORK, after.name()),
             id.value(),
@@ -118,8 +118,13 @@ final class SharedFold {
     }
     AddressAllocations addresses =
         before == null
-            ? allocated(shared.addresses(), id, after.spec(), event, v.cluster())
-            : shared.addresses().with(held(id, before.value()), held(id, after), meta.time());
+            ? allocateNetwork(shared.addresses(), id, after.spec(), event, v.cluster())
+            : shared
+                .addresses()
+                .with(
+                    containerAddresses(id, before.value()),
+                    containerAddresses(id, after),
+                    meta.time());
     return v.withShared(
         logged.index(),
         shared
@@ -128,40 +133,42 @@ final class SharedFold {
   }
 
   /** Releases the network addresses of a removed node's standalone (non-task) containers. */
-  static SharedObjects without(SharedObjects shared, NodeId node, long index, Instant now) {
+  static SharedObjects withoutNode(SharedObjects shared, NodeId node, long index, Instant now) {
     SharedObjects all = shared;
     for (Map.Entry<NetworkId, Versioned<Network>> each : shared.networks().entrySet()) {
       Network before = each.getValue().value();
-      Network after = before.without(node);
+      Network after = before.withoutContainersOn(node);
       if (!after.equals(before)) {
         NetworkId id = each.getKey();
         Versioned<Network> entry = each.getValue().with(after, index, true);
         all =
             all.withNetworks(all.networks().plus(id, entry), all.names())
-                .withAddresses(all.addresses().with(held(id, before), held(id, after), now));
+                .withAddresses(
+                    all.addresses()
+                        .with(containerAddresses(id, before), containerAddresses(id, after), now));
       }
     }
     return all;
   }
 
-  private static List<AllocatedAddress> held(NetworkId id, Network network) {
+  private static List<AllocatedAddress> containerAddresses(NetworkId id, Network network) {
     return network.containers().values().stream()
         .map(container -> new AllocatedAddress(id, container.address()))
         .toList();
   }
 
-  private static AddressAllocations allocated(
+  private static AddressAllocations allocateNetwork(
       AddressAllocations before,
       NetworkId id,
       NetworkSpec spec,
       NetworkEvent event,
       @Nullable Versioned<Cluster> cluster) {
-    NetworkAllocation decided =
+    NetworkAllocation allocation =
         event instanceof NetworkEvent.NetworkCreated created ? created.allocation() : null;
-    return decided == null ? before.with(id, spec, cluster) : before.with(id, spec, decided);
+    return allocation == null ? before.with(id, spec, cluster) : before.with(id, spec, allocation);
   }
 
-  private static PMap<ObjectName, String> renamed(
+  private static PMap<ObjectName, String> updateNames(
       PMap<ObjectName, String> names, ObjectName key, String id, boolean removed) {
     return removed ? names.minus(key) : names.plus(key, id);
   }

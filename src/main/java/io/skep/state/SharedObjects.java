@@ -42,7 +42,7 @@ public record SharedObjects(
 
   /** Rebuilds the volume records from {@code homes} if an older release stored none. */
   public SharedObjects {
-    localVolumes = localVolumes == null ? VolumeRecords.NONE.completedFrom(homes) : localVolumes;
+    localVolumes = localVolumes == null ? VolumeRecords.NONE.withMissingFrom(homes) : localVolumes;
   }
 
   static final SharedObjects NONE =

@@ -41,36 +41,36 @@ public final class SickNodes {
             && ports.stream().anyMatch(port -> !PublishMode.HOST.is(port.publishMode())));
   }
 
-  public Optional<NodeCondition> blocking(Node node, ServiceSpec service) {
-    return blocking(node, usesNetworks(service.taskTemplate(), service.endpointSpec()));
+  public Optional<NodeCondition> blockingCondition(Node node, ServiceSpec service) {
+    return blockingCondition(node, usesNetworks(service.taskTemplate(), service.endpointSpec()));
   }
 
-  public Optional<NodeCondition> blocking(Node node, Task task) {
-    return blocking(node, usesNetworks(task.spec(), task.endpoint()));
+  public Optional<NodeCondition> blockingCondition(Node node, Task task) {
+    return blockingCondition(node, usesNetworks(task.spec(), task.endpoint()));
   }
 
   /** Returns the condition that keeps new tasks off the node, if any. */
-  public Optional<NodeCondition> blocking(Node node, boolean usesNetworks) {
+  public Optional<NodeCondition> blockingCondition(Node node, boolean usesNetworks) {
     return node.conditions().isEmpty()
         ? Optional.empty()
-        : hindering(node, usesNetworks).filter(each -> !isWidespread(each)).findFirst();
+        : preventingStart(node, usesNetworks).filter(each -> !isWidespread(each)).findFirst();
   }
 
   /**
    * Whether a task runs with local volumes on a node that cannot start the service's next task. An
    * update then keeps the old task until the new one has a node, whatever the update order.
    */
-  public boolean servesData(Task task, ServiceSpec service) {
+  public boolean holdsDataOnBlockedNode(Task task, ServiceSpec service) {
     return task.state() == TaskState.RUNNING
-        && !LocalVolumes.of(task.spec()).isEmpty()
+        && !LocalVolumes.writable(task.spec()).isEmpty()
         && Optional.ofNullable(task.nodeId())
             .flatMap(view::node)
-            .flatMap(node -> blocking(node.value(), service))
+            .flatMap(node -> blockingCondition(node.value(), service))
             .isPresent();
   }
 
   /** Returns the conditions that prevent a task's start on the node, even widespread ones. */
-  public static Stream<NodeCondition> hindering(Node node, boolean usesNetworks) {
+  public static Stream<NodeCondition> preventingStart(Node node, boolean usesNetworks) {
     return node.conditions().stream().filter(each -> each.blocks(usesNetworks));
   }
 
@@ -78,12 +78,12 @@ public final class SickNodes {
     return widespread.computeIfAbsent(
         condition.type(),
         type -> {
-          long sharing =
+          long affectedNodes =
               view.nodes().values().stream()
                   .flatMap(node -> node.value().conditions().stream())
                   .filter(each -> each.type().equals(type))
                   .count();
-          return 2 * sharing > view.nodes().size();
+          return 2 * affectedNodes > view.nodes().size();
         });
   }
 }

@@ -36,28 +36,28 @@ public record SlotAddresses(SwarmView view) {
     if (!containers.appliesTo(task) || view.shared().ingress().equals(Optional.of(network))) {
       return Optional.empty();
     }
-    List<Entry> slot = containers.slotOf(task);
-    Optional<AllocatedAddress> virtual = in(network, virtualIps(task.serviceId()));
-    Optional<AllocatedAddress> last =
-        in(
+    List<Entry> slotTasks = containers.tasksInSlot(task);
+    Optional<AllocatedAddress> virtualIp = firstInNetwork(network, virtualIps(task.serviceId()));
+    Optional<AllocatedAddress> previousAddress =
+        firstInNetwork(
             network,
-            slot.reversed().stream()
+            slotTasks.reversed().stream()
                 .flatMap(each -> Stream.ofNullable(each.task().addresses()))
                 .flatMap(List::stream));
-    List<Optional<AllocatedAddress>> choices =
+    List<Optional<AllocatedAddress>> candidates =
         List.of(
-            virtual.filter(_ -> appliesTo(task) && task.slot() == 1),
-            last.filter(_ -> !virtual.equals(last)));
+            virtualIp.filter(_ -> appliesTo(task) && task.slot() == 1),
+            previousAddress.filter(_ -> !virtualIp.equals(previousAddress)));
     // A reused container keeps its address, which it may have in its /etc/hosts.
-    return (containers.previous(task).isPresent() ? choices.reversed() : choices)
+    return (containers.containerDonor(task).isPresent() ? candidates.reversed() : candidates)
         .stream()
             .flatMap(Optional::stream)
             .filter(
                 address -> {
                   List<Task> holders =
-                      slot.stream().map(Entry::task).filter(it -> holds(it, address)).toList();
+                      slotTasks.stream().map(Entry::task).filter(it -> holds(it, address)).toList();
                   return holders.isEmpty()
-                      ? virtual.equals(Optional.of(address)) || isFree(address)
+                      ? virtualIp.equals(Optional.of(address)) || isFree(address)
                       : holders.stream().allMatch(holder -> stopsBefore(holder, task));
                 })
             .findFirst();
@@ -68,7 +68,7 @@ public record SlotAddresses(SwarmView view) {
    * own address. If a user has stopped that task's container, the virtual IP balances again, so
    * that clients are refused immediately.
    */
-  public boolean balances(ServiceId service, AllocatedAddress address) {
+  public boolean isLoadBalanced(ServiceId service, AllocatedAddress address) {
     return holders(service, address).allMatch(task -> task.status().wasStoppedByUser());
   }
 
@@ -79,17 +79,17 @@ public record SlotAddresses(SwarmView view) {
    */
   public boolean isBehindVirtualIp(Task task) {
     return task.slot() == 1
-        && FixedAddresses.asked(task.spec()).isEmpty()
+        && FixedAddresses.requestedBy(task.spec()).isEmpty()
         && task.heldAddresses().stream()
             .filter(own -> !view.shared().ingress().equals(Optional.of(own.network())))
             .anyMatch(
                 own ->
-                    in(own.network(), virtualIps(task.serviceId()))
-                        .filter(virtual -> !virtual.equals(own))
+                    firstInNetwork(own.network(), virtualIps(task.serviceId()))
+                        .filter(virtualIp -> !virtualIp.equals(own))
                         .isPresent());
   }
 
-  boolean isOfTask(ServiceId service, AllocatedAddress address) {
+  boolean isHeldByTask(ServiceId service, AllocatedAddress address) {
     return holders(service, address).findAny().isPresent();
   }
 
@@ -102,22 +102,23 @@ public record SlotAddresses(SwarmView view) {
 
   /** Whether the service or one of its tasks has this address. */
   boolean isHeld(ServiceId service, AllocatedAddress address) {
-    return virtualIps(service).anyMatch(address::equals) || isOfTask(service, address);
+    return virtualIps(service).anyMatch(address::equals) || isHeldByTask(service, address);
   }
 
   /**
    * Returns the addresses whose traffic goes to this task. An address that several tasks hold
    * belongs to the newest one that has been told to start, or else to the oldest.
    */
-  public List<AllocatedAddress> reachable(TaskId id, Task task) {
-    if (!ComposeService.is(task.spec()) || task.heldAddresses().isEmpty()) {
+  public List<AllocatedAddress> routedAddresses(TaskId id, Task task) {
+    if (!ComposeService.hasComposeBehaviour(task.spec()) || task.heldAddresses().isEmpty()) {
       return task.heldAddresses();
     }
-    List<Entry> slot = new SlotContainers(view).slotOf(task);
+    List<Entry> slotTasks = new SlotContainers(view).tasksInSlot(task);
     return task.heldAddresses().stream()
         .filter(
             address -> {
-              List<Entry> holders = slot.stream().filter(it -> holds(it.task(), address)).toList();
+              List<Entry> holders =
+                  slotTasks.stream().filter(it -> holds(it.task(), address)).toList();
               return holders.reversed().stream()
                   .filter(it -> hasBeenToldToStart(it.task()))
                   .findFirst()
@@ -129,9 +130,9 @@ public record SlotAddresses(SwarmView view) {
   }
 
   /** Returns the tasks that may share addresses with this one, itself included. */
-  public List<TaskId> sharers(Task task) {
-    return ComposeService.is(task.spec())
-        ? new SlotContainers(view).slotOf(task).stream().map(Entry::id).toList()
+  public List<TaskId> tasksSharingAddresses(Task task) {
+    return ComposeService.hasComposeBehaviour(task.spec())
+        ? new SlotContainers(view).tasksInSlot(task).stream().map(Entry::id).toList()
         : List.of();
   }
 
@@ -145,12 +146,12 @@ public record SlotAddresses(SwarmView view) {
     return !holder.isWanted()
         || (task.desired() == TaskState.READY
             && service != null
-            && !service.asksToStartFirst()
+            && !service.startsFirst()
             && !service.awaitsPromotion());
   }
 
   private boolean isFree(AllocatedAddress address) {
-    return view.shared().addresses().wanted(address.network(), address.ip()).isPresent();
+    return view.shared().addresses().addressIfFree(address.network(), address.ip()).isPresent();
   }
 
   private static boolean holds(Task task, AllocatedAddress address) {
@@ -167,7 +168,8 @@ public record SlotAddresses(SwarmView view) {
         .stream();
   }
 
-  private static Optional<AllocatedAddress> in(NetworkId network, Stream<AllocatedAddress> all) {
+  private static Optional<AllocatedAddress> firstInNetwork(
+      NetworkId network, Stream<AllocatedAddress> all) {
     return all.filter(it -> it.network().equals(network) && it.address() != null).findFirst();
   }
 }

@@ -22,41 +22,42 @@ public record SlotContainers(SwarmView view) {
   /** Whether the task may reuse a container, and pass its own on. */
   public boolean appliesTo(Task task) {
     // Excludes tasks with cluster volumes, whose paths differ from task to task.
-    return ComposeService.is(task.spec())
-        && view.allows(Feature.KEPT_CONTAINERS)
-        && !OneOff.is(task.serviceId())
+    return ComposeService.hasComposeBehaviour(task.spec())
+        && view.allows(Feature.CONTAINER_REUSE)
+        && !OneOff.isOneOff(task.serviceId())
         && task.volumes().isEmpty();
   }
 
   /** Returns the task whose container this one, assigned or not, would reuse on that node. */
-  public Optional<Entry> previous(Task task) {
+  public Optional<Entry> containerDonor(Task task) {
     if (!appliesTo(task)) {
       return Optional.empty();
     }
-    List<Entry> slot = slotOf(task);
-    return holder(slot.stream().takeWhile(each -> !each.task().equals(task)).toList())
+    List<Entry> slotTasks = tasksInSlot(task);
+    return containerHolder(slotTasks.stream().takeWhile(each -> !each.task().equals(task)).toList())
         .filter(it -> !it.task().isRunnable() && hasSameSpec(it.task(), task))
         .filter(it -> task.nodeId() == null || task.nodeId().equals(it.task().nodeId()));
   }
 
   /** Whether the task has the container that a later task of its slot would reuse. */
-  public boolean isHolder(TaskId id) {
+  public boolean hasReusableContainer(TaskId id) {
     Task task = view.task(id).orElseThrow().value();
-    return appliesTo(task) && holder(slotOf(task)).filter(it -> it.id().equals(id)).isPresent();
+    return appliesTo(task)
+        && containerHolder(tasksInSlot(task)).filter(it -> it.id().equals(id)).isPresent();
   }
 
   /** Returns the task that currently has this task's container, which may be the task itself. */
-  public TaskId owner(TaskId id) {
+  public TaskId containerOwner(TaskId id) {
     return view.task(id)
         .map(Versioned::value)
         .filter(this::appliesTo)
-        .flatMap(task -> lastWithContainerOf(task, slotOf(task)))
+        .flatMap(task -> lastWithContainerOf(task, tasksInSlot(task)))
         .map(Entry::id)
         .orElse(id);
   }
 
   /** Returns all tasks in this task's slot, oldest first. */
-  List<Entry> slotOf(Task task) {
+  List<Entry> tasksInSlot(Task task) {
     Slot slot = Slot.of(view, task);
     return view.tasksOf(task.serviceId()).stream()
         .flatMap(
@@ -67,7 +68,7 @@ public record SlotContainers(SwarmView view) {
                     .map(it -> new Entry(id, it.value(), it.createdIndex()))
                     .stream())
         .filter(each -> Slot.of(view, each.task()).equals(slot))
-        .sorted(Comparator.comparingLong(Entry::created))
+        .sorted(Comparator.comparingLong(Entry::createdIndex))
         .toList();
   }
 
@@ -75,14 +76,14 @@ public record SlotContainers(SwarmView view) {
    * Returns the task that has the slot's most recently started container. Falls back on tasks with
    * a container ID, the only sign that a task which was shut down may have started.
    */
-  private static Optional<Entry> holder(List<Entry> tasks) {
+  private static Optional<Entry> containerHolder(List<Entry> tasks) {
     return tasks.reversed().stream()
         .filter(each -> each.task().hasStarted())
         .findFirst()
         .or(
             () ->
                 tasks.reversed().stream()
-                    .filter(each -> each.task().status().namesContainer())
+                    .filter(each -> each.task().status().hasContainerId())
                     .findFirst())
         .flatMap(last -> lastWithContainerOf(last.task(), tasks))
         .filter(it -> it.task().desired() != TaskState.REMOVE);
@@ -99,9 +100,9 @@ public record SlotContainers(SwarmView view) {
 
   /** Compares the specs, ignoring a forced update only if it is a restart or its rollback. */
   private static boolean hasSameSpec(Task earlier, Task task) {
-    Task moreForced = earlier.spec().forceUpdate() > task.spec().forceUpdate() ? earlier : task;
+    Task laterForced = earlier.spec().forceUpdate() > task.spec().forceUpdate() ? earlier : task;
     return earlier.spec().equals(task.spec())
-        || (RestartLabel.marks(moreForced.serviceLabels(), moreForced.spec())
+        || (RestartLabel.marksRestart(laterForced.serviceLabels(), laterForced.spec())
             && earlier.spec().withForceUpdate(task.spec().forceUpdate()).equals(task.spec()));
   }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** The tasks of one service slot that are still in the view, oldest first; never empty. */
 public record SlotHistory(Slot slot, List<Entry> tasks) {
   /** A task, with the index of the event that created it. */
-  public record Entry(TaskId id, Task task, long created) {}
+  public record Entry(TaskId id, Task task, long createdIndex) {}
 
   /** Groups a service's matching tasks by slot, sorted by slot. Skips tasks marked for removal. */
   public static List<SlotHistory> of(SwarmView view, ServiceId id, Predicate<Task> filter) {
@@ -35,7 +35,7 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
             .add(new Entry(taskId, task, entry.createdIndex()));
       }
     }
-    slots.values().forEach(tasks -> tasks.sort(Comparator.comparingLong(Entry::created)));
+    slots.values().forEach(tasks -> tasks.sort(Comparator.comparingLong(Entry::createdIndex)));
     return slots.entrySet().stream()
         .map(each -> new SlotHistory(each.getKey(), each.getValue()))
         .sorted(
@@ -64,7 +64,7 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
    * A restart in a matching revision also counts if its task is no longer in the view, because how
    * that task ended is unknown.
    */
-  public NavigableSet<Instant> restarts(
+  public NavigableSet<Instant> restartTimes(
       SwarmView view, LongPredicate revisions, Predicate<Task> hasFailed) {
     NavigableSet<Instant> times = new TreeSet<>();
     view.restartsOf(slot)

@@ -33,54 +33,54 @@ public record Subnet(
    * How long a released address is not reused while others are free, because connections and DNS
    * answers may still refer to its last holder.
    */
-  static final Duration REST = Duration.ofMinutes(2);
+  static final Duration REUSE_DELAY = Duration.ofMinutes(2);
 
   /** Creates a subnet without allocations. The gateway defaults to the first address. */
-  static Optional<Subnet> of(IpamPool asked) {
-    Optional<Ipv4Block> block = Ipv4Block.parse(asked.subnet());
+  static Optional<Subnet> of(IpamPool requested) {
+    Optional<Ipv4Block> block = Ipv4Block.parse(requested.subnet());
     if (block.isEmpty() || block.get().size() < 4) {
       return Optional.empty();
     }
-    Ipv4Block range = Ipv4Block.parse(asked.range()).orElse(block.get());
-    long gateway = Ipv4Block.address(asked.gateway()).orElse(block.get().base() + 1);
-    String range0 = asked.range();
-    IpamPool shown =
+    Ipv4Block range = Ipv4Block.parse(requested.range()).orElse(block.get());
+    long gateway = Ipv4Block.address(requested.gateway()).orElse(block.get().base() + 1);
+    String requestedRange = requested.range();
+    IpamPool normalized =
         new IpamPool(
-            asked.subnet(),
-            range0 == null || range0.isEmpty() ? null : range0,
+            requested.subnet(),
+            requestedRange == null || requestedRange.isEmpty() ? null : requestedRange,
             Ipv4Block.text(gateway),
-            asked.auxiliaryAddresses());
+            requested.auxiliaryAddresses());
     return Optional.of(
         new Subnet(
-            shown,
+            normalized,
             block.get(),
             range,
             range.base() - 1,
-            taken(gateway, asked),
+            reservedAddresses(gateway, requested),
             HashTreePMap.empty()));
   }
 
-  private static PSet<Long> taken(long gateway, IpamPool asked) {
+  private static PSet<Long> reservedAddresses(long gateway, IpamPool requested) {
     PSet<Long> taken = HashTreePSet.singleton(gateway);
-    Map<String, String> others = asked.auxiliaryAddresses();
-    for (String each : others == null ? Map.<String, String>of().values() : others.values()) {
+    Map<String, String> auxiliary = requested.auxiliaryAddresses();
+    for (String each : auxiliary == null ? Map.<String, String>of().values() : auxiliary.values()) {
       taken = taken.plusAll(Ipv4Block.address(each).stream().toList());
     }
     return taken;
   }
 
   /** Allocates the next free address, ignoring the reuse delay; returns null if none is free. */
-  @Nullable Subnet giving() {
+  @Nullable Subnet allocateLegacy() {
     for (long tried = 0, at = cursor; tried < range.size(); tried++) {
-      at = after(at);
+      at = successor(at);
       if (isFree(at)) {
-        return with(at);
+        return withUsed(at);
       }
     }
     return null;
   }
 
-  private long after(long address) {
+  private long successor(long address) {
     return address >= range.last() || address < range.base() ? range.base() : address + 1;
   }
 
@@ -89,74 +89,75 @@ public record Subnet(
   }
 
   /** Returns the next free address past its reuse delay, or else the one released first. */
-  Optional<String> next(Predicate<String> reserved, Instant now) {
-    String rested = null;
-    Instant since = null;
+  Optional<String> nextFree(Predicate<String> reserved, Instant now) {
+    String oldest = null;
+    Instant oldestReleasedAt = null;
     for (long tried = 0, at = cursor; tried < range.size(); tried++) {
-      at = after(at);
-      Instant free = released.get(at);
-      if ((free == null || since == null || free.isBefore(since))
+      at = successor(at);
+      Instant releasedAt = released.get(at);
+      if ((releasedAt == null || oldestReleasedAt == null || releasedAt.isBefore(oldestReleasedAt))
           && isFree(at)
-          && !reserved.test(text(at))) {
-        if (free == null || free.plus(REST).isBefore(now)) {
-          return Optional.of(text(at));
+          && !reserved.test(toCidr(at))) {
+        if (releasedAt == null || releasedAt.plus(REUSE_DELAY).isBefore(now)) {
+          return Optional.of(toCidr(at));
         }
-        rested = text(at);
-        since = free;
+        oldest = toCidr(at);
+        oldestReleasedAt = releasedAt;
       }
     }
-    return Optional.ofNullable(rested);
+    return Optional.ofNullable(oldest);
   }
 
   /** Returns this address as {@code a.b.c.d/n} if it is in the subnet and free. */
-  Optional<String> free(long address) {
+  Optional<String> cidrIfFree(long address) {
     return block.contains(address) && isFree(address)
-        ? Optional.of(text(address))
+        ? Optional.of(toCidr(address))
         : Optional.empty();
   }
 
   /** Returns an auxiliary address as {@code a.b.c.d/n}; empty for any other. */
-  Optional<String> reserved(String ip) {
-    return Ipv4Block.address(ip).filter(this::isAuxiliary).map(this::text);
+  Optional<String> cidrIfAuxiliary(String ip) {
+    return Ipv4Block.address(ip).filter(this::isAuxiliary).map(this::toCidr);
   }
 
   private boolean isAuxiliary(long address) {
-    Map<String, String> others = pool.auxiliaryAddresses();
+    Map<String, String> auxiliary = pool.auxiliaryAddresses();
     String ip = Ipv4Block.text(address);
-    return others != null
-        && others.containsValue(ip)
+    return auxiliary != null
+        && auxiliary.containsValue(ip)
         && !ip.equals(pool.gateway())
         && address > block.base()
         && address < block.last();
   }
 
-  Subnet with(long address) {
+  Subnet withUsed(long address) {
     return new Subnet(pool, block, range, address, used.plus(address), released.minus(address));
   }
 
-  Subnet without(long address, Instant now) {
+  Subnet withReleased(long address, Instant now) {
     return used.contains(address) && !isAuxiliary(address)
         ? new Subnet(pool, block, range, cursor, used.minus(address), released.plus(address, now))
         : this;
   }
 
   /** Returns the number of unavailable addresses: network, broadcast and allocated ones. */
-  public long taken() {
+  public long usedCount() {
     return used.size() + 2L;
   }
 
-  public long free() {
-    long given = used.stream().filter(range::contains).count();
-    long ends = LongStream.of(block.base(), block.last()).filter(range::contains).count();
-    return range.size() - ends - given;
+  public long freeCount() {
+    long allocated = used.stream().filter(range::contains).count();
+    long networkAndBroadcast =
+        LongStream.of(block.base(), block.last()).filter(range::contains).count();
+    return range.size() - networkAndBroadcast - allocated;
   }
 
   /** Returns the address allocated last, as {@code a.b.c.d/n}. */
-  String given() {
-    return text(cursor);
+  String lastAllocated() {
+    return toCidr(cursor);
   }
 
-  private String text(long address) {
+  private String toCidr(long address) {
     return Ipv4Block.text(address) + "/" + block.bits();
   }
 }

@@ -29,10 +29,10 @@ import java.util.TreeSet;
 public record SubnetOverlap(
     String network, boolean ingress, String subnet, HostRoute route, List<String> nodes) {
   /** How many nodes a warning lists, and how many overlaps a summary lists. */
-  private static final int NAMED = 3;
+  private static final int MAX_LISTED = 3;
 
   private static final Comparator<SubnetOverlap> ENGINES_FIRST =
-      Comparator.comparing((SubnetOverlap each) -> !each.route().ofEngine())
+      Comparator.comparing((SubnetOverlap each) -> !each.route().belongsToEngine())
           .thenComparing(SubnetOverlap::network)
           .thenComparing(SubnetOverlap::subnet)
           .thenComparing(each -> each.route().toString());
@@ -50,19 +50,20 @@ public record SubnetOverlap(
   public static List<SubnetOverlap> onNodes(SwarmView view, Collection<NodeId> nodes) {
     List<NetworkId> networks = new ArrayList<>(view.shared().addresses().networks().keySet());
     view.shared().ingress().ifPresent(networks::remove);
-    return between(view, networks, nodes);
+    return findOverlaps(view, networks, nodes);
   }
 
   /** Returns the overlaps of one network; of the ingress network only if a user set its subnet. */
   public static List<SubnetOverlap> of(SwarmView view, NetworkId id) {
     Versioned<Network> network = view.shared().networks().get(id);
-    List<IpamPool> chosen = network == null ? null : network.value().spec().pools();
+    List<IpamPool> requestedPools = network == null ? null : network.value().spec().pools();
     boolean harmless =
-        view.shared().ingress().equals(Optional.of(id)) && (chosen == null || chosen.isEmpty());
-    return harmless ? List.of() : between(view, List.of(id), view.nodes().keySet());
+        view.shared().ingress().equals(Optional.of(id))
+            && (requestedPools == null || requestedPools.isEmpty());
+    return harmless ? List.of() : findOverlaps(view, List.of(id), view.nodes().keySet());
   }
 
-  private static List<SubnetOverlap> between(
+  private static List<SubnetOverlap> findOverlaps(
       SwarmView view, List<NetworkId> networks, Collection<NodeId> nodes) {
     Map<HostRoute, Set<String>> routes = new LinkedHashMap<>();
     for (NodeId id : nodes) {
@@ -81,10 +82,10 @@ public record SubnetOverlap(
     for (NetworkId id : networks) {
       String name = view.shared().nameOf(EntityKind.NETWORK, id.value()).orElse(id.value());
       for (String subnet : subnets(view, id)) {
-        Optional<Prefix> own = Prefix.parse(subnet);
+        Optional<Prefix> subnetPrefix = Prefix.parse(subnet);
         prefixes.forEach(
             (route, prefix) -> {
-              if (own.filter(prefix::overlaps).isPresent()) {
+              if (subnetPrefix.filter(prefix::overlaps).isPresent()) {
                 found.add(
                     new SubnetOverlap(
                         name, id.equals(ingress), subnet, route, List.copyOf(routes.get(route))));
@@ -105,19 +106,19 @@ public record SubnetOverlap(
 
   /** Describes the overlap and its consequence. */
   public String warning() {
-    String where = String.join(", ", nodes.subList(0, Math.min(NAMED, nodes.size())));
-    where += nodes.size() > NAMED ? " and " + (nodes.size() - NAMED) + " more" : "";
-    String other =
-        route.ofEngine()
+    String nodeList = String.join(", ", nodes.subList(0, Math.min(MAX_LISTED, nodes.size())));
+    nodeList += nodes.size() > MAX_LISTED ? " and " + (nodes.size() - MAX_LISTED) + " more" : "";
+    String routeText =
+        route.belongsToEngine()
             ? "the engine's network " + route.subnet()
             : "the route to " + route.subnet() + " through " + route.device();
-    String harm =
-        route.ofEngine()
+    String consequence =
+        route.belongsToEngine()
             ? ", so no container can join it there"
             : ", so its containers cannot reach the machines at the shared addresses";
     String text =
         "subnet %s of network %s overlaps %s on %s%s"
-            .formatted(subnet, network, other, where, ingress ? "" : harm);
+            .formatted(subnet, network, routeText, nodeList, ingress ? "" : consequence);
     // Strips control characters, because the nodes report these names themselves.
     return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
   }
@@ -125,9 +126,9 @@ public record SubnetOverlap(
   /** Returns the first warnings as one text; empty if there are none. */
   public static String summary(List<SubnetOverlap> overlaps) {
     List<String> parts =
-        new ArrayList<>(overlaps.stream().limit(NAMED).map(SubnetOverlap::warning).toList());
-    if (overlaps.size() > NAMED) {
-      parts.add("and " + (overlaps.size() - NAMED) + " more");
+        new ArrayList<>(overlaps.stream().limit(MAX_LISTED).map(SubnetOverlap::warning).toList());
+    if (overlaps.size() > MAX_LISTED) {
+      parts.add("and " + (overlaps.size() - MAX_LISTED) + " more");
     }
     return String.join("; ", parts);
   }

@@ -151,9 +151,9 @@ public record SwarmView(
     };
   }
 
-  SwarmView at(long now) {
+  SwarmView withIndex(long newIndex) {
     return new SwarmView(
-        now,
+        newIndex,
         cluster,
         nodes,
         services,
@@ -189,9 +189,9 @@ public record SwarmView(
         clockOffset);
   }
 
-  SwarmView withShared(long now, SharedObjects next) {
+  SwarmView withShared(long newIndex, SharedObjects next) {
     return new SwarmView(
-        now,
+        newIndex,
         cluster,
         nodes,
         services,
@@ -209,12 +209,12 @@ public record SwarmView(
   }
 
   SwarmView withNodes(
-      long now,
+      long newIndex,
       PMap<NodeId, Versioned<Node>> next,
       PMap<String, Long> nextRemovals,
       RemovedNodes nextRemoved) {
     return new SwarmView(
-        now,
+        newIndex,
         cluster,
         next,
         services,
@@ -232,13 +232,13 @@ public record SwarmView(
   }
 
   SwarmView withServices(
-      long now,
+      long newIndex,
       PMap<ServiceId, Versioned<Service>> next,
       PMap<String, ServiceId> names,
       PMap<ServiceId, PMap<Slot, RestartHistory>> nextRestarts,
       PMap<String, Long> nextRemovals) {
     return new SwarmView(
-        now,
+        newIndex,
         cluster,
         nodes,
         next,
@@ -256,14 +256,14 @@ public record SwarmView(
   }
 
   SwarmView withTasks(
-      long now,
+      long newIndex,
       PMap<TaskId, Versioned<Task>> next,
       PMap<ServiceId, PSet<TaskId>> byService,
       PMap<NodeId, PSet<TaskId>> byNode,
       PMap<ServiceId, PMap<Slot, RestartHistory>> nextRestarts,
       PMap<String, Long> nextRemovals) {
     return new SwarmView(
-        now,
+        newIndex,
         cluster,
         nodes,
         services,
@@ -297,14 +297,14 @@ public record SwarmView(
         nextRemovals,
         removedNodes,
         next,
-        horizon.ahead(false),
+        horizon.withAhead(false),
         policy,
         clockOffset);
   }
 
-  SwarmView withPolicy(long now, Policy next) {
+  SwarmView withPolicy(long newIndex, Policy next) {
     return new SwarmView(
-        now,
+        newIndex,
         cluster,
         nodes,
         services,
@@ -321,9 +321,9 @@ public record SwarmView(
         clockOffset);
   }
 
-  SwarmView withHorizon(long now, Horizon next) {
+  SwarmView withHorizon(long newIndex, Horizon next) {
     return new SwarmView(
-        now,
+        newIndex,
         cluster,
         nodes,
         services,
@@ -372,25 +372,26 @@ public record SwarmView(
    * volumes have a backup, the default is never, because a restore is better than starting empty.
    */
   public DataPolicy dataPolicy(ServiceSpec spec) {
-    DataPolicy usual =
+    DataPolicy fallback =
         new VolumeBackups(new LocalData(this)).hasBackup(String.valueOf(spec.name()))
             ? new DataPolicy.Never()
             : defaultDataPolicy();
     return has(Default.COMPOSE_WAITS)
-        ? DataPolicy.of(spec, usual)
-        : DataPolicy.declared(spec).orElse(usual);
+        ? DataPolicy.of(spec, fallback)
+        : DataPolicy.declared(spec).orElse(fallback);
   }
 
   /** Returns the policy for a slot with data on this node. Under {@link Maintenance}, it waits. */
-  public DataPolicy dataPolicy(ServiceSpec spec, NodeId home) {
+  public DataPolicy dataPolicy(ServiceSpec spec, NodeId dataNode) {
     DataPolicy policy = dataPolicy(spec);
-    return policy instanceof DataPolicy.After && isUnderMaintenance(home)
+    return policy instanceof DataPolicy.After && isUnderMaintenance(dataNode)
         ? new DataPolicy.Never()
         : policy;
   }
 
   public boolean isUnderMaintenance(@Nullable NodeId id) {
-    return id != null && node(id).filter(it -> Maintenance.isOn(it.value().spec())).isPresent();
+    return id != null
+        && node(id).filter(it -> Maintenance.isEnabled(it.value().spec())).isPresent();
   }
 
   /** Whether new overlay networks are encrypted unless their spec says otherwise. */
@@ -407,12 +408,12 @@ public record SwarmView(
   }
 
   /** Whether the swarm has adopted a default behavior that a release changed. */
-  public boolean has(Default changed) {
-    return changed.isIn(defaults());
+  public boolean has(Default changedDefault) {
+    return changedDefault.isIn(defaults());
   }
 
   /** Whether an update or rollback starts a new task before it stops the old one. */
   public boolean startsFirst(Service service) {
-    return service.asksToStartFirst() && !(has(Default.ONE_WRITER) && service.hasOneWriter());
+    return service.startsFirst() && !(has(Default.ONE_WRITER) && service.hasOneWriter());
   }
 }

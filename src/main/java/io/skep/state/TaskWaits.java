@@ -22,12 +22,12 @@ import java.util.Optional;
  */
 public final class TaskWaits {
   /** Slightly longer than an agent waits before it reports its own, more precise reason. */
-  private static final Duration PATIENCE = Duration.ofSeconds(25);
+  private static final Duration OVERDUE_TIMEOUT = Duration.ofSeconds(25);
 
   private TaskWaits() {}
 
   /** Whether the task is still starting, or has been told to stop and has not stopped yet. */
-  public static boolean waits(Task task) {
+  public static boolean isWaiting(Task task) {
     return task.isRunnable()
         ? task.state() != TaskState.RUNNING
         : !task.state().isTerminal() && !TaskState.ASSIGNED.isAfter(task.state());
@@ -35,25 +35,25 @@ public final class TaskWaits {
 
   /** Returns the time from which the task's wait is reported. */
   public static Instant overdueAt(Task task) {
-    if (task.status().err() != null || isSlowed(task)) {
+    if (task.status().err() != null || isInBackoff(task)) {
       return Instant.MIN;
     }
-    return (task.isRunnable() ? task.createdAt() : task.updatedAt()).plus(PATIENCE);
+    return (task.isRunnable() ? task.createdAt() : task.updatedAt()).plus(OVERDUE_TIMEOUT);
   }
 
-  private static boolean isSlowed(Task task) {
-    return task.desired() == TaskState.READY && RestartBackoff.of(task).isPresent();
+  private static boolean isInBackoff(Task task) {
+    return task.desired() == TaskState.READY && RestartBackoff.backoffOf(task).isPresent();
   }
 
   /** Returns why the task is waiting; empty if it is not waiting, or not yet overdue. */
-  public static Optional<String> overdue(SwarmView view, Task task, Instant now) {
-    return (waits(task) || isSlowed(task)) && !now.isBefore(overdueAt(task))
+  public static Optional<String> overdueReason(SwarmView view, Task task, Instant now) {
+    return (isWaiting(task) || isInBackoff(task)) && !now.isBefore(overdueAt(task))
         ? Optional.of(reason(view, task, now))
         : Optional.empty();
   }
 
   /** Returns a task of the service that is overdue to stop, although its node is ready. */
-  public static Optional<TaskId> notStopping(SwarmView view, ServiceId service, Instant now) {
+  public static Optional<TaskId> overdueToStop(SwarmView view, ServiceId service, Instant now) {
     return view.tasksOf(service).stream()
         .filter(
             id -> {
@@ -63,19 +63,19 @@ public final class TaskWaits {
         .min(Comparator.naturalOrder());
   }
 
-  public static Optional<TaskId> notStarting(SwarmView view, ServiceId service, Instant now) {
+  public static Optional<TaskId> overdueToStart(SwarmView view, ServiceId service, Instant now) {
     return view.tasksOf(service).stream()
         .filter(
             id -> {
               Task task = view.task(id).orElseThrow().value();
-              return task.isRunnable() && overdue(view, task, now).isPresent();
+              return task.isRunnable() && overdueReason(view, task, now).isPresent();
             })
         .min(Comparator.naturalOrder());
   }
 
   /** Whether the task has been told to stop and has not, although its node is ready. */
   public static boolean isStopping(SwarmView view, Task task) {
-    return waits(task)
+    return isWaiting(task)
         && !task.isRunnable()
         && Optional.ofNullable(task.nodeId())
             .flatMap(view::node)
@@ -84,50 +84,52 @@ public final class TaskWaits {
   }
 
   private static String reason(SwarmView view, Task task, Instant now) {
-    Instant notBefore = RestartBackoff.expected(view, task);
-    if (!isSlowed(task)
+    Instant notBefore = RestartBackoff.expectedStart(view, task);
+    if (!isInBackoff(task)
         || notBefore == null
         || !now.isBefore(notBefore)
         || !notBefore.equals(task.notBefore())) {
-      return obstacle(view, task, now);
+      return reasonWithoutBackoff(view, task, now);
     }
-    String slowed = RestartBackoff.words(view, task).orElseThrow();
-    return task.status().err() == null ? slowed : task.status().err() + "; " + slowed;
+    String backoff = RestartBackoff.describe(view, task).orElseThrow();
+    return task.status().err() == null ? backoff : task.status().err() + "; " + backoff;
   }
 
-  private static String obstacle(SwarmView view, Task task, Instant now) {
+  private static String reasonWithoutBackoff(SwarmView view, Task task, Instant now) {
     String reported = task.status().err();
     NodeId id = task.nodeId();
     if (id == null || TaskState.ASSIGNED.isAfter(task.state())) {
       return reported == null ? "waiting for the scheduler to assign it to a node" : reported;
     }
     Optional<Node> node = view.node(id).map(Versioned::value);
-    String forNode =
+    String waitingForNode =
         "waiting for node "
             + node.map(Node::description).map(NodeDescription::hostname).orElse(id.value())
-            + node.flatMap(TaskWaits::hindrance).map(it -> " (" + it.summary() + ")").orElse("");
+            + node.flatMap(TaskWaits::blockingCondition)
+                .map(it -> " (" + it.summary() + ")")
+                .orElse("");
     if (node.filter(Node::isReady).isEmpty()) {
       return "%s to %s, but it %s"
           .formatted(
-              forNode,
-              step(task),
+              waitingForNode,
+              nextStep(task),
               node.map(it -> it.isDown() ? "is down" : "does not answer").orElse("was removed"));
     }
     if (reported != null) {
       return reported;
     }
     return task.desired() == TaskState.READY && task.state() == TaskState.READY
-        ? turn(view, task, now)
-        : forNode + " to " + step(task);
+        ? reasonWhenPrepared(view, task, now)
+        : waitingForNode + " to " + nextStep(task);
   }
 
-  private static Optional<NodeCondition> hindrance(Node node) {
-    return SickNodes.hindering(node, true)
+  private static Optional<NodeCondition> blockingCondition(Node node) {
+    return SickNodes.preventingStart(node, true)
         .findFirst()
         .or(() -> node.condition(NodeCondition.Type.LEADER_BEHIND));
   }
 
-  private static String step(Task task) {
+  private static String nextStep(Task task) {
     if (!task.isRunnable()) {
       return "stop the task";
     }
@@ -139,12 +141,12 @@ public final class TaskWaits {
   }
 
   /** Explains why a prepared task has not yet received the leader's order to start. */
-  private static String turn(SwarmView view, Task task, Instant now) {
-    Instant notBefore = RestartBackoff.expected(view, task);
+  private static String reasonWhenPrepared(SwarmView view, Task task, Instant now) {
+    Instant notBefore = RestartBackoff.expectedStart(view, task);
     if (notBefore != null && now.isBefore(notBefore)) {
       return "waiting for the restart delay, until " + notBefore.truncatedTo(ChronoUnit.SECONDS);
     }
-    if (OneOff.is(task.serviceId())) {
+    if (OneOff.isOneOff(task.serviceId())) {
       return "waiting for its client to attach";
     }
     boolean previousRuns =

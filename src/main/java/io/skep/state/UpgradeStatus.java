@@ -30,16 +30,16 @@ public record UpgradeStatus(int format, int newest, List<NodeRelease> nodes) {
   }
 
   private static NodeRelease of(NodeId id, Node node) {
-    Optional<NodeDescription> said = Optional.ofNullable(node.description());
+    Optional<NodeDescription> description = Optional.ofNullable(node.description());
     return new NodeRelease(
-        said.map(NodeDescription::hostname).orElse(id.value()),
+        description.map(NodeDescription::hostname).orElse(id.value()),
         String.valueOf(node.spec().role()),
         node.release().version(),
         node.release().format());
   }
 
   /** Returns the names of the nodes that cannot read the newest format. */
-  public List<String> behind() {
+  public List<String> outdatedNodes() {
     return nodes.stream().filter(each -> each.format() < newest).map(NodeRelease::node).toList();
   }
 }

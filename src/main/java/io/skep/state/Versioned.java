@@ -29,22 +29,33 @@ public record Versioned<T>(
     return new Versioned<>(value, index, index, index);
   }
 
-  Versioned<T> with(T next, long at, boolean desired) {
-    return new Versioned<>(next, createdIndex, at, desired ? at : desiredIndex, createdShift, 0);
+  Versioned<T> with(T next, long eventIndex, boolean changesDesired) {
+    return new Versioned<>(
+        next,
+        createdIndex,
+        eventIndex,
+        changesDesired ? eventIndex : desiredIndex,
+        createdShift,
+        0);
   }
 
-  Versioned<T> shifted(T moved, long millis) {
+  Versioned<T> shifted(T shiftedValue, long millis) {
     return new Versioned<>(
-        moved, createdIndex, index, desiredIndex, createdShift + millis, updatedShift + millis);
+        shiftedValue,
+        createdIndex,
+        index,
+        desiredIndex,
+        createdShift + millis,
+        updatedShift + millis);
   }
 
   /** Converts the value's shifted creation time back to what the wall clock showed then. */
-  public Instant shownCreatedAt(Instant createdAt) {
+  public Instant unshiftedCreatedAt(Instant createdAt) {
     return createdAt.minusMillis(createdShift);
   }
 
   /** Converts the value's shifted update time back to what the wall clock showed then. */
-  public Instant shownUpdatedAt(Instant updatedAt) {
+  public Instant unshiftedUpdatedAt(Instant updatedAt) {
     return updatedAt.minusMillis(updatedShift);
   }
 }

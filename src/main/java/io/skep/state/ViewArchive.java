@@ -13,7 +13,7 @@ public interface ViewArchive {
         }
 
         @Override
-        public long before(long index, Instant time) {
+        public long indexBefore(long index, Instant time) {
           return 0;
         }
 
@@ -23,26 +23,26 @@ public interface ViewArchive {
         }
 
         @Override
-        public Instant latest() {
+        public Instant latestEventTime() {
           return Instant.MIN;
         }
 
         @Override
-        public void passed(SwarmView view, Instant latest) {}
+        public void offer(SwarmView view, Instant latestEventTime) {}
       };
 
   /** Returns the newest stored view; the empty view if there is none. May read from disk. */
   SwarmView newest();
 
   /** Returns the index of the newest stored view with no event after this index or time, or 0. */
-  long before(long index, Instant time);
+  long indexBefore(long index, Instant time);
 
   /** Reads the view with this index from disk; the empty view if it is missing or damaged. */
   SwarmView read(long index);
 
   /** Returns the maximum event time in the newest stored view, or {@link Instant#MIN} if none. */
-  Instant latest();
+  Instant latestEventTime();
 
   /** Offers each new view for storage, in order, with its maximum event time. Must be quick. */
-  void passed(SwarmView view, Instant latest);
+  void offer(SwarmView view, Instant latestEventTime);
 }

@@ -20,120 +20,124 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 final class ViewSnapshots {
-  private record Kept(Instant time, SwarmView view) {}
+  private record Snapshot(Instant time, SwarmView view) {}
 
   /** How many views that were restored for queries are cached. */
-  private static final int MOST_RESTORED = 4;
+  private static final int MAX_CACHED_VIEWS = 4;
 
   /**
    * A view is read from disk only if it is this many events newer than the best one in memory.
    * Reading it takes about as long as replaying that many events.
    */
-  private static final long WORTH_READING = 2_000;
+  private static final long DISK_READ_COST_EVENTS = 2_000;
 
-  private final List<Kept> kept = new ArrayList<>();
-  private final Deque<SwarmView> restored = new ArrayDeque<>();
+  private final List<Snapshot> snapshots = new ArrayList<>();
+  private final Deque<SwarmView> cachedViews = new ArrayDeque<>();
   private final ViewArchive archive;
-  private final int mostViews;
-  private final long mostTasks;
-  private final long distance;
-  private long next;
-  private Instant latest;
+  private final int maxSnapshots;
+  private final long maxTasks;
+  private final long intervalEvents;
+  private long nextSnapshotIndex;
+  private Instant latestEventTime;
 
-  ViewSnapshots(ViewArchive archive, long distance, int mostViews, long mostTasks) {
+  ViewSnapshots(ViewArchive archive, long intervalEvents, int maxSnapshots, long maxTasks) {
     this.archive = archive;
-    this.latest = archive.latest();
-    this.distance = distance;
-    this.next = distance;
-    this.mostViews = mostViews;
-    this.mostTasks = mostTasks;
+    this.latestEventTime = archive.latestEventTime();
+    this.intervalEvents = intervalEvents;
+    this.nextSnapshotIndex = intervalEvents;
+    this.maxSnapshots = maxSnapshots;
+    this.maxTasks = maxTasks;
   }
 
   /** Takes a snapshot of the view after these events, if it is far enough from the last one. */
-  synchronized void passed(SwarmView view, List<LoggedEvent> events) {
+  synchronized void offer(SwarmView view, List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       Instant time = event.recorded().meta().time();
-      latest = time.isAfter(latest) ? time : latest;
+      latestEventTime = time.isAfter(latestEventTime) ? time : latestEventTime;
     }
     if (view.horizon().isAhead()) {
       return;
     }
-    archive.passed(view, latest);
-    if (view.index() < next) {
+    archive.offer(view, latestEventTime);
+    if (view.index() < nextSnapshotIndex) {
       return;
     }
-    kept.removeIf(one -> one.view().index() < view.horizon().index());
-    kept.add(new Kept(latest, view));
-    while (kept.size() > mostViews || tasks() > mostTasks) {
-      kept.remove(leastNeeded(view.index()));
+    snapshots.removeIf(snapshot -> snapshot.view().index() < view.horizon().index());
+    snapshots.add(new Snapshot(latestEventTime, view));
+    while (snapshots.size() > maxSnapshots || totalTasks() > maxTasks) {
+      snapshots.remove(evictionCandidate(view.index()));
     }
-    next = view.index() + distance;
+    nextSnapshotIndex = view.index() + intervalEvents;
   }
 
-  private long tasks() {
-    return kept.stream().mapToLong(one -> one.view().tasks().size()).sum();
+  private long totalTasks() {
+    return snapshots.stream().mapToLong(snapshot -> snapshot.view().tasks().size()).sum();
   }
 
   /** Returns the position of the snapshot whose removal leaves the smallest gap for its age. */
-  private int leastNeeded(long now) {
-    return IntStream.range(1, kept.size() - 1)
+  private int evictionCandidate(long currentIndex) {
+    return IntStream.range(1, snapshots.size() - 1)
         .boxed()
         .min(
             Comparator.comparingDouble(
-                at -> (double) (index(at + 1) - index(at - 1)) / (now - index(at))))
+                position ->
+                    (double) (index(position + 1) - index(position - 1))
+                        / (currentIndex - index(position))))
         .orElse(0);
   }
 
-  private long index(int at) {
-    return kept.get(at).view().index();
+  private long index(int position) {
+    return snapshots.get(position).view().index();
   }
 
   /** Caches a restored view, and evicts the oldest entry if the cache is full. */
-  synchronized void restored(SwarmView view) {
+  synchronized void cache(SwarmView view) {
     if (view.horizon().isAhead()) {
       return;
     }
-    restored.removeIf(other -> other.index() == view.index());
-    restored.addFirst(view);
-    if (restored.size() > MOST_RESTORED) {
-      restored.removeLast();
+    cachedViews.removeIf(other -> other.index() == view.index());
+    cachedViews.addFirst(view);
+    if (cachedViews.size() > MAX_CACHED_VIEWS) {
+      cachedViews.removeLast();
     }
   }
 
   /** Returns the newest snapshot or cached view up to this index, or else the empty view. */
   SwarmView before(long index) {
-    return orStored(inMemory(index), index, Instant.MAX);
+    return orNewerFromDisk(inMemory(index), index, Instant.MAX);
   }
 
   /** Returns the newest snapshot without events after this index or this time. */
   SwarmView before(long index, Instant time) {
-    return orStored(inMemory(index, time), index, time);
+    return orNewerFromDisk(inMemory(index, time), index, time);
   }
 
-  private SwarmView orStored(SwarmView known, long index, Instant time) {
-    long stored = archive.before(index, time);
+  private SwarmView orNewerFromDisk(SwarmView inMemory, long index, Instant time) {
+    long storedIndex = archive.indexBefore(index, time);
     SwarmView read =
-        stored > known.index() + WORTH_READING ? archive.read(stored) : SwarmView.empty();
-    return read.index() > known.index() ? read : known;
+        storedIndex > inMemory.index() + DISK_READ_COST_EVENTS
+            ? archive.read(storedIndex)
+            : SwarmView.empty();
+    return read.index() > inMemory.index() ? read : inMemory;
   }
 
   private synchronized SwarmView inMemory(long index) {
-    return Stream.concat(restored.stream(), Stream.of(inMemory(index, Instant.MAX)))
+    return Stream.concat(cachedViews.stream(), Stream.of(inMemory(index, Instant.MAX)))
         .filter(view -> view.index() <= index)
         .max(Comparator.comparingLong(SwarmView::index))
         .orElse(SwarmView.empty());
   }
 
   private synchronized SwarmView inMemory(long index, Instant time) {
-    for (Kept one : kept.reversed()) {
-      if (one.view().index() <= index && !one.time().isAfter(time)) {
-        return one.view();
+    for (Snapshot snapshot : snapshots.reversed()) {
+      if (snapshot.view().index() <= index && !snapshot.time().isAfter(time)) {
+        return snapshot.view();
       }
     }
     return SwarmView.empty();
   }
 
   synchronized int size() {
-    return kept.size();
+    return snapshots.size();
   }
 }

@@ -37,23 +37,23 @@ public record VolumeBackups(LocalData data) {
   }
 
   /** Returns a backup task's source volume if that is now on another node, as after a restore. */
-  public Optional<VolumeRecord> leftBy(Task task) {
+  public Optional<VolumeRecord> sourceOnOtherNode(Task task) {
     return data.view()
         .service(task.serviceId())
         .map(job -> job.value().spec())
         .filter(job -> BackupLabels.isBackup(job) && !job.isGlobal() && task.nodeId() != null)
         .flatMap(_ -> sourceOf(task))
         .map(Source::volume)
-        .filter(volume -> !data.node(volume.host()).equals(task.nodeId()));
+        .filter(volume -> !data.currentNode(volume.host()).equals(task.nodeId()));
   }
 
   /** Returns the task's spec for a node, with {@code SKEP_DATA_SINCE} set for a backup task. */
   public TaskSpec specOn(Task task, NodeId node) {
     if (!"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
-        || OneOff.is(task.serviceId())) {
+        || OneOff.isOneOff(task.serviceId())) {
       return task.spec();
     }
-    return since(
+    return dataSince(
             BackupLabels.volumes(task.spec()).stream()
                 .flatMap(name -> data.find(node, name).stream()))
         .map(time -> BackupLabels.withVariable(task.spec(), BackupLabels.DATA_SINCE, time))
@@ -61,13 +61,13 @@ public record VolumeBackups(LocalData data) {
   }
 
   /** Returns the time since which all of these volumes have had their current data. */
-  public static Optional<Instant> since(Stream<VolumeRecord> volumes) {
+  public static Optional<Instant> dataSince(Stream<VolumeRecord> volumes) {
     return volumes.flatMap(record -> Stream.ofNullable(record.dataSince())).max(Instant::compareTo);
   }
 
   /** Returns the slots that need a volume, except those of jobs. */
   private Stream<SlotUse> owners(VolumeRecord record) {
-    return data.needing(record).stream()
+    return data.usersInNeed(record).stream()
         .filter(
             user ->
                 data.service(user.service())

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VolumeRecordFold {
   /** The limit on records whose services are removed, or are global and have lost the node. */
-  private static final int MAX_UNUSED = 5_000;
+  private static final int MAX_UNUSED_RECORDS = 5_000;
 
   private final long index;
   private final Instant time;
@@ -61,30 +61,33 @@ final class VolumeRecordFold {
   }
 
   /** Returns the view with its volume records updated for an event of any kind. */
-  static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
+  static SwarmView afterEvent(SwarmView before, SwarmView after, LoggedEvent logged) {
     VolumeRecordFold fold =
         new VolumeRecordFold(after, logged.index(), logged.recorded().meta().time());
     switch (logged.recorded().event()) {
       case TaskEvent.TaskStatusChanged(TaskStatus status) when DataHomes.hasStarted(status) ->
           after
               .task(new TaskId(logged.id()))
-              .ifPresent(task -> fold.started(before, task.value(), status));
+              .ifPresent(task -> fold.onTaskStarted(before, task.value(), status));
       case TaskEvent.TaskStatusChanged(TaskStatus status)
           when status.state() == TaskState.COMPLETE ->
-          before.task(new TaskId(logged.id())).ifPresent(task -> fold.completed(task.value()));
+          before
+              .task(new TaskId(logged.id()))
+              .ifPresent(task -> fold.onTaskCompleted(task.value()));
       case MoveEvent.Step step ->
           after
               .shared()
               .moves()
               .get(new MoveId(logged.id()))
-              .ifPresent(move -> fold.moved(move.value().spec(), step));
+              .ifPresent(move -> fold.onMoveStep(move.value().spec(), step));
       case ServiceEvent.ServiceRemoved _ -> {
         before
             .service(new ServiceId(logged.id()))
-            .ifPresent(service -> fold.dropGuest(new LocalData(before), service.value().name()));
-        fold.bound();
+            .ifPresent(
+                service -> fold.removeGuestJob(new LocalData(before), service.value().name()));
+        fold.evictUnusedRecords();
       }
-      case NodeEvent.NodeRemoved _ -> fold.bound();
+      case NodeEvent.NodeRemoved _ -> fold.evictUnusedRecords();
       case DataEvent event -> fold.apply(event);
       default -> {}
     }
@@ -95,7 +98,7 @@ final class VolumeRecordFold {
     return new LocalData(view);
   }
 
-  private void change(UnaryOperator<VolumeRecords> change) {
+  private void updateRecords(UnaryOperator<VolumeRecords> change) {
     view =
         view.withShared(
             view.index(),
@@ -104,8 +107,10 @@ final class VolumeRecordFold {
 
   private void put(VolumeRecord record) {
     if (!record.equals(view.shared().localVolumes().named(record.name()).get(record.host().id()))) {
-      change(
-          records -> records.with((record.dataSince() == null ? asNew(record) : record).at(index)));
+      updateRecords(
+          records ->
+              records.with(
+                  (record.dataSince() == null ? asNew(record) : record).withVersion(index)));
     }
   }
 
@@ -114,20 +119,20 @@ final class VolumeRecordFold {
   }
 
   private void remove(VolumeRecord record) {
-    change(records -> records.without(record));
+    updateRecords(records -> records.without(record));
   }
 
   /**
    * Returns the volume's record for the host's current node ID, or a new record. Removes a record
    * that is stored under an earlier ID of the host.
    */
-  private VolumeRecord take(DataHost host, String name) {
+  private VolumeRecord recordFor(DataHost host, String name) {
     Optional<VolumeRecord> found = data().find(host.id(), name);
     found.filter(it -> !it.host().id().equals(host.id())).ifPresent(this::remove);
-    return found.orElse(VolumeRecord.of(name, host)).on(host);
+    return found.orElse(VolumeRecord.of(name, host)).withHost(host);
   }
 
-  private void started(SwarmView before, Task task, TaskStatus status) {
+  private void onTaskStarted(SwarmView before, Task task, TaskStatus status) {
     NodeId node = task.nodeId();
     ServiceId id = OneOff.owner(task.serviceId());
     Service service = view.service(id).map(Versioned::value).orElse(null);
@@ -138,11 +143,11 @@ final class VolumeRecordFold {
     Optional<ContainerStatus> container = Optional.ofNullable(status.containerStatus());
     List<String> remote = container.map(ContainerStatus::remoteVolumes).orElse(List.of());
     Map<String, String> sources = new TreeMap<>();
-    for (String source : LocalVolumes.of(task.spec())) {
-      String name = DataHomes.expanded(source, task, node, view.node(node).orElseThrow().value());
+    for (String source : LocalVolumes.writable(task.spec())) {
+      String name = DataHomes.volumeName(source, task, node, view.node(node).orElseThrow().value());
       if (remote.contains(source)) {
         data().find(node, name).ifPresent(this::remove);
-      } else if (LocalVolumes.isName(name)) {
+      } else if (LocalVolumes.isVolumeName(name)) {
         sources.put(name, source);
       }
     }
@@ -152,15 +157,15 @@ final class VolumeRecordFold {
         .forEach(name -> sources.put(name, AnonymousVolumes.SOURCE));
     sources.forEach(
         (name, source) ->
-            used(
+            recordUse(
                 before,
                 task,
-                take(data().host(node), name),
+                recordFor(data().host(node), name),
                 new SlotUse(service.name(), id, slot, source, Loss.NONE)));
   }
 
   /** Records a run of a backup job. Ignores one-off commands of the job, such as a listing. */
-  private void completed(Task task) {
+  private void onTaskCompleted(Task task) {
     NodeId node = task.nodeId();
     if (node == null
         || !"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
@@ -183,66 +188,72 @@ final class VolumeRecordFold {
   }
 
   /** Records a user of a volume, and marks the copies that its slot has left for this one. */
-  private void used(SwarmView before, Task task, VolumeRecord record, SlotUse user) {
-    LocalData earlier = new LocalData(before);
-    Loss had =
+  private void recordUse(SwarmView before, Task task, VolumeRecord record, SlotUse user) {
+    LocalData dataBefore = new LocalData(before);
+    Loss previousLoss =
         record.users().stream()
             .filter(user::sameAs)
             .map(SlotUse::loss)
             .findFirst()
             .orElse(Loss.NONE);
     boolean isCurrent = data().isCurrent(record, user);
-    boolean isBack = had == Loss.LEFT && isCurrent && !earlier.isCurrent(record, user);
+    boolean hasReturned =
+        previousLoss == Loss.LEFT && isCurrent && !dataBefore.isCurrent(record, user);
     // A slot that returns to a copy with data keeps its loss until the node confirms the volume.
-    boolean isMended = had == Loss.ACCEPTED || (isBack && !record.state().needsProtection());
-    VolumeRecord next = record.with(user.with(isCurrent && isMended ? Loss.NONE : had));
-    if (isCurrent && (!earlier.isCurrent(record, user) || record.users().isEmpty())) {
-      next = next.madeCurrentAt(index);
+    boolean isResolved =
+        previousLoss == Loss.ACCEPTED || (hasReturned && !record.state().needsProtection());
+    VolumeRecord next =
+        record.with(user.withLoss(isCurrent && isResolved ? Loss.NONE : previousLoss));
+    if (isCurrent && (!dataBefore.isCurrent(record, user) || record.users().isEmpty())) {
+      next = next.withCurrentSince(index);
     }
     if (!record.state().needsProtection()
-        || (!earlier.isCurrent(record, user) && earlier.needing(record).isEmpty())) {
+        || (!dataBefore.isCurrent(record, user) && dataBefore.usersInNeed(record).isEmpty())) {
       // The node's pre-start check expected no data here and the task may write, so the recorded
       // content may be outdated.
-      next = next.with(record.content().unseen());
+      next = next.with(record.content().invalidated());
     }
-    put(user.slot() == SlotUse.GLOBAL ? next : next.ownedBy(earlier.kept().withAdopted(task)));
+    put(
+        user.slot() == SlotUse.GLOBAL
+            ? next
+            : next.withOwner(dataBefore.keptVolumes().labelsWithAdoptedVolumes(task)));
     // An update that sends a slot back to the copy that it had left is an operator's repair.
-    boolean isRepair = isBack && task.isMadeByUpdate();
-    if (earlier.home(user).isPresent()
+    boolean isRepair = hasReturned && task.isMadeByUpdate();
+    if (dataBefore.home(user).isPresent()
         && view.allows(Feature.VOLUME_RECORDS)
-        && data().wants(user)
-        && !earlier
+        && data().needsData(user)
+        && !dataBefore
             .home(user)
             .map(SlotData.Home::node)
             .equals(data().home(user).map(SlotData.Home::node))) {
       for (VolumeRecord old : data().of(user.service())) {
-        if (earlier.isCurrent(old, user) && !data().isCurrent(old, user)) {
-          boolean isMeant = isRepair || data().users().isGuest(old, user);
+        if (dataBefore.isCurrent(old, user) && !data().isCurrent(old, user)) {
+          boolean isIntended = isRepair || data().users().isGuestJob(old, user);
           put(
               old.mapUsers(
                   each ->
                       each.sameAs(user)
-                          ? each.with(isMeant ? Loss.ACCEPTED : each.loss().afterLeaving())
+                          ? each.withLoss(isIntended ? Loss.ACCEPTED : each.loss().afterLeaving())
                           : each));
         }
       }
     }
   }
 
-  private void moved(MoveSpec move, MoveEvent.Step step) {
+  private void onMoveStep(MoveSpec move, MoveEvent.Step step) {
     switch (step) {
       case MoveEvent.DataMoved moved -> {
         DataHost to = LocalData.host(moved.to());
         for (String name : moved.volumes()) {
-          Optional<VolumeRecord> gone =
+          Optional<VolumeRecord> overwritten =
               data()
                   .find(to.id(), name)
                   .filter(
                       it -> it.state().needsProtection() && !moved.replaced().containsKey(name));
           setAside(to, name, moved.replaced().get(name));
-          data().find(moved.from().id(), name).ifPresent(old -> arrived(old, to));
-          gone.ifPresent(
-              lost -> data().find(to.id(), name).ifPresent(next -> replacedLost(lost, next)));
+          data().find(moved.from().id(), name).ifPresent(old -> recordArrival(old, to));
+          overwritten.ifPresent(
+              lost -> data().find(to.id(), name).ifPresent(next -> carryOverLoss(lost, next)));
         }
       }
       case MoveEvent.OldCopyKept kept ->
@@ -261,10 +272,10 @@ final class VolumeRecordFold {
               .forEach(
                   (name, copy) ->
                       data()
-                          .find(data().node(LocalData.host(move.from())), name)
+                          .find(data().currentNode(LocalData.host(move.from())), name)
                           .ifPresent(
                               source ->
-                                  abandoned(
+                                  recordAbandonedCopy(
                                       source,
                                       LocalData.host(move.parts().get(discarded.part()).to()),
                                       copy)));
@@ -276,27 +287,27 @@ final class VolumeRecordFold {
    * Records the new copy of a moved volume, which gets its own ID. A slot that had left the old
    * copy now counts as having left the new one.
    */
-  private void arrived(VolumeRecord old, DataHost to) {
+  private void recordArrival(VolumeRecord old, DataHost to) {
     List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
     if (!slots.isEmpty()) {
       put(
-          old.on(to)
+          old.withHost(to)
               .with(VolumeRecord.Content.of(old.state()))
               .withUsers(slots)
-              .madeCurrentAt(index));
+              .withCurrentSince(index));
     }
     put(withoutLoss(old));
   }
 
   /** Keeps the loss of slots that had left a lost copy, when a move overwrites that copy. */
-  private void replacedLost(VolumeRecord lost, VolumeRecord next) {
-    VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").unseen();
+  private void carryOverLoss(VolumeRecord lost, VolumeRecord next) {
+    VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
     put(
         next.with(after.with("", next.state(), ""))
             .mapUsers(
                 user ->
                     lost.users().stream().anyMatch(it -> it.sameAs(user) && it.loss() == Loss.LEFT)
-                        ? user.with(Loss.STARTED_EMPTY)
+                        ? user.withLoss(Loss.STARTED_EMPTY)
                         : user));
   }
 
@@ -304,15 +315,15 @@ final class VolumeRecordFold {
    * Records the copy that an aborted move has kept. The source's state becomes unknown, because a
    * move keeps its copy when that may be the last one.
    */
-  private void abandoned(VolumeRecord source, DataHost to, String copy) {
-    put(withoutLoss(source).on(to).setAsideAs(copy));
+  private void recordAbandonedCopy(VolumeRecord source, DataHost to, String copy) {
+    put(withoutLoss(source).withHost(to).renamedTo(copy));
     if (source.state() == CopyState.FILLED) {
       put(source.with(source.content().with(source.content().id(), CopyState.UNKNOWN, "")));
     }
   }
 
   private static VolumeRecord withoutLoss(VolumeRecord record) {
-    return record.mapUsers(user -> user.with(Loss.NONE));
+    return record.mapUsers(user -> user.withLoss(Loss.NONE));
   }
 
   /** Renames a record to {@code copy}, or drops it if that is null because there were no files. */
@@ -322,7 +333,7 @@ final class VolumeRecordFold {
         .ifPresent(
             record -> {
               remove(record);
-              Optional.ofNullable(copy).map(record::setAsideAs).ifPresent(this::put);
+              Optional.ofNullable(copy).map(record::renamedTo).ifPresent(this::put);
             });
   }
 
@@ -334,54 +345,59 @@ final class VolumeRecordFold {
               .filter(record -> record.version() == ofVolume.target().version())
               .ifPresent(record -> apply(ofVolume, record));
       case DataEvent.SlotReleased(String service, long slot) -> {
-        homes(homes -> homes.without(service, slot, _ -> true));
-        accept(service, user -> user.slot() == slot);
+        updateHomes(homes -> homes.without(service, slot, _ -> true));
+        acceptLoss(service, user -> user.slot() == slot);
       }
-      case DataEvent.SlotsReturned returned -> returned(returned);
-      case DataEvent.LossAccepted(String service) -> accept(service, _ -> true);
+      case DataEvent.SlotsReturned returned -> onSlotsReturned(returned);
+      case DataEvent.LossAccepted(String service) -> acceptLoss(service, _ -> true);
     }
   }
 
   private void apply(DataEvent.OfVolume event, VolumeRecord before) {
-    VolumeRecord record = take(event.target().host(), before.name());
-    VolumeRecord.Content was = record.content();
+    VolumeRecord record = recordFor(event.target().host(), before.name());
+    VolumeRecord.Content oldContent = record.content();
     switch (event) {
       case DataEvent.VolumeSeen seen -> {
         VolumeRecord next =
             record
-                .with(was.with(seen.id(), seen.state(), ""))
+                .with(oldContent.with(seen.id(), seen.state(), ""))
                 .mapUsers(
                     user ->
                         data().isCurrent(record, user)
-                            ? rebound(user.with(lossAfter(seen, before, user.loss())))
+                            ? withCurrentServiceId(
+                                user.withLoss(lossAfter(seen, before, user.loss())))
                             : user);
         // A slot with an unresolved loss keeps the backup of its earlier data, which a restore
         // needs.
-        boolean startsAfresh =
-            !was.lastId().isEmpty()
-                && !was.lastId().equals(seen.id())
-                && !was.isFormer(seen.id())
+        boolean hasNewData =
+            !oldContent.lastId().isEmpty()
+                && !oldContent.lastId().equals(seen.id())
+                && !oldContent.isPreviousId(seen.id())
                 && next.users().stream().allMatch(user -> user.loss() == Loss.NONE);
-        put(startsAfresh ? asNew(next) : next);
+        put(hasNewData ? asNew(next) : next);
       }
       case DataEvent.VolumeLost lost ->
-          put(record.with(was.with(was.id(), lost.state(), lost.movedTo())));
-      case DataEvent.VolumeGivenUp(var _, boolean asked) -> {
-        Loss loss = asked ? Loss.NONE : Loss.STARTED_EMPTY;
+          put(record.with(oldContent.with(oldContent.id(), lost.state(), lost.movedTo())));
+      case DataEvent.VolumeGivenUp(var _, boolean byOperator) -> {
+        Loss loss = byOperator ? Loss.NONE : Loss.STARTED_EMPTY;
         put(
             record
-                .with(was.with("", CopyState.GIVEN_UP, ""))
-                .mapUsers(user -> data().isCurrent(record, user) ? user.with(loss) : user));
+                .with(oldContent.with("", CopyState.GIVEN_UP, ""))
+                .mapUsers(user -> data().isCurrent(record, user) ? user.withLoss(loss) : user));
         // Skips global services, whose volumes on other nodes are not copies of this one.
         data().currentUsers(record).stream()
-            .filter(user -> asked && user.slot() != SlotUse.GLOBAL)
-            .forEach(user -> accept(user.service(), user::sameAs));
+            .filter(user -> byOperator && user.slot() != SlotUse.GLOBAL)
+            .forEach(user -> acceptLoss(user.service(), user::sameAs));
       }
       case DataEvent.SecondWritersSeen seen ->
           put(
               record.with(
                   new VolumeRecord.Content(
-                      was.id(), was.state(), was.movedTo(), was.formerIds(), seen.containers())));
+                      oldContent.id(),
+                      oldContent.state(),
+                      oldContent.movedTo(),
+                      oldContent.formerIds(),
+                      seen.containers())));
       case DataEvent.VolumeDropped _ -> forget(record);
     }
   }
@@ -390,27 +406,27 @@ final class VolumeRecordFold {
    * Returns a user's loss after the node has reported the volume. A lost volume that reappears
    * clears the loss, unless another volume of that name received files in the meantime.
    */
-  private static Loss lossAfter(DataEvent.VolumeSeen seen, VolumeRecord before, Loss had) {
-    VolumeRecord.Content was = before.content();
-    if (had == Loss.LEFT) {
-      return was.lastId().isEmpty() || was.lastId().equals(seen.id())
+  private static Loss lossAfter(DataEvent.VolumeSeen seen, VolumeRecord before, Loss previousLoss) {
+    VolumeRecord.Content oldContent = before.content();
+    if (previousLoss == Loss.LEFT) {
+      return oldContent.lastId().isEmpty() || oldContent.lastId().equals(seen.id())
           ? Loss.NONE
           : Loss.STARTED_EMPTY;
     }
-    if (seen.state() == CopyState.FILLED && was.isFormer(seen.id())) {
-      return was.state().needsProtection() ? Loss.REVERTED : Loss.NONE;
+    if (seen.state() == CopyState.FILLED && oldContent.isPreviousId(seen.id())) {
+      return oldContent.state().needsProtection() ? Loss.REVERTED : Loss.NONE;
     }
     // A filled volume on another disk counts as a restore only after a recorded loss or a rejoin.
     // Otherwise it is assumed to be a stale volume that the disk already had.
     boolean isOtherDisk =
-        was.state() == CopyState.FILLED
+        oldContent.state() == CopyState.FILLED
             && seen.state() == CopyState.FILLED
             && before.host().id().equals(seen.target().host().id())
-            && FoundVolume.areOfDifferentDisks(was.id(), seen.id());
-    return isOtherDisk ? Loss.REVERTED : had;
+            && FoundVolume.areOfDifferentDisks(oldContent.id(), seen.id());
+    return isOtherDisk ? Loss.REVERTED : previousLoss;
   }
 
-  private SlotUse rebound(SlotUse user) {
+  private SlotUse withCurrentServiceId(SlotUse user) {
     ServiceId id = view.serviceNamed(user.service()).orElse(user.serviceId());
     return new SlotUse(user.service(), id, user.slot(), user.source(), user.loss());
   }
@@ -422,22 +438,22 @@ final class VolumeRecordFold {
     for (SlotUse user : users) {
       if (data().of(user.service()).stream()
           .noneMatch(other -> data().currentUsers(other).stream().anyMatch(user::sameAs))) {
-        homes(homes -> homes.without(user.service(), user.slot(), user.source()::equals));
+        updateHomes(homes -> homes.without(user.service(), user.slot(), user.source()::equals));
       }
     }
   }
 
-  private void returned(DataEvent.SlotsReturned event) {
-    LocalData earlier = data();
+  private void onSlotsReturned(DataEvent.SlotsReturned event) {
+    LocalData dataBefore = data();
     event.replaced().forEach((name, copy) -> setAside(event.host(), name, copy));
     for (DataEvent.Returned each : event.volumes()) {
       SlotUse user = each.user();
       Optional<VolumeRecord> copy = data().find(event.host().id(), each.copy());
       copy.filter(_ -> !each.copy().equals(each.volume())).ifPresent(this::remove);
-      VolumeRecord record = take(event.host(), each.volume());
+      VolumeRecord record = recordFor(event.host(), each.volume());
       // Restored data inherit the backup history of the copy that they replace.
       VolumeRecord source =
-          earlier
+          dataBefore
               .currentCopy(record, user)
               .filter(_ -> BackupLabels.isRestored(each.copy(), each.volume()))
               .or(() -> copy)
@@ -447,39 +463,42 @@ final class VolumeRecordFold {
               .withHistory(source.dataSince(), source.lastBackup())
               .with(VolumeRecord.Content.of(CopyState.FILLED))
               .with(user)
-              .madeCurrentAt(index)
-              .ownedBy(source.owner()));
+              .withCurrentSince(index)
+              .withOwner(source.owner()));
       boolean followsMove =
           data().of(user.service()).stream()
               .anyMatch(old -> old.state() == CopyState.MOVED && data().isCurrent(old, user));
-      homes(homes -> homes.returned(user, each.volume(), event.host(), index, followsMove));
-      accept(user.service(), other -> other.slot() == user.slot());
+      updateHomes(
+          homes -> homes.withSlotReturned(user, each.volume(), event.host(), index, followsMove));
+      acceptLoss(user.service(), other -> other.slot() == user.slot());
     }
   }
 
-  private void accept(String service, Predicate<SlotUse> which) {
+  private void acceptLoss(String service, Predicate<SlotUse> filter) {
     for (VolumeRecord record : data().of(service)) {
       put(
           record.mapUsers(
               user ->
-                  user.service().equals(service) && which.test(user)
-                      ? user.with(data().isCurrent(record, user) ? Loss.NONE : Loss.ACCEPTED)
+                  user.service().equals(service) && filter.test(user)
+                      ? user.withLoss(data().isCurrent(record, user) ? Loss.NONE : Loss.ACCEPTED)
                       : user));
     }
   }
 
-  private void homes(UnaryOperator<DataHomes> change) {
+  private void updateHomes(UnaryOperator<DataHomes> change) {
     view =
         view.withShared(view.index(), view.shared().withHomes(change.apply(view.shared().homes())));
   }
 
   /** Removes a deleted job, such as a backup, from the users of other services' volumes. */
-  private void dropGuest(LocalData earlier, String service) {
+  private void removeGuestJob(LocalData dataBefore, String service) {
     for (VolumeRecord record : data().of(service)) {
       List<SlotUse> others =
           record.users().stream()
               .filter(
-                  user -> !user.service().equals(service) || !earlier.users().isGuest(record, user))
+                  user ->
+                      !user.service().equals(service)
+                          || !dataBefore.users().isGuestJob(record, user))
               .toList();
       if (others.size() < record.users().size()) {
         remove(record);
@@ -488,9 +507,9 @@ final class VolumeRecordFold {
     }
   }
 
-  private void bound() {
+  private void evictUnusedRecords() {
     if (view.shared().localVolumes().byName().values().stream().mapToLong(Map::size).sum()
-        > MAX_UNUSED) {
+        > MAX_UNUSED_RECORDS) {
       data().all().stream()
           .filter(
               record ->
@@ -498,7 +517,7 @@ final class VolumeRecordFold {
                       || record.services().stream()
                           .allMatch(name -> view.serviceNamed(name).isEmpty()))
           .sorted(Comparator.comparingLong(VolumeRecord::version).reversed())
-          .skip(MAX_UNUSED)
+          .skip(MAX_UNUSED_RECORDS)
           .toList()
           .forEach(this::remove);
     }

@@ -66,8 +66,9 @@ public record VolumeRecords(
     PMap<String, PSet<String>> names = namesByService;
     for (String service : record.services()) {
       if (others.values().stream().noneMatch(other -> other.services().contains(service))) {
-        PSet<String> left = names.getOrDefault(service, HashTreePSet.empty()).minus(record.name());
-        names = left.isEmpty() ? names.minus(service) : names.plus(service, left);
+        PSet<String> remaining =
+            names.getOrDefault(service, HashTreePSet.empty()).minus(record.name());
+        names = remaining.isEmpty() ? names.minus(service) : names.plus(service, remaining);
       }
     }
     return new VolumeRecords(
@@ -78,7 +79,7 @@ public record VolumeRecords(
    * Adds a record for each named volume that only {@code homes} knows, because the state that an
    * older release stored in place of its events has no records.
    */
-  VolumeRecords completedFrom(DataHomes homes) {
+  VolumeRecords withMissingFrom(DataHomes homes) {
     VolumeRecords all = this;
     for (String service : new TreeSet<>(homes.services().keySet())) {
       for (Map.Entry<Long, SlotData> slot : new TreeMap<>(homes.of(service)).entrySet()) {
@@ -94,7 +95,7 @@ public record VolumeRecords(
                   home.source(),
                   SlotUse.Loss.NONE);
           if (!home.isNamed()
-              && LocalVolumes.isName(home.volume())
+              && LocalVolumes.isVolumeName(home.volume())
               && record.users().stream().noneMatch(user::sameAs)) {
             all = all.with(record.with(user));
           }

@@ -61,22 +61,23 @@ public record Volumes(
   }
 
   /** Returns the volumes that were removed by force and are still attached, in no order. */
-  public List<VolumeId> forgotten() {
+  public List<VolumeId> forceRemoved() {
     return all.size() == names.size()
         ? List.of()
         : all.keySet().stream().filter(id -> !get(id).orElseThrow().listed()).toList();
   }
 
   /** Returns the earlier, force-removed volumes that refer to the same data as this one. */
-  public List<VolumeId> twins(VolumeId id) {
-    Versioned<Volume> own = all.get(id);
-    return own == null
+  public List<VolumeId> predecessorsWithSameData(VolumeId id) {
+    Versioned<Volume> entry = all.get(id);
+    return entry == null
         ? List.of()
-        : forgotten().stream()
+        : forceRemoved().stream()
             .sorted()
             .filter(
-                other -> Objects.requireNonNull(all.get(other)).createdIndex() < own.createdIndex())
-            .filter(other -> get(other).orElseThrow().hasDataOf(own.value()))
+                other ->
+                    Objects.requireNonNull(all.get(other)).createdIndex() < entry.createdIndex())
+            .filter(other -> get(other).orElseThrow().hasDataOf(entry.value()))
             .toList();
   }
 
@@ -107,7 +108,8 @@ public record Volumes(
   }
 
   /** Returns the node that can unmount a volume: the attached one, or the same machine rejoined. */
-  public static Optional<NodeId> speaker(SwarmView view, Volume volume, Attachment attachment) {
+  public static Optional<NodeId> unmountingNode(
+      SwarmView view, Volume volume, Attachment attachment) {
     if (view.node(attachment.node()).filter(it -> !it.value().isDown()).isPresent()) {
       return Optional.of(attachment.node());
     }
@@ -123,7 +125,7 @@ public record Volumes(
    * Returns the hosts that may have attached a volume since this view, as after a restore. Returns
    * none if the volume needs no fencing, was never created or is being deleted.
    */
-  public static List<Attachment.Host> suspects(SwarmView view, Volume volume) {
+  public static List<Attachment.Host> possiblyAttachedHosts(SwarmView view, Volume volume) {
     VolumeInfo info = volume.info();
     if (volume.stage() == Volume.Stage.DELETING || info == null || !volume.mode().needsFencing()) {
       return List.of();
@@ -135,7 +137,7 @@ public record Volumes(
                     node.getValue()
                         .value()
                         .driver(volume.spec().driver())
-                        .filter(it -> info.reaches(it.accessibleTopology()))
+                        .filter(it -> info.isAccessibleFrom(it.accessibleTopology()))
                         .isPresent())
             .flatMap(node -> host(node.getKey(), node.getValue().value(), volume).stream())
             .toList();
@@ -145,83 +147,84 @@ public record Volumes(
    * Returns the error message for a mount that matches no volume. Suggests no similar spelling
    * under access control, because that name may belong to another team.
    */
-  public static String missing(SwarmView view, ClusterMount mount) {
+  public static String notFoundMessage(SwarmView view, ClusterMount mount) {
     Set<String> names = view.shared().volumes().names().keySet();
     String name = mount.source();
     if (mount.group().isPresent()) {
       return "there is no cluster volume in group " + mount.group().orElseThrow();
     }
     // A stack prefixes its name to each volume that its file does not declare external.
-    Optional<String> meant =
+    Optional<String> suggestion =
         names.stream().filter(other -> name.endsWith("_" + other)).sorted().findFirst();
     return "there is no cluster volume "
         + name
-        + meant
+        + suggestion
             .or(
                 () ->
-                    Spelling.meant(name, new TreeSet<>(names))
+                    Spelling.suggest(name, new TreeSet<>(names))
                         .filter(_ -> view.policy().ca() == null))
             .map(other -> " (did you mean " + other + "?)")
             .orElse("");
   }
 
   static SwarmView apply(SwarmView view, LoggedEvent logged, VolumeEvent event) {
-    Volumes known = view.shared().volumes();
+    Volumes volumes = view.shared().volumes();
     VolumeId id = new VolumeId(logged.id());
-    Versioned<Volume> before = known.all.get(id);
+    Versioned<Volume> before = volumes.all.get(id);
     Volume after =
         new VolumeDecider(id.value())
-            .apply(known.get(id).orElse(null), event, logged.recorded().meta());
-    Volumes others = known.without(id);
+            .apply(volumes.get(id).orElse(null), event, logged.recorded().meta());
+    Volumes others = volumes.without(id);
     if (after.stage() == Volume.Stage.REMOVED) {
-      return others.in(view, logged);
+      return others.storeIn(view, logged);
     }
-    boolean desired =
+    boolean changesDesired =
         event instanceof VolumeEvent.VolumeUpdated || event instanceof VolumeEvent.VolumeDeleting;
     Versioned<Volume> entry =
         before == null
             ? Versioned.created(after, logged.index())
-            : before.with(after, logged.index(), desired);
+            : before.with(after, logged.index(), changesDesired);
     return new Volumes(
             others.all.plus(id, entry),
             after.listed() ? others.names.plus(after.name(), id) : others.names,
-            known.users)
-        .in(view, logged);
+            volumes.users)
+        .storeIn(view, logged);
   }
 
   Volumes without(VolumeId id) {
-    Optional<String> name = get(id).map(Volume::name).filter(its -> id.equals(names.get(its)));
+    Optional<String> name =
+        get(id).map(Volume::name).filter(volumeName -> id.equals(names.get(volumeName)));
     return new Volumes(all.minus(id), name.map(names::minus).orElse(names), users);
   }
 
   /** Updates the index of the tasks that use each volume after a task event. */
-  static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
+  static SwarmView updateUsers(SwarmView before, SwarmView after, LoggedEvent logged) {
     if (logged.kind() != EntityKind.TASK) {
       return after;
     }
     TaskId task = new TaskId(logged.id());
-    List<TaskVolume> had = used(before, task);
-    List<TaskVolume> has = used(after, task);
-    if (had.equals(has)) {
+    List<TaskVolume> oldVolumes = volumesInUse(before, task);
+    List<TaskVolume> newVolumes = volumesInUse(after, task);
+    if (oldVolumes.equals(newVolumes)) {
       return after;
     }
-    Volumes known = after.shared().volumes();
-    PMap<VolumeId, PSet<TaskId>> users = known.users;
-    for (TaskVolume each : had) {
-      users = MemberIndex.moved(users, task, each.id(), null);
+    Volumes volumes = after.shared().volumes();
+    PMap<VolumeId, PSet<TaskId>> users = volumes.users;
+    for (TaskVolume each : oldVolumes) {
+      users = MemberIndex.move(users, task, each.id(), null);
     }
-    for (TaskVolume each : has) {
-      users = MemberIndex.moved(users, task, null, each.id());
+    for (TaskVolume each : newVolumes) {
+      users = MemberIndex.move(users, task, null, each.id());
     }
-    return new Volumes(known.all, known.names, users).in(after, logged);
+    return new Volumes(volumes.all, volumes.names, users).storeIn(after, logged);
   }
 
-  private static List<TaskVolume> used(SwarmView view, TaskId id) {
+  private static List<TaskVolume> volumesInUse(SwarmView view, TaskId id) {
     Versioned<Task> task = view.tasks().get(id);
     return task == null || task.value().state().isTerminal() ? List.of() : task.value().volumes();
   }
 
-  SwarmView in(SwarmView view, LoggedEvent logged) {
+  SwarmView storeIn(SwarmView view, LoggedEvent logged) {
     return view.withShared(logged.index(), view.shared().withVolumes(this));
   }
 }

@@ -26,7 +26,7 @@ import scala.concurrent.duration.FiniteDuration;
  * rounded up to multiples of it, so that timers fire together. Thread-safe.
  */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
-  private static final long LONGEST_NANOS = Long.MAX_VALUE / 4;
+  private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 4;
 
   private final ScheduledThreadPoolExecutor thread;
   private final LoggingAdapter log;
@@ -56,16 +56,19 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
   @Override
   @SuppressWarnings("deprecation") // Pekko's scheduleAtFixedRate calls it
   public Cancellable schedule(
-      FiniteDuration first, FiniteDuration interval, Runnable task, ExecutionContext executor) {
+      FiniteDuration initialDelay,
+      FiniteDuration interval,
+      Runnable task,
+      ExecutionContext executor) {
     requirePositive(interval);
-    return start(new Timer(task, executor, interval.toNanos()), first);
+    return start(new Timer(task, executor, interval.toNanos()), initialDelay);
   }
 
   @Override
   public Cancellable scheduleWithFixedDelay(
-      FiniteDuration first, FiniteDuration delay, Runnable task, ExecutionContext executor) {
+      FiniteDuration initialDelay, FiniteDuration delay, Runnable task, ExecutionContext executor) {
     requirePositive(delay);
-    return super.scheduleWithFixedDelay(first, delay, task, executor);
+    return super.scheduleWithFixedDelay(initialDelay, delay, task, executor);
   }
 
   private static void requirePositive(FiniteDuration interval) {
@@ -78,10 +81,10 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     if (timer.task instanceof Scheduler.TaskRunOnClose) {
       runOnClose.add(timer);
     }
-    if (!timer.plan(System.nanoTime() + Math.min(delay.toNanos(), LONGEST_NANOS))) {
-      String why = "cannot enqueue after timer shutdown";
+    if (!timer.scheduleAt(System.nanoTime() + Math.min(delay.toNanos(), MAX_DELAY_NANOS))) {
+      String message = "cannot enqueue after timer shutdown";
       // the exception that Pekko expects
-      throw new IllegalStateException(why, new SchedulerException(why));
+      throw new IllegalStateException(message, new SchedulerException(message));
     }
     return timer;
   }
@@ -91,7 +94,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
   public void close() {
     thread.shutdownNow();
     for (Timer timer : runOnClose) {
-      if (timer.end(State.FIRED)) {
+      if (timer.finish(State.FIRED)) {
         timer.run();
       }
     }
@@ -111,7 +114,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private final long intervalNanos;
 
     private volatile State state = State.WAITING;
-    private @Nullable Future<?> planned;
+    private @Nullable Future<?> nextRun;
 
     Timer(Runnable task, ExecutionContext executor, long intervalNanos) {
       this.task = task;
@@ -120,14 +123,14 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     }
 
     /** Schedules the next run, at a {@code nanoTime}. Returns false if the scheduler is closed. */
-    synchronized boolean plan(long due) {
-      long left = due - System.nanoTime();
+    synchronized boolean scheduleAt(long dueNanos) {
+      long remainingNanos = dueNanos - System.nanoTime();
       try {
         if (state == State.WAITING) {
-          planned =
+          nextRun =
               thread.schedule(
-                  () -> fire(due),
-                  left <= 0 ? 0 : left + Math.floorMod(-due, tickNanos),
+                  () -> fire(dueNanos),
+                  remainingNanos <= 0 ? 0 : remainingNanos + Math.floorMod(-dueNanos, tickNanos),
                   TimeUnit.NANOSECONDS);
         }
         return true;
@@ -136,15 +139,15 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       }
     }
 
-    private void fire(long due) {
+    private void fire(long dueNanos) {
       if (intervalNanos > 0) {
         executor.execute(
             () -> {
               if (!isCancelled() && run()) {
-                plan(due + intervalNanos);
+                scheduleAt(dueNanos + intervalNanos);
               }
             });
-      } else if (end(State.FIRED)) {
+      } else if (finish(State.FIRED)) {
         executor.execute(task);
       }
     }
@@ -163,23 +166,23 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     }
 
     /** Moves a waiting timer to a final state. Returns false if it was no longer waiting. */
-    synchronized boolean end(State how) {
+    synchronized boolean finish(State finalState) {
       if (state != State.WAITING) {
         return false;
       }
-      state = how;
+      state = finalState;
       runOnClose.remove(this);
-      if (how == State.CANCELLED && planned != null) {
-        planned.cancel(false);
+      if (finalState == State.CANCELLED && nextRun != null) {
+        nextRun.cancel(false);
       }
       return true;
     }
 
     @Override
     public boolean cancel() {
-      boolean cancelled = end(State.CANCELLED);
-      if (cancelled && task instanceof SchedulerTask interested) {
-        interested.cancelled();
+      boolean cancelled = finish(State.CANCELLED);
+      if (cancelled && task instanceof SchedulerTask schedulerTask) {
+        schedulerTask.cancelled();
       }
       return cancelled;
     }

@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class CallCodec {
   /** A larger request is sent over HTTP instead. */
-  static final int LARGEST_REQUEST = 1 << 20;
+  static final int MAX_REQUEST_BYTES = 1 << 20;
 
   private static final String JSON = "application/json";
 
@@ -37,16 +37,17 @@ final class CallCodec {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     put(out, request.method().value());
     put(out, request.getUri().toRelative().toString());
-    return rest(out, request, body);
+    return appendHeadersAndBody(out, request, body);
   }
 
   static byte[] encode(HttpResponse response, HttpEntity.Strict body) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     put(out, response.status().intValue());
-    return rest(out, response, body);
+    return appendHeadersAndBody(out, response, body);
   }
 
-  private static byte[] rest(ByteArrayOutputStream out, HttpMessage head, HttpEntity.Strict body) {
+  private static byte[] appendHeadersAndBody(
+      ByteArrayOutputStream out, HttpMessage head, HttpEntity.Strict body) {
     List<HttpHeader> headers = new ArrayList<>();
     head.getHeaders().forEach(headers::add);
     put(out, headers.size());
@@ -70,41 +71,41 @@ final class CallCodec {
     out.writeBytes(bytes);
   }
 
-  static HttpRequest request(byte[] message) throws IOException {
+  static HttpRequest decodeRequest(byte[] message) throws IOException {
     ByteBuffer in = ByteBuffer.wrap(message);
     try {
       return HttpRequest.create()
-          .withMethod(HttpMethods.lookup(text(in)).orElseThrow())
-          .withUri(text(in))
-          .withHeaders(headers(in))
-          .withEntity(body(in));
+          .withMethod(HttpMethods.lookup(readString(in)).orElseThrow())
+          .withUri(readString(in))
+          .withHeaders(readHeaders(in))
+          .withEntity(readBody(in));
     } catch (RuntimeException e) { // Pekko's model refuses values with exceptions of many types.
       throw new IOException("not a request: " + e, e);
     }
   }
 
-  static HttpResponse response(byte[] message) throws IOException {
+  static HttpResponse decodeResponse(byte[] message) throws IOException {
     ByteBuffer in = ByteBuffer.wrap(message);
     try {
       return HttpResponse.create()
           .withStatus(in.getInt())
-          .withHeaders(headers(in))
-          .withEntity(body(in));
+          .withHeaders(readHeaders(in))
+          .withEntity(readBody(in));
     } catch (RuntimeException e) {
       throw new IOException("not a response: " + e, e);
     }
   }
 
-  private static List<HttpHeader> headers(ByteBuffer in) {
+  private static List<HttpHeader> readHeaders(ByteBuffer in) {
     List<HttpHeader> headers = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {
-      headers.add(RawHeader.create(text(in), text(in)));
+      headers.add(RawHeader.create(readString(in), readString(in)));
     }
     return headers;
   }
 
-  private static HttpEntity.Strict body(ByteBuffer in) {
-    String name = text(in);
+  private static HttpEntity.Strict readBody(ByteBuffer in) {
+    String name = readString(in);
     ContentType type =
         switch (name) {
           case "" -> ContentTypes.NO_CONTENT_TYPE;
@@ -114,7 +115,7 @@ final class CallCodec {
     return HttpEntities.create(type, ByteString.fromByteBuffer(in));
   }
 
-  private static String text(ByteBuffer in) {
+  private static String readString(ByteBuffer in) {
     int length = in.getInt();
     Objects.checkFromIndexSize(0, length, in.remaining());
     byte[] bytes = new byte[length];

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CertificatePolicy(
     String role, String issuerPublicKey, String trust, @Nullable Roster roster) {
-  public boolean asksToRenew(Credentials credentials) {
+  public boolean requiresRenewal(Credentials credentials) {
     return !credentials.identity().role().is(role)
         || !issuerPublicKey.equals(credentials.tlsInfo().certIssuerPublicKey());
   }

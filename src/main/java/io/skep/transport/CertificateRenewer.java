@@ -32,7 +32,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewer.class);
 
   /** The clock is read at least this often, because it may have been changed. */
-  private static final Duration LOOK = Duration.ofHours(1);
+  private static final Duration MAX_SLEEP = Duration.ofHours(1);
 
   private final Credentials credentials;
   private final RenewalClient renewalClient;
@@ -41,47 +41,48 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private final DoubleSupplier random;
   private final TimerScheduler<Message> timers;
   private final Executor blocking;
-  private final SecureRandom keys = new SecureRandom();
+  private final SecureRandom keyRandom = new SecureRandom();
 
   private Instant due;
-  private boolean busy;
-  private boolean again;
+  private boolean renewing;
+  private boolean renewAgain;
   private int failures;
   private final PolicyRequests requests = new PolicyRequests();
 
   /** True in large swarms: wait for the next poll after an announcement, to spread the load. */
-  private boolean spreads;
+  private boolean staggersPolls;
 
   public sealed interface Message {}
 
   /** Delivers the certificate policy that the node should follow. */
-  public record Wanted(CertificatePolicy policy) implements Message {}
+  public record ApplyPolicy(CertificatePolicy policy) implements Message {}
 
-  public record AskPolicy() implements Message {}
+  public record FetchPolicy() implements Message {}
 
   /**
    * A manager has announced the fingerprint of the current policy.
    *
-   * @param mark the fingerprint; null if no manager is connected that would announce changes
+   * @param fingerprint the fingerprint; null if no manager is connected that would announce changes
    */
-  public record Announced(@Nullable String mark) implements Message {}
+  public record PolicyAnnounced(@Nullable String fingerprint) implements Message {}
 
-  private record Round() implements Message {}
+  private record PollTick() implements Message {}
 
-  private record Answered(CertificatePolicy policy, @Nullable String mark) implements Message {}
+  private record PolicyFetched(CertificatePolicy policy, @Nullable String fingerprint)
+      implements Message {}
 
   /** Changes the interval at which the policy is polled. */
-  public record AskEvery(Duration interval) implements Message {}
+  public record SetPollInterval(Duration interval) implements Message {}
 
   public record RenewNow() implements Message {}
 
-  private record Look() implements Message {}
+  private record CheckDue() implements Message {}
 
-  private record Unanswered(String why) implements Message {}
+  private record FetchFailed(String reason) implements Message {}
 
   private record Renewed() implements Message {}
 
-  private record Failed(String why) implements Message {}
+  private record RenewalFailed(String reason) implements Message {}
 
   private CertificateRenewer(
       ActorContext<Message> context,
@@ -100,8 +101,8 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     this.settings = settings;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.due = nextDue();
-    sleep();
-    timers.startTimerWithFixedDelay(new Round(), settings.policyInterval());
+    scheduleCheck();
+    timers.startTimerWithFixedDelay(new PollTick(), settings.policyInterval());
   }
 
   /**
@@ -126,18 +127,19 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Look.class, look -> look())
+        .onMessage(CheckDue.class, check -> renewIfDue())
         .onMessage(RenewNow.class, now -> renew())
-        .onMessage(AskPolicy.class, ask -> askPolicy())
-        .onMessage(Round.class, round -> round())
+        .onMessage(FetchPolicy.class, ask -> fetchPolicy())
+        .onMessage(PollTick.class, tick -> onPollTick())
         .onMessage(
-            Announced.class, it -> requests.announce(it.mark()) && !spreads ? askPolicy() : this)
-        .onMessage(Answered.class, this::answered)
-        .onMessage(AskEvery.class, this::askEvery)
-        .onMessage(Wanted.class, this::compare)
-        .onMessage(Unanswered.class, this::unanswered)
-        .onMessage(Renewed.class, renewed -> renewed())
-        .onMessage(Failed.class, this::failed)
+            PolicyAnnounced.class,
+            it -> requests.announce(it.fingerprint()) && !staggersPolls ? fetchPolicy() : this)
+        .onMessage(PolicyFetched.class, this::onPolicyFetched)
+        .onMessage(SetPollInterval.class, this::setPollInterval)
+        .onMessage(ApplyPolicy.class, this::applyPolicy)
+        .onMessage(FetchFailed.class, this::onFetchFailed)
+        .onMessage(Renewed.class, renewed -> onRenewed())
+        .onMessage(RenewalFailed.class, this::onRenewalFailed)
         .build();
   }
 
@@ -149,125 +151,131 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
    * Enforces a minimum delay, because if the CA's clock is far behind, a new certificate may
    * already be due for renewal, which would cause a loop.
    */
-  private Instant notAtOnce(Instant planned) {
-    Instant soonest = clock.instant().plus(settings.retryMost());
+  private Instant withMinDelay(Instant planned) {
+    Instant soonest = clock.instant().plus(settings.maxBackoff());
     return planned.isBefore(soonest) ? soonest : planned;
   }
 
-  private void sleep() {
+  private void scheduleCheck() {
     Duration wait = Duration.between(clock.instant(), due);
-    Duration bounded = wait.compareTo(LOOK) > 0 ? LOOK : wait;
-    timers.startSingleTimer(new Look(), bounded.isNegative() ? Duration.ZERO : bounded);
+    Duration bounded = wait.compareTo(MAX_SLEEP) > 0 ? MAX_SLEEP : wait;
+    timers.startSingleTimer(new CheckDue(), bounded.isNegative() ? Duration.ZERO : bounded);
   }
 
-  private Behavior<Message> look() {
+  private Behavior<Message> renewIfDue() {
     if (clock.instant().isBefore(due)) {
-      sleep();
+      scheduleCheck();
       return this;
     }
     return renew();
   }
 
   /** Polls the policy if due. A manager whose certificate is invalid now renews it instead. */
-  private Behavior<Message> round() {
-    if (renewalClient.issuesItself()
-        && !busy
+  private Behavior<Message> onPollTick() {
+    if (renewalClient.canSelfIssue()
+        && !renewing
         && failures == 0
         && !credentials.isValidAt(clock.instant())) {
       return renew();
     }
-    return requests.isDue() ? askPolicy() : this;
+    return requests.isDue() ? fetchPolicy() : this;
   }
 
   private Behavior<Message> renew() {
-    if (busy) {
-      again = true;
+    if (renewing) {
+      renewAgain = true;
       return this;
     }
-    busy = true;
-    again = false;
-    CertificateRequest request = CertificateRequest.create(keys);
+    renewing = true;
+    renewAgain = false;
+    CertificateRequest request = CertificateRequest.create(keyRandom);
     CompletionStage<Message> done =
         CompletableFuture.completedStage(new RenewalRequest(request.request()))
             .thenCompose(renewalClient::renew)
             .thenAcceptAsync(
-                grant ->
+                response ->
                     credentials.replace(
-                        new NodeCertificate(request.key(), grant.chain(), grant.trust())),
+                        new NodeCertificate(request.key(), response.chain(), response.trust())),
                 blocking)
             .thenApply(replaced -> new Renewed());
     getContext()
         .pipeToSelf(
-            done, (ok, failure) -> failure == null ? new Renewed() : new Failed(why(failure)));
+            done,
+            (ok, failure) ->
+                failure == null ? new Renewed() : new RenewalFailed(reasonOf(failure)));
     return this;
   }
 
-  private static String why(Throwable failure) {
+  private static String reasonOf(Throwable failure) {
     return String.valueOf(Failures.unwrap(failure).getMessage());
   }
 
-  private Behavior<Message> renewed() {
-    busy = false;
+  private Behavior<Message> onRenewed() {
+    renewing = false;
     failures = 0;
-    due = notAtOnce(nextDue());
+    due = withMinDelay(nextDue());
     LOG.info(
         "certificate renewed as {}, valid until {}",
         credentials.identity().role().toString(),
         credentials.notAfter());
-    if (again) {
+    if (renewAgain) {
       return renew();
     }
-    sleep();
+    scheduleCheck();
     return this;
   }
 
-  private Behavior<Message> failed(Failed failed) {
-    busy = false;
-    long doubled = settings.retryFirst().toMillis() << Math.min(failures, 16);
+  private Behavior<Message> onRenewalFailed(RenewalFailed failed) {
+    renewing = false;
+    long doubled = settings.initialBackoff().toMillis() << Math.min(failures, 16);
     failures++;
     Instant now = clock.instant();
     if (now.isAfter(credentials.notAfter())) {
       LOG.error(
           "certificate expired at {} and not renewed: {}; \"skep health\" here names the remedy",
           credentials.notAfter(),
-          failed.why());
-    } else if (now.isAfter(RenewalPlan.danger(credentials.notBefore(), credentials.notAfter()))) {
-      LOG.warn("certificate expires at {}: {}", credentials.notAfter(), failed.why());
+          failed.reason());
+    } else if (now.isAfter(
+        RenewalPlan.warningTime(credentials.notBefore(), credentials.notAfter()))) {
+      LOG.warn("certificate expires at {}: {}", credentials.notAfter(), failed.reason());
     } else {
-      LOG.info("certificate not renewed, will retry: {}", failed.why());
+      LOG.info("certificate not renewed, will retry: {}", failed.reason());
     }
     timers.startSingleTimer(
-        new RenewNow(), Duration.ofMillis(Math.min(doubled, settings.retryMost().toMillis())));
+        new RenewNow(), Duration.ofMillis(Math.min(doubled, settings.maxBackoff().toMillis())));
     return this;
   }
 
-  private Behavior<Message> askEvery(AskEvery every) {
-    Duration first = Duration.ofMillis((long) (every.interval().toMillis() * random.getAsDouble()));
-    spreads = every.interval().compareTo(settings.policyInterval()) > 0;
-    timers.startTimerWithFixedDelay(new Round(), new Round(), first, every.interval());
+  private Behavior<Message> setPollInterval(SetPollInterval message) {
+    Duration first =
+        Duration.ofMillis((long) (message.interval().toMillis() * random.getAsDouble()));
+    staggersPolls = message.interval().compareTo(settings.policyInterval()) > 0;
+    timers.startTimerWithFixedDelay(new PollTick(), new PollTick(), first, message.interval());
     return this;
   }
 
-  private Behavior<Message> answered(Answered answer) {
-    requests.answered(answer.mark());
-    if (busy || answer.policy().asksToRenew(credentials)) {
-      requests.askAgain();
+  private Behavior<Message> onPolicyFetched(PolicyFetched answer) {
+    requests.recordFetched(answer.fingerprint());
+    if (renewing || answer.policy().requiresRenewal(credentials)) {
+      requests.invalidate();
     }
-    return compare(new Wanted(answer.policy()));
+    return applyPolicy(new ApplyPolicy(answer.policy()));
   }
 
-  private Behavior<Message> askPolicy() {
-    String mark = requests.announced();
+  private Behavior<Message> fetchPolicy() {
+    String fingerprint = requests.announced();
     getContext()
         .pipeToSelf(
             renewalClient.policy(credentials.roster().index()),
             (policy, failure) ->
-                failure == null ? new Answered(policy, mark) : new Unanswered(why(failure)));
+                failure == null
+                    ? new PolicyFetched(policy, fingerprint)
+                    : new FetchFailed(reasonOf(failure)));
     return this;
   }
 
-  private Behavior<Message> unanswered(Unanswered message) {
-    LOG.debug("no manager returned the certificate policy: {}", message.why());
+  private Behavior<Message> onFetchFailed(FetchFailed message) {
+    LOG.debug("no manager returned the certificate policy: {}", message.reason());
     return this;
   }
 
@@ -275,18 +283,18 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
    * Renews the certificate or replaces the trusted roots if the policy differs. New roots can be
    * trusted because the manager that sent them was authenticated with the old ones.
    */
-  private Behavior<Message> compare(Wanted wanted) {
-    if (wanted.policy().roster() != null) {
-      credentials.learn(wanted.policy().roster());
+  private Behavior<Message> applyPolicy(ApplyPolicy message) {
+    if (message.policy().roster() != null) {
+      credentials.updateRoster(message.policy().roster());
     }
-    if (busy) {
+    if (renewing) {
       return this;
     }
-    if (wanted.policy().asksToRenew(credentials)) {
+    if (message.policy().requiresRenewal(credentials)) {
       return failures == 0 ? renew() : this;
     }
-    if (!wanted.policy().trust().equals(credentials.certified().trust())) {
-      blocking.execute(() -> credentials.trust(wanted.policy().trust()));
+    if (!message.policy().trust().equals(credentials.nodeCertificate().trust())) {
+      blocking.execute(() -> credentials.replaceRoots(message.policy().trust()));
     }
     return this;
   }

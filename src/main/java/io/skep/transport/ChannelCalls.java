@@ -31,7 +31,7 @@ final class ChannelCalls {
   private final ControlSettings settings;
   private final Map<InetSocketAddress, ChannelPool> pools = new HashMap<>();
   private long pooledRevision;
-  private boolean keeps = true;
+  private boolean pooling = true;
 
   /** New channels are opened whenever {@code revision}, that of the TLS credentials, changes. */
   ChannelCalls(Channels channels, LongSupplier revision, ControlSettings settings) {
@@ -41,42 +41,42 @@ final class ChannelCalls {
   }
 
   /** Closes idle channels, and keeps none open from now on. */
-  synchronized void keepNone() {
-    keeps = false;
-    retire();
+  synchronized void disablePooling() {
+    pooling = false;
+    retirePools();
   }
 
-  private void retire() {
+  private void retirePools() {
     pools.values().forEach(ChannelPool::retire);
     pools.clear();
   }
 
   private synchronized ChannelPool pool(InetSocketAddress to) {
-    long now = revision.getAsLong();
-    if (now != pooledRevision) {
-      pooledRevision = now;
-      retire();
+    long currentRevision = revision.getAsLong();
+    if (currentRevision != pooledRevision) {
+      pooledRevision = currentRevision;
+      retirePools();
     }
     ChannelPool pool = pools.computeIfAbsent(to, _ -> new ChannelPool(channels, to, settings));
-    if (!keeps) {
-      retire();
+    if (!pooling) {
+      retirePools();
     }
     return pool;
   }
 
   CompletionStage<HttpResponse> send(InetSocketAddress to, HttpRequest request) {
-    if (channels.mayWork(to) && request.entity() instanceof HttpEntity.Strict body) {
+    if (channels.maySupportChannels(to) && request.entity() instanceof HttpEntity.Strict body) {
       byte[] message = CallCodec.encode(request, body);
-      if (message.length <= CallCodec.LARGEST_REQUEST) {
-        return pool(to).send(message).thenApply(ChannelCalls::response);
+      if (message.length <= CallCodec.MAX_REQUEST_BYTES) {
+        return pool(to).send(message).thenApply(ChannelCalls::decodeResponse);
       }
     }
     return CompletableFuture.failedFuture(new Channels.Unsupported());
   }
 
-  private static HttpResponse response(byte[] message) {
+  private static HttpResponse decodeResponse(byte[] message) {
     try {
-      return CallCodec.response(message);
+      return CallCodec.decodeResponse(message);
     } catch (IOException e) {
       throw new CompletionException(e);
     }
@@ -84,17 +84,17 @@ final class ChannelCalls {
 
   /** Opens an agent session on a dedicated channel; completes when the manager has accepted it. */
   CompletionStage<Done> session(
-      InetSocketAddress to, String path, Duration limit, SessionActor<?> actor) {
-    if (!channels.mayWork(to)) {
+      InetSocketAddress to, String path, Duration timeout, SessionActor<?> actor) {
+    if (!channels.maySupportChannels(to)) {
       return CompletableFuture.failedFuture(new Channels.Unsupported());
     }
     CompletableFuture<Done> opened = new CompletableFuture<>();
     Thread.startVirtualThread(
         () -> {
           try {
-            ControlSocket socket = channels.open(to, limit);
+            ControlSocket socket = channels.open(to, timeout);
             try {
-              ask(socket, path);
+              sendGet(socket, path);
               opened.complete(Done.getInstance());
               FrameChannel.run(socket, actor);
             } finally {
@@ -103,10 +103,11 @@ final class ChannelCalls {
           } catch (Channels.Unsupported | ConnectException | RuntimeException e) {
             opened.completeExceptionally(e);
           } catch (IOException e) {
-            boolean explains =
+            boolean isCertificateError =
                 e.getCause() instanceof CertificateException
                     || String.valueOf(e.getMessage()).contains("certificate");
-            opened.completeExceptionally(explains ? e : new IOException(ManagerCalls.HUNG_UP, e));
+            opened.completeExceptionally(
+                isCertificateError ? e : new IOException(ManagerCalls.HUNG_UP, e));
           }
         });
     return opened;
@@ -116,7 +117,7 @@ final class ChannelCalls {
   KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     ControlSocket socket = channels.open(to, settings.requestTimeout());
     try {
-      ask(socket, path);
+      sendGet(socket, path);
       return KeyedSocket.of(socket);
     } catch (IOException | RuntimeException e) {
       socket.close();
@@ -124,12 +125,12 @@ final class ChannelCalls {
     }
   }
 
-  private static void ask(ControlSocket socket, String path) throws IOException {
+  private static void sendGet(ControlSocket socket, String path) throws IOException {
     socket.write(List.of(CallCodec.encode(HttpRequest.GET(path), HttpEntities.EMPTY)));
-    HttpResponse answer = CallCodec.response(socket.read(CallCodec.LARGEST_REQUEST));
-    if (!answer.status().isSuccess()) {
-      throw new ControlException(answer.status().intValue(), answer.status().reason());
+    HttpResponse response = CallCodec.decodeResponse(socket.read(CallCodec.MAX_REQUEST_BYTES));
+    if (!response.status().isSuccess()) {
+      throw new ControlException(response.status().intValue(), response.status().reason());
     }
-    socket.limitReads(Duration.ZERO); // The session's actor has its own timeout.
+    socket.setReadTimeout(Duration.ZERO); // The session's actor has its own timeout.
   }
 }

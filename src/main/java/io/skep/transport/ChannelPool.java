@@ -19,30 +19,30 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ChannelPool {
   /** A request up to this size fits into an idle socket's buffer, so writing it cannot block. */
-  private static final int SMALL = 8 << 10;
+  private static final int MAX_INLINE_WRITE_BYTES = 8 << 10;
 
   private record Call(byte[] request, CompletableFuture<byte[]> response) {}
 
   private final Channels channels;
-  private final InetSocketAddress to;
+  private final InetSocketAddress manager;
   private final ControlSettings settings;
   private final Queue<Call> waiting = new ArrayDeque<>();
   private final Deque<ControlSocket> idle = new ArrayDeque<>();
   private final Map<ControlSocket, Call> busy = new HashMap<>();
-  private int open;
+  private int openCount;
   private boolean retired;
 
-  ChannelPool(Channels channels, InetSocketAddress to, ControlSettings settings) {
+  ChannelPool(Channels channels, InetSocketAddress manager, ControlSettings settings) {
     this.channels = channels;
-    this.to = to;
+    this.manager = manager;
     this.settings = settings;
   }
 
   /** Sends a request without blocking. */
   synchronized CompletableFuture<byte[]> send(byte[] request) {
-    if (waiting.size() >= Timeouts.OPEN_REQUESTS) {
+    if (waiting.size() >= Timeouts.MAX_OPEN_REQUESTS) {
       return CompletableFuture.failedFuture(
-          new ConnectException(waiting.size() + " requests wait for " + to + " already"));
+          new ConnectException(waiting.size() + " requests wait for " + manager + " already"));
     }
     Call call = new Call(request, new CompletableFuture<>());
     waiting.add(call);
@@ -61,15 +61,15 @@ final class ChannelPool {
       ControlSocket socket = idle.pop();
       Call call = waiting.remove();
       busy.put(socket, call);
-      if (call.request().length <= SMALL) {
+      if (call.request().length <= MAX_INLINE_WRITE_BYTES) {
         write(socket, call);
       } else {
         Thread.startVirtualThread(() -> write(socket, call));
       }
     }
-    while (open < Math.min(Timeouts.CONNECTIONS, busy.size() + waiting.size())) {
-      open++;
-      Thread.startVirtualThread(this::run);
+    while (openCount < Math.min(Timeouts.MAX_CONNECTIONS, busy.size() + waiting.size())) {
+      openCount++;
+      Thread.startVirtualThread(this::runChannel);
     }
     while (retired && !idle.isEmpty()) {
       idle.pop().close();
@@ -85,34 +85,34 @@ final class ChannelPool {
     }
   }
 
-  private void run() {
+  private void runChannel() {
     ControlSocket socket;
     try {
-      socket = channels.open(to, settings.requestTimeout());
+      socket = channels.open(manager, settings.requestTimeout());
     } catch (IOException e) {
-      notOpened(e);
+      onOpenFailed(e);
       return;
     }
     try {
       // Half the idle timeout, so that this side closes an idle channel before the manager does.
-      socket.limitReads(settings.idleTimeout().dividedBy(2));
-      int largest =
-          Math.clamp(settings.maxBody() + CallCodec.LARGEST_REQUEST, 0, Integer.MAX_VALUE);
-      free(socket);
+      socket.setReadTimeout(settings.idleTimeout().dividedBy(2));
+      int maxBytes =
+          Math.clamp(settings.maxBody() + CallCodec.MAX_REQUEST_BYTES, 0, Integer.MAX_VALUE);
+      markIdle(socket);
       while (true) {
         awaitResponse(socket);
-        answered(socket, socket.read(largest));
+        onResponse(socket, socket.read(maxBytes));
       }
     } catch (IOException e) {
-      ended(socket, e);
+      onClosed(socket, e);
     }
   }
 
   private void awaitResponse(ControlSocket socket) throws IOException {
     // Each wait lasts half the idle timeout; only a busy channel waits more than once.
-    for (int halves = 0; !socket.awaitMessage(); halves++) {
+    for (int timeouts = 0; !socket.awaitMessage(); timeouts++) {
       synchronized (this) {
-        if (idle.remove(socket) || halves == 2) {
+        if (idle.remove(socket) || timeouts == 2) {
           throw new SocketTimeoutException(
               "no response within " + settings.idleTimeout().toMillis() + " ms");
         }
@@ -120,38 +120,38 @@ final class ChannelPool {
     }
   }
 
-  private synchronized void answered(ControlSocket socket, byte[] response) throws IOException {
+  private synchronized void onResponse(ControlSocket socket, byte[] response) throws IOException {
     Call call = busy.remove(socket);
     if (call == null) {
       throw new IOException("a response without a request");
     }
-    free(socket);
+    markIdle(socket);
     Thread.startVirtualThread(() -> call.response().complete(response));
   }
 
-  private synchronized void free(ControlSocket socket) {
+  private synchronized void markIdle(ControlSocket socket) {
     idle.push(socket);
     dispatch();
   }
 
-  private synchronized void notOpened(IOException why) {
-    open--;
-    waiting.forEach(call -> fail(call, why));
+  private synchronized void onOpenFailed(IOException cause) {
+    openCount--;
+    waiting.forEach(call -> fail(call, cause));
     waiting.clear();
   }
 
-  private synchronized void ended(ControlSocket socket, IOException why) {
+  private synchronized void onClosed(ControlSocket socket, IOException cause) {
     socket.close();
-    open--;
+    openCount--;
     idle.remove(socket);
     Call call = busy.remove(socket);
     if (call != null) {
-      fail(call, why);
+      fail(call, cause);
     }
     dispatch();
   }
 
-  private static void fail(Call call, IOException why) {
-    Thread.startVirtualThread(() -> call.response().completeExceptionally(why));
+  private static void fail(Call call, IOException cause) {
+    Thread.startVirtualThread(() -> call.response().completeExceptionally(cause));
   }
 }

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
  */
 final class Channels {
   /** How long no channel is tried again with a manager that speaks only HTTP. */
-  private static final Duration REMEMBERED = Duration.ofMinutes(5);
+  private static final Duration UNSUPPORTED_TTL = Duration.ofMinutes(5);
 
   /** The manager speaks only HTTP. Nothing was sent to it. */
   static final class Unsupported extends IOException {}
@@ -27,7 +27,7 @@ final class Channels {
   private final SSLContext tls;
   private final Predicate<Identity> allowed;
   private final Duration connectTimeout;
-  private final Map<InetSocketAddress, Long> refusedAt = new ConcurrentHashMap<>();
+  private final Map<InetSocketAddress, Long> refusedAtNanos = new ConcurrentHashMap<>();
 
   Channels(SSLContext tls, Predicate<Identity> allowed, Duration connectTimeout) {
     this.tls = tls;
@@ -35,40 +35,41 @@ final class Channels {
     this.connectTimeout = connectTimeout;
   }
 
-  boolean mayWork(InetSocketAddress to) {
-    Long at = refusedAt.get(to);
-    return at == null || System.nanoTime() - at > REMEMBERED.toNanos();
+  boolean maySupportChannels(InetSocketAddress to) {
+    Long at = refusedAtNanos.get(to);
+    return at == null || System.nanoTime() - at > UNSUPPORTED_TTL.toNanos();
   }
 
   /**
    * Opens a channel; blocks.
    *
-   * @param limit the timeout for the handshake and for later reads
+   * @param timeout the timeout for the handshake and for later reads
    * @throws ConnectException if no TCP connection was established
    */
-  ControlSocket open(InetSocketAddress to, Duration limit) throws IOException {
+  ControlSocket open(InetSocketAddress to, Duration timeout) throws IOException {
     Socket tcp = new Socket(Proxy.NO_PROXY);
     try {
-      connect(tcp, to, limit.compareTo(connectTimeout) < 0 ? limit : connectTimeout);
-      tcp.setSoTimeout(ControlSocket.millis(limit));
-      ControlSocket socket = ControlSocket.offer(tcp, tls, allowed);
+      connect(tcp, to, timeout.compareTo(connectTimeout) < 0 ? timeout : connectTimeout);
+      tcp.setSoTimeout(ControlSocket.millis(timeout));
+      ControlSocket socket = ControlSocket.connect(tcp, tls, allowed);
       if (!socket.isChannel()) {
-        refusedAt.put(to, System.nanoTime());
+        refusedAtNanos.put(to, System.nanoTime());
         socket.tls().shutdownOutput();
         throw new Unsupported();
       }
       return socket;
     } catch (IOException e) {
-      ControlSocket.quietly(tcp);
+      ControlSocket.closeQuietly(tcp);
       throw e;
     }
   }
 
-  private static void connect(Socket tcp, InetSocketAddress to, Duration limit) throws IOException {
+  private static void connect(Socket tcp, InetSocketAddress to, Duration timeout)
+      throws IOException {
     try {
       tcp.connect(
           new InetSocketAddress(InetAddress.getByName(to.getHostString()), to.getPort()),
-          ControlSocket.millis(limit));
+          ControlSocket.millis(timeout));
     } catch (IOException e) {
       ConnectException failure = new ConnectException(e.getMessage());
       failure.initCause(e);

@@ -49,18 +49,18 @@ public final class ControlClient {
   private final ClassicActorSystemProvider system;
   private final ControlSettings settings;
   private final @Nullable ChannelCalls channels;
-  private final Supplier<HttpCalls> loader;
+  private final Supplier<HttpCalls> httpFactory;
   private @Nullable HttpCalls http;
 
   private ControlClient(
       ClassicActorSystemProvider system,
       ControlSettings settings,
       @Nullable ChannelCalls channels,
-      Supplier<HttpCalls> loader) {
+      Supplier<HttpCalls> httpFactory) {
     this.system = system;
     this.settings = settings;
     this.channels = channels;
-    this.loader = loader;
+    this.httpFactory = httpFactory;
   }
 
   /**
@@ -79,11 +79,11 @@ public final class ControlClient {
         new ChannelCalls(
             new Channels(
                 credentials.context(managers),
-                credentials.unlessShutOut(managers),
+                credentials.unlessBlocked(managers),
                 settings.connectTimeout()),
             credentials::revision,
             settings);
-    var _ = system.classicSystem().getWhenTerminated().thenRun(channels::keepNone);
+    var _ = system.classicSystem().getWhenTerminated().thenRun(channels::disablePooling);
     return new ControlClient(
         system,
         settings,
@@ -91,7 +91,7 @@ public final class ControlClient {
         () ->
             new HttpCalls(
                 system,
-                credentials.guardedContext(managers),
+                credentials.revocableContext(managers),
                 credentials::revision,
                 true,
                 settings));
@@ -103,19 +103,19 @@ public final class ControlClient {
     ChannelCalls channels =
         new ChannelCalls(
             new Channels(tls, peer -> true, settings.connectTimeout()), () -> 0, settings);
-    channels.keepNone();
+    channels.disablePooling();
     return new ControlClient(
         system, settings, channels, () -> new HttpCalls(system, tls, () -> 0, false, settings));
   }
 
   /** Returns a client that speaks only HTTP, as nodes of earlier releases do. */
   public ControlClient withoutChannels() {
-    return new ControlClient(system, settings, null, loader);
+    return new ControlClient(system, settings, null, httpFactory);
   }
 
   private synchronized HttpCalls http() {
     if (http == null) {
-      http = loader.get();
+      http = httpFactory.get();
     }
     return http;
   }
@@ -127,14 +127,14 @@ public final class ControlClient {
    * @throws IllegalArgumentException if the text has another format
    */
   public static InetSocketAddress address(String hostPort) {
-    Matcher form = ADDRESS.matcher(hostPort);
-    if (!form.matches()) {
+    Matcher matcher = ADDRESS.matcher(hostPort);
+    if (!matcher.matches()) {
       throw new IllegalArgumentException("address: " + hostPort + " (expected: host:port)");
     }
-    String host = form.group("host") == null ? form.group("ipv6") : form.group("host");
-    String port = form.group("port");
+    String host = matcher.group("host") == null ? matcher.group("ipv6") : matcher.group("host");
+    String port = matcher.group("port");
     return InetSocketAddress.createUnresolved(
-        AddressText.toCall(AddressText.withoutZone(host)),
+        AddressText.connectableHost(AddressText.withoutZone(host)),
         port == null ? DEFAULT_PORT : Integer.parseInt(port));
   }
 
@@ -147,7 +147,7 @@ public final class ControlClient {
   public <T> CompletionStage<T> post(
       InetSocketAddress to, String path, Object body, Class<T> type) {
     return exchange(to, HttpRequest.POST(path).withEntity(ControlJson.entity(body)))
-        .thenApply(answer -> ControlJson.read(answer, type));
+        .thenApply(response -> ControlJson.read(response, type));
   }
 
   /** Returns the complete response body; an error status gives a {@link ControlException}. */
@@ -155,19 +155,20 @@ public final class ControlClient {
     return send(to, request)
         .thenCompose(
             response ->
-                whole(response.entity()).thenApply(strict -> accepted(response, strict.getData())))
+                toStrict(response.entity())
+                    .thenApply(strict -> requireSuccess(response, strict.getData())))
         .toCompletableFuture()
         .orTimeout(settings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private CompletionStage<HttpEntity.Strict> whole(HttpEntity body) {
+  private CompletionStage<HttpEntity.Strict> toStrict(HttpEntity body) {
     return body instanceof HttpEntity.Strict strict && strict.getData().size() <= settings.maxBody()
         ? CompletableFuture.completedFuture(strict)
         : body.withSizeLimit(settings.maxBody())
             .toStrict(settings.requestTimeout().toMillis(), system);
   }
 
-  private static ByteString accepted(HttpResponse response, ByteString body) {
+  private static ByteString requireSuccess(HttpResponse response, ByteString body) {
     if (response.status().isSuccess()) {
       return body;
     }
@@ -179,22 +180,24 @@ public final class ControlClient {
    * stage completes normally for every HTTP status. The caller must consume or discard the body.
    */
   public CompletionStage<HttpResponse> send(InetSocketAddress to, HttpRequest request) {
-    return either(calls -> calls.send(to, request), () -> http().send(to, request));
+    return viaChannelOrHttp(calls -> calls.send(to, request), () -> http().send(to, request));
   }
 
-  /** Opens an agent's session with a manager; see {@link io.skep.protocol.ManagerCalls#session}. */
+  /**
+   * Opens an agent's session with a manager; see {@link io.skep.protocol.ManagerCalls#openSession}.
+   */
   CompletionStage<Done> session(
-      InetSocketAddress to, String path, Duration limit, SessionActor<?> actor) {
-    return either(
-        calls -> calls.session(to, path, limit, actor),
+      InetSocketAddress to, String path, Duration timeout, SessionActor<?> actor) {
+    return viaChannelOrHttp(
+        calls -> calls.session(to, path, timeout, actor),
         () ->
             webSocket(to, path, FrameStream.of(actor))
                 .first()
                 .thenCompose(
-                    answer ->
-                        answer.isValid()
+                    response ->
+                        response.isValid()
                             ? CompletableFuture.completedFuture(Done.getInstance())
-                            : ControlManagerCalls.refused(answer.response())));
+                            : ControlManagerCalls.failWithStatus(response.response())));
   }
 
   /** Connects to the other node that presents this ticket at a manager's {@link Relay}. Blocks. */
@@ -212,7 +215,7 @@ public final class ControlClient {
     return channels.takeOver(to, path);
   }
 
-  private <T> CompletionStage<T> either(
+  private <T> CompletionStage<T> viaChannelOrHttp(
       Function<ChannelCalls, CompletionStage<T>> byChannel, Supplier<CompletionStage<T>> byHttp) {
     if (channels == null) {
       return byHttp.get();

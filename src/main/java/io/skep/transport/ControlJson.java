@@ -22,11 +22,11 @@ import org.apache.pekko.util.ByteString;
  */
 public final class ControlJson {
   /** Strings may have any length, because {@link ControlSettings#maxBody} limits the body. */
-  private static final StreamReadConstraints ANY_STRING =
+  private static final StreamReadConstraints UNLIMITED_STRINGS =
       StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build();
 
   private static final ObjectMapper MAPPER =
-      new ObjectMapper(JsonFactory.builder().streamReadConstraints(ANY_STRING).build())
+      new ObjectMapper(JsonFactory.builder().streamReadConstraints(UNLIMITED_STRINGS).build())
           .registerModule(new Jdk8Module())
           .registerModule(new JavaTimeModule())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -67,7 +67,7 @@ public final class ControlJson {
   }
 
   /** An error response, which {@link ControlClient} turns into a {@link ControlException}. */
-  public static HttpResponse refusal(int status, String message) {
+  public static HttpResponse error(int status, String message) {
     return HttpResponse.create().withStatus(status).withEntity(entity(Map.of("message", message)));
   }
 

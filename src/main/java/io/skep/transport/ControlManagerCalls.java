@@ -16,10 +16,10 @@ import org.apache.pekko.util.ByteString;
 
 /** The agent's calls to managers, made over their control ports. */
 public final class ControlManagerCalls implements ManagerCalls {
-  public static final String SESSION = "/control/v1/session";
+  public static final String SESSION_PATH = "/control/v1/session";
 
   /** The path that logs are sent to, followed by the id of the log request. */
-  public static final String LOGS = "/control/v1/logs/";
+  public static final String LOGS_PATH = "/control/v1/logs/";
 
   private final ControlClient client;
   private final Materializer materializer;
@@ -30,24 +30,25 @@ public final class ControlManagerCalls implements ManagerCalls {
   }
 
   @Override
-  public CompletionStage<Done> session(String manager, Duration limit, SessionActor<?> actor) {
+  public CompletionStage<Done> openSession(
+      String manager, Duration timeout, SessionActor<?> actor) {
     try {
-      return client.session(ControlClient.address(manager), SESSION, limit, actor);
+      return client.session(ControlClient.address(manager), SESSION_PATH, timeout, actor);
     } catch (IllegalStateException | IllegalArgumentException e) {
       // The address is invalid, or the actor system is terminating and runs no new streams.
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  static CompletionStage<Done> refused(HttpResponse response) {
+  static CompletionStage<Done> failWithStatus(HttpResponse response) {
     return CompletableFuture.failedFuture(
         new ControlException(response.status().intValue(), response.status().reason()));
   }
 
   @Override
-  public CompletionStage<Done> logs(String manager, String id, Source<ByteString, ?> lines) {
+  public CompletionStage<Done> sendLog(String manager, String id, Source<ByteString, ?> lines) {
     HttpRequest request =
-        HttpRequest.POST(LOGS + id)
+        HttpRequest.POST(LOGS_PATH + id)
             .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, lines));
     return client.stream(ControlClient.address(manager), request)
         .thenCompose(
@@ -55,7 +56,7 @@ public final class ControlManagerCalls implements ManagerCalls {
               response.discardEntityBytes(materializer);
               return response.status().isSuccess()
                   ? CompletableFuture.completedFuture(Done.getInstance())
-                  : refused(response);
+                  : failWithStatus(response);
             });
   }
 }

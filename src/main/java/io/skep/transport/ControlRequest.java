@@ -111,23 +111,23 @@ public final class ControlRequest {
     if (!connection.socket().isChannel()) {
       return upgrade(FrameStream.of(actor));
     }
-    connection.continueAs(
+    connection.continueWith(
         socket -> {
-          socket.limitReads(Duration.ZERO); // The session's actor has its own timeout.
+          socket.setReadTimeout(Duration.ZERO); // The session's actor has its own timeout.
           FrameChannel.run(socket, actor);
         });
     return HttpResponse.create();
   }
 
   /** Passes the raw TCP connection to the consumer after the response, then closes it. */
-  public HttpResponse handOver(Consumer<KeyedSocket> user) {
+  public HttpResponse handOver(Consumer<KeyedSocket> consumer) {
     if (!connection.socket().isChannel()) {
-      return ControlJson.refusal(400, "expected a channel");
+      return ControlJson.error(400, "expected a channel");
     }
-    connection.continueAs(
+    connection.continueWith(
         socket -> {
-          socket.limitReads(Relay.SILENCE);
-          user.accept(KeyedSocket.of(socket));
+          socket.setReadTimeout(Relay.IDLE_TIMEOUT);
+          consumer.accept(KeyedSocket.of(socket));
         });
     return HttpResponse.create();
   }
@@ -139,6 +139,6 @@ public final class ControlRequest {
   public HttpResponse upgrade(Flow<Message, Message, ?> flow) {
     return http.getAttribute(AttributeKeys.webSocketUpgrade)
         .map(upgrade -> upgrade.handleMessagesWith(flow))
-        .orElseGet(() -> ControlJson.refusal(400, "expected a WebSocket request"));
+        .orElseGet(() -> ControlJson.error(400, "expected a WebSocket request"));
   }
 }

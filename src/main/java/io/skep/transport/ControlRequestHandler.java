@@ -39,16 +39,16 @@ final class ControlRequestHandler {
   }
 
   /** Handles a request. The stage never fails: failures become error responses. */
-  CompletionStage<HttpResponse> answer(HttpRequest http, PeerConnection connection) {
+  CompletionStage<HttpResponse> handle(HttpRequest http, PeerConnection connection) {
     try {
-      Optional<Identity> shown = peer(connection);
-      shown.ifPresent(identity -> connection.belongsTo(identity.node()));
-      Optional<Identity> peer = shown.flatMap(this::today);
+      Optional<Identity> certified = peer(connection);
+      certified.ifPresent(identity -> connection.register(identity.node()));
+      Optional<Identity> peer = certified.flatMap(this::withCurrentRole);
       ControlRoutes.Match route =
           routes
               .find(http.method().value(), http.getUri().getPathString())
               .orElseThrow(() -> new ControlException(404, "page not found"));
-      Caller caller = caller(connection, shown, peer);
+      Caller caller = caller(connection, certified, peer);
       Authorization.check(caller, route.access())
           .ifPresent(
               denial -> {
@@ -59,31 +59,31 @@ final class ControlRequestHandler {
           .handle(
               new ControlRequest(
                   http, peer, route.parameters(), connection, settings, materializer))
-          .exceptionally(failure -> failed(http, failure));
+          .exceptionally(failure -> errorResponse(http, failure));
     } catch (ControlException refused) {
       http.discardEntityBytes(materializer);
       return CompletableFuture.completedFuture(
-          ControlJson.refusal(refused.status(), String.valueOf(refused.getMessage())));
+          ControlJson.error(refused.status(), String.valueOf(refused.getMessage())));
     } catch (RuntimeException e) {
       http.discardEntityBytes(materializer);
-      return CompletableFuture.completedFuture(failed(http, e));
+      return CompletableFuture.completedFuture(errorResponse(http, e));
     }
   }
 
   /** The peer's current role in the swarm, which may be lower than the role in its certificate. */
-  private Optional<Identity> today(Identity shown) {
-    return Stream.of(shown, shown.asWorker()).filter(allowed).findFirst();
+  private Optional<Identity> withCurrentRole(Identity certified) {
+    return Stream.of(certified, certified.asWorker()).filter(allowed).findFirst();
   }
 
   private static Caller caller(
-      PeerConnection connection, Optional<Identity> shown, Optional<Identity> peer) {
-    if (shown.isEmpty()) {
+      PeerConnection connection, Optional<Identity> certified, Optional<Identity> peer) {
+    if (certified.isEmpty()) {
       return new Caller(Principal.tcp(connection.remoteAddress()), Role.UNAUTHENTICATED);
     }
     Role role =
         peer.map(identity -> identity.isManager() ? Role.MANAGER : Role.WORKER)
-            .orElse(Role.STRANGER);
-    return new Caller(Principal.node(shown.get().node()), role);
+            .orElse(Role.UNKNOWN_NODE);
+    return new Caller(Principal.node(certified.get().node()), role);
   }
 
   /**
@@ -98,12 +98,12 @@ final class ControlRequestHandler {
     }
   }
 
-  private static HttpResponse failed(HttpRequest http, Throwable failure) {
+  private static HttpResponse errorResponse(HttpRequest http, Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     if (cause instanceof ControlException refused) {
-      return ControlJson.refusal(refused.status(), String.valueOf(refused.getMessage()));
+      return ControlJson.error(refused.status(), String.valueOf(refused.getMessage()));
     }
     LOG.error("control: {} {} failed", http.method().value(), http.getUri().path(), cause);
-    return ControlJson.refusal(500, String.valueOf(cause.getMessage()));
+    return ControlJson.error(500, String.valueOf(cause.getMessage()));
   }
 }

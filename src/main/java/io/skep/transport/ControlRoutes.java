@@ -55,38 +55,38 @@ public final class ControlRoutes {
   }
 
   private record Route(String method, List<String> pattern, Access access, ControlHandler handler) {
-    private static final String REST = "...}";
+    private static final String WILDCARD_SUFFIX = "...}";
 
     String name() {
       return method + " /" + String.join("/", pattern);
     }
 
-    Optional<Map<String, String>> match(String asked, String[] parts) {
-      if (!"*".equals(method) && !method.equals(asked)) {
+    Optional<Map<String, String>> match(String requestMethod, String[] parts) {
+      if (!"*".equals(method) && !method.equals(requestMethod)) {
         return Optional.empty();
       }
       Map<String, String> parameters = new TreeMap<>();
       for (int i = 0; i < pattern.size(); i++) {
         String part = pattern.get(i);
-        if (part.endsWith(REST)) {
-          String name = part.substring(1, part.length() - REST.length());
-          parameters.put(name, rest(parts, i));
+        if (part.endsWith(WILDCARD_SUFFIX)) {
+          String name = part.substring(1, part.length() - WILDCARD_SUFFIX.length());
+          parameters.put(name, joinRemaining(parts, i));
           return Optional.of(parameters);
         }
-        if (i >= parts.length || !fits(part, parts[i], parameters)) {
+        if (i >= parts.length || !matchSegment(part, parts[i], parameters)) {
           return Optional.empty();
         }
       }
       return pattern.size() == parts.length ? Optional.of(parameters) : Optional.empty();
     }
 
-    private static String rest(String[] parts, int from) {
+    private static String joinRemaining(String[] parts, int from) {
       return from >= parts.length
           ? ""
           : String.join("/", List.of(parts).subList(from, parts.length));
     }
 
-    private static boolean fits(String part, String given, Map<String, String> parameters) {
+    private static boolean matchSegment(String part, String given, Map<String, String> parameters) {
       if (part.startsWith("{")) {
         parameters.put(part.substring(1, part.length() - 1), given);
         return !given.isEmpty();

@@ -31,20 +31,20 @@ import org.slf4j.LoggerFactory;
  * needs one. The handshake fails for a certificate of another swarm or of a removed node.
  */
 public final class ControlServer {
-  private static final Duration STOP_WITHIN = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
-  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
   private static final int BACKLOG = 1024;
 
   private final ServerSocket listener;
   private final SSLContext tls;
   private final ControlSettings settings;
-  private final ServedChannel channels;
-  private final ServedHttp http;
-  private final Semaphore places;
+  private final ChannelServer channels;
+  private final HttpConnectionServer http;
+  private final Semaphore connectionPermits;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final PeerConnection.Open open = new PeerConnection.Open();
+  private final PeerConnection.Registry openConnections = new PeerConnection.Registry();
   private final Thread acceptor = Thread.ofVirtual().name("control").unstarted(this::acceptAll);
 
   private ControlServer(
@@ -56,9 +56,9 @@ public final class ControlServer {
     this.listener = listener;
     this.tls = tls;
     this.settings = settings;
-    this.channels = new ServedChannel(handler, settings, materializer);
-    this.http = new ServedHttp(handler, settings, materializer);
-    this.places = new Semaphore(settings.maxConnections());
+    this.channels = new ChannelServer(handler, settings, materializer);
+    this.http = new HttpConnectionServer(handler, settings, materializer);
+    this.connectionPermits = new Semaphore(settings.maxConnections());
   }
 
   /**
@@ -99,15 +99,15 @@ public final class ControlServer {
   private void acceptAll() {
     try {
       while (!listener.isClosed()) {
-        places.acquire();
+        connectionPermits.acquire();
         try {
           Socket tcp = listener.accept();
           sockets.add(tcp);
           Thread.startVirtualThread(() -> serve(tcp));
         } catch (IOException e) {
-          places.release();
+          connectionPermits.release();
           LOG.debug("control: cannot accept a connection", e);
-          Thread.sleep(RETRY);
+          Thread.sleep(ACCEPT_RETRY_DELAY);
         }
       }
     } catch (InterruptedException closed) {
@@ -119,7 +119,7 @@ public final class ControlServer {
     try (tcp) {
       tcp.setSoTimeout(ControlSocket.millis(settings.idleTimeout()));
       ControlSocket socket = ControlSocket.accept(tcp, tls);
-      PeerConnection connection = new PeerConnection(open, socket);
+      PeerConnection connection = new PeerConnection(openConnections, socket);
       try {
         if (socket.isChannel()) {
           channels.serve(socket, connection);
@@ -127,13 +127,13 @@ public final class ControlServer {
           http.serve(socket, connection);
         }
       } finally {
-        connection.forget();
+        connection.unregister();
       }
     } catch (IOException | CompletionException | IllegalStateException e) {
       LOG.debug("control: the connection of {} ends: {}", tcp.getInetAddress(), e.toString());
     } finally {
       sockets.remove(tcp);
-      places.release();
+      connectionPermits.release();
     }
   }
 
@@ -144,30 +144,31 @@ public final class ControlServer {
 
   /** Closes all connections of a node, including sessions. A reconnect is checked again. */
   public void disconnect(NodeId node) {
-    open.closeAll(node);
+    openConnections.closeAll(node);
   }
 
-  public int connections(NodeId node) {
-    return open.count(node);
+  public int connectionCount(NodeId node) {
+    return openConnections.count(node);
   }
 
   /** Closes the port, waits briefly for requests in progress, then closes all connections. */
   public CompletionStage<Done> stop() {
-    return CompletableFuture.runAsync(() -> close(STOP_WITHIN), Thread::startVirtualThread)
+    return CompletableFuture.runAsync(() -> close(STOP_TIMEOUT), Thread::startVirtualThread)
         .thenApply(closed -> Done.getInstance());
   }
 
-  private void close(Duration patience) {
-    ControlSocket.quietly(listener);
+  private void close(Duration timeout) {
+    ControlSocket.closeQuietly(listener);
     acceptor.interrupt();
     try {
       acceptor.join();
-      sockets.forEach(tcp -> ControlSocket.quietly(tcp::shutdownInput));
+      sockets.forEach(tcp -> ControlSocket.closeQuietly(tcp::shutdownInput));
       var _ =
-          places.tryAcquire(settings.maxConnections(), patience.toMillis(), TimeUnit.MILLISECONDS);
+          connectionPermits.tryAcquire(
+              settings.maxConnections(), timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    sockets.forEach(ControlSocket::quietly);
+    sockets.forEach(ControlSocket::closeQuietly);
   }
 }

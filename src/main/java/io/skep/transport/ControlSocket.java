@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Either end of a TLS connection to a manager's control port. If ALPN selects {@link #CHANNEL}, the
- * connection is a channel: each message is a four-byte length followed by its content. Otherwise
- * the connection carries HTTP.
+ * Either end of a TLS connection to a manager's control port. If ALPN selects {@link
+ * #CHANNEL_PROTOCOL}, the connection is a channel: each message is a four-byte length followed by
+ * its content. Otherwise the connection carries HTTP.
  */
 final class ControlSocket implements MessageChannel {
   private static final Logger LOG = LoggerFactory.getLogger(ControlSocket.class);
-  private static final String CHANNEL = "skep/1";
+  private static final String CHANNEL_PROTOCOL = "skep/1";
 
   /** Kept for {@link #close}, because closing the TLS socket would wait for a blocked write. */
   private final Socket tcp;
@@ -64,7 +64,7 @@ final class ControlSocket implements MessageChannel {
     SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(tcp, null, true);
     tls.setWantClientAuth(true);
     tls.setHandshakeApplicationProtocolSelector(
-        (socket, offered) -> offered.contains(CHANNEL) ? CHANNEL : "");
+        (socket, offered) -> offered.contains(CHANNEL_PROTOCOL) ? CHANNEL_PROTOCOL : "");
     return new ControlSocket(tcp, tls, peer -> true);
   }
 
@@ -73,13 +73,13 @@ final class ControlSocket implements MessageChannel {
    *
    * @param allowed tested with the server's identity at each message
    */
-  static ControlSocket offer(Socket tcp, SSLContext context, Predicate<Identity> allowed)
+  static ControlSocket connect(Socket tcp, SSLContext context, Predicate<Identity> allowed)
       throws IOException {
     String host = tcp.getInetAddress().getHostAddress();
     SSLSocket tls =
         (SSLSocket) context.getSocketFactory().createSocket(tcp, host, tcp.getPort(), true);
     SSLParameters parameters = tls.getSSLParameters();
-    parameters.setApplicationProtocols(new String[] {CHANNEL});
+    parameters.setApplicationProtocols(new String[] {CHANNEL_PROTOCOL});
     tls.setSSLParameters(parameters);
     return new ControlSocket(tcp, tls, allowed);
   }
@@ -93,7 +93,7 @@ final class ControlSocket implements MessageChannel {
   }
 
   boolean isChannel() {
-    return CHANNEL.equals(tls.getApplicationProtocol());
+    return CHANNEL_PROTOCOL.equals(tls.getApplicationProtocol());
   }
 
   /** Returns the peer's identity. Throws if its certificate has expired since the handshake. */
@@ -118,12 +118,12 @@ final class ControlSocket implements MessageChannel {
   }
 
   /** Zero means no timeout. */
-  void limitReads(Duration limit) throws IOException {
-    tcp.setSoTimeout(millis(limit));
+  void setReadTimeout(Duration timeout) throws IOException {
+    tcp.setSoTimeout(millis(timeout));
   }
 
-  static int millis(Duration limit) {
-    return Math.clamp(limit.toMillis(), 0, Integer.MAX_VALUE);
+  static int millis(Duration timeout) {
+    return Math.clamp(timeout.toMillis(), 0, Integer.MAX_VALUE);
   }
 
   /** Waits for data or the end of the stream without consuming it; returns false on timeout. */
@@ -139,19 +139,19 @@ final class ControlSocket implements MessageChannel {
   }
 
   @Override
-  public byte[] read(int largest) throws IOException {
-    int length = ByteBuffer.wrap(exactly(Integer.BYTES)).getInt();
-    if (length < 0 || length > largest) {
+  public byte[] read(int maxBytes) throws IOException {
+    int length = ByteBuffer.wrap(readExactly(Integer.BYTES)).getInt();
+    if (length < 0 || length > maxBytes) {
       throw new IOException(
           "message of %s bytes (expected: <= %d)"
-              .formatted(Integer.toUnsignedString(length), largest));
+              .formatted(Integer.toUnsignedString(length), maxBytes));
     }
-    byte[] message = exactly(length);
+    byte[] message = readExactly(length);
     requireAllowed();
     return message;
   }
 
-  private byte[] exactly(int length) throws IOException {
+  private byte[] readExactly(int length) throws IOException {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException("closed by the other end");
@@ -166,11 +166,11 @@ final class ControlSocket implements MessageChannel {
     for (byte[] message : messages) {
       length += Integer.BYTES + message.length;
     }
-    ByteBuffer all = ByteBuffer.allocate(length);
+    ByteBuffer buffer = ByteBuffer.allocate(length);
     for (byte[] message : messages) {
-      all.putInt(message.length).put(message);
+      buffer.putInt(message.length).put(message);
     }
-    out.write(all.array());
+    out.write(buffer.array());
   }
 
   private void requireAllowed() throws SSLException {
@@ -182,18 +182,18 @@ final class ControlSocket implements MessageChannel {
 
   @Override
   public void finish() {
-    quietly(tcp::shutdownOutput);
+    closeQuietly(tcp::shutdownOutput);
   }
 
   @Override
   public void close() {
-    quietly(tcp);
+    closeQuietly(tcp);
   }
 
   /** Closes a resource and ignores errors, because the peer may have closed it first. */
-  static void quietly(Closeable closing) {
+  static void closeQuietly(Closeable resource) {
     try {
-      closing.close();
+      resource.close();
     } catch (IOException e) {
       LOG.trace("closed already", e);
     }

@@ -94,17 +94,18 @@ final class HttpCalls {
   }
 
   private HttpsConnectionContext https() {
-    long now = revision.getAsLong();
-    Context last = context;
-    if (last.revision() != now) {
-      last = contextOf(now);
-      context = last;
+    long currentRevision = revision.getAsLong();
+    Context cached = context;
+    if (cached.revision() != currentRevision) {
+      cached = contextOf(currentRevision);
+      context = cached;
     }
-    return last.https();
+    return cached.https();
   }
 
-  private Context contextOf(long now) {
+  private Context contextOf(long currentRevision) {
     return new Context(
-        now, ConnectionContext.httpsClient((host, port) -> Credentials.clientEngine(tls)));
+        currentRevision,
+        ConnectionContext.httpsClient((host, port) -> Credentials.clientEngine(tls)));
   }
 }

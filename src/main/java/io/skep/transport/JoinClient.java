@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class JoinClient {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
-  private static final Duration FIRST_WAIT = Duration.ofMillis(100);
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
   private static final String WRONG_TOKEN = "invalid join token";
 
   private final ClassicActorSystemProvider system;
@@ -64,11 +64,11 @@ public final class JoinClient {
   public static final class Attempt<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final AtomicBoolean cancelled = new AtomicBoolean();
-    private volatile @Nullable String obstacle;
+    private volatile @Nullable String lastFailure;
 
     /** Why the last try failed; empty until one has failed. */
-    public Optional<String> obstacle() {
-      return Optional.ofNullable(obstacle);
+    public Optional<String> lastFailure() {
+      return Optional.ofNullable(lastFailure);
     }
 
     /** Completes when the machine has joined or was refused. */
@@ -90,13 +90,18 @@ public final class JoinClient {
    */
   public Attempt<JoinedNode> start(Applicant applicant, List<String> remotes) {
     return start(
-        applicant.token(), remotes, (token, manager, root) -> ask(applicant, token, manager, root));
+        applicant.token(),
+        remotes,
+        (token, manager, root) -> requestCertificate(applicant, token, manager, root));
   }
 
   /** Starts to request a new certificate, to replace one that is no longer valid. */
   public Attempt<NodeCertificate> rejoin(
-      String token, NodeCertificate present, List<String> remotes) {
-    return start(token, remotes, (parsed, manager, root) -> ask(present, parsed, manager, root));
+      String token, NodeCertificate current, List<String> remotes) {
+    return start(
+        token,
+        remotes,
+        (parsed, manager, root) -> requestCertificate(current, parsed, manager, root));
   }
 
   /** The request that is sent to a manager once its root certificate has matched the token. */
@@ -104,13 +109,13 @@ public final class JoinClient {
     CompletionStage<T> send(JoinToken token, InetSocketAddress manager, String root);
   }
 
-  private <T> Attempt<T> start(String text, List<String> remotes, Request<T> request) {
+  private <T> Attempt<T> start(String tokenText, List<String> remotes, Request<T> request) {
     Attempt<T> attempt = new Attempt<>();
-    if (text.isBlank()) {
+    if (tokenText.isBlank()) {
       attempt.result.completeExceptionally(JoinService.invalidToken());
       return attempt;
     }
-    Optional<JoinToken> token = JoinToken.parse(text);
+    Optional<JoinToken> token = JoinToken.parse(tokenText);
     if (token.isEmpty()) {
       attempt.result.completeExceptionally(new ControlException(500, WRONG_TOKEN));
       return attempt;
@@ -120,7 +125,7 @@ public final class JoinClient {
       if (managers.isEmpty()) {
         throw new ControlException(400, "at least 1 RemoteAddr is required to join");
       }
-      again(attempt, request, token.get(), managers, 0);
+      tryNextManager(attempt, request, token.get(), managers, 0);
     } catch (IllegalArgumentException e) {
       attempt.result.completeExceptionally(
           new ControlException(400, String.valueOf(e.getMessage())));
@@ -130,52 +135,55 @@ public final class JoinClient {
     return attempt;
   }
 
-  private <T> void again(
+  private <T> void tryNextManager(
       Attempt<T> attempt,
       Request<T> request,
       JoinToken token,
       List<InetSocketAddress> managers,
       int tries) {
     InetSocketAddress manager = managers.get(tries % managers.size());
-    once(request, token, manager)
+    tryManager(request, token, manager)
         .whenComplete(
-            (answer, failure) -> {
+            (response, failure) -> {
               if (failure == null) {
-                attempt.result.complete(answer);
+                attempt.result.complete(response);
                 return;
               }
               Throwable cause = Failures.unwrap(failure);
-              if (!JoinFailures.mayPass(cause)) {
-                attempt.result.completeExceptionally(JoinFailures.told(cause));
+              if (!JoinFailures.isRetryable(cause)) {
+                attempt.result.completeExceptionally(JoinFailures.toControlException(cause));
               } else if (!attempt.cancelled.get()) {
-                attempt.obstacle =
+                attempt.lastFailure =
                     "%s port %d failed: %s"
                         .formatted(
-                            manager.getHostString(), manager.getPort(), JoinFailures.words(cause));
-                LOG.info("join: {}; will retry", attempt.obstacle);
-                later(tries, () -> again(attempt, request, token, managers, tries + 1));
+                            manager.getHostString(),
+                            manager.getPort(),
+                            JoinFailures.describe(cause));
+                LOG.info("join: {}; will retry", attempt.lastFailure);
+                afterBackoff(
+                    tries, () -> tryNextManager(attempt, request, token, managers, tries + 1));
               }
             });
   }
 
-  private void later(int tries, Runnable next) {
-    long wait = FIRST_WAIT.toMillis() << Math.min(tries, 10);
+  private void afterBackoff(int tries, Runnable next) {
+    long wait = INITIAL_BACKOFF.toMillis() << Math.min(tries, 10);
     Patterns.after(
-            Duration.ofMillis(Math.min(wait, LONGEST_WAIT.toMillis())),
+            Duration.ofMillis(Math.min(wait, MAX_BACKOFF.toMillis())),
             system.classicSystem().scheduler(),
             system.classicSystem().dispatcher(),
             () -> CompletableFuture.completedStage(Boolean.TRUE))
         .thenAccept(waited -> next.run());
   }
 
-  private <T> CompletionStage<T> once(
+  private <T> CompletionStage<T> tryManager(
       Request<T> request, JoinToken token, InetSocketAddress manager) {
     return client(JoinTrust.unverified())
-        .exchange(manager, HttpRequest.GET(JoinRoutes.CA))
+        .exchange(manager, HttpRequest.GET(JoinRoutes.CA_PATH))
         .thenApply(ByteString::utf8String)
         .thenCompose(
             root -> {
-              if (!token.fits(root)) {
+              if (!token.matchesRoot(root)) {
                 throw new ControlException(
                     500,
                     "remote CA does not match fingerprint. Expected: " + token.expectedDigest());
@@ -184,10 +192,10 @@ public final class JoinClient {
             });
   }
 
-  private CompletionStage<JoinedNode> ask(
+  private CompletionStage<JoinedNode> requestCertificate(
       Applicant applicant, JoinToken token, InetSocketAddress manager, String root) {
     CertificateRequest request = CertificateRequest.create(random);
-    NodeJoinRequest ask =
+    NodeJoinRequest body =
         new NodeJoinRequest(
             token.text(),
             request.request(),
@@ -196,31 +204,31 @@ public final class JoinClient {
             applicant.control(),
             applicant.description());
     return client(JoinTrust.managersOf(root))
-        .post(manager, JoinRoutes.JOIN, ask, NodeJoinResponse.class)
-        .thenApply(grant -> joined(grant, request, root));
+        .post(manager, JoinRoutes.JOIN_PATH, body, NodeJoinResponse.class)
+        .thenApply(response -> toJoinedNode(response, request, root));
   }
 
-  private CompletionStage<NodeCertificate> ask(
-      NodeCertificate present, JoinToken token, InetSocketAddress manager, String root) {
+  private CompletionStage<NodeCertificate> requestCertificate(
+      NodeCertificate current, JoinToken token, InetSocketAddress manager, String root) {
     CertificateRequest next = CertificateRequest.create(random);
-    RejoinRequest ask =
-        new RejoinRequest(token.text(), next.request(), IdentityProof.of(present, next.request()));
+    RejoinRequest body =
+        new RejoinRequest(token.text(), next.request(), IdentityProof.of(current, next.request()));
     return client(JoinTrust.managersOf(root))
-        .post(manager, JoinRoutes.REJOIN, ask, RenewalResponse.class)
+        .post(manager, JoinRoutes.REJOIN_PATH, body, RenewalResponse.class)
         .thenApply(
-            grant -> {
-              JoinTrust.requireValid(grant.chain(), root);
-              return new NodeCertificate(next.key(), grant.chain(), grant.trust());
+            response -> {
+              JoinTrust.requireValid(response.chain(), root);
+              return new NodeCertificate(next.key(), response.chain(), response.trust());
             });
   }
 
   /** Validates the new certificate against the root that matched the token, not the response's. */
-  private static JoinedNode joined(
-      NodeJoinResponse grant, CertificateRequest request, String root) {
+  private static JoinedNode toJoinedNode(
+      NodeJoinResponse response, CertificateRequest request, String root) {
     NodeCertificate nodeCertificate =
-        new NodeCertificate(request.key(), grant.chain(), grant.trust());
-    JoinTrust.requireValid(grant.chain(), root);
-    return new JoinedNode(grant, nodeCertificate);
+        new NodeCertificate(request.key(), response.chain(), response.trust());
+    JoinTrust.requireValid(response.chain(), root);
+    return new JoinedNode(response, nodeCertificate);
   }
 
   private ControlClient client(SSLContext tls) {
@@ -228,7 +236,7 @@ public final class JoinClient {
   }
 
   /** The message that the API returns with status 503 when a join takes too long. */
-  public static String timeoutWords() {
+  public static String timeoutMessage() {
     return "Timeout was reached before node joined. The attempt to join the swarm will continue in"
         + " the background. Use the \"docker info\" command to see the current swarm status of your"
         + " node.";

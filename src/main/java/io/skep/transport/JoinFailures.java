@@ -11,30 +11,30 @@ final class JoinFailures {
   private JoinFailures() {}
 
   /** Whether a retry may succeed. Refusals and untrusted certificates are final. */
-  static boolean mayPass(Throwable cause) {
+  static boolean isRetryable(Throwable cause) {
     return switch (cause) {
       case ControlException refused -> refused.status() == UNAVAILABLE;
       case PkiException bad -> false;
-      default -> certificate(cause) == null;
+      default -> certificateError(cause) == null;
     };
   }
 
   /** Returns the failure's message, or a default for a timeout, which has none. */
-  static String words(Throwable cause) {
+  static String describe(Throwable cause) {
     String message = cause.getMessage();
     return message != null ? message : "no answer in time";
   }
 
-  static ControlException told(Throwable cause) {
+  static ControlException toControlException(Throwable cause) {
     if (cause instanceof ControlException refused) {
       return refused;
     }
-    Throwable certificate = certificate(cause);
-    Throwable said = certificate == null ? cause : certificate;
-    return new ControlException(500, String.valueOf(said.getMessage()));
+    Throwable certificateError = certificateError(cause);
+    Throwable reported = certificateError == null ? cause : certificateError;
+    return new ControlException(500, String.valueOf(reported.getMessage()));
   }
 
-  private static @Nullable Throwable certificate(Throwable failure) {
+  private static @Nullable Throwable certificateError(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateException) {
         return cause;

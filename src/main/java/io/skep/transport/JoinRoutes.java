@@ -17,23 +17,25 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * the leader itself, because it is authenticated by its TLS certificate.
  */
 public final class JoinRoutes {
-  public static final String CA = "/control/v1/ca";
+  public static final String CA_PATH = "/control/v1/ca";
 
-  public static final String JOIN = "/control/v1/join";
+  public static final String JOIN_PATH = "/control/v1/join";
 
-  static final String REJOIN = "/control/v1/rejoin";
-  static final String RENEW = "/control/v1/renew";
-  static final String POLICY = "/control/v1/certificate";
-  static final String MANAGERS = "/control/v1/managers";
+  static final String REJOIN_PATH = "/control/v1/rejoin";
+  static final String RENEW_PATH = "/control/v1/renew";
+  static final String POLICY_PATH = "/control/v1/certificate";
+  static final String MANAGERS_PATH = "/control/v1/managers";
 
-  /** A query parameter of {@link #POLICY}: the index of the last node removal the caller knows. */
-  static final String KNOWN = "known";
+  /**
+   * A query parameter of {@link #POLICY_PATH}: the index of the last node removal the caller knows.
+   */
+  static final String KNOWN_INDEX_PARAM = "known";
 
   /** The status that a follower returns for requests that only the leader can handle. */
-  private static final int NOT_HERE = 421;
+  private static final int MISDIRECTED_REQUEST = 421;
 
   /** Set by a follower that forwards a request: the IP address of the original client. */
-  private static final String PASSED_ON = "X-Skep-Passed-On";
+  private static final String FORWARDED_FOR_HEADER = "X-Skep-Passed-On";
 
   private static final String NO_LEADER =
       "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that"
@@ -51,12 +53,12 @@ public final class JoinRoutes {
   public static ControlRoutes of(JoinService joinService, ControlClient client) {
     JoinRoutes routes = new JoinRoutes(joinService, client);
     return ControlRoutes.none()
-        .with("GET", CA, Access.ANYONE, routes::root)
-        .with("POST", JOIN, Access.ANYONE, routes::join)
-        .with("POST", REJOIN, Access.ANYONE, routes::rejoin)
-        .with("POST", RENEW, Access.MEMBER, routes::renew)
-        .with("GET", POLICY, Access.MEMBER, routes::policy)
-        .with("GET", MANAGERS, Access.MEMBER, routes::managers);
+        .with("GET", CA_PATH, Access.ANYONE, routes::root)
+        .with("POST", JOIN_PATH, Access.ANYONE, routes::join)
+        .with("POST", REJOIN_PATH, Access.ANYONE, routes::rejoin)
+        .with("POST", RENEW_PATH, Access.MEMBER, routes::renew)
+        .with("GET", POLICY_PATH, Access.MEMBER, routes::policy)
+        .with("GET", MANAGERS_PATH, Access.MEMBER, routes::managers);
   }
 
   private CompletionStage<HttpResponse> root(ControlRequest request) {
@@ -67,14 +69,15 @@ public final class JoinRoutes {
   private CompletionStage<HttpResponse> policy(ControlRequest request) {
     request.discard();
     return CompletableFuture.completedFuture(
-        ControlJson.ok(joinService.policy(request.identity().node(), known(request))));
+        ControlJson.ok(joinService.policy(request.identity().node(), knownIndex(request))));
   }
 
-  private static long known(ControlRequest request) {
+  private static long knownIndex(ControlRequest request) {
     try {
-      return request.query(KNOWN).map(Long::parseLong).orElse(0L);
+      return request.query(KNOWN_INDEX_PARAM).map(Long::parseLong).orElse(0L);
     } catch (NumberFormatException e) {
-      throw new ControlException(400, KNOWN + ": " + e.getMessage() + " (expected: an index)");
+      throw new ControlException(
+          400, KNOWN_INDEX_PARAM + ": " + e.getMessage() + " (expected: an index)");
     }
   }
 
@@ -89,13 +92,13 @@ public final class JoinRoutes {
     return request
         .json(RenewalRequest.class)
         .thenCompose(
-            ask ->
-                switch (joinService.lead()) {
+            payload ->
+                switch (joinService.leader()) {
                   case LeaderInfo.Here leader ->
-                      joinService.renew(node, ask).thenApply(ControlJson::ok);
+                      joinService.renew(node, payload).thenApply(ControlJson::ok);
                   case LeaderInfo.At other ->
                       CompletableFuture.failedFuture(
-                          new ControlException(NOT_HERE, "this manager does not lead"));
+                          new ControlException(MISDIRECTED_REQUEST, "this manager does not lead"));
                   case LeaderInfo.Unknown nobody -> unavailable();
                 });
   }
@@ -103,47 +106,48 @@ public final class JoinRoutes {
   private CompletionStage<HttpResponse> join(ControlRequest request) {
     return request
         .json(NodeJoinRequest.class)
-        .thenCompose(ask -> onLeader(request, JOIN, ask, joinService::admit));
+        .thenCompose(payload -> onLeader(request, JOIN_PATH, payload, joinService::admit));
   }
 
   private CompletionStage<HttpResponse> rejoin(ControlRequest request) {
     return request
         .json(RejoinRequest.class)
-        .thenCompose(ask -> onLeader(request, REJOIN, ask, joinService::readmit));
+        .thenCompose(payload -> onLeader(request, REJOIN_PATH, payload, joinService::readmit));
   }
 
   private <Q, A> CompletionStage<HttpResponse> onLeader(
       ControlRequest request,
       String path,
-      Q ask,
-      BiFunction<Q, String, CompletionStage<A>> decide) {
-    return switch (joinService.lead()) {
-      case LeaderInfo.Here leader -> decide.apply(ask, from(request)).thenApply(ControlJson::ok);
-      case LeaderInfo.At other when request.header(PASSED_ON).isEmpty() ->
-          pass(other, path, ask, from(request));
+      Q payload,
+      BiFunction<Q, String, CompletionStage<A>> handler) {
+    return switch (joinService.leader()) {
+      case LeaderInfo.Here leader ->
+          handler.apply(payload, clientAddress(request)).thenApply(ControlJson::ok);
+      case LeaderInfo.At other when request.header(FORWARDED_FOR_HEADER).isEmpty() ->
+          forward(other, path, payload, clientAddress(request));
       case LeaderInfo.At other -> unavailable();
       case LeaderInfo.Unknown nobody -> unavailable();
     };
   }
 
-  private CompletionStage<HttpResponse> pass(
-      LeaderInfo.At leader, String path, Object ask, String from) {
+  private CompletionStage<HttpResponse> forward(
+      LeaderInfo.At leader, String path, Object payload, String clientAddress) {
     return client
         .exchange(
             leader.address(),
             HttpRequest.POST(path)
-                .addHeader(RawHeader.create(PASSED_ON, from))
-                .withEntity(ControlJson.entity(ask)))
+                .addHeader(RawHeader.create(FORWARDED_FOR_HEADER, clientAddress))
+                .withEntity(ControlJson.entity(payload)))
         .handle(
             (body, failure) -> {
               if (failure == null) {
                 return HttpResponse.create().withEntity(body.toArray());
               }
-              throw asRefusal(failure);
+              throw toControlException(failure);
             });
   }
 
-  private static ControlException asRefusal(Throwable failure) {
+  private static ControlException toControlException(Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     return cause instanceof ControlException refused
         ? refused
@@ -156,11 +160,11 @@ public final class JoinRoutes {
   }
 
   /** The joining machine's IP address; for a forwarded request, as the follower reported it. */
-  private static String from(ControlRequest request) {
+  private static String clientAddress(ControlRequest request) {
     return request
         .peer()
         .filter(Identity::isManager)
-        .flatMap(manager -> request.header(PASSED_ON))
+        .flatMap(manager -> request.header(FORWARDED_FOR_HEADER))
         .orElseGet(request::remoteAddress);
   }
 }

@@ -18,24 +18,24 @@ public interface JoinService {
   /** The managers, so that clients can find the leader. */
   List<ManagerAddress> managers();
 
-  LeaderInfo lead();
+  LeaderInfo leader();
 
   /**
    * Returns a node's certificate policy. Throws a {@link ControlException} if this manager does not
    * know the node, or its state may be outdated.
    *
-   * @param known the index of the last node removal that the node knows
+   * @param knownIndex the index of the last node removal that the node knows
    */
-  CertificatePolicy policy(NodeId node, long known);
+  CertificatePolicy policy(NodeId node, long knownIndex);
 
   /** Admits the machine with this IP address if its join token is valid. */
-  CompletionStage<NodeJoinResponse> admit(NodeJoinRequest ask, String from);
+  CompletionStage<NodeJoinResponse> admit(NodeJoinRequest request, String clientAddress);
 
   /** Certifies a node's new key for its current role in the swarm. */
-  CompletionStage<RenewalResponse> renew(NodeId node, RenewalRequest ask);
+  CompletionStage<RenewalResponse> renew(NodeId node, RenewalRequest request);
 
   /** Certifies a new key of a node whose certificate is no longer valid, given a join token. */
-  CompletionStage<RenewalResponse> readmit(RejoinRequest ask, String from);
+  CompletionStage<RenewalResponse> readmit(RejoinRequest request, String clientAddress);
 
   /** The error for an invalid join token, with Swarm's message. */
   static ControlException invalidToken() {

@@ -3,4 +3,4 @@ package io.skep.transport;
 import io.skep.ca.NodeCertificate;
 
 /** The result of a join: the managers' response, and the node's new credentials. */
-public record JoinedNode(NodeJoinResponse grant, NodeCertificate certified) {}
+public record JoinedNode(NodeJoinResponse response, NodeCertificate certificate) {}

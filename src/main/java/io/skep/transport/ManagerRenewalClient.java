@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 public final class ManagerRenewalClient implements RenewalClient {
   private final ControlClient client;
   private final Supplier<List<InetSocketAddress>> managers;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger nextStart = new AtomicInteger();
 
   /**
    * Creates a client.
@@ -30,37 +30,38 @@ public final class ManagerRenewalClient implements RenewalClient {
   }
 
   @Override
-  public CompletionStage<RenewalResponse> renew(RenewalRequest ask) {
-    return first(0, manager -> client.post(manager, JoinRoutes.RENEW, ask, RenewalResponse.class));
+  public CompletionStage<RenewalResponse> renew(RenewalRequest request) {
+    return firstSuccess(
+        0, manager -> client.post(manager, JoinRoutes.RENEW_PATH, request, RenewalResponse.class));
   }
 
   @Override
-  public CompletionStage<CertificatePolicy> policy(long known) {
-    String path = JoinRoutes.POLICY + "?" + JoinRoutes.KNOWN + "=" + known;
-    return first(
-        turn.getAndIncrement(), manager -> client.get(manager, path, CertificatePolicy.class));
+  public CompletionStage<CertificatePolicy> policy(long knownIndex) {
+    String path = JoinRoutes.POLICY_PATH + "?" + JoinRoutes.KNOWN_INDEX_PARAM + "=" + knownIndex;
+    return firstSuccess(
+        nextStart.getAndIncrement(), manager -> client.get(manager, path, CertificatePolicy.class));
   }
 
-  private <T> CompletionStage<T> first(
-      int from, Function<InetSocketAddress, CompletionStage<T>> ask) {
-    List<InetSocketAddress> known = managers.get();
-    if (known.isEmpty()) {
+  private <T> CompletionStage<T> firstSuccess(
+      int from, Function<InetSocketAddress, CompletionStage<T>> call) {
+    List<InetSocketAddress> addresses = managers.get();
+    if (addresses.isEmpty()) {
       return CompletableFuture.failedFuture(
           new ControlException(503, "no manager of the swarm is known"));
     }
-    return attempt(known, Math.floorMod(from, known.size()), known.size(), ask);
+    return attempt(addresses, Math.floorMod(from, addresses.size()), addresses.size(), call);
   }
 
   private <T> CompletionStage<T> attempt(
-      List<InetSocketAddress> known,
+      List<InetSocketAddress> addresses,
       int index,
-      int left,
-      Function<InetSocketAddress, CompletionStage<T>> ask) {
-    CompletionStage<T> answer = ask.apply(known.get(index));
-    if (left == 1) {
-      return answer;
+      int remaining,
+      Function<InetSocketAddress, CompletionStage<T>> call) {
+    CompletionStage<T> response = call.apply(addresses.get(index));
+    if (remaining == 1) {
+      return response;
     }
-    return answer.exceptionallyCompose(
-        failure -> attempt(known, (index + 1) % known.size(), left - 1, ask));
+    return response.exceptionallyCompose(
+        failure -> attempt(addresses, (index + 1) % addresses.size(), remaining - 1, call));
   }
 }

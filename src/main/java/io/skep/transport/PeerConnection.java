@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class PeerConnection {
 
   private final AtomicReference<@Nullable NodeId> node = new AtomicReference<>();
-  private final Open open;
+  private final Registry registry;
   private final ControlSocket socket;
-  private volatile @Nullable Sequel sequel;
+  private volatile @Nullable Continuation continuation;
 
-  PeerConnection(Open open, ControlSocket socket) {
-    this.open = open;
+  PeerConnection(Registry registry, ControlSocket socket) {
+    this.registry = registry;
     this.socket = socket;
   }
 
@@ -31,7 +31,7 @@ final class PeerConnection {
   }
 
   /** Tracks the open connections of each node. */
-  static final class Open {
+  static final class Registry {
     private final ConcurrentMap<NodeId, Set<PeerConnection>> byNode = new ConcurrentHashMap<>();
 
     void closeAll(NodeId node) {
@@ -48,8 +48,8 @@ final class PeerConnection {
     private void add(NodeId node, PeerConnection connection) {
       byNode.compute(
           node,
-          (id, present) -> {
-            Set<PeerConnection> all = present == null ? ConcurrentHashMap.newKeySet() : present;
+          (id, existing) -> {
+            Set<PeerConnection> all = existing == null ? ConcurrentHashMap.newKeySet() : existing;
             all.add(connection);
             return all;
           });
@@ -66,33 +66,33 @@ final class PeerConnection {
   }
 
   /** Assigns the connection to a node, once its first request has been authenticated. */
-  void belongsTo(NodeId peer) {
+  void register(NodeId peer) {
     if (node.compareAndSet(null, peer)) {
-      open.add(peer, this);
+      registry.add(peer, this);
     }
   }
 
   /** Takes over the connection after its last request, for example to run a session. */
   @FunctionalInterface
-  interface Sequel {
+  interface Continuation {
     /** Returns when the connection may be closed. */
     void run(ControlSocket socket) throws IOException;
   }
 
   /** Sets the code that takes over the connection after the response to the current request. */
-  void continueAs(Sequel next) {
-    sequel = next;
+  void continueWith(Continuation next) {
+    continuation = next;
   }
 
-  Optional<Sequel> sequel() {
-    return Optional.ofNullable(sequel);
+  Optional<Continuation> continuation() {
+    return Optional.ofNullable(continuation);
   }
 
   /** Called when the connection has ended. */
-  void forget() {
+  void unregister() {
     NodeId peer = node.get();
     if (peer != null) {
-      open.remove(peer, this);
+      registry.remove(peer, this);
     }
   }
 }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PolicyRequests {
   /** The node polls anyway after this many ticks, because the last response may have been stale. */
-  private static final int ROUNDS = 60;
+  private static final int MAX_SKIPPED_TICKS = 60;
 
   private @Nullable String announced;
-  private @Nullable String answered;
-  private int skipped;
+  private @Nullable String fetched;
+  private int skippedTicks;
 
   /** The latest announced fingerprint; null if no manager announces any. */
   @Nullable String announced() {
@@ -20,25 +20,26 @@ final class PolicyRequests {
   }
 
   /** Records an announced fingerprint, and returns whether it is new. */
-  boolean announce(@Nullable String mark) {
-    boolean news = mark != null && !mark.equals(announced) && !mark.equals(answered);
-    announced = mark;
-    return news;
+  boolean announce(@Nullable String fingerprint) {
+    boolean isNew =
+        fingerprint != null && !fingerprint.equals(announced) && !fingerprint.equals(fetched);
+    announced = fingerprint;
+    return isNew;
   }
 
   /** Records the response to a request that was sent while this fingerprint was the latest. */
-  void answered(@Nullable String mark) {
-    answered = mark;
-    skipped = 0;
+  void recordFetched(@Nullable String fingerprint) {
+    fetched = fingerprint;
+    skippedTicks = 0;
   }
 
   /** Forces another request, because the last response could not be applied yet. */
-  void askAgain() {
-    answered = null;
+  void invalidate() {
+    fetched = null;
   }
 
   /** Counts a timer tick, and returns whether the node should poll now. */
   boolean isDue() {
-    return announced == null || !announced.equals(answered) || ++skipped >= ROUNDS;
+    return announced == null || !announced.equals(fetched) || ++skippedTicks >= MAX_SKIPPED_TICKS;
   }
 }

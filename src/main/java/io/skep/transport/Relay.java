@@ -31,18 +31,18 @@ public final class Relay {
   static final String PATH = "/control/v1/relay/";
 
   /** How long the first node waits for the second. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
 
   /** The read timeout. It is long because a node that has sent everything waits for the other. */
-  static final Duration SILENCE = Duration.ofHours(1);
+  static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
   /** Limited because each connection takes a thread and a buffer. */
-  private static final int MOST = 128;
+  private static final int MAX_CONNECTIONS = 128;
 
-  private static final int BUFFER = 128 << 10;
+  private static final int BUFFER_BYTES = 128 << 10;
 
   /** How often to check whether this manager, as one end of a transfer, has closed the socket. */
-  private static final Duration LOOK = Duration.ofMillis(250);
+  private static final Duration CLOSE_POLL_INTERVAL = Duration.ofMillis(250);
 
   /**
    * One of the two nodes of a transfer.
@@ -50,15 +50,15 @@ public final class Relay {
    * @param socket null for this manager itself
    * @param copied completes when everything that the node has sent is forwarded
    */
-  private record End(
-      @Nullable Socket socket, CompletableFuture<End> peer, CompletableFuture<Void> copied) {
-    static End of(@Nullable Socket socket) {
-      return new End(socket, new CompletableFuture<>(), new CompletableFuture<>());
+  private record Endpoint(
+      @Nullable Socket socket, CompletableFuture<Endpoint> peer, CompletableFuture<Void> copied) {
+    static Endpoint of(@Nullable Socket socket) {
+      return new Endpoint(socket, new CompletableFuture<>(), new CompletableFuture<>());
     }
   }
 
-  private final Map<String, End> waiting = new ConcurrentHashMap<>();
-  private final Semaphore places = new Semaphore(MOST);
+  private final Map<String, Endpoint> waiting = new ConcurrentHashMap<>();
+  private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
 
   public ControlRoutes routes() {
     return ControlRoutes.none()
@@ -76,10 +76,10 @@ public final class Relay {
    * is the connection that the other node has opened, so no handshake or copying is needed.
    */
   public Socket dial(Ticket ticket, ControlClient client) throws IOException {
-    if (!ticket.relay().equals(Ticket.OWN)) {
+    if (!ticket.relay().equals(Ticket.LOCAL_RELAY)) {
       return client.relay(ticket);
     }
-    Socket other = meet(ticket.id(), End.of(null)).map(End::socket).orElse(null);
+    Socket other = awaitPeer(ticket.id(), Endpoint.of(null)).map(Endpoint::socket).orElse(null);
     if (other == null) {
       throw new IOException("the other node has not called");
     }
@@ -88,26 +88,26 @@ public final class Relay {
 
   /** Returns when the socket may be closed. */
   private void serve(String id, Socket socket) {
-    if (!places.tryAcquire()) {
-      LOG.warn("relay: a transfer is refused, as {} connections are open", MOST);
+    if (!permits.tryAcquire()) {
+      LOG.warn("relay: a transfer is refused, as {} connections are open", MAX_CONNECTIONS);
       return;
     }
     try {
-      End own = End.of(socket);
-      meet(id, own).ifPresent(other -> pass(own, socket, other));
+      Endpoint own = Endpoint.of(socket);
+      awaitPeer(id, own).ifPresent(other -> forward(own, socket, other));
     } finally {
-      places.release();
+      permits.release();
     }
   }
 
   /** Waits for the other node with this ID; returns empty on timeout or interruption. */
-  private Optional<End> meet(String id, End own) {
-    End first = waiting.putIfAbsent(id, own);
+  private Optional<Endpoint> awaitPeer(String id, Endpoint own) {
+    Endpoint first = waiting.putIfAbsent(id, own);
     if (first != null) {
       own.peer().complete(waiting.remove(id, first) && first.peer().complete(own) ? first : own);
     }
     try {
-      var _ = own.peer().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      var _ = own.peer().get(PEER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -118,11 +118,11 @@ public final class Relay {
     return Optional.of(own.peer().join()).filter(other -> !other.equals(own));
   }
 
-  private static void pass(End own, Socket socket, End other) {
+  private static void forward(Endpoint own, Socket socket, Endpoint other) {
     Socket to = other.socket();
     if (to == null) {
       while (!socket.isClosed() && !Thread.currentThread().isInterrupted()) {
-        LockSupport.parkNanos(LOOK.toNanos());
+        LockSupport.parkNanos(CLOSE_POLL_INTERVAL.toNanos());
       }
       return;
     }
@@ -135,15 +135,15 @@ public final class Relay {
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
-      byte[] buffer = new byte[BUFFER];
+      byte[] buffer = new byte[BUFFER_BYTES];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         out.write(buffer, 0, read);
       }
       to.shutdownOutput();
     } catch (IOException e) {
       LOG.debug("relay: a connection ends: {}", e.toString());
-      ControlSocket.quietly(from);
-      ControlSocket.quietly(to);
+      ControlSocket.closeQuietly(from);
+      ControlSocket.closeQuietly(to);
     } finally {
       copied.complete(null);
     }

@@ -5,15 +5,15 @@ import java.util.concurrent.CompletionStage;
 /** Requests a node's certificate and certificate policy from the managers. */
 public interface RenewalClient {
   /** Requests a certificate for a new key. */
-  CompletionStage<RenewalResponse> renew(RenewalRequest ask);
+  CompletionStage<RenewalResponse> renew(RenewalRequest request);
 
   /**
    * Requests the policy, with the nodes removed after the given {@link io.skep.ca.Roster#index}.
    */
-  CompletionStage<CertificatePolicy> policy(long known);
+  CompletionStage<CertificatePolicy> policy(long knownIndex);
 
   /** Whether this node can get a certificate although no other node accepts its current one. */
-  default boolean issuesItself() {
+  default boolean canSelfIssue() {
     return false;
   }
 }

@@ -6,7 +6,8 @@ import java.time.Duration;
  * Intervals for renewing a node's certificate.
  *
  * @param policyInterval how often the node requests its certificate policy
- * @param retryFirst the delay after the first failure; it doubles with each further one
- * @param retryMost the maximum delay
+ * @param initialBackoff the delay after the first failure; it doubles with each further one
+ * @param maxBackoff the maximum delay
  */
-public record RenewalSettings(Duration policyInterval, Duration retryFirst, Duration retryMost) {}
+public record RenewalSettings(
+    Duration policyInterval, Duration initialBackoff, Duration maxBackoff) {}

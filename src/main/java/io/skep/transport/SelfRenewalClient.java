@@ -40,25 +40,27 @@ public final class SelfRenewalClient implements RenewalClient {
   }
 
   @Override
-  public CompletionStage<RenewalResponse> renew(RenewalRequest ask) {
+  public CompletionStage<RenewalResponse> renew(RenewalRequest request) {
     Instant now = clock.instant();
     if (!credentials.isValidAt(now)) {
-      return issue(ask);
+      return issue(request);
     }
-    boolean endsSoon =
-        now.isAfter(RenewalPlan.danger(credentials.notBefore(), credentials.notAfter()));
-    return endsSoon ? leader.renew(ask).exceptionallyCompose(_ -> issue(ask)) : leader.renew(ask);
+    boolean expiresSoon =
+        now.isAfter(RenewalPlan.warningTime(credentials.notBefore(), credentials.notAfter()));
+    return expiresSoon
+        ? leader.renew(request).exceptionallyCompose(_ -> issue(request))
+        : leader.renew(request);
   }
 
-  private CompletionStage<RenewalResponse> issue(RenewalRequest ask) {
-    return issuer.thenCompose(own -> own.issue(ask)).thenApply(this::requireValid);
+  private CompletionStage<RenewalResponse> issue(RenewalRequest request) {
+    return issuer.thenCompose(local -> local.issue(request)).thenApply(this::requireValid);
   }
 
   /**
    * Rejects a new certificate that is invalid too, as with an expired root or a skewed CA clock.
    */
   private RenewalResponse requireValid(RenewalResponse issued) {
-    X509Certificate leaf = Pem.first(issued.chain());
+    X509Certificate leaf = Pem.firstCertificate(issued.chain());
     Instant begins = leaf.getNotBefore().toInstant();
     Instant ends = leaf.getNotAfter().toInstant();
     Instant now = clock.instant();
@@ -72,12 +74,12 @@ public final class SelfRenewalClient implements RenewalClient {
   }
 
   @Override
-  public CompletionStage<CertificatePolicy> policy(long known) {
-    return leader.policy(known);
+  public CompletionStage<CertificatePolicy> policy(long knownIndex) {
+    return leader.policy(knownIndex);
   }
 
   @Override
-  public boolean issuesItself() {
+  public boolean canSelfIssue() {
     return true;
   }
 }

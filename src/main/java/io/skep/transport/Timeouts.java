@@ -10,14 +10,15 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 /** Translates {@link ControlSettings} to the settings of Pekko HTTP. */
 final class Timeouts {
   private static final Duration BACKOFF = Duration.ofMillis(100);
-  static final int CONNECTIONS = 8;
-  static final int OPEN_REQUESTS = 1024;
+  static final int MAX_CONNECTIONS = 8;
+  static final int MAX_OPEN_REQUESTS = 1024;
 
   private Timeouts() {}
 
   /** Sets no request timeout, because streams have no end. Clients apply their own timeout. */
-  static ServerSettings.Timeouts of(ServerSettings.Timeouts all, ControlSettings settings) {
-    return all.withIdleTimeout(
+  static ServerSettings.Timeouts of(ServerSettings.Timeouts defaults, ControlSettings settings) {
+    return defaults
+        .withIdleTimeout(
             scala.concurrent.duration.Duration.create(
                 settings.idleTimeout().toMillis(), TimeUnit.MILLISECONDS))
         .withRequestTimeout(scala.concurrent.duration.Duration.Inf());
@@ -37,8 +38,8 @@ final class Timeouts {
   static ConnectionPoolSettings pool(ClassicActorSystemProvider system, ControlSettings settings) {
     return ConnectionPoolSettings.create(system.classicSystem())
         .withMaxRetries(0)
-        .withMaxConnections(CONNECTIONS)
-        .withMaxOpenRequests(OPEN_REQUESTS)
+        .withMaxConnections(MAX_CONNECTIONS)
+        .withMaxOpenRequests(MAX_OPEN_REQUESTS)
         .withBaseConnectionBackoff(BACKOFF)
         .withMaxConnectionBackoff(BACKOFF)
         .withConnectionSettings(client(system, settings));

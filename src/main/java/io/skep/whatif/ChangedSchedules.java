@@ -26,17 +26,17 @@ record ChangedSchedules(CronPlanner cron, Set<ServiceId> changed) implements Pla
   }
 
   @Override
-  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
-    return changed.isEmpty() ? Set.of() : only(cron.touched(before, after, event));
+  public Set<ServiceId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
+    return changed.isEmpty() ? Set.of() : onlyChanged(cron.affectedKeys(before, after, event));
   }
 
   /** Returns none, because the event that changes a job's spec triggers its first plan. */
   @Override
-  public Set<ServiceId> all(SwarmView view) {
+  public Set<ServiceId> allKeys(SwarmView view) {
     return Set.of();
   }
 
-  private Set<ServiceId> only(Set<ServiceId> ids) {
+  private Set<ServiceId> onlyChanged(Set<ServiceId> ids) {
     return ids.stream().filter(changed::contains).collect(Collectors.toSet());
   }
 }

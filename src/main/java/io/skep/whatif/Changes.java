@@ -42,19 +42,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hypothetical changes that a what-if replay applies to the recorded history.
  *
- * @param without nodes that are removed at the start, or never join
- * @param added nodes that join at the start
+ * @param removedNodes nodes that are removed at the start, or never join
+ * @param addedNodes nodes that join at the start
  * @param specs the specs that services are updated to at the start, or created with. Later updates
  *     by users are skipped; those by automation are applied on top of these specs.
  */
 public record Changes(
-    Set<NodeId> without, List<NewNodes> added, Map<ServiceId, ServiceSpec> specs) {
+    Set<NodeId> removedNodes, List<NewNodes> addedNodes, Map<ServiceId, ServiceSpec> specs) {
   public static final Changes NONE = new Changes(Set.of(), List.of(), Map.of());
 
   /** Sorts the collections, so that the replay is deterministic. */
   public Changes {
-    without = new TreeSet<>(without);
-    added = List.copyOf(added);
+    removedNodes = new TreeSet<>(removedNodes);
+    addedNodes = List.copyOf(addedNodes);
     specs = new TreeMap<>(specs);
   }
 
@@ -62,37 +62,38 @@ public record Changes(
   public record NewNodes(int count, long nanoCpus, long memoryBytes) {}
 
   public boolean isEmpty() {
-    return without.isEmpty() && added.isEmpty() && specs.isEmpty();
+    return removedNodes.isEmpty() && addedNodes.isEmpty() && specs.isEmpty();
   }
 
   /** Returns the replay's input: the events for these changes, then the adjusted recorded ones. */
-  List<Input> applied(SwarmView view, Instant start, List<Input> recorded) {
+  List<ReplayInput> applyTo(SwarmView view, Instant start, List<ReplayInput> recorded) {
     Meta meta =
         new Meta(start, Principal.system("what-if"), Cause.command("what-if", "a question"));
-    List<Input> all = new ArrayList<>();
-    without.stream()
+    List<ReplayInput> all = new ArrayList<>();
+    removedNodes.stream()
         .filter(view.nodes()::containsKey)
         .forEach(id -> all.add(event(EntityKind.NODE, id.value(), new NodeRemoved(), meta)));
-    joined(view).forEach((id, node) -> all.add(event(EntityKind.NODE, id.value(), node, meta)));
+    joinEvents(view).forEach((id, node) -> all.add(event(EntityKind.NODE, id.value(), node, meta)));
     specs.forEach(
         (id, spec) -> {
-          Versioned<Service> present = view.services().get(id);
-          if (present != null) {
-            ServiceSpec first = ReplayedAutomation.scaledLike(spec, present.value().spec());
-            all.add(event(EntityKind.SERVICE, id.value(), new ServiceUpdated(first), meta));
+          Versioned<Service> existing = view.services().get(id);
+          if (existing != null) {
+            ServiceSpec initial = ReplayedAutomation.withReplicasOf(spec, existing.value().spec());
+            all.add(event(EntityKind.SERVICE, id.value(), new ServiceUpdated(initial), meta));
           }
         });
-    recorded.stream().map(this::changed).filter(input -> input != null).forEach(all::add);
+    recorded.stream().map(this::adjust).filter(input -> input != null).forEach(all::add);
     return all;
   }
 
-  private static Input event(EntityKind kind, String id, Object event, Meta meta) {
-    return new Input(new LoggedEvent(0, kind.persistenceId(id), new Recorded<>(meta, event)), null);
+  private static ReplayInput event(EntityKind kind, String id, Object event, Meta meta) {
+    return new ReplayInput(
+        new LoggedEvent(0, kind.persistenceId(id), new Recorded<>(meta, event)), null);
   }
 
-  private Map<NodeId, NodeJoined> joined(SwarmView view) {
+  private Map<NodeId, NodeJoined> joinEvents(SwarmView view) {
     IdSource ids = new IdSource(new SplittableRandom(~view.index()));
-    NodeDescription like =
+    NodeDescription template =
         view.nodes().entrySet().stream()
             .sorted(Map.Entry.comparingByKey())
             .map(Map.Entry::getValue)
@@ -103,13 +104,13 @@ public record Changes(
             .findFirst()
             .orElse(null);
     Map<NodeId, NodeJoined> nodes = new TreeMap<>();
-    for (NewNodes kind : added) {
+    for (NewNodes kind : addedNodes) {
       for (int i = 0; i < kind.count(); i++) {
         nodes.put(
             new NodeId(ids.next()),
             new NodeJoined(
                 new NodeSpec(null, Map.of(), "worker", "active"),
-                description("new-" + (nodes.size() + 1), kind, like),
+                description("new-" + (nodes.size() + 1), kind, template),
                 new NodeStatus(NodeState.READY, null, null),
                 null));
       }
@@ -118,23 +119,23 @@ public record Changes(
   }
 
   private static NodeDescription description(
-      String hostname, NewNodes kind, @Nullable NodeDescription like) {
-    EngineDescription engine = like == null ? null : like.engine();
+      String hostname, NewNodes kind, @Nullable NodeDescription template) {
+    EngineDescription engine = template == null ? null : template.engine();
     return new NodeDescription(
             hostname,
-            like == null ? null : like.platform(),
+            template == null ? null : template.platform(),
             new Resources(kind.nanoCpus(), kind.memoryBytes(), null),
             engine == null
                 ? null
                 : new EngineDescription(engine.engineVersion(), Map.of(), engine.plugins()),
             null)
-        .withDrivers(like == null ? List.of() : like.csiInfo());
+        .withDrivers(template == null ? List.of() : template.csiInfo());
   }
 
   /** Adjusts a recorded event to these changes; returns null to drop it. */
-  private @Nullable Input changed(Input input) {
+  private @Nullable ReplayInput adjust(ReplayInput input) {
     LoggedEvent event = input.event();
-    if (event.kind() == EntityKind.NODE && without.contains(new NodeId(event.id()))) {
+    if (event.kind() == EntityKind.NODE && removedNodes.contains(new NodeId(event.id()))) {
       return null;
     }
     ServiceSpec spec =
@@ -146,7 +147,7 @@ public record Changes(
               event(
                   EntityKind.SERVICE,
                   event.id(),
-                  new ServiceCreated(ReplayedAutomation.scaledLike(spec, created.spec())),
+                  new ServiceCreated(ReplayedAutomation.withReplicasOf(spec, created.spec())),
                   event.recorded().meta());
           case ServiceRemoved removed -> input;
           case ServiceUpdated updated ->

@@ -6,14 +6,14 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.node.Resources;
 import io.skep.state.Slot;
 import io.skep.state.Versioned;
+import io.skep.whatif.PeakReservations.Reserved;
+import io.skep.whatif.PlacementHistory.Interval;
 import io.skep.whatif.Report.Fidelity;
 import io.skep.whatif.Report.Load;
 import io.skep.whatif.Report.Moved;
 import io.skep.whatif.Report.Totals;
 import io.skep.whatif.Report.Waiting;
-import io.skep.whatif.Reservations.Reserved;
 import io.skep.whatif.Shortages.Shortage;
-import io.skep.whatif.Stays.Stay;
 import io.skep.whatif.Waits.Wait;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,15 +28,15 @@ import java.util.Set;
 /** Compares two runs over the same period for a what-if report: a baseline and an alternative. */
 final class Comparison {
   /** Shorter differences are not reported. */
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
+  private static final Duration MIN_DIFFERENCE = Duration.ofSeconds(1);
 
-  private final Course was;
-  private final Course would;
+  private final RunStatistics baseline;
+  private final RunStatistics alternative;
   private final Names names;
 
-  Comparison(Course was, Course would, Names names) {
-    this.was = was;
-    this.would = would;
+  Comparison(RunStatistics baseline, RunStatistics alternative, Names names) {
+    this.baseline = baseline;
+    this.alternative = alternative;
     this.names = names;
   }
 
@@ -45,11 +45,11 @@ final class Comparison {
     long all = 0;
     long same = 0;
     for (Slot slot : slots()) {
-      List<NodeId> then = placed(was, slot);
-      List<NodeId> now = placed(would, slot);
-      all += Math.max(then.size(), now.size());
-      for (int i = 0; i < Math.min(then.size(), now.size()); i++) {
-        same += then.get(i).equals(now.get(i)) ? 1 : 0;
+      List<NodeId> baselineNodes = placed(baseline, slot);
+      List<NodeId> alternativeNodes = placed(alternative, slot);
+      all += Math.max(baselineNodes.size(), alternativeNodes.size());
+      for (int i = 0; i < Math.min(baselineNodes.size(), alternativeNodes.size()); i++) {
+        same += baselineNodes.get(i).equals(alternativeNodes.get(i)) ? 1 : 0;
       }
     }
     return new Fidelity(all, same);
@@ -57,34 +57,37 @@ final class Comparison {
 
   /** Returns the slots whose node the scheduler chooses, which excludes global services. */
   private Set<Slot> slots() {
-    Set<Slot> all = new HashSet<>(was.stays().all().keySet());
-    all.addAll(would.stays().all().keySet());
+    Set<Slot> all = new HashSet<>(baseline.placements().all().keySet());
+    all.addAll(alternative.placements().all().keySet());
     all.removeIf(slot -> slot.node() != null);
     return all;
   }
 
-  private static List<NodeId> placed(Course course, Slot slot) {
-    return course.stays().of(slot).stream().filter(Stay::placed).map(Stay::node).toList();
+  private static List<NodeId> placed(RunStatistics run, Slot slot) {
+    return run.placements().of(slot).stream().filter(Interval::placed).map(Interval::node).toList();
   }
 
-  Totals was() {
-    return totals(was);
+  Totals baselineTotals() {
+    return totals(baseline);
   }
 
-  Totals would() {
-    return totals(would);
+  Totals alternativeTotals() {
+    return totals(alternative);
   }
 
-  private static Totals totals(Course course) {
+  private static Totals totals(RunStatistics run) {
     return new Totals(
-        course.last().nodes().size(),
-        course.stays().all().values().stream().flatMap(List::stream).filter(Stay::placed).count(),
-        seconds(sum(course.waits().all().values().stream().map(Wait::length).toList())),
-        course.waits().all().values().stream().filter(Wait::open).count(),
+        run.finalView().nodes().size(),
+        run.placements().all().values().stream()
+            .flatMap(List::stream)
+            .filter(Interval::placed)
+            .count(),
+        seconds(sum(run.waits().all().values().stream().map(Wait::length).toList())),
+        run.waits().all().values().stream().filter(Wait::open).count(),
         seconds(
             sum(
-                course.shortages().services().stream()
-                    .map(id -> course.shortages().of(id).length())
+                run.shortages().services().stream()
+                    .map(id -> run.shortages().of(id).length())
                     .toList())));
   }
 
@@ -101,30 +104,31 @@ final class Comparison {
     return moved;
   }
 
-  private record Way(NodeId was, NodeId would) {}
+  private record NodePair(NodeId baseline, NodeId alternative) {}
 
   private List<Moved> moved(Slot slot) {
-    Map<Way, Duration> times = new HashMap<>();
-    for (Stay before : was.stays().of(slot)) {
-      for (Stay after : would.stays().of(slot)) {
+    Map<NodePair, Duration> times = new HashMap<>();
+    for (Interval before : baseline.placements().of(slot)) {
+      for (Interval after : alternative.placements().of(slot)) {
         if (!before.node().equals(after.node())) {
-          times.merge(new Way(before.node(), after.node()), overlap(before, after), Duration::plus);
+          times.merge(
+              new NodePair(before.node(), after.node()), overlap(before, after), Duration::plus);
         }
       }
     }
     return times.entrySet().stream()
-        .filter(each -> isLong(each.getValue()))
+        .filter(each -> isSignificant(each.getValue()))
         .map(
             each ->
                 new Moved(
                     names.slot(slot),
-                    names.node(each.getKey().was()),
-                    names.node(each.getKey().would()),
+                    names.node(each.getKey().baseline()),
+                    names.node(each.getKey().alternative()),
                     seconds(each.getValue())))
         .toList();
   }
 
-  private static Duration overlap(Stay a, Stay b) {
+  private static Duration overlap(Interval a, Interval b) {
     Instant from = a.from().isAfter(b.from()) ? a.from() : b.from();
     Instant until = a.until().isBefore(b.until()) ? a.until() : b.until();
     return until.isAfter(from) ? Duration.between(from, until) : Duration.ZERO;
@@ -132,13 +136,13 @@ final class Comparison {
 
   /** Returns the slots whose wait for a node differs in length or never ends, sorted by name. */
   List<Waiting> waits() {
-    Set<Slot> slots = new HashSet<>(was.waits().all().keySet());
-    slots.addAll(would.waits().all().keySet());
+    Set<Slot> slots = new HashSet<>(baseline.waits().all().keySet());
+    slots.addAll(alternative.waits().all().keySet());
     List<Waiting> waits = new ArrayList<>();
     for (Slot slot : slots) {
-      Wait before = was.waits().of(slot);
-      Wait after = would.waits().of(slot);
-      if (after.open() || isLong(after.length().minus(before.length()))) {
+      Wait before = baseline.waits().of(slot);
+      Wait after = alternative.waits().of(slot);
+      if (after.open() || isSignificant(after.length().minus(before.length()))) {
         waits.add(
             new Waiting(
                 names.slot(slot),
@@ -154,19 +158,19 @@ final class Comparison {
 
   /** Returns the services whose time with too few running tasks differs, sorted by name. */
   List<Report.Shortage> shortages() {
-    Set<ServiceId> services = new HashSet<>(was.shortages().services());
-    services.addAll(would.shortages().services());
+    Set<ServiceId> services = new HashSet<>(baseline.shortages().services());
+    services.addAll(alternative.shortages().services());
     List<Report.Shortage> all = new ArrayList<>();
     for (ServiceId id : services) {
-      Shortage before = was.shortages().of(id);
-      Shortage after = would.shortages().of(id);
-      if (isLong(after.length().minus(before.length()))) {
+      Shortage before = baseline.shortages().of(id);
+      Shortage after = alternative.shortages().of(id);
+      if (isSignificant(after.length().minus(before.length()))) {
         all.add(
             new Report.Shortage(
                 names.service(id),
                 seconds(before.length()),
                 seconds(after.length()),
-                after.most()));
+                after.maxMissing()));
       }
     }
     all.sort(Comparator.comparing(Report.Shortage::service));
@@ -175,8 +179,8 @@ final class Comparison {
 
   /** Returns the peak reservations of the nodes that exist after either run, sorted by name. */
   List<Load> loads() {
-    Map<NodeId, Versioned<Node>> nodes = new HashMap<>(was.last().nodes());
-    nodes.putAll(would.last().nodes());
+    Map<NodeId, Versioned<Node>> nodes = new HashMap<>(baseline.finalView().nodes());
+    nodes.putAll(alternative.finalView().nodes());
     return nodes.entrySet().stream()
         .map(node -> load(node.getKey(), capacity(node.getValue().value())))
         .sorted(Comparator.comparing(Load::node))
@@ -184,16 +188,16 @@ final class Comparison {
   }
 
   private Load load(NodeId id, Reserved capacity) {
-    Reserved before = was.reservations().peak(id);
-    Reserved after = would.reservations().peak(id);
+    Reserved before = baseline.reservations().peak(id);
+    Reserved after = alternative.reservations().peak(id);
     return new Load(
         names.node(id),
         capacity.nanoCpus(),
-        capacity.memory(),
+        capacity.memoryBytes(),
         before.nanoCpus(),
         after.nanoCpus(),
-        before.memory(),
-        after.memory());
+        before.memoryBytes(),
+        after.memoryBytes());
   }
 
   private static Reserved capacity(Node node) {
@@ -203,8 +207,8 @@ final class Comparison {
         : new Reserved(resources.nanoCpus(), resources.memoryBytes());
   }
 
-  private static boolean isLong(Duration difference) {
-    return difference.abs().compareTo(SHORTEST) >= 0;
+  private static boolean isSignificant(Duration difference) {
+    return difference.abs().compareTo(MIN_DIFFERENCE) >= 0;
   }
 
   private static double seconds(Duration duration) {

@@ -16,23 +16,23 @@ import java.util.List;
  */
 final class LogTimes {
   /** The minimum gap between events; it fits a scheduling round's placements, 1 ns apart. */
-  private static final Duration STEP = Duration.ofNanos(10_000);
+  private static final Duration MIN_GAP = Duration.ofNanos(10_000);
 
-  private final long first;
+  private final long firstIndex;
   private final List<Instant> times = new ArrayList<>();
 
   /** Starts from the log index and the time at which the recorded period begins. */
-  LogTimes(long first, Instant start) {
-    this.first = first;
+  LogTimes(long firstIndex, Instant start) {
+    this.firstIndex = firstIndex;
     times.add(start);
   }
 
   /** Returns a copy of the next event whose time is after that of the previous event. */
-  LoggedEvent next(LoggedEvent event) {
+  LoggedEvent adjust(LoggedEvent event) {
     Meta meta = event.recorded().meta();
-    Instant earliest = times.getLast().plus(STEP);
+    Instant earliest = times.getLast().plus(MIN_GAP);
     Instant time = meta.time().isBefore(earliest) ? earliest : meta.time();
-    while (first + times.size() <= event.index()) {
+    while (firstIndex + times.size() <= event.index()) {
       times.add(time);
     }
     return new LoggedEvent(
@@ -42,9 +42,9 @@ final class LogTimes {
   }
 
   /** Returns the time of a placement: just after the last event that its scheduling round saw. */
-  Instant of(SchedulingRound round) {
+  Instant placementTime(SchedulingRound round) {
     return times
-        .get(Math.clamp(round.seen() - first, 0, times.size() - 1))
+        .get(Math.clamp(round.seen() - firstIndex, 0, times.size() - 1))
         .plusNanos(1L + round.turn());
   }
 }

@@ -16,14 +16,14 @@ final class Names {
   private final Map<ServiceId, String> services = new HashMap<>();
   private final Map<NodeId, String> nodes = new HashMap<>();
 
-  void learn(SwarmView view) {
+  void addNames(SwarmView view) {
     DisplayNames names = new DisplayNames(view);
     view.services().keySet().forEach(id -> services.put(id, names.service(id)));
-    Function<NodeId, String> hostnames = names.nodes();
+    Function<NodeId, String> hostnames = names.nodeNamer();
     view.nodes().keySet().forEach(id -> nodes.put(id, hostnames.apply(id)));
   }
 
-  void learn(SwarmView after, LoggedEvent event) {
+  void addNames(SwarmView after, LoggedEvent event) {
     if (event.kind() == EntityKind.SERVICE) {
       ServiceId id = new ServiceId(event.id());
       services.computeIfAbsent(id, new DisplayNames(after)::service);
@@ -36,11 +36,11 @@ final class Names {
   }
 
   String service(ServiceId id) {
-    return services.getOrDefault(id, DisplayNames.brief(id.value()));
+    return services.getOrDefault(id, DisplayNames.shortId(id.value()));
   }
 
   String node(NodeId id) {
-    return nodes.getOrDefault(id, DisplayNames.brief(id.value()));
+    return nodes.getOrDefault(id, DisplayNames.shortId(id.value()));
   }
 
   /** Returns a name such as {@code web.1}, or {@code agent.HOSTNAME} for a global service. */

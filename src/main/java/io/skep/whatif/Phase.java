@@ -31,7 +31,7 @@ enum Phase {
 
   /** Returns the phase of a task; null if no report from its node is due. */
   static @Nullable Phase of(SwarmView view, @Nullable Task task) {
-    if (task == null || task.state().isTerminal() || !reports(view, task.nodeId())) {
+    if (task == null || task.state().isTerminal() || !isConnected(view, task.nodeId())) {
       return null;
     }
     TaskState state = task.state();
@@ -51,7 +51,7 @@ enum Phase {
   }
 
   /** Whether the node is connected to the managers: it is ready, or about to leave. */
-  private static boolean reports(SwarmView view, @Nullable NodeId id) {
+  private static boolean isConnected(SwarmView view, @Nullable NodeId id) {
     Versioned<Node> node = id == null ? null : view.nodes().get(id);
     return node != null && (node.value().isReady() || node.value().isLeaving());
   }

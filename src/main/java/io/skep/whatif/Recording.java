@@ -8,30 +8,31 @@ import java.util.List;
 /**
  * A recorded period of the log, split into the input for a what-if replay and what came of it.
  *
- * @param outside the actions of users and automation, and the state changes of nodes
- * @param lives how long each task's phases took, and how it ended
- * @param course the statistics of what actually happened
+ * @param inputs the actions of users and automation, and the state changes of nodes
+ * @param lifecycles how long each task's phases took, and how it ended
+ * @param statistics the statistics of what actually happened
  */
-record Recording(List<Input> outside, RecordedLives lives, Course course) {
-  static Recording of(RecordedTime time, Names names, Pace pace) {
-    List<Input> outside = new ArrayList<>();
-    LogTimes times = new LogTimes(time.view().index(), time.start());
-    RecordedLives lives = new RecordedLives(time.view(), time.start(), times);
-    Course course = new Course(time.view(), time.start(), names);
-    SwarmView before = time.view();
-    while (time.events().hasNext()) {
-      LoggedEvent event = time.events().next();
+record Recording(
+    List<ReplayInput> inputs, RecordedLifecycles lifecycles, RunStatistics statistics) {
+  static Recording of(RecordedPeriod period, Names names, PassProgress progress) {
+    List<ReplayInput> inputs = new ArrayList<>();
+    LogTimes times = new LogTimes(period.view().index(), period.start());
+    RecordedLifecycles lifecycles = new RecordedLifecycles(period.view(), period.start(), times);
+    RunStatistics statistics = new RunStatistics(period.view(), period.start(), names);
+    SwarmView before = period.view();
+    while (period.events().hasNext()) {
+      LoggedEvent event = period.events().next();
       SwarmView after = before.apply(event);
-      pace.event(event.recorded().meta().time());
-      pace.reached(event.recorded().meta().time());
-      LoggedEvent ordered = times.next(event);
-      lives.happened(before, after, ordered);
-      course.happened(before, after, event);
-      Input.of(before, ordered).ifPresent(outside::add);
+      progress.countEvent(event.recorded().meta().time());
+      progress.reached(event.recorded().meta().time());
+      LoggedEvent ordered = times.adjust(event);
+      lifecycles.onEvent(before, after, ordered);
+      statistics.onEvent(before, after, event);
+      ReplayInput.of(before, ordered).ifPresent(inputs::add);
       before = after;
     }
-    lives.end(time.end());
-    course.end(time.end());
-    return new Recording(outside, lives, course);
+    lifecycles.end(period.end());
+    statistics.end(period.end());
+    return new Recording(inputs, lifecycles, statistics);
   }
 }

@@ -9,10 +9,10 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.ConstraintEnforcer;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.orchestrator.InstantImages;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
-import io.skep.orchestrator.TrialSwarm;
 import io.skep.scheduler.Scheduler;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -30,81 +30,84 @@ import java.util.SplittableRandom;
  */
 final class Replay {
   /** How long the managers take to react to an event. */
-  private static final Duration REACTION = Duration.ofMillis(2);
+  private static final Duration REACTION_DELAY = Duration.ofMillis(2);
 
-  private final Timeline time;
-  private final TrialSwarm swarm;
+  private final Timeline timeline;
+  private final DryRunSwarm swarm;
   private final ReplayedAgents agents;
   private final Scheduler scheduler;
-  private final Planning<ServiceId> services;
-  private final Planning<ServiceId> images;
-  private final Planning<ServiceId> reaper;
-  private final Planning<NodeId> nodes;
-  private final Planning<ServiceId> schedules;
+  private final ReplayedPlanner<ServiceId> services;
+  private final ReplayedPlanner<ServiceId> images;
+  private final ReplayedPlanner<ServiceId> reaper;
+  private final ReplayedPlanner<NodeId> nodes;
+  private final ReplayedPlanner<ServiceId> schedules;
   private final ReplayedAutomation automation;
   private final ReplayedVolumes volumes;
-  private final Course course;
-  private final Pace pace;
+  private final RunStatistics statistics;
+  private final PassProgress progress;
 
   /** New tasks that the scheduler does not know yet. */
-  private final Set<TaskId> unseen = new HashSet<>();
+  private final Set<TaskId> hiddenFromScheduler = new HashSet<>();
 
-  private final Set<Instant> alarms = new HashSet<>();
-  private boolean waking;
-  private boolean scheduling;
+  private final Set<Instant> schedulerWakeTimes = new HashSet<>();
+  private boolean isPlanningQueued;
+  private boolean isRoundQueued;
 
   private Replay(
-      RecordedTime recorded,
-      RecordedLives lives,
+      RecordedPeriod recorded,
+      RecordedLifecycles lifecycles,
       Set<ServiceId> changed,
-      Course course,
-      Pace pace) {
+      RunStatistics statistics,
+      PassProgress progress) {
     SwarmView view = recorded.view();
     IdSource ids = new IdSource(new SplittableRandom(view.index()));
-    this.course = course;
-    this.pace = pace;
-    this.time = new Timeline(recorded.start());
-    this.swarm = new TrialSwarm(view, this::follow);
-    this.agents = new ReplayedAgents(swarm, time, lives);
+    this.statistics = statistics;
+    this.progress = progress;
+    this.timeline = new Timeline(recorded.start());
+    this.swarm = new DryRunSwarm(view, this::follow);
+    this.agents = new ReplayedAgents(swarm, timeline, lifecycles);
     this.volumes = new ReplayedVolumes(swarm);
     this.scheduler = Scheduler.of(view);
-    ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), pace.limits());
-    this.services = new Planning<>(planner, swarm, time, agents, this::wake);
-    this.images = new Planning<>(new InstantImages(), swarm, time, agents, this::wake);
-    this.reaper = new Planning<>(new TaskReaper(pace.limits()), swarm, time, agents, this::wake);
-    this.nodes = new Planning<>(new ConstraintEnforcer(), swarm, time, agents, this::wake);
-    ChangedSchedules cron = new ChangedSchedules(new CronPlanner(pace.limits()), changed);
-    this.schedules = new Planning<>(cron, swarm, time, agents, this::wake);
-    this.automation = new ReplayedAutomation(swarm, time, pace.limits());
+    ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), progress.limits());
+    this.services = new ReplayedPlanner<>(planner, swarm, timeline, agents, this::wake);
+    this.images = new ReplayedPlanner<>(new InstantImages(), swarm, timeline, agents, this::wake);
+    this.reaper =
+        new ReplayedPlanner<>(
+            new TaskReaper(progress.limits()), swarm, timeline, agents, this::wake);
+    this.nodes =
+        new ReplayedPlanner<>(new ConstraintEnforcer(), swarm, timeline, agents, this::wake);
+    ChangedSchedules cron = new ChangedSchedules(new CronPlanner(progress.limits()), changed);
+    this.schedules = new ReplayedPlanner<>(cron, swarm, timeline, agents, this::wake);
+    this.automation = new ReplayedAutomation(swarm, timeline, progress.limits());
   }
 
   /**
    * Replays a period and returns its statistics.
    *
-   * @param outside the external events, in order
+   * @param inputs the external events, in order
    * @param changed the services whose spec differs from the recording
    * @param names receives the names of all services and nodes that appear
    */
-  static Course run(
-      RecordedTime recorded,
-      List<Input> outside,
+  static RunStatistics run(
+      RecordedPeriod recorded,
+      List<ReplayInput> inputs,
       Set<ServiceId> changed,
-      RecordedLives lives,
+      RecordedLifecycles lifecycles,
       Names names,
-      Pace pace) {
-    Course course = new Course(recorded.view(), recorded.start(), names);
-    new Replay(recorded, lives, changed, course, pace).run(outside, recorded.end());
-    course.end(recorded.end());
-    return course;
+      PassProgress progress) {
+    RunStatistics statistics = new RunStatistics(recorded.view(), recorded.start(), names);
+    new Replay(recorded, lifecycles, changed, statistics, progress).run(inputs, recorded.end());
+    statistics.end(recorded.end());
+    return statistics;
   }
 
-  private void run(List<Input> outside, Instant end) {
+  private void run(List<ReplayInput> inputs, Instant end) {
     agents.begin();
-    schedule(outside, end);
+    scheduleInputs(inputs, end);
     wake();
     scheduleSoon();
-    while (time.runNext(end)) {
-      pace.reached(time.instant());
+    while (timeline.runNext(end)) {
+      progress.reached(timeline.instant());
     }
   }
 
@@ -112,16 +115,16 @@ final class Replay {
    * Schedules the external events. They keep their log order even where their times disagree with
    * it, because the times come from the clocks of several managers.
    */
-  private void schedule(List<Input> outside, Instant end) {
-    Instant last = time.instant();
-    for (Input input : outside) {
+  private void scheduleInputs(List<ReplayInput> inputs, Instant end) {
+    Instant last = timeline.instant();
+    for (ReplayInput input : inputs) {
       Instant at = input.event().recorded().meta().time();
       last = at.isAfter(last) ? at : last;
-      time.at(last.isBefore(end) ? last : end, () -> take(input));
+      timeline.at(last.isBefore(end) ? last : end, () -> applyInput(input));
     }
   }
 
-  private void take(Input input) {
+  private void applyInput(ReplayInput input) {
     LoggedEvent event = input.event();
     Automatic.Kind kind = input.automation();
     if (kind == null) {
@@ -132,8 +135,8 @@ final class Replay {
   }
 
   private void follow(SwarmView before, SwarmView after, LoggedEvent event) {
-    pace.event(time.instant());
-    course.happened(before, after, event);
+    progress.countEvent(timeline.instant());
+    statistics.onEvent(before, after, event);
     agents.follow(after, event);
     services.follow(before, after, event);
     images.follow(before, after, event);
@@ -143,50 +146,54 @@ final class Replay {
     volumes.follow(before, after, event);
     if (event.recorded().event() instanceof TaskCreated) {
       TaskId id = new TaskId(event.id());
-      unseen.add(id);
-      time.at(agents.scheduled(id), () -> show(id));
-    } else if (event.kind() != EntityKind.TASK || !unseen.contains(new TaskId(event.id()))) {
+      hiddenFromScheduler.add(id);
+      timeline.at(agents.schedulingTime(id), () -> revealToScheduler(id));
+    } else if (event.kind() != EntityKind.TASK
+        || !hiddenFromScheduler.contains(new TaskId(event.id()))) {
       scheduler.follow(after, List.of(event));
       scheduleSoon();
     }
     wake();
   }
 
-  private void show(TaskId id) {
-    unseen.remove(id);
+  private void revealToScheduler(TaskId id) {
+    hiddenFromScheduler.remove(id);
     scheduler.refresh(swarm.view(), id);
     scheduleSoon();
   }
 
   private void wake() {
-    if (!waking) {
-      waking = true;
-      time.after(REACTION, this::plan);
+    if (!isPlanningQueued) {
+      isPlanningQueued = true;
+      timeline.after(REACTION_DELAY, this::plan);
     }
   }
 
   private void plan() {
-    waking = false;
+    isPlanningQueued = false;
     nodes.run();
     services.run();
     images.run();
     reaper.run();
     schedules.run();
-    automation.catchUp();
-    volumes.catchUp(time.instant());
+    automation.startLateRuns();
+    volumes.updateAttachments(timeline.instant());
   }
 
   /** Starts a scheduling round after everything else that happens at the current time. */
   private void scheduleSoon() {
-    if (!scheduling && scheduler.hasWork()) {
-      scheduling = true;
-      time.at(time.instant(), this::schedule);
+    if (!isRoundQueued && scheduler.hasWork()) {
+      isRoundQueued = true;
+      timeline.at(timeline.instant(), this::runSchedulingRound);
     }
   }
 
-  private void schedule() {
-    scheduling = false;
-    swarm.carryOut(scheduler.place(time.instant()), time.instant());
-    scheduler.wakeAt().filter(alarms::add).ifPresent(at -> time.at(at, this::schedule));
+  private void runSchedulingRound() {
+    isRoundQueued = false;
+    swarm.execute(scheduler.place(timeline.instant()), timeline.instant());
+    scheduler
+        .wakeAt()
+        .filter(schedulerWakeTimes::add)
+        .ifPresent(at -> timeline.at(at, this::runSchedulingRound));
   }
 }

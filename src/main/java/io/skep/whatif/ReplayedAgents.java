@@ -12,14 +12,14 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.orchestrator.PlannedCommand;
-import io.skep.orchestrator.TrialSwarm;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import io.skep.whatif.TaskLife.Span;
-import io.skep.whatif.TaskPhases.Entered;
+import io.skep.whatif.TaskLifecycle.Span;
+import io.skep.whatif.TaskPhases.PhaseEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -39,43 +39,43 @@ final class ReplayedAgents {
    * A task that enters a phase within this time of the recorded task also leaves it at the recorded
    * time, so that small differences do not add up.
    */
-  private static final Duration IN_STEP = Duration.ofSeconds(2);
+  private static final Duration SYNC_TOLERANCE = Duration.ofSeconds(2);
 
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
   /** A replayed task, with the lifecycle of the recorded task that it imitates. */
-  private static final class Follower {
-    final TaskLife life;
-    final Map<Phase, Integer> times = new EnumMap<>(Phase.class);
-    @Nullable Entered present;
+  private static final class ReplayedTask {
+    final TaskLifecycle lifecycle;
+    final Map<Phase, Integer> phaseCounts = new EnumMap<>(Phase.class);
+    @Nullable PhaseEntry currentPhase;
 
-    Follower(TaskLife life) {
-      this.life = life;
+    ReplayedTask(TaskLifecycle lifecycle) {
+      this.lifecycle = lifecycle;
     }
   }
 
-  private final TaskPhases phases = new TaskPhases(this::changed);
-  private final Map<TaskId, Follower> followers = new HashMap<>();
-  private final Map<Slot, Integer> created = new HashMap<>();
-  private final TrialSwarm swarm;
-  private final Timeline time;
-  private final RecordedLives lives;
+  private final TaskPhases phases = new TaskPhases(this::onPhaseChange);
+  private final Map<TaskId, ReplayedTask> tasks = new HashMap<>();
+  private final Map<Slot, Integer> nextPositions = new HashMap<>();
+  private final DryRunSwarm swarm;
+  private final Timeline timeline;
+  private final RecordedLifecycles lifecycles;
 
-  ReplayedAgents(TrialSwarm swarm, Timeline time, RecordedLives lives) {
+  ReplayedAgents(DryRunSwarm swarm, Timeline timeline, RecordedLifecycles lifecycles) {
     this.swarm = swarm;
-    this.time = time;
-    this.lives = lives;
+    this.timeline = timeline;
+    this.lifecycles = lifecycles;
   }
 
   void begin() {
-    phases.begin(swarm.view(), time.instant());
+    phases.begin(swarm.view(), timeline.instant());
   }
 
   void follow(SwarmView after, LoggedEvent event) {
     if (event.recorded().event() instanceof TaskCreated task) {
       Slot slot = Slot.of(task);
-      followers.put(new TaskId(event.id()), new Follower(next(task)));
-      created.put(slot, number(task) + 1);
+      tasks.put(new TaskId(event.id()), new ReplayedTask(lifecycleFor(task)));
+      nextPositions.put(slot, recordedPosition(task) + 1);
     }
     phases.follow(after, event);
   }
@@ -84,77 +84,81 @@ final class ReplayedAgents {
    * Returns when to execute a command: at its recorded time if that is soon, so that the recorded
    * order is kept, and otherwise immediately.
    */
-  Instant due(PlannedCommand command) {
+  Instant executionTime(PlannedCommand command) {
     return command instanceof PlannedCommand.ToTask to
         ? switch (to.command()) {
-          case TaskCommand.CreateTask create -> soon(next(create.task()).created());
-          case TaskCommand.DesireTaskState desire -> soon(life(to.id()).desired(desire.desired()));
-          default -> time.instant();
+          case TaskCommand.CreateTask create ->
+              recordedTimeOrNow(lifecycleFor(create.task()).createdAt());
+          case TaskCommand.DesireTaskState desire ->
+              recordedTimeOrNow(lifecycle(to.id()).desiredAt(desire.desired()));
+          default -> timeline.instant();
         }
-        : time.instant();
+        : timeline.instant();
   }
 
   /** Returns when the scheduler learns of a new task: at the recorded time if that is soon. */
-  Instant scheduled(TaskId id) {
-    return soon(life(id).scheduled());
+  Instant schedulingTime(TaskId id) {
+    return recordedTimeOrNow(lifecycle(id).scheduledAt());
   }
 
-  private Instant soon(@Nullable Instant recorded) {
-    Instant now = time.instant();
-    return recorded != null && recorded.isAfter(now) && recorded.isBefore(now.plus(IN_STEP))
+  private Instant recordedTimeOrNow(@Nullable Instant recorded) {
+    Instant now = timeline.instant();
+    return recorded != null && recorded.isAfter(now) && recorded.isBefore(now.plus(SYNC_TOLERANCE))
         ? recorded
         : now;
   }
 
-  private TaskLife next(TaskCreated task) {
+  private TaskLifecycle lifecycleFor(TaskCreated task) {
     Slot slot = Slot.of(task);
-    return lives.created(slot, number(task)).orElseGet(() -> lives.expected(slot));
+    return lifecycles
+        .created(slot, recordedPosition(task))
+        .orElseGet(() -> lifecycles.expected(slot));
   }
 
   /**
    * Returns the position, among its slot's recorded tasks, of the one that a new task imitates: the
    * next one, or a later one of the same revision that was created at about the same time.
    */
-  private int number(TaskCreated task) {
+  private int recordedPosition(TaskCreated task) {
     Slot slot = Slot.of(task);
-    int next = created.getOrDefault(slot, 0);
-    for (int number = next; ; number++) {
-      TaskLife life = lives.created(slot, number).orElse(null);
-      Instant at = life == null ? null : life.created();
-      if (life == null || at == null || !isInStep(at, time.instant())) {
+    int next = nextPositions.getOrDefault(slot, 0);
+    for (int position = next; ; position++) {
+      TaskLifecycle lifecycle = lifecycles.created(slot, position).orElse(null);
+      Instant at = lifecycle == null ? null : lifecycle.createdAt();
+      if (lifecycle == null || at == null || !isInSync(at, timeline.instant())) {
         return next;
       }
-      if (life.revision() == task.revision()) {
-        return number;
+      if (lifecycle.revision() == task.revision()) {
+        return position;
       }
     }
   }
 
-  private static boolean isInStep(Instant recorded, Instant replayed) {
-    return Duration.between(recorded, replayed).abs().compareTo(IN_STEP) <= 0;
+  private static boolean isInSync(Instant recorded, Instant replayed) {
+    return Duration.between(recorded, replayed).abs().compareTo(SYNC_TOLERANCE) <= 0;
   }
 
-  private TaskLife life(TaskId id) {
-    return followers.computeIfAbsent(id, first -> new Follower(lives.of(id))).life;
+  private TaskLifecycle lifecycle(TaskId id) {
+    return tasks.computeIfAbsent(id, first -> new ReplayedTask(lifecycles.of(id))).lifecycle;
   }
 
-  private void changed(TaskId id, @Nullable Entered left, @Nullable Entered entered) {
-    Follower task = followers.computeIfAbsent(id, first -> new Follower(lives.of(id)));
-    task.present = entered;
+  private void onPhaseChange(TaskId id, @Nullable PhaseEntry left, @Nullable PhaseEntry entered) {
+    ReplayedTask task = tasks.computeIfAbsent(id, first -> new ReplayedTask(lifecycles.of(id)));
+    task.currentPhase = entered;
     if (entered == null) {
       return;
     }
-    int before = task.times.merge(entered.phase(), 1, Integer::sum) - 1;
-    Span recorded = task.life.span(entered.phase(), before).orElse(null);
-    Span span = entered.phase() == Phase.RUNNING ? withEnd(id, entered, recorded) : recorded;
+    int occurrence = task.phaseCounts.merge(entered.phase(), 1, Integer::sum) - 1;
+    Span recorded = task.lifecycle.span(entered.phase(), occurrence).orElse(null);
+    Span span = entered.phase() == Phase.RUNNING ? ensureJobEnds(id, entered, recorded) : recorded;
     TaskStatus end = span == null ? null : span.end();
-    due(id, entered, span)
+    phaseEnd(id, entered, span)
         .ifPresent(
             at ->
-                time.at(
+                timeline.at(
                     at,
                     () -> {
-                      if (entered.equals(task.present)) {
+                      if (entered.equals(task.currentPhase)) {
                         report(id, entered.phase(), end);
                       }
                     }));
@@ -164,12 +168,12 @@ final class ReplayedAgents {
    * Makes a job's task end even if the recorded task was stopped first, because it would otherwise
    * block its schedule forever. It ends like the job's median task, but later than that stop.
    */
-  private @Nullable Span withEnd(TaskId id, Entered entered, @Nullable Span recorded) {
-    if (recorded != null && recorded.whole()) {
+  private @Nullable Span ensureJobEnds(TaskId id, PhaseEntry entered, @Nullable Span recorded) {
+    if (recorded != null && recorded.endedByReport()) {
       return recorded;
     }
-    Duration least =
-        recorded == null ? Duration.ZERO : recorded.length().plus(IN_STEP.multipliedBy(2));
+    Duration minDuration =
+        recorded == null ? Duration.ZERO : recorded.length().plus(SYNC_TOLERANCE.multipliedBy(2));
     return swarm
         .view()
         .task(id)
@@ -181,30 +185,30 @@ final class ReplayedAgents {
                     .service(service)
                     .filter(job -> job.value().spec().runsToCompletion())
                     .isPresent())
-        .flatMap(lives::typicalEnd)
+        .flatMap(lifecycles::typicalEnd)
         .map(
             end ->
                 new Span(
                     entered.at(),
-                    entered.at().plus(Collections.max(List.of(least, end.length()))),
+                    entered.at().plus(Collections.max(List.of(minDuration, end.length()))),
                     true,
                     end.end()))
         .orElse(recorded);
   }
 
   /** Returns when the phase ends; empty if the task keeps running. */
-  private Optional<Instant> due(TaskId id, Entered entered, @Nullable Span span) {
-    boolean inStep = span != null && isInStep(span.from(), entered.at());
-    if (span != null && span.whole()) {
-      return Optional.of(inStep ? span.until() : entered.at().plus(span.length()));
+  private Optional<Instant> phaseEnd(TaskId id, PhaseEntry entered, @Nullable Span span) {
+    boolean inSync = span != null && isInSync(span.from(), entered.at());
+    if (span != null && span.endedByReport()) {
+      return Optional.of(inSync ? span.until() : entered.at().plus(span.length()));
     }
     Versioned<Task> task = swarm.view().tasks().get(id);
     if (task == null || entered.phase() == Phase.RUNNING) {
       return Optional.empty();
     }
-    Duration usual = lives.usual(task.value().serviceId(), entered.phase());
-    Instant due = entered.at().plus(usual);
-    return Optional.of(span != null && inStep && due.isBefore(span.until()) ? span.until() : due);
+    Duration median = lifecycles.medianDuration(task.value().serviceId(), entered.phase());
+    Instant due = entered.at().plus(median);
+    return Optional.of(span != null && inSync && due.isBefore(span.until()) ? span.until() : due);
   }
 
   private void report(TaskId id, Phase phase, @Nullable TaskStatus end) {
@@ -216,15 +220,15 @@ final class ReplayedAgents {
     TaskState state = end == null || end.state() == null ? phase.next() : end.state();
     TaskStatus status =
         new TaskStatus(
-            time.instant(),
+            timeline.instant(),
             state,
             end == null ? state.toString() : end.message(),
             end == null ? null : end.err(),
             end == null ? null : end.containerStatus(),
             NO_PORTS);
-    swarm.tell(
+    swarm.send(
         id,
         new ReportTaskStatus(node, status),
-        new Meta(time.instant(), Principal.node(node), Cause.event(task.desiredIndex())));
+        new Meta(timeline.instant(), Principal.node(node), Cause.event(task.desiredIndex())));
   }
 }

@@ -17,8 +17,8 @@ import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.orchestrator.JobRuns;
-import io.skep.orchestrator.TrialSwarm;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Versioned;
 import java.util.List;
@@ -34,18 +34,18 @@ import org.jspecify.annotations.Nullable;
  * applied, and only if the service's labels still request that kind of automation.
  */
 final class ReplayedAutomation {
-  private final TrialSwarm swarm;
-  private final Timeline time;
+  private final DryRunSwarm swarm;
+  private final Timeline timeline;
   private final Limits limits;
 
   /** Job runs that became due while the previous run was still in progress. */
-  private final Map<ServiceId, LateRun> late = new TreeMap<>();
+  private final Map<ServiceId, LateRun> lateRuns = new TreeMap<>();
 
   private record LateRun(LoggedEvent event, long revision) {}
 
-  ReplayedAutomation(TrialSwarm swarm, Timeline time, Limits limits) {
+  ReplayedAutomation(DryRunSwarm swarm, Timeline timeline, Limits limits) {
     this.swarm = swarm;
-    this.time = time;
+    this.timeline = timeline;
     this.limits = limits;
   }
 
@@ -57,21 +57,21 @@ final class ReplayedAutomation {
       return;
     }
     if (kind == Automatic.Kind.RUN && isRunning(id)) {
-      late.put(id, new LateRun(event, service.revision()));
+      lateRuns.put(id, new LateRun(event, service.revision()));
       return;
     }
     ServiceUpdated recorded = (ServiceUpdated) event.recorded().event();
-    Meta then = event.recorded().meta();
-    Meta meta = new Meta(time.instant(), then.principal(), then.cause());
-    changed(service, recorded.spec(), kind).stream()
+    Meta recordedMeta = event.recorded().meta();
+    Meta meta = new Meta(timeline.instant(), recordedMeta.principal(), recordedMeta.cause());
+    updatedSpec(service, recorded.spec(), kind).stream()
         .flatMap(spec -> events(id, service, spec, recorded.automatic()).stream())
         .forEach(updated -> swarm.append(event.persistenceId(), updated, meta));
   }
 
   /** Starts the late runs that can start. Drops one if a new revision has already rerun the job. */
-  void catchUp() {
-    for (ServiceId id : List.copyOf(late.keySet())) {
-      LateRun run = isRunning(id) ? null : late.remove(id);
+  void startLateRuns() {
+    for (ServiceId id : List.copyOf(lateRuns.keySet())) {
+      LateRun run = isRunning(id) ? null : lateRuns.remove(id);
       if (run != null
           && swarm
               .view()
@@ -85,37 +85,39 @@ final class ReplayedAutomation {
 
   private boolean isRunning(ServiceId id) {
     return swarm.view().services().containsKey(id)
-        && JobRuns.isUnderWay(swarm.view(), id, time.instant(), limits);
+        && JobRuns.isInProgress(swarm.view(), id, timeline.instant(), limits);
   }
 
-  private static Optional<ServiceSpec> changed(
+  private static Optional<ServiceSpec> updatedSpec(
       Service service, ServiceSpec recorded, Automatic.Kind kind) {
-    ServiceSpec now = service.spec();
+    ServiceSpec current = service.spec();
     return switch (kind) {
-      case RUN -> Optional.of(now).filter(spec -> spec.label(Schedule.LABEL).isPresent());
+      case RUN -> Optional.of(current).filter(spec -> spec.label(Schedule.LABEL).isPresent());
       case SCALING ->
-          Optional.of(scaledLike(now, recorded))
-              .filter(spec -> !spec.equals(now) && now.replicas().orElse(0L) > 0);
+          Optional.of(withReplicasOf(current, recorded))
+              .filter(spec -> !spec.equals(current) && current.replicas().orElse(0L) > 0);
       case IMAGE ->
-          ImageTracking.isAsked(now) && ImagePlan.tag(now).equals(ImagePlan.tag(recorded))
-              ? Optional.of(now.withImage(recorded.image())).filter(spec -> !spec.equals(now))
+          ImageTracking.isRequested(current)
+                  && ImagePlan.tag(current).equals(ImagePlan.tag(recorded))
+              ? Optional.of(current.withImage(recorded.image()))
+                  .filter(spec -> !spec.equals(current))
               : Optional.empty();
       case REBALANCE ->
           recorded
               .label(RebalanceLabel.LABEL)
               .map(moves -> moves.replaceFirst("^\\d+", String.valueOf(service.revision() + 1)))
-              .map(moves -> now.withLabel(RebalanceLabel.LABEL, moves));
+              .map(moves -> current.withLabel(RebalanceLabel.LABEL, moves));
     };
   }
 
   /** Returns the spec with the recorded spec's replica count, if both are autoscaled. */
-  static ServiceSpec scaledLike(ServiceSpec spec, ServiceSpec recorded) {
-    boolean follows =
-        Autoscaling.isAsked(spec)
-            && Autoscaling.isAsked(recorded)
+  static ServiceSpec withReplicasOf(ServiceSpec spec, ServiceSpec recorded) {
+    boolean bothAutoscaled =
+        Autoscaling.isRequested(spec)
+            && Autoscaling.isRequested(recorded)
             && spec.replicas().orElse(0L) > 0
             && recorded.replicas().orElse(0L) > 0;
-    return AutomatedSpecs.bounded(follows ? spec.withMode(recorded.mode()) : spec);
+    return AutomatedSpecs.clampReplicas(bothAutoscaled ? spec.withMode(recorded.mode()) : spec);
   }
 
   /** An update recorded without an automatic mark stays plain: it replaced the previous spec. */

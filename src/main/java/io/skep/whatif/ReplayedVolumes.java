@@ -14,7 +14,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
-import io.skep.orchestrator.TrialSwarm;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Volumes;
@@ -30,10 +30,10 @@ import java.util.function.Consumer;
  * scheduler needs this, because a task prefers the node and the volume that its slot last had.
  */
 final class ReplayedVolumes {
-  private final TrialSwarm swarm;
+  private final DryRunSwarm swarm;
   private final SortedSet<VolumeId> due = new TreeSet<>();
 
-  ReplayedVolumes(TrialSwarm swarm) {
+  ReplayedVolumes(DryRunSwarm swarm) {
     this.swarm = swarm;
     due.addAll(swarm.view().shared().volumes().all().keySet());
   }
@@ -49,7 +49,7 @@ final class ReplayedVolumes {
   }
 
   /** Attaches and detaches the volumes whose tasks have changed. */
-  void catchUp(Instant now) {
+  void updateAttachments(Instant now) {
     Meta meta = new Meta(now, Principal.system("volumes"), Cause.event(swarm.view().index()));
     for (VolumeId id : due) {
       List<TaskId> users = swarm.view().shared().volumes().usersOf(id).stream().sorted().toList();
@@ -57,7 +57,7 @@ final class ReplayedVolumes {
           event -> swarm.append(EntityKind.VOLUME.persistenceId(id.value()), event, meta);
       volume(id).stream()
           .flatMap(volume -> volume.attachments().stream())
-          .filter(each -> !each.takesTasks() || users.stream().noneMatch(each::serves))
+          .filter(each -> !each.acceptsTasks() || users.stream().noneMatch(each::hasGrantFor))
           .forEach(each -> append.accept(new VolumeEvent.VolumeNodeGone(each.node())));
       users.forEach(
           task -> volume(id).flatMap(volume -> grant(id, volume, task)).ifPresent(append));
@@ -73,7 +73,8 @@ final class ReplayedVolumes {
     SwarmView view = swarm.view();
     Task task = view.task(user).orElseThrow().value();
     NodeId node = requireNonNull(task.nodeId(), "it was assigned");
-    if (!task.isRunnable() || volume.on(node).filter(each -> each.serves(user)).isPresent()) {
+    if (!task.isRunnable()
+        || volume.attachmentOn(node).filter(each -> each.hasGrantFor(user)).isPresent()) {
       return Optional.empty();
     }
     Keeper keeper =

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * Collects, for a what-if report, how long each service had fewer running tasks than desired: its
  * replica count or, for a global service, the number of nodes it should run on. Ignores jobs.
  */
-final class Shortages implements Course.TaskListener {
+final class Shortages implements RunStatistics.TaskListener {
   /** The total time below the desired count, and the most tasks that were missing at once. */
-  record Shortage(Duration length, long most) {
+  record Shortage(Duration length, long maxMissing) {
     static final Shortage NONE = new Shortage(Duration.ZERO, 0);
   }
 
   private static final class Count {
     long running;
-    long wanted;
+    long desired;
     @Nullable Instant shortSince;
     Shortage total = Shortage.NONE;
   }
@@ -38,14 +38,14 @@ final class Shortages implements Course.TaskListener {
   @Override
   public void changed(
       SwarmView view, TaskId id, @Nullable Task before, @Nullable Task after, Instant now) {
-    Task any = after == null ? before : after;
-    if (any == null) {
+    Task task = after == null ? before : after;
+    if (task == null) {
       return;
     }
-    Count count = count(any.serviceId());
+    Count count = count(task.serviceId());
     count.running += (isRunning(after) ? 1 : 0) - (isRunning(before) ? 1 : 0);
-    count.wanted += (isReplica(after) ? 1 : 0) - (isReplica(before) ? 1 : 0);
-    update(view, any.serviceId(), now);
+    count.desired += (isReplica(after) ? 1 : 0) - (isReplica(before) ? 1 : 0);
+    update(view, task.serviceId(), now);
   }
 
   private Count count(ServiceId service) {
@@ -64,16 +64,16 @@ final class Shortages implements Course.TaskListener {
   /** Compares a service's running tasks with its current spec. */
   void update(SwarmView view, ServiceId service, Instant now) {
     Count count = count(service);
-    long missing = wanted(view.services().get(service), count) - count.running;
+    long missing = desiredCount(view.services().get(service), count) - count.running;
     if (missing <= 0) {
       close(count, now);
       return;
     }
     count.shortSince = count.shortSince == null ? now : count.shortSince;
-    count.total = new Shortage(count.total.length(), Math.max(count.total.most(), missing));
+    count.total = new Shortage(count.total.length(), Math.max(count.total.maxMissing(), missing));
   }
 
-  private static long wanted(@Nullable Versioned<Service> service, Count count) {
+  private static long desiredCount(@Nullable Versioned<Service> service, Count count) {
     if (service != null && service.value().isStopped()) {
       return 0;
     }
@@ -82,7 +82,7 @@ final class Shortages implements Course.TaskListener {
       return service == null ? 0 : 1;
     }
     if (mode.global() != null) {
-      return count.wanted;
+      return count.desired;
     }
     Replicated replicated = mode.replicated();
     Long replicas = replicated == null ? Long.valueOf(0) : replicated.replicas();
@@ -92,7 +92,7 @@ final class Shortages implements Course.TaskListener {
   private static void close(Count count, Instant now) {
     if (count.shortSince != null) {
       Duration length = count.total.length().plus(Duration.between(count.shortSince, now));
-      count.total = new Shortage(length, count.total.most());
+      count.total = new Shortage(length, count.total.maxMissing());
       count.shortSince = null;
     }
   }

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /** Follows events and notifies a listener when a task enters or leaves a {@link Phase}. */
 final class TaskPhases {
   /** A task's phase, and when the task entered it. */
-  record Entered(Phase phase, Instant at) {}
+  record PhaseEntry(Phase phase, Instant at) {}
 
   interface Listener {
     /** Called when a task leaves a phase, enters one, or both. */
-    void changed(TaskId id, @Nullable Entered left, @Nullable Entered entered);
+    void changed(TaskId id, @Nullable PhaseEntry left, @Nullable PhaseEntry entered);
   }
 
-  private final Map<TaskId, Entered> present = new HashMap<>();
+  private final Map<TaskId, PhaseEntry> current = new HashMap<>();
   private final Listener listener;
 
   TaskPhases(Listener listener) {
@@ -47,20 +47,20 @@ final class TaskPhases {
   private void update(SwarmView view, TaskId id, Instant now) {
     Versioned<Task> task = view.tasks().get(id);
     Phase phase = Phase.of(view, task == null ? null : task.value());
-    Entered before = present.get(id);
+    PhaseEntry before = current.get(id);
     if (phase == (before == null ? null : before.phase())) {
       return;
     }
-    Entered after = phase == null ? null : new Entered(phase, now);
+    PhaseEntry after = phase == null ? null : new PhaseEntry(phase, now);
     if (after == null) {
-      present.remove(id);
+      current.remove(id);
     } else {
-      present.put(id, after);
+      current.put(id, after);
     }
     listener.changed(id, before, after);
   }
 
-  Map<TaskId, Entered> present() {
-    return present;
+  Map<TaskId, PhaseEntry> currentPhases() {
+    return current;
   }
 }

@@ -8,13 +8,14 @@ import java.util.PriorityQueue;
 
 /** A virtual clock that runs scheduled actions in order, jumping from one action to the next. */
 public final class Timeline implements InstantSource {
-  private record Due(Instant time, long number, Runnable action) {}
+  private record ScheduledAction(Instant time, long sequence, Runnable action) {}
 
-  private final PriorityQueue<Due> due =
-      new PriorityQueue<>(Comparator.comparing(Due::time).thenComparingLong(Due::number));
+  private final PriorityQueue<ScheduledAction> queue =
+      new PriorityQueue<>(
+          Comparator.comparing(ScheduledAction::time).thenComparingLong(ScheduledAction::sequence));
   private final Instant start;
   private Instant now;
-  private long number;
+  private long sequence;
 
   public Timeline(Instant start) {
     this.start = start;
@@ -30,13 +31,13 @@ public final class Timeline implements InstantSource {
     return Duration.between(start, now);
   }
 
-  public void after(Duration wait, Runnable action) {
-    at(now.plus(wait), action);
+  public void after(Duration delay, Runnable action) {
+    at(now.plus(delay), action);
   }
 
   /** Schedules an action at a time, or at the current time if that has passed. */
   public void at(Instant time, Runnable action) {
-    due.add(new Due(time.isBefore(now) ? now : time, number++, action));
+    queue.add(new ScheduledAction(time.isBefore(now) ? now : time, sequence++, action));
   }
 
   /** Runs all actions that are due by the given time, and advances the clock to it. */
@@ -47,11 +48,11 @@ public final class Timeline implements InstantSource {
 
   /** Runs the next action that is due by the given time; returns false if there is none. */
   boolean runNext(Instant end) {
-    Due next = due.peek();
+    ScheduledAction next = queue.peek();
     if (next == null || next.time().isAfter(end)) {
       return false;
     }
-    due.remove();
+    queue.remove();
     now = next.time();
     next.action().run();
     return true;

@@ -8,9 +8,9 @@ import java.time.Instant;
 public final class TooManyEventsException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
-  TooManyEventsException(Instant reached, long most) {
+  TooManyEventsException(Instant reached, long maxEvents) {
     super(
         "more than %d events until %s (expected: a shorter time; see the setting %s)"
-            .formatted(most, reached, Limit.WHAT_IF_EVENTS.setting()));
+            .formatted(maxEvents, reached, Limit.WHAT_IF_EVENTS.setting()));
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Collects, for a what-if report, how long the tasks of each slot waited for a node, and why. */
-final class Waits implements Course.TaskListener {
+final class Waits implements RunStatistics.TaskListener {
   /**
    * The total time that the tasks of a slot waited.
    *
@@ -24,30 +24,30 @@ final class Waits implements Course.TaskListener {
     static final Wait NONE = new Wait(Duration.ZERO, "", false);
   }
 
-  private record Open(Slot slot, Instant since, String reason) {}
+  private record OpenWait(Slot slot, Instant since, String reason) {}
 
   private final Map<Slot, Wait> waits = new HashMap<>();
-  private final Map<TaskId, Open> open = new HashMap<>();
+  private final Map<TaskId, OpenWait> open = new HashMap<>();
 
   @Override
   public void changed(
       SwarmView view, TaskId id, @Nullable Task before, @Nullable Task after, Instant now) {
     String reason = after == null || !after.isRunnable() ? null : after.status().err();
     if (after != null && after.state() == TaskState.PENDING && reason != null) {
-      Open present = open.get(id);
-      Instant since = present == null ? now : present.since();
-      open.put(id, new Open(Slot.of(view, after), since, reason));
+      OpenWait current = open.get(id);
+      Instant since = current == null ? now : current.since();
+      open.put(id, new OpenWait(Slot.of(view, after), since, reason));
     } else {
       close(id, now, false);
     }
   }
 
   private void close(TaskId id, Instant now, boolean atEnd) {
-    Open over = open.remove(id);
-    if (over != null) {
-      Duration before = of(over.slot()).length();
-      Duration length = before.plus(Duration.between(over.since(), now));
-      waits.put(over.slot(), new Wait(length, over.reason(), atEnd));
+    OpenWait closed = open.remove(id);
+    if (closed != null) {
+      Duration before = of(closed.slot()).length();
+      Duration length = before.plus(Duration.between(closed.since(), now));
+      waits.put(closed.slot(), new Wait(length, closed.reason(), atEnd));
     }
   }
 

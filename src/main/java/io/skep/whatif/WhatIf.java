@@ -16,7 +16,7 @@ import java.util.Set;
 public final class WhatIf {
 
   /** The maximum number of differences of each kind in a report. */
-  private static final int MOST_ROWS = 1_000;
+  private static final int MAX_ROWS = 1_000;
 
   private WhatIf() {}
 
@@ -31,60 +31,62 @@ public final class WhatIf {
    * @throws TooManyEventsException if the period has more events than {@link Limit#WHAT_IF_EVENTS},
    *     or a replay twice as many
    */
-  public static Report answer(
-      RecordedTime time, Changes changes, Limits limits, Progress progress) {
-    int parts = changes.isEmpty() ? 2 : 3;
+  public static Report analyze(
+      RecordedPeriod period, Changes changes, Limits limits, Progress progress) {
+    int passes = changes.isEmpty() ? 2 : 3;
     Names names = new Names();
-    Pace reading = new Pace(progress, 0, parts, time, limits, 1);
-    Recording recording = Recording.of(time, names, reading);
-    Course record = recording.course();
-    Course same =
+    PassProgress readProgress = new PassProgress(progress, 0, passes, period, limits, 1);
+    Recording recording = Recording.of(period, names, readProgress);
+    RunStatistics recorded = recording.statistics();
+    RunStatistics baseline =
         Replay.run(
-            time,
-            recording.outside(),
+            period,
+            recording.inputs(),
             Set.of(),
-            recording.lives(),
+            recording.lifecycles(),
             names,
-            new Pace(progress, 1, parts, time, limits, 2));
-    Report.Fidelity fidelity = new Comparison(record, same, names).fidelity();
+            new PassProgress(progress, 1, passes, period, limits, 2));
+    Report.Fidelity fidelity = new Comparison(recorded, baseline, names).fidelity();
     if (changes.isEmpty()) {
-      return report(time, reading.events(), fidelity, new Comparison(record, same, names));
+      return report(
+          period, readProgress.events(), fidelity, new Comparison(recorded, baseline, names));
     }
-    Course other =
+    RunStatistics alternative =
         Replay.run(
-            time,
-            changes.applied(time.view(), time.start(), recording.outside()),
+            period,
+            changes.applyTo(period.view(), period.start(), recording.inputs()),
             changes.specs().keySet(),
-            recording.lives(),
+            recording.lifecycles(),
             names,
-            new Pace(progress, 2, parts, time, limits, 2));
-    return report(time, reading.events(), fidelity, new Comparison(same, other, names));
+            new PassProgress(progress, 2, passes, period, limits, 2));
+    return report(
+        period, readProgress.events(), fidelity, new Comparison(baseline, alternative, names));
   }
 
   private static Report report(
-      RecordedTime time, long events, Report.Fidelity fidelity, Comparison comparison) {
+      RecordedPeriod period, long events, Report.Fidelity fidelity, Comparison comparison) {
     List<Moved> moved = comparison.moved();
     List<Waiting> waits = comparison.waits();
     List<Shortage> shortages = comparison.shortages();
     return new Report(
-        time.start(),
-        time.end(),
+        period.start(),
+        period.end(),
         events,
         fidelity,
-        comparison.was(),
-        comparison.would(),
-        first(moved),
-        first(waits),
-        first(shortages),
+        comparison.baselineTotals(),
+        comparison.alternativeTotals(),
+        truncate(moved),
+        truncate(waits),
+        truncate(shortages),
         comparison.loads(),
         omitted(moved) + omitted(waits) + omitted(shortages));
   }
 
-  private static <T> List<T> first(List<T> rows) {
-    return rows.subList(0, Math.min(rows.size(), MOST_ROWS));
+  private static <T> List<T> truncate(List<T> rows) {
+    return rows.subList(0, Math.min(rows.size(), MAX_ROWS));
   }
 
   private static long omitted(List<?> rows) {
-    return Math.max(0, rows.size() - MOST_ROWS);
+    return Math.max(0, rows.size() - MAX_ROWS);
   }
 }

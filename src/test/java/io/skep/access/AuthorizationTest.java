@@ -42,7 +42,7 @@ final class AuthorizationTest {
   @Test
   void theRoleOfAnApiCallerComesFromItsPrincipal() {
     NodeId manager = new NodeId("m1");
-    Principal forwarded = Principal.user("root", 0).at(manager);
+    Principal forwarded = Principal.user("root", 0).viaManager(manager);
 
     assertThat(Caller.ofApi(forwarded).role()).isEqualTo(Role.CLIENT);
     assertThat(Caller.ofApi(Principal.node(manager)).role()).isEqualTo(Role.MANAGER);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Has an object for any name, which is also its label {@code team} and a network's driver. */
-final class NamedObjects implements References {
+final class NamedObjects implements ReferenceResolver {
   @Override
   public NetworkSpec network(String target) {
     return new NetworkSpec(

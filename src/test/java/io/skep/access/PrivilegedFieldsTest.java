@@ -88,8 +88,8 @@ final class PrivilegedFieldsTest {
       for (String value : VERDICTS.get(field.toString()).rest().split(" \\| ")) {
         assertThat(needs(field.with(value)))
             .as("%s = %s", field, value)
-            .allMatch(Rights.ALL::allow)
-            .anyMatch(action -> action.verb() == Verb.PRIVILEGED && !OPERATOR.allow(action));
+            .allMatch(Rights.ALL::allows)
+            .anyMatch(action -> action.verb() == Verb.PRIVILEGED && !OPERATOR.allows(action));
       }
     }
   }
@@ -111,7 +111,7 @@ final class PrivilegedFieldsTest {
   @Test
   void aHarmlessFieldIsOpenToOperators() {
     for (Field field : called("harmless")) {
-      assertThat(needs(field.filled())).as("%s", field).allMatch(OPERATOR::allow);
+      assertThat(needs(field.filled())).as("%s", field).allMatch(OPERATOR::allows);
     }
   }
 
@@ -126,13 +126,15 @@ final class PrivilegedFieldsTest {
   }
 
   private static List<Action> needs(Record spec) {
-    References objects = new NamedObjects();
+    ReferenceResolver objects = new NamedObjects();
     return switch (spec) {
-      case ServiceSpec service -> Needs.toDeploy(null, ServiceSpecs.stored(service, ""), objects);
-      case NetworkSpec network -> Needs.toChange(network);
-      case NodeSpec node -> Needs.toChange(new NodeSpec(null, null, "worker", null), node);
+      case ServiceSpec service ->
+          RequiredActions.toDeploy(null, ServiceSpecs.normalize(service, ""), objects);
+      case NetworkSpec network -> RequiredActions.toChange(network);
+      case NodeSpec node ->
+          RequiredActions.toChange(new NodeSpec(null, null, "worker", null), node);
       case ExecConfig exec ->
-          Needs.toEnter(
+          RequiredActions.toEnter(
               null,
               new TaskSpec(null, null, null, null, null, null, null, null, 0, null),
               Map.of(),

@@ -26,12 +26,12 @@ final class RulesTest {
     "{{.Service.Name}}_data, false"
   })
   void aStarStandsForTheRestOfAVolumesName(String name, boolean allowed) {
-    assertThat(rights("use:volume:name=shop_*").allow(volume(name))).isEqualTo(allowed);
+    assertThat(rights("use:volume:name=shop_*").allows(volume(name))).isEqualTo(allowed);
   }
 
   @Test
   void aStarInTheLabelOfAnotherKindIsJustAStar() {
-    assertThat(rights("read:service:name=a*").allow(read(Map.of("name", "ab")))).isFalse();
+    assertThat(rights("read:service:name=a*").allows(read(Map.of("name", "ab")))).isFalse();
   }
 
   @ParameterizedTest
@@ -50,64 +50,64 @@ final class RulesTest {
         "read:host"
       })
   void aRuleThatCanNeverMatchIsNamed(String rule) {
-    assertThat(UselessRules.ofRole(Rule.parse(rule)).orElseThrow())
+    assertThat(UselessRules.checkRoleRule(Rule.parse(rule)).orElseThrow())
         .contains(rule, "can never match", "expected");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {TEAM, "*:*:team=a", "read:history:team=a", "use:volume:name=a_*"})
   void aRuleThatCanMatchIsKept(String rule) {
-    assertThat(UselessRules.ofRole(Rule.parse(rule))).isEmpty();
+    assertThat(UselessRules.checkRoleRule(Rule.parse(rule))).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"read:service, true", "delete:volume, true", "delete:node, false", "*:*, false"})
   void onlyChangesOfTheSwarmCanBeProtected(String rule, boolean useless) {
-    assertThat(UselessRules.ofProtection(Rule.parse(rule)).isPresent()).isEqualTo(useless);
+    assertThat(UselessRules.checkProtectionRule(Rule.parse(rule)).isPresent()).isEqualTo(useless);
   }
 
   @Test
   void rightsIncludeNarrowerOnes() {
     Rights team = rights(TEAM, "use:volume:name=a_*");
-    assertThat(team.include(rights("read:service:team=a,env=test", "use:volume:name=a_db*")))
+    assertThat(team.includes(rights("read:service:team=a,env=test", "use:volume:name=a_db*")))
         .isTrue();
     for (String wider : new String[] {"read:service", "read:node:team=a", "use:volume:name=a*"}) {
-      assertThat(team.include(rights(wider))).as(wider).isFalse();
+      assertThat(team.includes(rights(wider))).as(wider).isFalse();
     }
   }
 
   @Test
   void aClientSeesWhatItMightReadAndItsOwnAffairs() {
-    Sight team = new Sight("alice", rights(TEAM));
-    assertThat(team.reads(Kind.SERVICE, Map.of("team", "a"))).isTrue();
-    assertThat(team.sees(Topic.ownedBy("alice"))).isTrue();
+    HistoryVisibility team = new HistoryVisibility("alice", rights(TEAM));
+    assertThat(team.canSeeObject(Kind.SERVICE, Map.of("team", "a"))).isTrue();
+    assertThat(team.canSee(Topic.ownedBy("alice"))).isTrue();
     assertThat(
             Stream.of(
                 Topic.of(Kind.SERVICE, Map.of("team", "b")),
                 Topic.of(Kind.SERVICE, null),
                 Topic.of(Kind.NODE, Map.of("team", "a")),
                 Topic.ownedBy("bob"),
-                Topic.ANYTHING))
-        .noneMatch(team::sees)
-        .allMatch(new Sight("eve", rights("read:history"))::sees);
+                Topic.RESTRICTED))
+        .noneMatch(team::canSee)
+        .allMatch(new HistoryVisibility("eve", rights("read:history"))::canSee);
   }
 
   @Test
   void historyWithLabelsIsThatOfObjectsWithThem() {
-    Sight auditor = new Sight("eve", rights("read:history:team=a"));
-    assertThat(auditor.reads(Kind.SECRET, Map.of("team", "a"))).isTrue();
-    assertThat(auditor.reads(Kind.SECRET, null)).isFalse();
-    assertThat(auditor.isWhole()).isFalse();
+    HistoryVisibility auditor = new HistoryVisibility("eve", rights("read:history:team=a"));
+    assertThat(auditor.canSeeObject(Kind.SECRET, Map.of("team", "a"))).isTrue();
+    assertThat(auditor.canSeeObject(Kind.SECRET, null)).isFalse();
+    assertThat(auditor.isUnrestricted()).isFalse();
   }
 
   @Test
   void aDenialNamesTheObjectAndWhatItLacks() {
     Rights team = rights(TEAM, "use:volume:name=a_*");
-    assertThat(Shortfall.of(team, read(Map.of()), "web"))
+    assertThat(MissingRight.describe(team, read(Map.of()), "web"))
         .isEqualTo("read:service for the service web: it needs the label team=a");
-    assertThat(Shortfall.of(team, volume("b_data"), ""))
+    assertThat(MissingRight.describe(team, volume("b_data"), ""))
         .isEqualTo("use:volume for the volume b_data: its name must match a_*");
-    assertThat(Shortfall.of(team, new Action(Verb.READ, Kind.SERVICE), ""))
+    assertThat(MissingRight.describe(team, new Action(Verb.READ, Kind.SERVICE), ""))
         .isEqualTo("read:service without labels");
   }
 

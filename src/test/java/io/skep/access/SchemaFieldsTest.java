@@ -109,7 +109,9 @@ final class SchemaFieldsTest {
     assertThat(Files.readString(Path.of("src/main/resources/io/skep/api/access/routes.txt")))
         .containsPattern("POST +/containers/create +all +create,privileged:container ");
     assertThat(
-            Policy.NONE.rightsOfRole("operator").allow(new Action(Verb.PRIVILEGED, Kind.CONTAINER)))
+            Policy.NONE
+                .rightsOfRole("operator")
+                .allows(new Action(Verb.PRIVILEGED, Kind.CONTAINER)))
         .isFalse();
   }
 
@@ -155,10 +157,10 @@ final class SchemaFieldsTest {
             stack.services().stream()
                 .map(
                     it ->
-                        Needs.toDeploy(
-                            null, ServiceSpecs.stored(it.spec(), ""), new NamedObjects())),
-            stack.networks().stream().map(it -> Needs.toChange(it.spec())),
-            stack.secrets().stream().map(it -> Needs.toChangeSecret(null, it.spec())))
+                        RequiredActions.toDeploy(
+                            null, ServiceSpecs.normalize(it.spec(), ""), new NamedObjects())),
+            stack.networks().stream().map(it -> RequiredActions.toChange(it.spec())),
+            stack.secrets().stream().map(it -> RequiredActions.toChangeSecret(null, it.spec())))
         .flatMap(each -> each)
         .flatMap(List::stream);
   }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Base of tests with one agent, an engine in memory, a manual clock and a task to run. */
 abstract class AgentBench {
   final ManualClock clock = new ManualClock();
-  final InMemoryEngine engine = new InMemoryEngine(clock).withImage("app", Program.forever());
+  final InMemoryEngine engine =
+      new InMemoryEngine(clock).withImage("app", Program.runsUntilStopped());
   final AssignedTask task = Tasks.of("t1");
 
   @TempDir Path folder;

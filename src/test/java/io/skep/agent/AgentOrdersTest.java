@@ -45,10 +45,10 @@ final class AgentOrdersTest extends AgentBench {
     TestProbe<DispatcherMessage> left = kit.createTestProbe();
     TestProbe<DispatcherMessage> now = kit.createTestProbe();
     try (TestDispatcher testDispatcher = dispatcher()) {
-      testDispatcher.agent().tell(new AgentMessage.Dispatched(left.getRef()));
+      testDispatcher.agent().tell(new AgentMessage.DispatcherChanged(left.getRef()));
       left.expectMessageClass(DispatcherMessage.Register.class, Duration.ofSeconds(10));
-      testDispatcher.agent().tell(new AgentMessage.Dispatched(now.getRef()));
-      testDispatcher.agent().tell(new AgentMessage.Again(left.getRef()));
+      testDispatcher.agent().tell(new AgentMessage.DispatcherChanged(now.getRef()));
+      testDispatcher.agent().tell(new AgentMessage.RegisterAgain(left.getRef()));
       testDispatcher.agent().tell(new AgentMessage.Assignments(1, 1, true, List.of(), List.of()));
       now.fishForMessage(
           Duration.ofSeconds(10),
@@ -63,7 +63,7 @@ final class AgentOrdersTest extends AgentBench {
   void reportsAreRepeatedUntilTheyAreStored() {
     TestProbe<DispatcherMessage> dispatcher = kit.createTestProbe();
     try (TestDispatcher testDispatcher = dispatcher()) {
-      testDispatcher.agent().tell(new AgentMessage.Dispatched(dispatcher.getRef()));
+      testDispatcher.agent().tell(new AgentMessage.DispatcherChanged(dispatcher.getRef()));
       dispatcher.expectMessageClass(DispatcherMessage.Register.class, Duration.ofSeconds(10));
       testDispatcher
           .agent()
@@ -139,7 +139,7 @@ final class AgentOrdersTest extends AgentBench {
     var update =
         new NetworkUpdate(
             version, true, false, 4789, List.of(), List.of(), List.of(), List.of(), List.of());
-    manager.agent().tell(new AgentMessage.Dispatched(leader.getRef()));
+    manager.agent().tell(new AgentMessage.DispatcherChanged(leader.getRef()));
     manager.agent().tell(new AgentMessage.Networks(update));
     manager
         .agent()
@@ -154,7 +154,7 @@ final class AgentOrdersTest extends AgentBench {
                     switch (message) {
                       case DispatcherMessage.NetworksApplied it when it.version() == version ->
                           FishingOutcomes.complete();
-                      case DispatcherMessage.Unwell _ -> FishingOutcomes.complete();
+                      case DispatcherMessage.Unhealthy _ -> FishingOutcomes.complete();
                       case DispatcherMessage.Heartbeat it when !it.conditions().isEmpty() ->
                           FishingOutcomes.complete();
                       default -> FishingOutcomes.continueAndIgnore();

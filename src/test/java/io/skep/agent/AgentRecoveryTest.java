@@ -132,9 +132,9 @@ final class AgentRecoveryTest extends AgentBench {
   void anEngineThatRestartsFailsWhatDiedWithIt() {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, RUNNING);
-      engine.goAway(true);
+      engine.disconnect(true);
       testDispatcher.await(DispatcherMessage.Heartbeat.class);
-      engine.comeBack();
+      engine.reconnect();
       assertThat(testDispatcher.until(task, FAILED).err()).isEqualTo("task: non-zero exit (137)");
     }
   }
@@ -143,9 +143,9 @@ final class AgentRecoveryTest extends AgentBench {
   void anEngineThatComesBackFindsTheTasksThatLivedOn() {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, RUNNING);
-      engine.goAway(false);
+      engine.disconnect(false);
       testDispatcher.await(DispatcherMessage.Heartbeat.class);
-      engine.comeBack();
+      engine.reconnect();
       AssignedTask late = Tasks.of("t2");
       testDispatcher.assign(late).until(late, RUNNING);
       assertThat(testDispatcher.states(task)).endsWith(RUNNING);
@@ -157,11 +157,11 @@ final class AgentRecoveryTest extends AgentBench {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, RUNNING);
       assertThat(container(task).pid()).as("no process of this host").isGreaterThan(1 << 22);
-      engine.goAway(false);
-      assertThat(testDispatcher.await(DispatcherMessage.Unwell.class).conditions())
+      engine.disconnect(false);
+      assertThat(testDispatcher.await(DispatcherMessage.Unhealthy.class).conditions())
           .extracting(NodeCondition::type)
           .containsExactly("EngineUnavailable");
-      engine.comeBack();
+      engine.reconnect();
       assertThat(testDispatcher.await(DispatcherMessage.Heartbeat.class).conditions()).isEmpty();
     }
   }
@@ -177,7 +177,7 @@ final class AgentRecoveryTest extends AgentBench {
     }
     assertThat(engine.containers()).allMatch(each -> each.phase() == Phase.RUNNING);
     try (TestDispatcher testDispatcher =
-        dispatcher().term(2).open(task, replaced.desiring(SHUTDOWN))) {
+        dispatcher().term(2).open(task, replaced.withDesired(SHUTDOWN))) {
       testDispatcher.until(replaced, SHUTDOWN);
       await().until(() -> engine.containers().size() == 2);
       assertThat(container(task).phase()).isEqualTo(Phase.RUNNING);
@@ -216,7 +216,7 @@ final class AgentRecoveryTest extends AgentBench {
 
   @Test
   void whatEndedBeforeItWasHealthyIsNotStartedAgainByARestart() {
-    engine.withImage("app", Program.checked(Duration.ofSeconds(3), true));
+    engine.withImage("app", Program.withHealthCheck(Duration.ofSeconds(3), true));
     try (TestDispatcher first = dispatcher().open(task)) {
       first.until(task, STARTING);
       await().until(() -> container(task).phase() == Phase.RUNNING);

@@ -18,7 +18,7 @@ final class HostSocketsTest {
       new HostSockets(Path.of("/srv/engine.sock"), List.of(Path.of("/run/skep/skep.sock")), true);
 
   private static List<Mount> mounts(HostSockets host, SocketLabels labels, Mount... written) {
-    return host.mounts(List.of(written), labels, () -> Path.of("/own"));
+    return host.redirectMounts(List.of(written), labels, () -> Path.of("/own"));
   }
 
   @ParameterizedTest

@@ -12,11 +12,11 @@ final class OutputTailTest {
   private final OutputTail tail = new OutputTail();
 
   private void write(boolean stderr, String text) {
-    tail.piece(stderr, Instant.EPOCH, text.getBytes(UTF_8));
+    tail.accept(stderr, Instant.EPOCH, text.getBytes(UTF_8));
   }
 
   private TaskOutput output() {
-    return new TaskOutput(tail.lines(), tail.isCut(), null, null);
+    return new TaskOutput(tail.lines(), tail.isTruncated(), null, null);
   }
 
   private List<String> texts() {
@@ -37,7 +37,7 @@ final class OutputTailTest {
   @Test
   void colorsAreDroppedAndOtherControlsReplaced() {
     write(false, "\033[1;31mred\033[0m\t\033[2J\r\0\u009b\n");
-    tail.piece(false, Instant.EPOCH, new byte[] {(byte) 0xff, 'a', '\n'});
+    tail.accept(false, Instant.EPOCH, new byte[] {(byte) 0xff, 'a', '\n'});
     assertThat(texts()).containsExactly("red\t\uFFFD[2J\uFFFD\uFFFD\uFFFD", "\uFFFDa");
   }
 

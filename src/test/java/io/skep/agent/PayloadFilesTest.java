@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which files a container gets for the secrets and configs of its task. */
 final class PayloadFilesTest {
   @TempDir Path folder;
-  private MemoryFolder memory;
+  private TmpfsDirectory memory;
   private PayloadFiles files;
   private Object uid;
   private Object gid;
 
   @BeforeEach
   void open() throws IOException {
-    memory = MemoryFolder.at(folder.resolve("memory"));
+    memory = TmpfsDirectory.at(folder.resolve("memory"));
     files = new PayloadFiles(memory);
     uid = Files.getAttribute(folder, "unix:uid");
     gid = Files.getAttribute(folder, "unix:gid");
@@ -50,7 +50,7 @@ final class PayloadFilesTest {
 
   private static AssignedTask task(String container, Payload... payloads) {
     return Tasks.of("t1", container)
-        .in(
+        .withDependencies(
             new TaskDependencies(
                 "host",
                 "linux",
@@ -68,7 +68,7 @@ final class PayloadFilesTest {
 
   private List<Mount> write(AssignedTask task) {
     ContainerSpec spec = Tasks.container(task);
-    return files.write(task, TaskTemplates.spec(task, spec), () -> Confinement.NONE);
+    return files.write(task, TaskTemplates.expandSpec(task, spec), () -> Confinement.NONE);
   }
 
   @Test
@@ -145,7 +145,7 @@ final class PayloadFilesTest {
   @Test
   void theyStayUntilTheContainerIsRemoved() {
     ManualClock clock = new ManualClock();
-    InMemoryEngine engine = new InMemoryEngine(clock).withImage("app", Program.forever());
+    InMemoryEngine engine = new InMemoryEngine(clock).withImage("app", Program.runsUntilStopped());
     TaskWork work =
         new TaskWork(
             engine,
@@ -165,33 +165,33 @@ final class PayloadFilesTest {
     work.create(task);
     work.start(task, task.status());
     engine.crash(task.name(), 1);
-    work.look(task, task.status());
+    work.inspect(task, task.status());
     work.shutDown(task);
-    work.clear(task);
+    work.deleteUnusedFiles(task);
     assertThat(secret).hasContent("hidden");
 
     engine.remove(task.name());
-    work.clear(task);
+    work.deleteUnusedFiles(task);
     assertThat(secret.getParent()).doesNotExist();
   }
 
   @Test
   void theAgentsStoreHasNoPayloadAndKnowsThatOneIsMissing() {
     AssignedTask task = task("{\"Image\":\"app\"}", payload("secret|s1", "hidden", null));
-    StoredTask bare = StoredTask.fresh(task).bare();
+    StoredTask bare = StoredTask.ofNewTask(task).withoutSecrets();
 
-    assertThat(bare.task().met().payloads()).isEmpty();
+    assertThat(bare.task().dependencies().payloads()).isEmpty();
     assertThat(bare.authLeftOut()).isTrue();
     assertThat(task.toString()).doesNotContain("aGlkZGVu").contains("secret|s1");
   }
 
   @Test
   void whatTasksThatAreGoneLeftIsDeleted() throws IOException {
-    Path gone = memory.make("gone").orElseThrow();
-    Path kept = memory.make("kept").orElseThrow();
+    Path gone = memory.create("gone").orElseThrow();
+    Path kept = memory.create("kept").orElseThrow();
     Files.writeString(gone.resolve("0"), "hidden");
 
-    memory.keepOnly(Set.of("kept"));
+    memory.retainOnly(Set.of("kept"));
 
     assertThat(gone).doesNotExist();
     assertThat(kept).exists();

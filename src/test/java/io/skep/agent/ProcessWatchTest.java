@@ -2,7 +2,7 @@ package io.skep.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
@@ -25,14 +25,14 @@ final class ProcessWatchTest {
   private static final String CONTAINER = "c0ffee";
 
   @TempDir private Path proc;
-  private final List<Map<String, Seen>> told = new ArrayList<>();
+  private final List<Map<String, ContainerProcess>> told = new ArrayList<>();
   private ProcessWatch watch;
 
   @BeforeEach
   void runningTask() {
     watch = new ProcessWatch(new ContainerProcesses(proc), told::add);
-    watch.assigned(TASK, TaskState.RUNNING, 7);
-    watch.reported(TASK, status(TaskState.RUNNING));
+    watch.onAssigned(TASK, TaskState.RUNNING, 7);
+    watch.onReported(TASK, status(TaskState.RUNNING));
   }
 
   private static TaskStatus status(TaskState state) {
@@ -56,7 +56,7 @@ final class ProcessWatchTest {
   private List<TaskStatus> looks(int count) {
     List<TaskReport> reports = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      reports.addAll(watch.look(Instant.EPOCH));
+      reports.addAll(watch.poll(Instant.EPOCH));
     }
     return reports.stream().map(TaskReport::status).toList();
   }
@@ -71,8 +71,8 @@ final class ProcessWatchTest {
     assertThat(watch.hasRunningContainer()).isFalse();
     assertThat(looks(30))
         .singleElement()
-        .matches(status -> status.hasLostContainer() && !status.runsWell());
-    assertThat(told).extracting(each -> each.get("t").runs()).containsExactly(true, false);
+        .matches(status -> status.hasLostContainer() && !status.runsHealthily());
+    assertThat(told).extracting(each -> each.get("t").isRunning()).containsExactly(true, false);
   }
 
   @Test
@@ -81,7 +81,7 @@ final class ProcessWatchTest {
     looks(1);
     end(42);
     looks(2);
-    watch.reported(TASK, status(TaskState.RUNNING).withError(Instant.EPOCH, "waiting for it"));
+    watch.onReported(TASK, status(TaskState.RUNNING).withError(Instant.EPOCH, "waiting for it"));
     assertThat(looks(30)).singleElement().matches(TaskStatus::hasLostContainer);
   }
 
@@ -91,9 +91,9 @@ final class ProcessWatchTest {
     looks(1);
     end(42);
     looks(1);
-    watch.reported(TASK, status(TaskState.FAILED));
+    watch.onReported(TASK, status(TaskState.FAILED));
     assertThat(looks(30)).isEmpty();
-    assertThat(told.getLast().get("t").runs()).isFalse();
+    assertThat(told.getLast().get("t").isRunning()).isFalse();
   }
 
   @Test
@@ -126,7 +126,7 @@ final class ProcessWatchTest {
   void aTaskThatIsBeingStoppedGivesASlowEngineMoreTime() throws IOException {
     process(42, CONTAINER, 5);
     looks(1);
-    watch.assigned(TASK, TaskState.SHUTDOWN, 8);
+    watch.onAssigned(TASK, TaskState.SHUTDOWN, 8);
     end(42);
     assertThat(looks(14)).isEmpty();
     assertThat(looks(1)).hasSize(1);

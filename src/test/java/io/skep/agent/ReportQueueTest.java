@@ -22,36 +22,36 @@ final class ReportQueueTest {
     ReportQueue queue = new ReportQueue(2, 0);
     queue.hold(report(TaskState.ACCEPTED));
     queue.hold(report(TaskState.PREPARING));
-    assertThat(queue.batch()).isEmpty();
+    assertThat(queue.currentBatch()).isEmpty();
     queue.add(report(TaskState.REJECTED));
-    assertThat(queue.batch())
+    assertThat(queue.currentBatch())
         .containsExactly(report(TaskState.ACCEPTED), report(TaskState.PREPARING));
-    queue.stored(queue.number());
-    assertThat(queue.batch()).containsExactly(report(TaskState.REJECTED));
+    queue.acknowledge(queue.batchNumber());
+    assertThat(queue.currentBatch()).containsExactly(report(TaskState.REJECTED));
   }
 
   @Test
   void aConfirmationReleasesNoHeldReport() {
     ReportQueue queue = new ReportQueue(10, 0);
     queue.add(report(TaskState.READY));
-    queue.batch();
+    queue.currentBatch();
     queue.hold(report(TaskState.STARTING));
-    queue.stored(queue.number());
-    assertThat(queue.batch()).isEmpty();
-    queue.release();
-    assertThat(queue.batch()).containsExactly(report(TaskState.STARTING));
+    queue.acknowledge(queue.batchNumber());
+    assertThat(queue.currentBatch()).isEmpty();
+    queue.markAllDue();
+    assertThat(queue.currentBatch()).containsExactly(report(TaskState.STARTING));
   }
 
   @Test
   void noReportPassesOnWhichADecisionDepends() {
-    assertThat(report(TaskState.READY).isPassing(TaskState.RUNNING)).isTrue();
-    assertThat(report(TaskState.READY).isPassing(TaskState.READY)).isFalse();
-    assertThat(report(TaskState.RUNNING).isPassing(TaskState.COMPLETE)).isFalse();
-    assertThat(report(TaskState.FAILED).isPassing(TaskState.REMOVE)).isFalse();
+    assertThat(report(TaskState.READY).isTransient(TaskState.RUNNING)).isTrue();
+    assertThat(report(TaskState.READY).isTransient(TaskState.READY)).isFalse();
+    assertThat(report(TaskState.RUNNING).isTransient(TaskState.COMPLETE)).isFalse();
+    assertThat(report(TaskState.FAILED).isTransient(TaskState.REMOVE)).isFalse();
     TaskStatus mayWriteData =
         new TaskStatus(
             Instant.EPOCH, TaskState.STARTING, null, null, new ContainerStatus("c", 7, 0), null);
-    assertThat(new TaskReport(new TaskId("t1"), mayWriteData, 1).isPassing(TaskState.RUNNING))
+    assertThat(new TaskReport(new TaskId("t1"), mayWriteData, 1).isTransient(TaskState.RUNNING))
         .isFalse();
   }
 
@@ -64,13 +64,13 @@ final class ReportQueueTest {
   void aWordOnABatchOfAFormerLifeSaysNothingOfThisOne() {
     ReportQueue former = new ReportQueue(10, 0);
     former.add(report(TaskState.ACCEPTED));
-    former.batch();
+    former.currentBatch();
     ReportQueue now = new ReportQueue(10, 1_000_000);
     now.add(report(TaskState.SHUTDOWN));
-    assertThat(now.batch()).hasSize(1);
-    assertThat(now.stored(former.number())).isEmpty();
-    assertThat(now.batch()).hasSize(1);
-    assertThat(now.stored(now.number())).hasSize(1);
-    assertThat(now.batch()).isEmpty();
+    assertThat(now.currentBatch()).hasSize(1);
+    assertThat(now.acknowledge(former.batchNumber())).isEmpty();
+    assertThat(now.currentBatch()).hasSize(1);
+    assertThat(now.acknowledge(now.batchNumber())).hasSize(1);
+    assertThat(now.currentBatch()).isEmpty();
   }
 }

@@ -59,7 +59,7 @@ public final class SteppedAgent {
   private VolumeDrivers drivers = VolumeDrivers.NONE;
   private NodeVolumes volumes;
   private TaskWork work;
-  private @Nullable TaskGate gate;
+  private @Nullable TaskVolumeCheck gate;
   private final Set<TaskId> held = new HashSet<>();
   private int lives;
   private DispatcherSession link;
@@ -82,7 +82,7 @@ public final class SteppedAgent {
     begin();
     this.self = self;
     this.link = freshLink();
-    link.describe(description);
+    link.updateDescription(description);
   }
 
   private void begin() {
@@ -92,8 +92,8 @@ public final class SteppedAgent {
             engine,
             ContainerNetworks.none(""),
             clock,
-            new PayloadFiles(MemoryFolder.at(NOWHERE)),
-            new TaskSockets(MemoryFolder.at(NOWHERE), null),
+            new PayloadFiles(TmpfsDirectory.at(NOWHERE)),
+            new TaskSockets(TmpfsDirectory.at(NOWHERE), null),
             volumes);
   }
 
@@ -105,7 +105,7 @@ public final class SteppedAgent {
 
   /** Leads its tasks through a gate of local volumes. */
   public void install(VolumeGate volumeGate, VolumeDisk volumeDisk) {
-    gate = new TaskGate(engine, volumeGate, volumeDisk);
+    gate = new TaskVolumeCheck(engine, volumeGate, volumeDisk);
   }
 
   /** Answers a question about a cluster volume. */
@@ -129,7 +129,7 @@ public final class SteppedAgent {
     disk.forEach((id, stored) -> records.put(id, TaskRecord.of(stored)));
     disk.values().forEach(stored -> stored.unreported().forEach(link::report));
     due.addAll(records.keySet());
-    link.describe(description);
+    link.updateDescription(description);
   }
 
   /** Connects the agent to this dispatcher; null disconnects it. */
@@ -139,7 +139,7 @@ public final class SteppedAgent {
 
   /** Whether the agent is connected to this dispatcher. */
   public boolean isWith(ActorRef<DispatcherMessage> dispatcher) {
-    return link.isTo(dispatcher);
+    return link.isConnectedTo(dispatcher);
   }
 
   /** Leaves the swarm: stops reporting and removes all tasks. */
@@ -151,12 +151,12 @@ public final class SteppedAgent {
   /** Sends a heartbeat, and the reports that were held back. */
   public void heartbeat(List<NodeCondition> conditions) {
     link.heartbeat(Instant.EPOCH, conditions, true);
-    link.release();
+    link.flushReports();
   }
 
   /** Repeats reports that were not acknowledged. */
   public void repeat() {
-    link.repeat();
+    link.resend();
   }
 
   /** Requests all assignments again. */
@@ -167,7 +167,7 @@ public final class SteppedAgent {
   /** Checks the containers. */
   public void look() {
     due.addAll(records.keySet());
-    link.describe(description);
+    link.updateDescription(description);
     try {
       sweep();
     } catch (EngineException e) {
@@ -193,11 +193,12 @@ public final class SteppedAgent {
     switch (message) {
       case AgentMessage.Assignments order -> obey(order);
       case AgentMessage.ReportsStored stored ->
-          link.stored(stored.batch()).forEach(report -> stored(report));
+          link.acknowledge(stored.batch()).forEach(report -> stored(report));
       case AgentMessage.Networks networks ->
-          link.inLine(new ContainerNetworks.InLine(networks.update().version(), List.of()));
-      case AgentMessage.Again again -> {
-        if (link.isTo(again.dispatcher())) {
+          link.networksApplied(
+              new ContainerNetworks.AppliedState(networks.update().version(), List.of()));
+      case AgentMessage.RegisterAgain again -> {
+        if (link.isConnectedTo(again.dispatcher())) {
           connect(again.dispatcher());
         }
       }
@@ -208,12 +209,12 @@ public final class SteppedAgent {
   private void stored(TaskReport report) {
     TaskRecord record = records.get(report.id());
     if (record != null) {
-      records.put(report.id(), record.without(report));
+      records.put(report.id(), record.withoutReport(report));
     }
   }
 
   private void obey(AgentMessage.Assignments order) {
-    if (!link.accepts(order)) {
+    if (!link.accept(order)) {
       return;
     }
     Set<TaskId> all = new TreeSet<>();
@@ -221,10 +222,10 @@ public final class SteppedAgent {
       all.add(task.id());
       TaskRecord before = records.get(task.id());
       TaskRecord after =
-          before == null ? TaskRecord.of(StoredTask.fresh(task)) : before.ordered(task);
-      after.lostBy(task).forEach(link::report);
+          before == null ? TaskRecord.of(StoredTask.ofNewTask(task)) : before.withAssignment(task);
+      after.lostReports(task).forEach(link::report);
       records.put(task.id(), after);
-      disk.put(task.id(), after.stored());
+      disk.put(task.id(), after.toStoredTask());
       due.add(task.id());
     }
     order.dropped().forEach(this::drop);
@@ -253,9 +254,9 @@ public final class SteppedAgent {
 
   private boolean canMove(TaskId id, TaskRecord record) {
     return switch (TaskPlan.next(record.task().desired(), record.state())) {
-      case TaskPlan.Rest rest -> false;
+      case TaskPlan.Idle rest -> false;
       case TaskPlan.Start start -> due.contains(id);
-      case TaskPlan.Look look -> due.contains(id);
+      case TaskPlan.Inspect look -> due.contains(id);
       case TaskPlan.Prepare _ -> due.contains(id) || !held.contains(id);
       default -> true;
     };
@@ -288,11 +289,11 @@ public final class SteppedAgent {
   private List<TaskStatus> seen(TaskRecord record) {
     AssignedTask task = record.task();
     return switch (TaskPlan.next(task.desired(), record.state())) {
-      case TaskPlan.Rest rest -> List.of();
+      case TaskPlan.Idle rest -> List.of();
       case TaskPlan.Enter enter -> enter(record, enter);
       case TaskPlan.Prepare prepare -> create(record);
       case TaskPlan.Start start -> start(record);
-      case TaskPlan.Look look -> result(record, work.look(task, record.status()));
+      case TaskPlan.Inspect look -> result(record, work.inspect(task, record.status()));
       case TaskPlan.ShutDown shutDown -> result(record, work.shutDown(task));
     };
   }
@@ -317,10 +318,11 @@ public final class SteppedAgent {
     if (record.status().hasStartedContainer()) {
       return step.get();
     }
-    List<ContainerSummary> containers = OneWriter.applies(task) ? engine.list(Map.of()) : List.of();
-    return new OneWriter(id -> isWanted(new TaskId(id)), Set.of())
-        .obstacle(task, containers)
-        .filter(_ -> engine.inspect(task.name()).filter(ContainerView::started).isEmpty())
+    List<ContainerSummary> containers =
+        SingleWriterRule.appliesTo(task) ? engine.list(Map.of()) : List.of();
+    return new SingleWriterRule(id -> isWanted(new TaskId(id)), Set.of())
+        .findBlocker(task, containers)
+        .filter(_ -> engine.inspect(task.name()).filter(ContainerView::wasStarted).isEmpty())
         .map(found -> waiting(record, found.message()))
         .orElseGet(
             () -> gate == null ? step.get() : gate.start(task, step, why -> waiting(record, why)));
@@ -336,11 +338,11 @@ public final class SteppedAgent {
 
   private List<TaskStatus> enter(TaskRecord record, TaskPlan.Enter enter) {
     AssignedTask task = record.task();
-    Optional<String> refusal = TaskValidation.of(task);
+    Optional<String> refusal = TaskValidation.validate(task);
     due.add(task.id());
     return List.of(
         refusal.isPresent()
-            ? work.statuses().unresolvable(refusal.get())
+            ? work.statuses().invalidSpec(refusal.get())
             : work.statuses()
                 .entered(enter.state(), enter.message(), record.status().containerStatus()));
   }
@@ -353,15 +355,15 @@ public final class SteppedAgent {
 
   /** Stores the new state, and then reports it. */
   private void note(TaskId id, TaskRecord record, List<TaskStatus> seen) {
-    List<TaskReport> fresh = record.news(seen);
-    TaskRecord after = record.told(fresh);
-    disk.put(id, after.stored());
+    List<TaskReport> fresh = record.newReports(seen);
+    TaskRecord after = record.withReports(fresh);
+    disk.put(id, after.toStoredTask());
     records.put(id, after);
     if (after.state() == TaskState.RUNNING) {
       due.remove(id);
     }
     for (TaskReport report : fresh) {
-      if (report.isPassing(after.task().desired())) {
+      if (report.isTransient(after.task().desired())) {
         link.hold(report);
       } else {
         link.report(report);
@@ -376,7 +378,7 @@ public final class SteppedAgent {
 
   /** Whether a task that the agent knows has local volumes. */
   public boolean hasLocalVolumes(TaskId id) {
-    return !LocalVolumes.of(records.get(id).task().spec()).isEmpty();
+    return !LocalVolumes.writable(records.get(id).task().spec()).isEmpty();
   }
 
   /** Returns the state of a task, if the agent knows it. */

@@ -24,14 +24,14 @@ final class TaskPlanTest {
   @Test
   void anEndedTaskRests() {
     for (TaskState desired : TaskState.values()) {
-      assertThat(TaskPlan.next(desired, TaskState.COMPLETE)).isInstanceOf(TaskPlan.Rest.class);
-      assertThat(TaskPlan.next(desired, TaskState.REJECTED)).isInstanceOf(TaskPlan.Rest.class);
+      assertThat(TaskPlan.next(desired, TaskState.COMPLETE)).isInstanceOf(TaskPlan.Idle.class);
+      assertThat(TaskPlan.next(desired, TaskState.REJECTED)).isInstanceOf(TaskPlan.Idle.class);
     }
   }
 
   @Test
   void aTaskWaitsAtReadyUntilItIsWantedToRun() {
-    assertThat(TaskPlan.next(TaskState.READY, TaskState.READY)).isInstanceOf(TaskPlan.Rest.class);
+    assertThat(TaskPlan.next(TaskState.READY, TaskState.READY)).isInstanceOf(TaskPlan.Idle.class);
     assertThat(TaskPlan.next(TaskState.RUNNING, TaskState.READY))
         .isEqualTo(new TaskPlan.Enter(TaskState.STARTING, "starting"));
     assertThat(TaskPlan.next(TaskState.COMPLETE, TaskState.READY))

@@ -59,11 +59,11 @@ final class TaskRunTest extends AgentBench {
 
   @Test
   void aTaskWaitsAtReadyUntilItIsWantedToRun() {
-    try (TestDispatcher testDispatcher = dispatcher().open(task.desiring(READY))) {
+    try (TestDispatcher testDispatcher = dispatcher().open(task.withDesired(READY))) {
       assertThat(testDispatcher.until(task, READY).message()).isEqualTo("prepared");
       testDispatcher.await(DispatcherMessage.Heartbeat.class);
       assertThat(heard(Operation.START, task)).isZero();
-      testDispatcher.assign(task.desiring(RUNNING)).until(task, RUNNING);
+      testDispatcher.assign(task.withDesired(RUNNING)).until(task, RUNNING);
       assertThat(heard(Operation.START, task)).isEqualTo(1);
     }
   }
@@ -75,7 +75,7 @@ final class TaskRunTest extends AgentBench {
   @Test
   void aTaskThatIsDismissedWhileItWaitsForTheEngineIsNeverMade() {
     AssignedTask[] slow =
-        IntStream.rangeClosed(1, TestDispatcher.QUICK.calls())
+        IntStream.rangeClosed(1, TestDispatcher.QUICK.maxCalls())
             .mapToObj(i -> Tasks.of("slow" + i))
             .toArray(AssignedTask[]::new);
     for (AssignedTask _ : slow) {
@@ -84,7 +84,7 @@ final class TaskRunTest extends AgentBench {
     try (TestDispatcher testDispatcher = dispatcher().open(slow)) {
       await().until(() -> Stream.of(slow).allMatch(each -> heard(Operation.CREATE, each) == 1));
       testDispatcher.assign(task).until(task, ACCEPTED);
-      testDispatcher.assign(task.desiring(SHUTDOWN)).until(task, SHUTDOWN);
+      testDispatcher.assign(task.withDesired(SHUTDOWN)).until(task, SHUTDOWN);
       assertThat(heard(Operation.CREATE, task)).isZero();
     }
   }
@@ -148,7 +148,7 @@ final class TaskRunTest extends AgentBench {
             "net", null, "bridge", null, false, false, false, false, null, null, null, false, null);
     List<NodeNetwork> networks =
         Stream.of(ids).map(id -> new NodeNetwork(id, bridge, null, null)).toList();
-    return task.in(
+    return task.withDependencies(
         new TaskDependencies("host", "linux", "x86_64", List.of(), List.of(), networks, List.of()));
   }
 
@@ -167,7 +167,7 @@ final class TaskRunTest extends AgentBench {
 
   @Test
   void aTaskRunsOnlyAfterItsFirstHealthyProbe() {
-    engine.withImage("app", Program.checked(Duration.ofSeconds(3), true));
+    engine.withImage("app", Program.withHealthCheck(Duration.ofSeconds(3), true));
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, STARTING);
       await().until(() -> container(task).phase() == Phase.RUNNING);
@@ -181,7 +181,7 @@ final class TaskRunTest extends AgentBench {
 
   @Test
   void anUnhealthyTaskNeverRunsAndFails() {
-    engine.withImage("app", Program.checked(Duration.ofSeconds(3), false));
+    engine.withImage("app", Program.withHealthCheck(Duration.ofSeconds(3), false));
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, STARTING);
       await().until(() -> container(task).phase() == Phase.RUNNING);
@@ -198,7 +198,7 @@ final class TaskRunTest extends AgentBench {
   /** It got its stop signal while all nodes still sent it connections. */
   @Test
   void aTaskWithClientsIsReportedAsUnhealthyBeforeItIsStopped() {
-    engine.withImage("app", Program.checked(Duration.ZERO, true));
+    engine.withImage("app", Program.withHealthCheck(Duration.ZERO, true));
     AssignedTask published =
         Tasks.of(
             "t1",
@@ -209,7 +209,7 @@ final class TaskRunTest extends AgentBench {
       await().until(() -> container(published).phase() == Phase.RUNNING);
       engine.tick();
       testDispatcher.until(published, RUNNING);
-      engine.health(published.name(), Health.UNHEALTHY);
+      engine.setHealth(published.name(), Health.UNHEALTHY);
       TaskStatus failed = testDispatcher.until(published, FAILED);
       assertThat(testDispatcher.errors(published))
           .containsExactly("running: " + TaskStatus.UNHEALTHY, "failed: " + failed.err());
@@ -219,13 +219,13 @@ final class TaskRunTest extends AgentBench {
 
   @Test
   void aTaskThatFallsIllIsStoppedAndFails() {
-    engine.withImage("app", Program.checked(Duration.ZERO, true));
+    engine.withImage("app", Program.withHealthCheck(Duration.ZERO, true));
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, STARTING);
       await().until(() -> container(task).phase() == Phase.RUNNING);
       engine.tick();
       testDispatcher.until(task, RUNNING);
-      engine.health(task.name(), Health.UNHEALTHY);
+      engine.setHealth(task.name(), Health.UNHEALTHY);
       assertThat(testDispatcher.until(task, FAILED).message()).isEqualTo("started");
       assertThat(container(task).phase()).isEqualTo(Phase.ENDED);
     }
@@ -263,7 +263,7 @@ final class TaskRunTest extends AgentBench {
 
   @Test
   void aCommandThatCannotBeStartedFailsWithTheEnginesWords() {
-    engine.withImage("app", Program.broken("exec: \"nope\": not found"));
+    engine.withImage("app", Program.failsToStart("exec: \"nope\": not found"));
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       TaskStatus failed = testDispatcher.until(task, FAILED);
       assertThat(failed.err()).isEqualTo("starting container failed: exec: \"nope\": not found");
@@ -274,9 +274,9 @@ final class TaskRunTest extends AgentBench {
 
   @Test
   void aTaskThatEndsWellIsCompleteAndOneThatEndsBadlyFailed() {
-    engine.withImage("app", Program.ends(Duration.ZERO, 3));
-    engine.withImage("job", Program.ends(Duration.ZERO, 0));
-    AssignedTask job = Tasks.of("t2", "{\"Image\":\"job\"}").desiring(COMPLETE);
+    engine.withImage("app", Program.exitsAfter(Duration.ZERO, 3));
+    engine.withImage("job", Program.exitsAfter(Duration.ZERO, 0));
+    AssignedTask job = Tasks.of("t2", "{\"Image\":\"job\"}").withDesired(COMPLETE);
     try (TestDispatcher testDispatcher = dispatcher().open(task, job)) {
       testDispatcher.until(task, RUNNING);
       testDispatcher.until(job, RUNNING);
@@ -293,9 +293,9 @@ final class TaskRunTest extends AgentBench {
       value = TaskState.class,
       names = {"READY", "RUNNING"})
   void aTaskThatIsNotWantedIsShutDown(TaskState at) {
-    try (TestDispatcher testDispatcher = dispatcher().open(task.desiring(at))) {
+    try (TestDispatcher testDispatcher = dispatcher().open(task.withDesired(at))) {
       testDispatcher.until(task, at);
-      TaskStatus stopped = testDispatcher.assign(task.desiring(SHUTDOWN)).until(task, SHUTDOWN);
+      TaskStatus stopped = testDispatcher.assign(task.withDesired(SHUTDOWN)).until(task, SHUTDOWN);
       assertThat(stopped.message()).isEqualTo("shutdown");
       assertThat(stopped.containerStatus().containerId()).isEqualTo(container(task).id());
       assertThat(container(task).phase()).isNotEqualTo(Phase.RUNNING);
@@ -308,7 +308,7 @@ final class TaskRunTest extends AgentBench {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, PREPARING);
       await().until(() -> engine.calls().contains(new Call(Operation.PULL, "app")));
-      testDispatcher.assign(task.desiring(SHUTDOWN)).until(task, SHUTDOWN);
+      testDispatcher.assign(task.withDesired(SHUTDOWN)).until(task, SHUTDOWN);
       assertThat(engine.containers()).isEmpty();
     }
   }

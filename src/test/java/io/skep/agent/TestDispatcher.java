@@ -94,7 +94,7 @@ public final class TestDispatcher implements AutoCloseable {
 
   /** Lets the agent register, and assigns all of its tasks. */
   public TestDispatcher open(AssignedTask... tasks) {
-    agent.tell(new AgentMessage.Dispatched(dispatcher.getRef()));
+    agent.tell(new AgentMessage.DispatcherChanged(dispatcher.getRef()));
     await(DispatcherMessage.Register.class);
     return order(true, List.of(tasks), List.of());
   }

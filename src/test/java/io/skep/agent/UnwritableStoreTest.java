@@ -47,7 +47,7 @@ final class UnwritableStoreTest extends AgentBench {
       dispatcher.until(task, RUNNING);
       dispatcher.until(second, RUNNING);
       refuseWrites();
-      dispatcher.term(2).open(task.desiring(SHUTDOWN)).until(task, SHUTDOWN);
+      dispatcher.term(2).open(task.withDesired(SHUTDOWN)).until(task, SHUTDOWN);
       await().until(() -> engine.containers().size() == 1);
       assertThat(onDisk().term()).isEqualTo(1);
       acceptWrites();
@@ -81,11 +81,11 @@ final class UnwritableStoreTest extends AgentBench {
     try (TestDispatcher first = dispatcher().open(task)) {
       first.until(task, PREPARING);
       refuseWrites();
-      first.assign(task.desiring(SHUTDOWN)).until(task, SHUTDOWN);
+      first.assign(task.withDesired(SHUTDOWN)).until(task, SHUTDOWN);
     }
     acceptWrites();
     try (TestDispatcher restarted = dispatcher()) {
-      restarted.open(second, task.desiring(SHUTDOWN)).until(second, RUNNING);
+      restarted.open(second, task.withDesired(SHUTDOWN)).until(second, RUNNING);
       restarted.until(task, SHUTDOWN);
       assertThat(restarted.states(task)).doesNotContain(READY);
       assertThat(heard(Operation.CREATE, task)).isZero();
@@ -94,7 +94,7 @@ final class UnwritableStoreTest extends AgentBench {
 
   @Test
   void aJobThatCompletedUnrecordedIsNotStartedAgain() throws IOException {
-    AssignedTask job = task.desiring(COMPLETE);
+    AssignedTask job = task.withDesired(COMPLETE);
     try (TestDispatcher first = dispatcher().open(job)) {
       first.until(job, RUNNING);
       refuseWrites();

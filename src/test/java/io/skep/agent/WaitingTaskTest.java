@@ -37,7 +37,7 @@ final class WaitingTaskTest extends AgentBench {
             ContainerNetworks.class.getClassLoader(),
             new Class<?>[] {ContainerNetworks.class},
             (proxy, method, arguments) -> {
-              if (method.getName().equals("settle") && left.getAndDecrement() > 0) {
+              if (method.getName().equals("awaitApplied") && left.getAndDecrement() > 0) {
                 throw EngineException.unavailable(WHY);
               }
               return method.invoke(none, arguments);
@@ -48,19 +48,19 @@ final class WaitingTaskTest extends AgentBench {
     AgentSettings q = TestDispatcher.QUICK;
     AgentSettings settings =
         new AgentSettings(
-            q.heartbeat(),
-            q.resend(),
-            q.batch(),
-            q.describe(),
-            q.sweep(),
+            q.heartbeatInterval(),
+            q.resendInterval(),
+            q.maxBatchSize(),
+            q.describeInterval(),
+            q.sweepInterval(),
             q.engineGrace(),
-            q.retryFirst(),
-            q.retryMost(),
-            q.call(),
-            q.pull(),
-            q.registry(),
-            q.calls(),
-            q.longCalls(),
+            q.minRetryDelay(),
+            q.maxRetryDelay(),
+            q.callTimeout(),
+            q.pullTimeout(),
+            q.registryTimeout(),
+            q.maxCalls(),
+            q.maxLongCalls(),
             Duration.ofMillis(200));
     return new TestDispatcher(kit, with, folder, clock, settings);
   }
@@ -115,7 +115,7 @@ final class WaitingTaskTest extends AgentBench {
 
   @Test
   void aHealthCheckIsNamedOnceWithTheStartIntervalThatTheEngineIgnores() {
-    engine.withImage("app", Program.checked(Duration.ofMinutes(10), true));
+    engine.withImage("app", Program.withHealthCheck(Duration.ofMinutes(10), true));
     AssignedTask checked =
         Tasks.of(
             "t2",
@@ -125,9 +125,11 @@ final class WaitingTaskTest extends AgentBench {
           .contains("whose interval is 10m", "start interval is ignored");
       int reports = dispatcher.states(checked).size();
       long looks = heard(Operation.INSPECT, checked);
-      dispatcher.agent().tell(new AgentEvent.Happened(checked.id(), TaskMessage.Word.LOOK));
+      dispatcher
+          .agent()
+          .tell(new AgentEvent.ContainerChanged(checked.id(), TaskMessage.Signal.INSPECT));
       await().until(() -> heard(Operation.INSPECT, checked) > looks);
-      engine.health(checked.name(), Health.HEALTHY);
+      engine.setHealth(checked.name(), Health.HEALTHY);
       assertThat(dispatcher.until(checked, TaskState.RUNNING).err()).isNull();
       assertThat(dispatcher.states(checked)).hasSize(reports + 1);
     }
@@ -139,7 +141,9 @@ final class WaitingTaskTest extends AgentBench {
       dispatcher.until(task, TaskState.RUNNING);
       engine.refuseToStop(task.name(), "no exit event");
       assertThat(
-              dispatcher.assign(task.desiring(TaskState.SHUTDOWN)).untilError(task, "exit event"))
+              dispatcher
+                  .assign(task.withDesired(TaskState.SHUTDOWN))
+                  .untilError(task, "exit event"))
           .isEqualTo("waiting for the container to stop (grace period 10s): no exit event");
       engine.refuseToStop(task.name(), null);
       assertThat(dispatcher.until(task, TaskState.SHUTDOWN).err()).isNull();
@@ -151,7 +155,7 @@ final class WaitingTaskTest extends AgentBench {
     try (TestDispatcher dispatcher = impatient(engine).open(task)) {
       dispatcher.until(task, TaskState.RUNNING);
       engine.refuseToStop(task.name(), "no exit event");
-      engine.health(task.name(), Health.UNHEALTHY);
+      engine.setHealth(task.name(), Health.UNHEALTHY);
       assertThat(dispatcher.untilError(task, "exit event")).startsWith(TaskStatus.UNHEALTHY);
       engine.refuseToStop(task.name(), null);
       dispatcher.until(task, TaskState.FAILED);

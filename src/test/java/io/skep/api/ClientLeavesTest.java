@@ -109,7 +109,7 @@ final class ClientLeavesTest extends ApiBench {
                 sent.headers(),
                 sent.body(),
                 left,
-                sent.shown(),
+                sent.readRights(),
                 sent.attachment()));
   }
 }

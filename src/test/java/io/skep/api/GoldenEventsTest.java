@@ -79,7 +79,7 @@ final class GoldenEventsTest {
 
   private static List<SwarmEvent> past(GoldenWorld world, Instant begin) {
     return new LoggedSwarmEvents(world)
-        .past(begin, Instant.MAX)
+        .pastEvents(begin, Instant.MAX)
         .runWith(Sink.seq(), ACTORS.system())
         .toCompletableFuture()
         .join();

@@ -76,7 +76,7 @@ final class GoldenFleet {
   NodeId join(String hostname, String address, String token) {
     NodeId id = new NodeId(swarm().ids().next());
     var cluster = Objects.requireNonNull(swarm().view().current().cluster()).value();
-    boolean manages = swarm().secrets().open(cluster.managerToken()).equals(token);
+    boolean manages = swarm().secrets().decrypt(cluster.managerToken()).equals(token);
     order(
         id,
         new JoinNode(

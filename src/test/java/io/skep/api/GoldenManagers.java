@@ -85,10 +85,10 @@ final class GoldenManagers {
 
   private <K> @Nullable Instant plan(Planner<K> planner) {
     Instant wake = null;
-    for (K key : planner.all(live.current())) {
+    for (K key : planner.allKeys(live.current())) {
       Plan plan = planner.plan(live.current(), key, now);
       wake = earlier(wake, plan.wakeAt());
-      for (PlannedCommand plannedCommand : plan.orders()) {
+      for (PlannedCommand plannedCommand : plan.commands()) {
         Meta meta = meta(Principal.system(planner.name()), plannedCommand.cause());
         PlannedCommands.send(commands, plannedCommand, meta);
       }

@@ -35,7 +35,7 @@ final class GoldenMember implements SwarmLifecycle {
   }
 
   @Override
-  public CompletionStage<?> settled() {
+  public CompletionStage<?> membershipKnown() {
     return CompletableFuture.completedFuture(true);
   }
 
@@ -53,20 +53,20 @@ final class GoldenMember implements SwarmLifecycle {
   }
 
   @Override
-  public void listen(Consumer<ActiveSwarm> newcomers) {
-    fleet.world().listen(newcomers);
+  public void addListener(Consumer<ActiveSwarm> newcomers) {
+    fleet.world().addListener(newcomers);
   }
 
   @Override
-  public void unlisten(Consumer<ActiveSwarm> newcomers) {
-    fleet.world().unlisten(newcomers);
+  public void removeListener(Consumer<ActiveSwarm> newcomers) {
+    fleet.world().removeListener(newcomers);
   }
 
   @Override
   public LocalNodeStatus localStatus() {
     NodeId self = node;
     return self == null
-        ? LocalNodeStatus.OUTSIDE
+        ? LocalNodeStatus.NOT_IN_SWARM
         : new LocalNodeStatus(Optional.of(self), address, "", fleet.managers());
   }
 

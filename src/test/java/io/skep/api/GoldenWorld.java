@@ -100,7 +100,7 @@ final class GoldenWorld implements SwarmLifecycle {
   }
 
   @Override
-  public CompletionStage<?> settled() {
+  public CompletionStage<?> membershipKnown() {
     return CompletableFuture.completedFuture(true);
   }
 
@@ -114,12 +114,12 @@ final class GoldenWorld implements SwarmLifecycle {
   }
 
   @Override
-  public void listen(Consumer<ActiveSwarm> newcomers) {
+  public void addListener(Consumer<ActiveSwarm> newcomers) {
     listeners.add(newcomers);
   }
 
   @Override
-  public void unlisten(Consumer<ActiveSwarm> newcomers) {
+  public void removeListener(Consumer<ActiveSwarm> newcomers) {
     listeners.remove(newcomers);
   }
 
@@ -127,9 +127,9 @@ final class GoldenWorld implements SwarmLifecycle {
   public synchronized LocalNodeStatus localStatus() {
     if (locked) {
       return new LocalNodeStatus(
-          Optional.empty(), "10.201.1.2", LocalNodeStatus.LOCKED_WORDS, List.of());
+          Optional.empty(), "10.201.1.2", LocalNodeStatus.LOCKED_ERROR, List.of());
     }
-    return era == null ? LocalNodeStatus.OUTSIDE : localStatus(era);
+    return era == null ? LocalNodeStatus.NOT_IN_SWARM : localStatus(era);
   }
 
   /** Restarts the daemon in a swarm with autolock. */
@@ -165,12 +165,12 @@ final class GoldenWorld implements SwarmLifecycle {
   private static ContainerAttachments attachments(ActiveSwarm swarm) {
     return new ContainerAttachments() {
       @Override
-      public CompletionStage<Void> starting(String container) {
+      public CompletionStage<Void> prepareStart(String container) {
         return CompletableFuture.completedFuture(null);
       }
 
       @Override
-      public CompletionStage<Place> attach(
+      public CompletionStage<Allocation> attach(
           String container,
           String name,
           String network,
@@ -180,13 +180,13 @@ final class GoldenWorld implements SwarmLifecycle {
         NetworkId id = NetworkRoutes.find(view, network).id();
         OverlayNetwork overlay = NetworkFeed.network(view, id).orElseThrow();
         return CompletableFuture.completedFuture(
-            new Place(
+            new Allocation(
                 new OverlayAttachment(overlay, "10.0.2.7/24"),
                 new EngineOverlay(overlay, overlay.name(), false)));
       }
 
       @Override
-      public CompletionStage<Void> rewired(String container) {
+      public CompletionStage<Void> onNetworksChanged(String container) {
         return CompletableFuture.allOf();
       }
 
@@ -223,7 +223,7 @@ final class GoldenWorld implements SwarmLifecycle {
         },
         (meta, kind, id, reason) ->
             now.commands().refused(new CommandRefused(kind.toString(), id, reason)),
-        LeaderClient.ALONE,
+        LeaderClient.SINGLE_MANAGER,
         ids);
   }
 
@@ -263,7 +263,8 @@ final class GoldenWorld implements SwarmLifecycle {
   @Override
   public synchronized CompletionStage<Void> unlock(UnlockKey given) {
     Sealed kept = Objects.requireNonNull(era).view().current().cluster().value().unlockKey();
-    if (!UnlockKey.parse(SECRETS.open(Objects.requireNonNull(kept))).equals(Optional.of(given))) {
+    if (!UnlockKey.parse(SECRETS.decrypt(Objects.requireNonNull(kept)))
+        .equals(Optional.of(given))) {
       return CompletableFuture.failedFuture(new ApiException(401, "wrong key"));
     }
     locked = false;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.access.Rights;
-import io.skep.api.health.ClientSight;
 import io.skep.api.health.Health;
 import io.skep.api.health.HealthRoutes;
+import io.skep.api.health.HealthVisibility;
 import io.skep.api.health.Metrics;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
@@ -33,7 +33,7 @@ final class HealthTest extends ApiBench {
             new Metrics(new NoSwarm()),
             List::of,
             List::of,
-            new ClientSight(Optional::empty, _ -> Rights.ALL))
+            new HealthVisibility(Optional::empty, _ -> Rights.ALL))
         .addTo(routes);
   }
 

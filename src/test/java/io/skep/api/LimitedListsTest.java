@@ -116,6 +116,6 @@ final class LimitedListsTest extends ApiBench {
   }
 
   private Handler limited(Handler handler) {
-    return sent -> handler.handle(sent.showingOnly(shown));
+    return sent -> handler.handle(sent.withReadRights(shown));
   }
 }

@@ -115,7 +115,7 @@ final class LoggedSwarmEventsTest {
   }
 
   private List<String> past(Instant since, Instant until) {
-    return await(events.past(since, until).runWith(Sink.seq(), ACTORS.system())).stream()
+    return await(events.pastEvents(since, until).runWith(Sink.seq(), ACTORS.system())).stream()
         .map(LoggedSwarmEventsTest::text)
         .toList();
   }

@@ -46,7 +46,8 @@ final class MemoryCommands extends InMemoryCommands implements SwarmHistory {
   /** Removes the history of what is gone at an event, as the retention does. */
   synchronized void removeHistory(int until, Meta meta) {
     SwarmView then = SwarmView.empty().applyAll(log().subList(0, until));
-    var _ = history(new HistoryRemoved(until, meta.time(), 0, 1, DerivedStates.of(then)), meta);
+    var _ =
+        history(new HistoryRemoved(until, meta.time(), 0, 1, DerivedStates.extract(then)), meta);
     horizon = until;
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.skep.api.health.Metrics;
 import io.skep.api.health.MetricsSource;
-import io.skep.api.health.MetricsSource.Managing;
+import io.skep.api.health.MetricsSource.ManagerValues;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiServer;
@@ -17,7 +17,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.audit.replay.ReplayCheck;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.stats.LogGrowth;
-import io.skep.diagnosis.health.DiskOutlook;
+import io.skep.diagnosis.health.DiskForecast;
 import io.skep.model.spec.node.Reachability;
 import io.skep.raft.Managers;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class MetricsTest extends ApiBench {
 
   private final class Shown implements MetricsSource {
     @Override
-    public Optional<Managing> managing() {
+    public Optional<ManagerValues> managerValues() {
       List<Managers.Manager> managers =
           List.of(
               new Managers.Manager("m1", "a:1", true, Reachability.REACHABLE),
@@ -63,7 +63,7 @@ final class MetricsTest extends ApiBench {
               .manager()
               .map(
                   swarm ->
-                      new Managing(
+                      new ManagerValues(
                           swarm.view().current(),
                           17,
                           true,
@@ -72,7 +72,7 @@ final class MetricsTest extends ApiBench {
                           Map.of("m2", Duration.ofMillis(-12_500)),
                           new ReplayCheck.Status(
                               2, 1, 40_000, Duration.ofMillis(1_500), Optional.of("tasks")),
-                          new DiskOutlook(
+                          new DiskForecast(
                               new LogGrowth(
                                   Duration.ofHours(1),
                                   2,
@@ -117,9 +117,9 @@ final class MetricsTest extends ApiBench {
   }
 
   private RawClient.Answer ask(String path) throws IOException {
-    Router routes = Router.builder().get("/metrics", metrics::show).build();
+    Router routes = Router.builder().get("/metrics", metrics::handleScrape).build();
     var any = (ListenAddress.Tcp) ListenAddress.parse("tcp://0.0.0.0:0");
-    try (ApiServer server = ApiServer.publish(actors, any, routes)) {
+    try (ApiServer server = ApiServer.startPublic(actors, any, routes)) {
       int port = ((ListenAddress.Tcp) server.addresses().getFirst()).port();
       try (RawClient reader = RawClient.connect(ListenAddress.parse("tcp://127.0.0.1:" + port))) {
         return reader.get(path);
@@ -169,7 +169,7 @@ final class MetricsTest extends ApiBench {
     client.request("POST", "/made").answer("POST");
     client.get("/refused");
     client.get("/thrown");
-    metrics.wrote(TimeUnit.MILLISECONDS.toNanos(3));
+    metrics.recordJournalWrite(TimeUnit.MILLISECONDS.toNanos(3));
 
     assertThat(ask("/metrics").body().lines())
         .contains(

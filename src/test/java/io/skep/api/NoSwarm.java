@@ -8,7 +8,7 @@ import java.util.Optional;
 /** The metrics of a node outside a swarm. */
 public final class NoSwarm implements MetricsSource {
   @Override
-  public Optional<Managing> managing() {
+  public Optional<ManagerValues> managerValues() {
     return Optional.empty();
   }
 

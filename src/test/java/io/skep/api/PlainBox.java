@@ -16,7 +16,7 @@ public final class PlainBox implements SecretBox {
   }
 
   @Override
-  public String open(Sealed sealed) {
+  public String decrypt(Sealed sealed) {
     return new String(Base64.getDecoder().decode(sealed.base64()), StandardCharsets.UTF_8);
   }
 
@@ -26,7 +26,7 @@ public final class PlainBox implements SecretBox {
   }
 
   @Override
-  public Optional<byte[]> payload(String object, SealedBytes sealed) {
+  public Optional<byte[]> decryptPayload(String object, SealedBytes sealed) {
     return Optional.of(sealed.bytes()).filter(bytes -> bytes.length > 0);
   }
 }

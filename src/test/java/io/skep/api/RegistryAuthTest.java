@@ -118,6 +118,6 @@ final class RegistryAuthTest extends ApiBench {
   }
 
   private String opened(@Nullable Sealed sealed) {
-    return world.manager().orElseThrow().secrets().open(Objects.requireNonNull(sealed));
+    return world.manager().orElseThrow().secrets().decrypt(Objects.requireNonNull(sealed));
   }
 }

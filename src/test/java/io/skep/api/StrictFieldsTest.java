@@ -83,7 +83,7 @@ final class StrictFieldsTest extends ApiBench {
 
   /** Stores a service without the API's checks, as an earlier release did. */
   private void store(JsonNode service) {
-    ServiceSpec spec = ServiceSpecs.stored(DockerMapper.read(service, ServiceSpec.class), "");
+    ServiceSpec spec = ServiceSpecs.normalize(DockerMapper.read(service, ServiceSpec.class), "");
     swarm().commands().service(new ServiceId("s1"), new CreateService(spec), meta());
     world.settle();
   }

@@ -108,7 +108,8 @@ final class AutomationTest {
   @Test
   void aQueryScalesWithinTheLimitsAndNoAnswerChangesNothing() {
     String labels =
-        "'@max':'4','@query':'queue','@target':'10','@cooldown':".replace("@", Autoscaling.PREFIX);
+        "'@max':'4','@query':'queue','@target':'10','@cooldown':"
+            .replace("@", Autoscaling.LABEL_PREFIX);
     create("workers", "a", labels + "'0s'", "'Replicated':{'Replicas':2}");
     create("resting", "a", labels + "'1h'", "'Replicated':{'Replicas':2}");
     awaitLog("workers", "0 series");

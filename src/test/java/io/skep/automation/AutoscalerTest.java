@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** When services are measured, and what their load does to their replicas. */
 final class AutoscalerTest {
   private Limits limits = Limits.DEFAULT;
-  private final LoopBench<LoadQuestion, Load> bench =
+  private final LoopBench<LoadRequest, Load> bench =
       new LoopBench<>(() -> new Autoscaler(limits, Duration.ofSeconds(15)));
 
   @ParameterizedTest
@@ -32,7 +32,7 @@ final class AutoscalerTest {
 
   @Test
   void theMetricThatNeedsMostCounts() {
-    create(spec(2, "0s").withLabel(Autoscaling.PREFIX + "memory", "100"));
+    create(spec(2, "0s").withLabel(Autoscaling.LABEL_PREFIX + "memory", "100"));
     bench.outside = question -> new Load(60, 250, 0);
     bench.seconds(1);
     assertThat(replicas()).isEqualTo(5);
@@ -96,14 +96,14 @@ final class AutoscalerTest {
     bench.answer(bench.asked.getLast(), new Load(100, 0, 0));
     bench.answer(bench.asked.getLast(), new Load(200, 0, 0));
     assertThat(replicas()).isEqualTo(4);
-    assertThat(bench.loop.troubles()).isEmpty();
+    assertThat(bench.loop.problems()).isEmpty();
   }
 
   @Test
   void theChangeOfADeadLeaderIsRefusedAfterThatOfTheNext() {
     create(spec(2, "0s"));
     bench.seconds(1);
-    var late = bench.loop.observed(bench.view(), bench.asked.getFirst(), new Load(200, 0, 0));
+    var late = bench.loop.onResponse(bench.view(), bench.asked.getFirst(), new Load(200, 0, 0));
     bench.failOver();
     bench.outside = question -> new Load(100, 0, 0);
     bench.seconds(1);
@@ -129,7 +129,7 @@ final class AutoscalerTest {
     bench.outside = question -> new Load(50, 0, 0);
     bench.seconds(31);
     assertThat(bench.asked).allMatch(question -> question.sample().size() == 10);
-    assertThat(bench.asked).flatMap(LoadQuestion::sample).containsAll(tasks);
+    assertThat(bench.asked).flatMap(LoadRequest::sample).containsAll(tasks);
   }
 
   @Test
@@ -142,14 +142,14 @@ final class AutoscalerTest {
     bench.seconds(20);
     assertThat(bench.asked).isEmpty();
     assertThat(bench.reports)
-        .isEqualTo(bench.loop.troubles())
+        .isEqualTo(bench.loop.problems())
         .singleElement()
         .asString()
         .contains("paused");
 
     bench.update(spec(3, "1h"));
     bench.seconds(1);
-    assertThat(bench.loop.troubles()).isEmpty();
+    assertThat(bench.loop.problems()).isEmpty();
   }
 
   @Test
@@ -163,8 +163,9 @@ final class AutoscalerTest {
     assertThat(replicas()).isEqualTo(5);
     assertThat(bench.reports)
         .containsExactly(
-            new Trouble("web", "it needs more replicas than the setting skep.limits.tasks allows"))
-        .isEqualTo(bench.loop.troubles());
+            new AutomationProblem(
+                "web", "it needs more replicas than the setting skep.limits.tasks allows"))
+        .isEqualTo(bench.loop.problems());
   }
 
   @Test
@@ -172,11 +173,11 @@ final class AutoscalerTest {
     create(spec(2, "0s"));
     for (int round = 0; round < 5; round++) {
       bench.seconds(15);
-      LoadQuestion question = bench.asked.getLast();
+      LoadRequest question = bench.asked.getLast();
       if (round == 3) {
         bench.answer(question, new Load(50, 0, 0));
       } else {
-        bench.take(bench.loop.failed(bench.view(), question, "no answer"));
+        bench.take(bench.loop.onFailure(bench.view(), question, "no answer"));
       }
     }
     assertThat(bench.reports).hasSize(2);
@@ -208,18 +209,18 @@ final class AutoscalerTest {
           query    | up   | target: missing (expected: the amount of the query's value for each task)
           """)
   void aWrongLabelIsNamedWithItsValue(String key, String value, String message) {
-    ServiceSpec wrong = spec(2, "0s").withLabel(Autoscaling.PREFIX + key, value);
-    assertThat(Autoscaling.fault(wrong).orElseThrow().message())
-        .isEqualTo(Autoscaling.PREFIX + message);
+    ServiceSpec wrong = spec(2, "0s").withLabel(Autoscaling.LABEL_PREFIX + key, value);
+    assertThat(Autoscaling.validate(wrong).orElseThrow().message())
+        .isEqualTo(Autoscaling.LABEL_PREFIX + message);
     assertThat(Autoscaling.of(wrong)).isEmpty();
   }
 
   private static ServiceSpec spec(long replicas, String cooldown) {
     return Specs.service("web", replicas)
-        .withLabel(Autoscaling.PREFIX + "min", "2")
-        .withLabel(Autoscaling.PREFIX + "max", "8")
-        .withLabel(Autoscaling.PREFIX + "cpu", "50")
-        .withLabel(Autoscaling.PREFIX + "cooldown", cooldown);
+        .withLabel(Autoscaling.LABEL_PREFIX + "min", "2")
+        .withLabel(Autoscaling.LABEL_PREFIX + "max", "8")
+        .withLabel(Autoscaling.LABEL_PREFIX + "cpu", "50")
+        .withLabel(Autoscaling.LABEL_PREFIX + "cooldown", cooldown);
   }
 
   private void create(ServiceSpec spec) {

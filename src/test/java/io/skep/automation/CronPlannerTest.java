@@ -25,13 +25,13 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
-import io.skep.orchestrator.TrialSwarm;
 import io.skep.scheduler.Scheduler;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Specs;
@@ -50,7 +50,8 @@ final class CronPlannerTest {
   private static final Instant MIDNIGHT = Instant.parse("2026-01-01T00:00:00Z");
 
   private final List<String> reasons = new ArrayList<>();
-  private final TrialSwarm swarm = new TrialSwarm(SwarmView.empty(), (before, after, event) -> {});
+  private final DryRunSwarm swarm =
+      new DryRunSwarm(SwarmView.empty(), (before, after, event) -> {});
   private Instant now = MIDNIGHT.plusSeconds(600);
   private int tasks;
 
@@ -71,7 +72,7 @@ final class CronPlannerTest {
   }
 
   private void tell(ServiceCommand command) {
-    swarm.carryOut(new PlannedCommand.ToService(JOB, command, 1), "test", now);
+    swarm.execute(new PlannedCommand.ToService(JOB, command, 1), "test", now);
     settle();
   }
 
@@ -81,16 +82,16 @@ final class CronPlannerTest {
     do {
       before = swarm.view().index();
       Plan plan = new CronPlanner().plan(swarm.view(), JOB, now);
-      plan.orders().forEach(order -> reasons.add(order.recordedCause().value().split(" ", 2)[1]));
+      plan.commands().forEach(order -> reasons.add(order.recordedCause().value().split(" ", 2)[1]));
       carryOut(new CronPlanner());
       carryOut(new ServicePlanner(() -> new TaskId("t" + ++tasks)));
       carryOut(new TaskReaper());
-      swarm.carryOut(Scheduler.of(swarm.view()).place(now), now);
+      swarm.execute(Scheduler.of(swarm.view()).place(now), now);
     } while (swarm.view().index() > before);
   }
 
   private void carryOut(Planner<ServiceId> planner) {
-    planner.plan(swarm.view(), JOB, now).orders().forEach(order -> swarm.carryOut(order, "", now));
+    planner.plan(swarm.view(), JOB, now).commands().forEach(order -> swarm.execute(order, "", now));
   }
 
   private void end(TaskState state) {
@@ -101,7 +102,7 @@ final class CronPlannerTest {
             (id, task) -> {
               if (!task.value().state().isTerminal()) {
                 TaskStatus status = new TaskStatus(now, state, "ended", null, null, null);
-                swarm.tell(id, new ReportTaskStatus(task.value().nodeId(), status), meta());
+                swarm.send(id, new ReportTaskStatus(task.value().nodeId(), status), meta());
               }
             });
     settle();

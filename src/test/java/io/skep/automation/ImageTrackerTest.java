@@ -25,7 +25,7 @@ final class ImageTrackerTest {
   private static final String APP = "registry.test/app:1";
 
   /** A sealed text is a nonce, a colon and the text. */
-  private final LoopBench<DigestQuestion, DigestAnswer> bench =
+  private final LoopBench<DigestRequest, DigestResponse> bench =
       new LoopBench<>(() -> new ImageTracker(box -> box.base64().split(":")[1]));
 
   @Test
@@ -41,13 +41,13 @@ final class ImageTrackerTest {
     bench.failOver();
     bench.seconds(20);
     assertThat(image("web")).isEqualTo(APP + "@" + digest(1));
-    assertThat(bench.loop.troubles()).singleElement().asString().contains(digest(2), "rolled back");
+    assertThat(bench.loop.problems()).singleElement().asString().contains(digest(2), "rolled back");
     assertThat(bench.reports).as("one of each leader").hasSize(2);
 
     serve(3);
     bench.seconds(5);
     assertThat(image("web")).isEqualTo(APP + "@" + digest(3));
-    assertThat(bench.loop.troubles()).isEmpty();
+    assertThat(bench.loop.problems()).isEmpty();
   }
 
   @Test
@@ -59,14 +59,14 @@ final class ImageTrackerTest {
     bench.send("web", new ServiceCommand.SetUpdateStatus(2, paused));
     bench.seconds(20);
     assertThat(bench.reports)
-        .isEqualTo(bench.loop.troubles())
+        .isEqualTo(bench.loop.problems())
         .singleElement()
         .asString()
         .contains("paused");
 
     bench.update(spec("web", APP + "@" + digest(2), "2h"));
     bench.seconds(1);
-    assertThat(bench.loop.troubles()).isEmpty();
+    assertThat(bench.loop.problems()).isEmpty();
   }
 
   @Test
@@ -95,7 +95,7 @@ final class ImageTrackerTest {
     bench.seconds(300);
     bench.now = bench.now.minus(Duration.ofDays(1));
     bench.seconds(300);
-    assertThat(bench.asked).hasSize(questions).noneMatch(DigestQuestion::viaEngine);
+    assertThat(bench.asked).hasSize(questions).noneMatch(DigestRequest::viaEngine);
     assertThat(bench.service("web").revision()).isEqualTo(2);
   }
 
@@ -104,7 +104,7 @@ final class ImageTrackerTest {
     bench.create(spec("web", APP + "@" + digest(1), "1h"));
     bench.seconds(1);
     bench.update(spec("web", APP + "@" + digest(2), "1h"));
-    bench.answer(bench.asked.getFirst(), new DigestAnswer.Found(digest(1)));
+    bench.answer(bench.asked.getFirst(), new DigestResponse.Found(digest(1)));
     bench.seconds(5);
     assertThat(image("web")).endsWith(digest(2));
   }
@@ -134,32 +134,32 @@ final class ImageTrackerTest {
         question -> {
           times.add(bench.now.getEpochSecond() - start);
           return question.credentials().equals("old")
-              ? new DigestAnswer.Failed("expired")
-              : new DigestAnswer.Found(digest(1));
+              ? new DigestResponse.Failed("expired")
+              : new DigestResponse.Found(digest(1));
         };
     bench.seconds(1000);
     assertThat(times).containsExactly(0L, 20L, 60L, 140L, 300L, 620L, 940L);
     assertThat(bench.reports)
-        .containsExactly(new Trouble("web", "image " + APP + ": expired"))
-        .isEqualTo(bench.loop.troubles());
+        .containsExactly(new AutomationProblem("web", "image " + APP + ": expired"))
+        .isEqualTo(bench.loop.problems());
 
     bench.send("web", new ServiceCommand.UpdateService(spec, 1, new Sealed("2:new")));
     bench.seconds(1);
     assertThat(image("web")).endsWith(digest(1));
-    assertThat(bench.loop.troubles()).isEmpty();
+    assertThat(bench.loop.problems()).isEmpty();
   }
 
   @Test
   void retryAfterHoldsAllTagsOfThatRegistryAndNoOthers() {
     bench.create(spec("a", APP, "1s"));
-    bench.outside = question -> new DigestAnswer.Throttled("slow down", Duration.ofMinutes(5));
+    bench.outside = question -> new DigestResponse.Throttled("slow down", Duration.ofMinutes(5));
     bench.seconds(1);
     bench.create(spec("b", "registry.test/other", "1s"));
     bench.create(spec("c", "elsewhere.test/app", "1h"));
     serve(1);
     bench.seconds(300);
     assertThat(bench.asked)
-        .map(DigestQuestion::image)
+        .map(DigestRequest::image)
         .containsExactly(APP, "elsewhere.test/app:latest");
     bench.seconds(1);
     assertThat(List.of("a", "b", "c")).allMatch(name -> image(name).endsWith(digest(1)));
@@ -171,13 +171,13 @@ final class ImageTrackerTest {
     bench.outside =
         question ->
             question.viaEngine()
-                ? new DigestAnswer.Found(digest(1))
-                : new DigestAnswer.NeedsEngine("no HEAD");
+                ? new DigestResponse.Found(digest(1))
+                : new DigestResponse.NeedsEngine("no HEAD");
     bench.seconds(3600);
     assertThat(image("web")).endsWith(digest(1));
-    assertThat(bench.asked).filteredOn(DigestQuestion::viaEngine).hasSize(1);
+    assertThat(bench.asked).filteredOn(DigestRequest::viaEngine).hasSize(1);
     bench.seconds(300);
-    assertThat(bench.asked).filteredOn(DigestQuestion::viaEngine).hasSize(2);
+    assertThat(bench.asked).filteredOn(DigestRequest::viaEngine).hasSize(2);
     assertThat(bench.reports)
         .singleElement()
         .asString()
@@ -191,14 +191,14 @@ final class ImageTrackerTest {
     }
     bench.create(spec("web", APP, "1h"));
     bench.outside =
-        question -> question.image().equals(APP) ? new DigestAnswer.Found(digest(1)) : null;
+        question -> question.image().equals(APP) ? new DigestResponse.Found(digest(1)) : null;
     bench.seconds(1);
     assertThat(image("web")).endsWith(digest(1));
     assertThat(bench.asked).hasSize(5);
     bench.seconds(61);
     assertThat(bench.cancelled).hasSize(4);
     assertThat(bench.asked).hasSize(7);
-    assertThat(bench.loop.troubles()).hasSize(4);
+    assertThat(bench.loop.problems()).hasSize(4);
   }
 
   @Test
@@ -216,7 +216,7 @@ final class ImageTrackerTest {
   }
 
   private void serve(int digit) {
-    bench.outside = question -> new DigestAnswer.Found(digest(digit));
+    bench.outside = question -> new DigestResponse.Found(digest(digit));
   }
 
   private static String digest(int digit) {

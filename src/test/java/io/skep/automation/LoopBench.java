@@ -31,7 +31,7 @@ final class LoopBench<Q, A> {
   final InMemoryCommands commands = new InMemoryCommands(live);
   final List<Q> asked = new ArrayList<>();
   final List<Q> cancelled = new ArrayList<>();
-  final List<Trouble> reports = new ArrayList<>();
+  final List<AutomationProblem> reports = new ArrayList<>();
   final List<String> reasons = new ArrayList<>();
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   ControlLoop<Q, A> loop;
@@ -59,13 +59,13 @@ final class LoopBench<Q, A> {
   }
 
   void answer(Q question, A answer) {
-    take(loop.observed(view(), question, answer));
+    take(loop.onResponse(view(), question, answer));
   }
 
   void take(List<Step<Q>> steps) {
     for (Step<Q> step : steps) {
       switch (step) {
-        case Step.Ask<Q>(Q question) -> {
+        case Step.Request<Q>(Q question) -> {
           asked.add(question);
           A answer = outside.apply(question);
           if (answer != null) {
@@ -73,11 +73,11 @@ final class LoopBench<Q, A> {
           }
         }
         case Step.Cancel<Q>(Q question) -> cancelled.add(question);
-        case Step.Report<Q>(Trouble trouble) -> reports.add(trouble);
+        case Step.Report<Q>(AutomationProblem trouble) -> reports.add(trouble);
         case Step.Change<Q> change -> {
           reasons.add(change.reason());
           CommandResult result = send(change.id().value(), change.command());
-          take(loop.executed(view(), change, result));
+          take(loop.onExecuted(view(), change, result));
         }
       }
     }

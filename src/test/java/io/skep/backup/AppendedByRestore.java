@@ -27,7 +27,7 @@ public final class AppendedByRestore {
   public static List<LoggedEvent> to(SwarmView view, NodeId manager, boolean takeOver, Meta meta) {
     CopiedEvent last = new CopiedEvent(view.index(), 1, 0, "", 1, "", "", 0, "", new byte[0]);
     PastSwarm past = new PastSwarm(last, view, Map.of(), List.of());
-    OfflineCommands commands = new OfflineCommands(last, past.numbers(), CIPHER, meta);
+    OfflineCommands commands = new OfflineCommands(last, past.sequenceNumbers(), CIPHER, meta);
     SwarmState state =
         new SwarmState(
             past.cluster().id(),

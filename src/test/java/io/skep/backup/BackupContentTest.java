@@ -31,7 +31,7 @@ final class BackupContentTest {
     }
     List<Integer> batches = new ArrayList<>();
     try (JsonParser in = Backup.CBOR.createParser(content.toByteArray())) {
-      new BackupContent(Path.of("b.age"), in).events(batch -> batches.add(batch.size()));
+      new BackupContent(Path.of("b.age"), in).readEvents(batch -> batches.add(batch.size()));
     }
     return batches;
   }

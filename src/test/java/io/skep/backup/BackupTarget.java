@@ -104,7 +104,7 @@ public final class BackupTarget implements FuzzTarget {
     List<CopiedEvent> events = new ArrayList<>();
     try (JsonParser in = Backup.CBOR.createParser(new ByteArrayInputStream(input))) {
       BackupContent content = new BackupContent(Path.of("backup"), in);
-      content.events(events::addAll);
+      content.readEvents(events::addAll);
       requireEqual((long) events.size(), content.header().events(), "no event is missing");
       PayloadCipher cipher = new AesGcmCipher(content.header().keys().journal());
       for (int at = 0; at < events.size(); at++) {

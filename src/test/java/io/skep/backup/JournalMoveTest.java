@@ -82,14 +82,14 @@ final class JournalMoveTest {
       assertThat(answers(manager, moment)).isEqualTo(first);
       SwarmRestoreTest.create(manager, "db");
       assertThat(manager.get("/services")).hasSize(3);
-      assertThat(manager.manager().tree().trouble()).isEmpty();
+      assertThat(manager.manager().tree().error()).isEmpty();
     }
   }
 
   /** Returns the root over the first events, of which there are less than a tile. */
   private static Hash root(SwarmMember manager, long events) {
     return Hash.root(
-        Hash.all(manager.manager().tree().tile(0, new TilePath(0, (int) events)).orElseThrow()));
+        Hash.split(manager.manager().tree().tile(0, new TilePath(0, (int) events)).orElseThrow()));
   }
 
   /** What the documentation says about a swarm with several managers. */

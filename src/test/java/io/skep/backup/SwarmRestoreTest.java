@@ -132,7 +132,7 @@ final class SwarmRestoreTest {
       services = old.get("/services?asOf=" + moment);
       old.delete("/services/web");
       try (OutputStream out = Files.newOutputStream(file)) {
-        Export export = old.manager().tree().signed(Duration.ofMinutes(1)).export();
+        Export export = old.manager().tree().awaitSigned(Duration.ofMinutes(1)).export();
         for (var next = export.next(); next.isPresent(); next = export.next()) {
           out.write(next.get());
         }

@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.files.Directories;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.SwarmState;
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -182,7 +182,7 @@ public final class AgeBench {
   }
 
   private void deleteCheckpoints(int number) throws IOException {
-    Directories.delete(JournalPlace.folder(swarm(number)).resolve("views"));
+    Directories.delete(JournalLocation.journalDir(swarm(number)).resolve("views"));
   }
 
   private static void awaitRead(ScaleManager manager, ScaleManager ahead) throws IOException {

@@ -10,7 +10,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
 import io.skep.model.Recorded;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.state.LiveView;
@@ -43,7 +43,7 @@ final class AgedManager {
     Path swarm = data.resolve("swarm");
     SwarmState state = SwarmState.read(swarm).orElseThrow();
     NodeKeys keys = NodeKeys.open(swarm);
-    Path folder = JournalPlace.folder(swarm);
+    Path folder = JournalLocation.journalDir(swarm);
     try (RaftJournal journal = LongLog.open(folder, state.nodeId().value(), keys.journal());
         ViewCheckpoints checkpoints =
             ViewCheckpoints.open(
@@ -53,7 +53,7 @@ final class AgedManager {
                 ViewCheckpoints.Limits.of(ConfigFactory.load().getConfig("skep.checkpoints")),
                 () -> true);
         EventTree tree =
-            EventTree.of(
+            EventTree.open(
                 journal.log(), swarm.resolve("tree"), keys.signer("skep/" + state.clusterId()))) {
       EventLog log = journal.log();
       LiveView view = new LiveView(checkpoints);
@@ -63,10 +63,11 @@ final class AgedManager {
               journal,
               view,
               settings,
-              new HistoryArchiver.Local(CompletableFuture.completedStage(tree), data, false),
+              new HistoryArchiver.LocalContext(CompletableFuture.completedStage(tree), data, false),
               (event, meta) -> {
-                LongLog.append(journal, "history|" + event.entity(), new Recorded<>(meta, event));
-                return view.reached(log.lastIndex()).thenApply(_ -> new CommandResult.Done(true));
+                LongLog.append(journal, "history|" + event.entityId(), new Recorded<>(meta, event));
+                return view.whenReached(log.lastIndex())
+                    .thenApply(_ -> new CommandResult.Done(true));
               },
               InstantSource.system(),
               _ -> {});
@@ -77,13 +78,13 @@ final class AgedManager {
           log.subscribe(view.current().index(), stored -> view.feed(reader.read(stored)))) {
         while (log.lastIndex() < events && System.nanoTime() - until < 0) {
           LongLog.append(journal, loops, Math.min(BATCH, events - log.lastIndex()), 5_000, numbers);
-          view.reached(log.lastIndex()).toCompletableFuture().join();
+          view.whenReached(log.lastIndex()).toCompletableFuture().join();
           if (settings.archive().isPresent()) {
-            archiver.advance(settings.archive().get());
+            archiver.archiveNextPiece(settings.archive().get());
           }
           Files.writeString(Path.of(data + ".events"), log.lastIndex() + "\n");
         }
-        tree.signed(Duration.ofHours(1));
+        tree.awaitSigned(Duration.ofHours(1));
       }
       return log.lastIndex();
     }

@@ -64,7 +64,7 @@ public final class HistoryBench {
       HistoryReader reader = new HistoryReader(journal.log());
       EventLog.Subscription feed =
           journal.log().subscribe(from, stored -> view.feed(reader.read(stored)));
-      view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+      view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
       OUT.printf(
           "start: journal open after %,d ms, view complete %,d ms later; from event %,d to %,d%n",
           (begun - opened) / 1_000_000, millis(begun), from, view.current().index());
@@ -96,7 +96,7 @@ public final class HistoryBench {
             CauseReport.of(
                 view.current(),
                 chains.chain(view.current(), "task", tasks.next().value()),
-                index -> history.before(view, index),
+                index -> history.viewBefore(view, index),
                 Masking.ON));
   }
 

@@ -46,7 +46,7 @@ public final class LimitsBench {
       daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
       try (UnixHttp api = new UnixHttp(daemon.uri())) {
         LimitsBench bench =
-            new LimitsBench(DaemonOptions.address("host", daemon.uri().toString()), api);
+            new LimitsBench(DaemonOptions.parseAddress("host", daemon.uri().toString()), api);
         bench.refusals();
         bench.growth();
       }

@@ -52,7 +52,7 @@ public final class ProofBench {
         return write(journal, events, writers);
       }
       try (EventTree tree =
-          EventTree.of(journal.log(), dir.resolve("tree"), SignerKey.create("skep/bench"))) {
+          EventTree.open(journal.log(), dir.resolve("tree"), SignerKey.create("skep/bench"))) {
         double rate = write(journal, events, writers);
         export(tree, dir.resolve("export.gz"));
         return rate;
@@ -69,7 +69,7 @@ public final class ProofBench {
   private static void export(EventTree tree, Path file)
       throws IOException, InterruptedException, ForgedException {
     long begun = System.nanoTime();
-    Export export = tree.signed(Duration.ofMinutes(10)).export();
+    Export export = tree.awaitSigned(Duration.ofMinutes(10)).export();
     double late = seconds(begun);
     try (OutputStream out = Files.newOutputStream(file)) {
       for (Optional<byte[]> next = export.next(); next.isPresent(); next = export.next()) {

@@ -117,15 +117,15 @@ final class ScaleManager implements AutoCloseable {
   public static void main(String[] args) throws IOException {
     InMemoryEngine containers =
         new InMemoryEngine(InstantSource.system())
-            .withImage(CRASHING, Program.ends(Duration.ofSeconds(1), 1));
+            .withImage(CRASHING, Program.exitsAfter(Duration.ofSeconds(1), 1));
     var _ =
         Executors.newSingleThreadScheduledExecutor()
             .scheduleWithFixedDelay(containers::tick, 0, 100, TimeUnit.MILLISECONDS);
     Daemon.start(
         new DaemonOptions(
             Path.of(args[0]),
-            List.of(DaemonOptions.address("socket", "unix://" + args[0] + ".sock")),
-            DaemonOptions.address("engine", "unix://" + args[0] + ".none"),
+            List.of(DaemonOptions.parseAddress("socket", "unix://" + args[0] + ".sock")),
+            DaemonOptions.parseAddress("engine", "unix://" + args[0] + ".none"),
             containers,
             Settings.load(null),
             null,

@@ -119,17 +119,17 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
         .onMessageEquals(Tick.HEARTBEAT, this::beat)
         .onMessageEquals(Tick.RELEASE, this::release)
         .onMessage(
-            AgentMessage.Paced.class,
+            AgentMessage.PaceChanged.class,
             it -> {
-              it.pace().repeat(timers, Tick.HEARTBEAT, heartbeat);
+              it.pace().startTimer(timers, Tick.HEARTBEAT, heartbeat);
               return beat();
             })
         .onMessage(AgentMessage.Assignments.class, this::assigned)
         .onMessage(Stepped.class, this::stepped)
         .onMessage(AgentMessage.Networks.class, it -> applied(it.update()))
         .onMessage(AgentMessage.ReportsStored.class, this::stored)
-        .onMessage(AgentMessage.Dispatched.class, it -> register(it.dispatcher()))
-        .onMessage(AgentMessage.Again.class, it -> register(dispatcher))
+        .onMessage(AgentMessage.DispatcherChanged.class, it -> register(it.dispatcher()))
+        .onMessage(AgentMessage.RegisterAgain.class, it -> register(dispatcher))
         .build();
   }
 
@@ -212,10 +212,10 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
         new TaskStatus(
             Instant.now(), state, state.toString(), null, container, new PortStatus(null));
     waiting.add(new TaskReport(id, status, course.cause));
-    if (!waiting.getLast().isPassing(course.desired)) {
+    if (!waiting.getLast().isTransient(course.desired)) {
       release();
     } else if (!timers.isTimerActive(Tick.RELEASE)) {
-      timers.startSingleTimer(Tick.RELEASE, TaskReport.HOLD);
+      timers.startSingleTimer(Tick.RELEASE, TaskReport.MAX_DELAY);
     }
   }
 

@@ -59,7 +59,7 @@ final class SimulatedNodes implements AutoCloseable {
 
   private final Settings settings = Settings.load(null);
   private final ActorSystem<Void> system =
-      ActorSystem.create(Behaviors.empty(), "workers", NodeSystem.ofManager(settings.all()));
+      ActorSystem.create(Behaviors.empty(), "workers", NodeSystem.managerConfig(settings.all()));
   private final SecureRandom random = new SecureRandom();
   private final Queue<Worker> workers = new ConcurrentLinkedQueue<>();
   private final AtomicInteger numbers;
@@ -118,7 +118,7 @@ final class SimulatedNodes implements AutoCloseable {
                 () -> ControlClient.joining(system, JoinTrust.unverified(), settings.control()))
             .post(
                 ControlClient.address(manager),
-                JoinRoutes.JOIN,
+                JoinRoutes.JOIN_PATH,
                 new NodeJoinRequest(token, key.request(), null, address, null, null),
                 NodeJoinResponse.class)
             .toCompletableFuture()
@@ -142,7 +142,7 @@ final class SimulatedNodes implements AutoCloseable {
     SimulatedAgent.Progress progress = new SimulatedAgent.Progress();
     Behavior<AgentMessage> agent =
         SimulatedAgent.create(
-            new NodeId(grant.node()), description, settings.agent().heartbeat(), progress);
+            new NodeId(grant.node()), description, settings.agent().heartbeatInterval(), progress);
     Frame.Managers known = new Frame.Managers(0, manager, null, grant.managers());
     workers.add(
         new Worker(
@@ -176,7 +176,7 @@ final class SimulatedNodes implements AutoCloseable {
                       settings.membership().link(),
                       random),
                   "link");
-          listener.link.tell(new AgentLink.Know(known));
+          listener.link.tell(new AgentLink.ManagersKnown(known));
           return Behaviors.receiveMessage(stop -> Behaviors.stopped());
         });
   }

@@ -46,7 +46,7 @@ final class CredentialsTest {
     Credentials again = Credentials.load(KeyStoreFile.open(own));
 
     assertThat(again.identity()).isEqualTo(pki.identity("n1", NodeRole.MANAGER));
-    assertThat(again.certified()).isEqualTo(nodeCertificate);
+    assertThat(again.nodeCertificate()).isEqualTo(nodeCertificate);
     assertThat(
             PosixFilePermissions.toString(Files.getPosixFilePermissions(own.resolve("chest.json"))))
         .isEqualTo("rw-------");
@@ -73,7 +73,7 @@ final class CredentialsTest {
   void aKeyThatIsNotTheCertificatesIsNotTaken() {
     TestPki pki = new TestPki(folder, "swarm");
     Credentials credentials = pki.worker("n1");
-    NodeCertificate mine = credentials.certified();
+    NodeCertificate mine = credentials.nodeCertificate();
     String key = CertificateRequest.create(RANDOM).key();
 
     assertThatThrownBy(
@@ -93,11 +93,11 @@ final class CredentialsTest {
             other.identity("w1", NodeRole.WORKER),
             Instant.now());
 
-    check(me, pki.worker("w1").certified(), true);
-    assertThatThrownBy(() -> check(me, pki.worker("w1").certified(), false))
+    check(me, pki.worker("w1").nodeCertificate(), true);
+    assertThatThrownBy(() -> check(me, pki.worker("w1").nodeCertificate(), false))
         .hasMessageContaining("not allowed");
     assertThatThrownBy(() -> check(me, foreign, true)).hasMessageContaining("of swarm other");
-    assertThatThrownBy(() -> check(me, other.worker("w1").certified(), true))
+    assertThatThrownBy(() -> check(me, other.worker("w1").nodeCertificate(), true))
         .hasMessage("x509: certificate signed by unknown authority");
   }
 
@@ -170,7 +170,7 @@ final class CredentialsTest {
     TestPki pki = new TestPki(folder, "swarm");
     RootCa next = RootCa.create(Instant.now(), RANDOM);
     String cross =
-        RootCa.crossSigned(next.certificate(), pki.root().certificate(), pki.root().key(), RANDOM);
+        RootCa.crossSign(next.certificate(), pki.root().certificate(), pki.root().key(), RANDOM);
     CertificateAuthority certificateAuthority =
         CertificateAuthority.of(next.certificate(), next.key(), cross);
     Identity identity = pki.identity("w1", NodeRole.WORKER);
@@ -182,12 +182,12 @@ final class CredentialsTest {
     Credentials arrived =
         pki.credentials(new NodeCertificate(moved.key(), moved.chain(), next.certificate()));
 
-    check(old, onItsWay.certified(), true);
-    check(onItsWay, old.certified(), true);
+    check(old, onItsWay.nodeCertificate(), true);
+    check(onItsWay, old.nodeCertificate(), true);
     check(onItsWay, moved, true);
-    check(old, arrived.certified(), true);
+    check(old, arrived.nodeCertificate(), true);
     check(arrived, moved, true);
-    assertThatThrownBy(() -> check(arrived, old.certified(), true))
+    assertThatThrownBy(() -> check(arrived, old.nodeCertificate(), true))
         .hasMessage("x509: certificate signed by unknown authority");
     assertThat(onItsWay.tlsInfo().certIssuerPublicKey())
         .isEqualTo(next.tlsInfo().certIssuerPublicKey());
@@ -203,7 +203,7 @@ final class CredentialsTest {
         CertificateAuthority.of(
             false1.certificate(),
             false1.key(),
-            RootCa.crossSigned(false1.certificate(), false2.certificate(), false2.key(), RANDOM));
+            RootCa.crossSign(false1.certificate(), false2.certificate(), false2.key(), RANDOM));
     NodeCertificate forged =
         TestPki.certified(
             impostor,

@@ -54,7 +54,8 @@ final class ExternalAuthorityTest {
   void aNodeIsCertifiedUnderTheNameThatTheManagerSays() {
     String chain = sign(at(server.url()), "w1");
 
-    assertThat(Identity.of(Pem.first(chain))).contains(pki.identity("w1", NodeRole.WORKER));
+    assertThat(Identity.of(Pem.firstCertificate(chain)))
+        .contains(pki.identity("w1", NodeRole.WORKER));
     assertThat(server.asked().getFirst().get("hosts").toString())
         .isEqualTo("[\"swarm-worker\",\"w1\"]");
     assertThat(server.asked().getFirst().get("subject").toString())
@@ -113,7 +114,7 @@ final class ExternalAuthorityTest {
       assertThatThrownBy(() -> authority.sign(request, who, "", root))
           .isInstanceOf(PkiException.class)
           .hasMessage("x509: certificate signed by unknown authority");
-      String crossed = RootCa.crossSigned(next.certificate(), root, pki.root().key(), RANDOM);
+      String crossed = RootCa.crossSign(next.certificate(), root, pki.root().key(), RANDOM);
       assertThat(authority.sign(request, who, crossed, root)).endsWith(crossed);
     }
   }

@@ -40,7 +40,7 @@ final class PayloadKeysTest {
     for (int removed = 0; removed < 40; removed++) {
       keys.destroy(List.of("secret|" + removed));
 
-      assertThat(secretCipher.open(new Sealed(Files.readString(file)))).isEqualTo(keys.exported());
+      assertThat(secretCipher.open(new Sealed(Files.readString(file)))).isEqualTo(keys.export());
     }
   }
 
@@ -91,7 +91,7 @@ final class PayloadKeysTest {
     SealedBytes kept = first.seal("config|kept", PLAIN);
     SealedBytes gone = first.seal("config|a", PLAIN);
     Path other = folder.resolve("other").resolve("payload.keys");
-    PayloadKeys.install(other, secretCipher, first.exported());
+    PayloadKeys.install(other, secretCipher, first.export());
     PayloadKeys second = PayloadKeys.open(other, secretCipher);
 
     first.destroy(List.of("config|a"));
@@ -100,7 +100,7 @@ final class PayloadKeysTest {
 
     assertThat(second.open("config|kept", kept)).hasValue(PLAIN);
     assertThat(second.open("config|a", gone)).isEmpty();
-    PayloadKeys.install(other, secretCipher, first.exported());
+    PayloadKeys.install(other, secretCipher, first.export());
     assertThat(PayloadKeys.open(other, secretCipher).open("config|a", gone)).isEmpty();
   }
 
@@ -143,7 +143,7 @@ final class PayloadKeysTest {
     keys.destroy(List.of("secret|one"));
     keys.destroy(List.of("secret|one"));
 
-    assertThat(Files.readString(file)).isNotEqualTo(before).doesNotContain(keys.exported());
+    assertThat(Files.readString(file)).isNotEqualTo(before).doesNotContain(keys.export());
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
     try (var all = Files.list(folder.resolve("keys"))) {

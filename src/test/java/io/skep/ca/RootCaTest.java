@@ -132,7 +132,7 @@ final class RootCaTest {
     RootCa expired = RootCa.create(Instant.EPOCH, random);
     RootCa next = RootCa.create(Instant.now(), random);
     String crossSigned =
-        RootCa.crossSigned(next.certificate(), expired.certificate(), expired.key(), random);
+        RootCa.crossSign(next.certificate(), expired.certificate(), expired.key(), random);
     Identity manager = new Identity(new ClusterId("c1"), new NodeId("n1"), NodeRole.MANAGER);
     String chain =
         CertificateAuthority.of(next.certificate(), next.key(), crossSigned)

@@ -20,7 +20,7 @@ final class SwarmIdentityTest {
     String key = own.rootKey();
     String worker = own.workerToken();
     String manager = own.managerToken();
-    assertThat(own.fault(NOW)).isEmpty();
+    assertThat(own.validationError(NOW)).isEmpty();
     assertThat(
             List.of(
                 new SwarmIdentity("../" + ID.substring(3), root, key, worker, manager),
@@ -31,6 +31,7 @@ final class SwarmIdentityTest {
                 new SwarmIdentity(ID, root, key, worker, worker),
                 new SwarmIdentity(ID, root, key, worker, worker + " "),
                 new SwarmIdentity(ID, root, key, worker, null)))
-        .allSatisfy(it -> assertThat(it.fault(NOW).orElseThrow()).doesNotContain(worker, key));
+        .allSatisfy(
+            it -> assertThat(it.validationError(NOW).orElseThrow()).doesNotContain(worker, key));
   }
 }

@@ -60,7 +60,7 @@ final class ExportAndVerifyTest {
   void exportLog(@TempDir Path temporary) throws Exception {
     folder = temporary;
     journal = TestJournal.open(folder.resolve("journal"));
-    tree = EventTree.of(journal.log(), folder.resolve("tree"), SIGNER);
+    tree = EventTree.open(journal.log(), folder.resolve("tree"), SIGNER);
     write(journal, "a", EVENTS);
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
@@ -92,7 +92,7 @@ final class ExportAndVerifyTest {
 
   private static byte[] bytes(EventTree tree) throws InterruptedException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    var export = tree.signed(Wait.TIMEOUT).export();
+    var export = tree.awaitSigned(Wait.TIMEOUT).export();
     for (var piece = export.next(); piece.isPresent(); piece = export.next()) {
       all.writeBytes(piece.get());
     }
@@ -149,12 +149,12 @@ final class ExportAndVerifyTest {
 
   @Test
   void anExportIsVerifiedWithoutTheDaemon() {
-    Said said = run("verify", export.toString(), "--key", tree.key().toString());
+    Said said = run("verify", export.toString(), "--key", tree.verifierKey().toString());
     assertThat(said.exit()).isZero();
     assertThat(said.err()).isEmpty();
     assertThat(said.out())
         .startsWith("301 events, the last of ")
-        .endsWith("\nkey   " + tree.key() + "\n");
+        .endsWith("\nkey   " + tree.verifierKey() + "\n");
     assertThat(run("verify", "--json", export.toString()).out())
         .contains("\"events\" : 301", "\"root\" : \"" + LogRoot.of(journal.log()) + "\"");
   }
@@ -208,11 +208,11 @@ final class ExportAndVerifyTest {
     Path other = folder.resolve("other");
     Path forked = folder.resolve("forked.gz");
     try (TestJournal rewritten = TestJournal.open(other.resolve("journal"));
-        EventTree itsTree = EventTree.of(rewritten.log(), other.resolve("tree"), SIGNER)) {
+        EventTree itsTree = EventTree.open(rewritten.log(), other.resolve("tree"), SIGNER)) {
       write(rewritten, "b", EVENTS + 10);
       Files.write(forked, bytes(itsTree));
     }
-    String key = tree.key().toString();
+    String key = tree.verifierKey().toString();
     assertThat(run("verify", forked.toString(), "--key", key).exit()).isZero();
     Said said = run("verify", forked.toString(), "--key", key, "--against", export.toString());
     assertThat(said.exit()).isEqualTo(1);

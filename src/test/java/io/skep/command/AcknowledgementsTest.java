@@ -29,8 +29,8 @@ final class AcknowledgementsTest {
     }
     take(acknowledgements, new Acknowledge(150, false));
 
-    assertThat(acknowledgements.highest(CI)).isEqualTo(200);
-    await().until(() -> acknowledgements.highest(CI) == 0);
+    assertThat(acknowledgements.highestUnwritten(CI)).isEqualTo(200);
+    await().until(() -> acknowledgements.highestUnwritten(CI) == 0);
     assertThat(written.getLast()).isEqualTo(200);
     assertThat(written).hasSizeLessThan(5);
   }
@@ -66,7 +66,7 @@ final class AcknowledgementsTest {
   }
 
   private void take(Acknowledgements acknowledgements, Acknowledge received) {
-    assertThat(acknowledgements.take(CI, received, this::write)).isCompleted();
+    assertThat(acknowledgements.acknowledge(CI, received, this::write)).isCompleted();
   }
 
   private CompletableFuture<CommandResult> write(Acknowledge acknowledge) {

@@ -73,7 +73,7 @@ final class AddressReservationsTest {
   private String asked(String name, @Nullable String address) {
     AtomicReference<String> got = new AtomicReference<>("");
     CompletableFuture<CommandResult> outcome =
-        reservations.container(
+        reservations.allocateForContainer(
             () -> view,
             BACK,
             new AttachContainer(container(name, address)),

@@ -23,7 +23,7 @@ final class CommandLocksTest {
   private void take(String name, Map<String, String> locks) {
     answers.put(
         name,
-        commandLocks.take(
+        commandLocks.runLocked(
             locks,
             () -> {
               CompletableFuture<CommandResult> outcome = new CompletableFuture<>();
@@ -52,7 +52,7 @@ final class CommandLocksTest {
   @Test
   void whoFailsMakesRoomAsWell() {
     CompletableFuture<CommandResult> thrown =
-        commandLocks.take(
+        commandLocks.runLocked(
             Map.of("port", "x"),
             () -> {
               throw new IllegalStateException("broken");

@@ -72,7 +72,7 @@ final class EntityCommandsTest {
 
   @Test
   void whoIsPatientHearsOfAnOutcomeThatOthersNoLongerWaitFor() {
-    EntityCommands hasty = commands.within(Duration.ofMillis(50));
+    EntityCommands hasty = commands.withTimeout(Duration.ofMillis(50));
     stage.holdView();
     CompletableFuture<CommandResult> patient = create(WEB, "web").toCompletableFuture();
     assertThat(hasty.service(WEB, new RemoveService(), Stage.meta()))
@@ -178,7 +178,7 @@ final class EntityCommandsTest {
   void aNameStaysTakenThoughItsClientWasAnsweredForLackOfTime() {
     CountDownLatch open = new CountDownLatch(1);
     stage.keepWritesBehind(open);
-    EntityCommands impatient = commands.within(Duration.ofMillis(50));
+    EntityCommands impatient = commands.withTimeout(Duration.ofMillis(50));
 
     assertThat(impatient.service(WEB, new CreateService(Specs.service("web", 1)), Stage.meta()))
         .succeedsWithin(LONG)

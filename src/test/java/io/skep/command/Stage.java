@@ -45,12 +45,13 @@ final class Stage implements AutoCloseable {
   private final ActorTestKit kit = ActorTestKit.create(CONFIG);
   private final LiveView view = new LiveView();
   private final List<LoggedEvent> log = new ArrayList<>();
-  private final PendingAnswers open = new PendingAnswers();
+  private final PendingResults open = new PendingResults();
   private final Semaphore startsFromView = new Semaphore(0);
   private final Duration idle;
   private ActorRef<EntityRouter.Message> router;
   private final int maximumWaiting;
-  private final FirstWrites first = new FirstWrites((id, events, hasNoActor) -> Optional.empty());
+  private final CreationFastPath first =
+      new CreationFastPath((id, events, hasNoActor) -> Optional.empty());
   private final AtomicReference<@Nullable Exception> nextFailure = new AtomicReference<>();
   private final AtomicLong replayed = new AtomicLong();
   private int fed;
@@ -137,7 +138,7 @@ final class Stage implements AutoCloseable {
   }
 
   EntityCommands commands(Duration timeout) {
-    return EntityCommands.patient(
+    return EntityCommands.withoutTimeout(
             router,
             first,
             open,
@@ -149,7 +150,7 @@ final class Stage implements AutoCloseable {
                 UnaryOperator.identity()),
             managers -> true,
             maximumWaiting)
-        .within(timeout);
+        .withTimeout(timeout);
   }
 
   LiveView view() {

@@ -47,7 +47,7 @@ final class SwarmClockTest {
 
     SwarmClock lead() {
       SwarmClock clock = start();
-      clock.lead(live.current());
+      clock.becomeLeader(live.current());
       return clock;
     }
   }
@@ -73,7 +73,7 @@ final class SwarmClockTest {
   }
 
   private long age(SwarmClock leader, NodeId id) {
-    SwarmView view = leader.present(live.current());
+    SwarmView view = leader.shiftToWallClock(live.current());
     return Duration.between(view.node(id).orElseThrow().value().updatedAt(), leader.instant())
         .toSeconds();
   }
@@ -95,8 +95,8 @@ final class SwarmClockTest {
     assertThat(log.log().getFirst().recorded().meta().clockOffset()).isNull();
     assertThat(log.last().recorded().meta().time()).isEqualTo(START.plusSeconds(5L + step));
     var entry = live.current().node(first).orElseThrow();
-    assertThat(entry.shownCreatedAt(entry.value().createdAt())).isEqualTo(START);
-    assertThat(entry.shownUpdatedAt(entry.value().updatedAt())).isEqualTo(START);
+    assertThat(entry.unshiftedCreatedAt(entry.value().createdAt())).isEqualTo(START);
+    assertThat(entry.unshiftedUpdatedAt(entry.value().updatedAt())).isEqualTo(START);
   }
 
   @Test
@@ -117,12 +117,12 @@ final class SwarmClockTest {
     Host other = new Host(9);
     other.ahead = Duration.ofSeconds(ahead);
     SwarmClock follower = other.start();
-    live.listen((_, events) -> follower.observe(events, log.size()));
+    live.addListener((_, events) -> follower.observe(events, log.size()));
     join(leader);
     pass(3);
     NodeId last = join(leader);
     pass(10);
-    follower.lead(live.current());
+    follower.becomeLeader(live.current());
     assertThat(age(follower, last)).isEqualTo(10);
   }
 
@@ -143,7 +143,7 @@ final class SwarmClockTest {
     }
     NodeId last = join(leader);
     pass(10);
-    follower.lead(live.current());
+    follower.becomeLeader(live.current());
     assertThat(age(follower, last)).isEqualTo(10);
   }
 
@@ -159,7 +159,7 @@ final class SwarmClockTest {
       restarted.observe(List.of(event), 100_000);
       pass(3);
     }
-    restarted.lead(live.current());
+    restarted.becomeLeader(live.current());
     assertThat(age(restarted, last)).isEqualTo(606);
   }
 
@@ -175,7 +175,7 @@ final class SwarmClockTest {
       follower.observe(List.of(event), log.size());
       pass(3);
     }
-    follower.lead(live.current());
+    follower.becomeLeader(live.current());
     assertThat(age(follower, last)).isEqualTo(606);
   }
 

@@ -176,7 +176,7 @@ final class ArchiveTest {
   }
 
   private JsonNode atMoment(String index, String path) throws IOException {
-    Archive archive = Archive.at(swarms.archive, AgeKeys.secret(swarms.key));
+    Archive archive = Archive.open(swarms.archive, AgeKeys.secretKeys(swarms.key));
     Piece piece =
         archive.chain().stream()
             .filter(each -> each.last() >= Long.parseLong(index))
@@ -340,7 +340,9 @@ final class ArchiveTest {
     for (LocalDaemon manager : List.of(back, fresh)) {
       awaitArchived(manager, archived);
       assertThat(manager.get("/services")).isEqualTo(first.get("/services"));
-      await().until(() -> manager.swarm().secrets().payload("secret|" + secret, sealed).isEmpty());
+      await()
+          .until(
+              () -> manager.swarm().secrets().decryptPayload("secret|" + secret, sealed).isEmpty());
       manager.skep("export", "--out", file("friday")).orThrow();
       swarms.offline("verify", file("friday"), "--against", file("monday")).orThrow();
     }
@@ -356,7 +358,7 @@ final class ArchiveTest {
     lost.close();
     List<LocalDaemon> left =
         Stream.of(fresh, back, second, first).filter(each -> !each.equals(lost)).toList();
-    long before = swarms.leader().swarm().history().archived();
+    long before = swarms.leader().swarm().history().lastArchivedIndex();
     swarms.revise("web", 1);
     swarms.churnUntilArchived(left.getFirst(), before + 1);
     left.forEach(manager -> awaitArchived(manager, before + 1));

@@ -136,7 +136,7 @@ final class ArchivedSwarms implements AutoCloseable {
   static long awaitArchived(LocalDaemon manager, long index) {
     return await()
         .ignoreExceptions()
-        .until(() -> manager.swarm().history().archived(), archived -> archived >= index);
+        .until(() -> manager.swarm().history().lastArchivedIndex(), archived -> archived >= index);
   }
 
   /** Writes on meanwhile, as a store that is flushed often knows its size only to a megabyte. */
@@ -144,7 +144,7 @@ final class ArchivedSwarms implements AutoCloseable {
     Callable<Long> step =
         () -> {
           churn(AT_ONCE);
-          return manager.swarm().history().archived();
+          return manager.swarm().history().lastArchivedIndex();
         };
     return await().until(step, archived -> archived >= index);
   }
@@ -160,7 +160,7 @@ final class ArchivedSwarms implements AutoCloseable {
   }
 
   List<Piece> pieces() throws IOException {
-    return Archive.at(archive, List.of()).chain();
+    return Archive.open(archive, List.of()).chain();
   }
 
   /** Restores a swarm into a data directory. */

@@ -49,7 +49,8 @@ final class CassandraRecoveryTest {
       assertThat(awaitRefusal(daemon)).contains("skep journal check");
       assertThat(daemon.skep("health").out()).contains("has lost events " + (last - 2));
       assertThat(daemon.get("/services")).hasSize(1);
-      try (RawClient client = RawClient.connect(DaemonOptions.address("host", daemon.host()))) {
+      try (RawClient client =
+          RawClient.connect(DaemonOptions.parseAddress("host", daemon.host()))) {
         client.send("GET /services HTTP/1.1\r\nHost: skep\r\nX-Skep-Stale: allowed\r\n\r\n");
         assertThat(client.answer("GET").header("X-Skep-Stale"))
             .startsWith("the journal takes no writes");

@@ -34,7 +34,7 @@ final class ConfigCheckTest {
   }
 
   private static RetentionSettings retention(Path file) {
-    return RetentionSettings.of(Settings.load(file).checked().all().getConfig("skep"));
+    return RetentionSettings.of(Settings.load(file).validated().all().getConfig("skep"));
   }
 
   /** {@code age = 365} once meant milliseconds, and erased all history but that of the last day. */
@@ -138,8 +138,8 @@ final class ConfigCheckTest {
   @Test
   void aDaemonReplacesValuesThatAreOutOfRange() throws IOException {
     Settings settings = Settings.load(file("skep.agent { heartbeat = 0s, sweep = 1000d }"));
-    assertThat(settings.agent().heartbeat()).isEqualTo(Duration.ofSeconds(1));
-    assertThat(settings.agent().sweep()).isEqualTo(Duration.ofDays(365));
+    assertThat(settings.agent().heartbeatInterval()).isEqualTo(Duration.ofSeconds(1));
+    assertThat(settings.agent().sweepInterval()).isEqualTo(Duration.ofDays(365));
     assertThat(settings.warnings())
         .satisfiesExactly(
             first -> assertThat(first).endsWith("the default of 1s applies"),

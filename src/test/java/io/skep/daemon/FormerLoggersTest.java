@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.read.ListAppender;
-import io.skep.daemon.FormerLoggers.Move;
+import io.skep.daemon.FormerLoggers.Rename;
 import io.skep.releases.Kept;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -35,8 +35,8 @@ final class FormerLoggersTest {
 
   @Test
   void everyLoggerOfAReleaseHasItsNameOrAMove() throws IOException {
-    List<Move> moves = FormerLoggers.moves();
-    List<String> moved = moves.stream().map(Move::former).toList();
+    List<Rename> moves = FormerLoggers.renames();
+    List<String> moved = moves.stream().map(Rename::former).toList();
     for (Kept release : Kept.all().toList()) {
       assertThat(Files.readAllLines(release.file("loggers.txt")))
           .isNotEmpty()
@@ -44,7 +44,7 @@ final class FormerLoggersTest {
           .as("add these to former-loggers.txt, or to DELETED")
           .isEmpty();
     }
-    assertThat(moves).filteredOn(move -> !exists(move.present())).as("stale moves").isEmpty();
+    assertThat(moves).filteredOn(move -> !exists(move.current())).as("stale moves").isEmpty();
   }
 
   @Test
@@ -52,7 +52,7 @@ final class FormerLoggersTest {
     configure("<logger name='io.skep.trail' level='DEBUG'/>");
     FormerLoggers.installIn(context);
     assertThat(level("audit.trail.TrailSchema")).isEqualTo(Level.DEBUG);
-    assertThat(level("audit.webhook.Delivery")).isEqualTo(Level.WARN);
+    assertThat(level("audit.webhook.WebhookSender")).isEqualTo(Level.WARN);
     configure(
         """
         <logger name='io.skep.webhook.Delivery' level='OFF'/>
@@ -61,7 +61,7 @@ final class FormerLoggersTest {
         <logger name='io.skep.app.KeptState' level='ERROR'/>
         """);
     assertThat(level("audit.trail.TrailWriter")).isEqualTo(Level.WARN);
-    assertThat(level("audit.webhook.Delivery")).isEqualTo(Level.OFF);
+    assertThat(level("audit.webhook.WebhookSender")).isEqualTo(Level.OFF);
     assertThat(level("transport.JoinClient")).isEqualTo(Level.DEBUG);
     assertThat(level("compose")).isEqualTo(Level.INFO);
     assertThat(level("node.SwarmStateFile")).isEqualTo(Level.ERROR);
@@ -91,7 +91,7 @@ final class FormerLoggersTest {
         <logger name='io.skep.trail' additivity='false'><appender-ref ref='trail'/></logger>
         """);
     FormerLoggers.installIn(context);
-    context.getLogger("io.skep.audit.webhook.Delivery").warn("hook");
+    context.getLogger("io.skep.audit.webhook.WebhookSender").warn("hook");
     context.getLogger("io.skep.audit.trail.TrailWriter").warn("row");
     assertThat(messages("io.skep.webhook", "hooks")).containsExactly("hook");
     assertThat(messages("io.skep.trail", "trail")).containsExactly("row");

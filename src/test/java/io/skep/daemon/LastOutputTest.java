@@ -240,7 +240,7 @@ final class LastOutputTest {
     Path swarm = folder.resolve(manager).resolve("swarm");
     var cipher = NodeKeys.open(swarm).vault();
     StringBuilder all = new StringBuilder();
-    for (String sealed : new OutputFiles(swarm, cipher).exported()) {
+    for (String sealed : new OutputFiles(swarm, cipher).export()) {
       all.append(cipher.open(new Sealed(sealed)));
     }
     return all.toString();

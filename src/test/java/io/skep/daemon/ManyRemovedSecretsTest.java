@@ -86,9 +86,9 @@ final class ManyRemovedSecretsTest {
       objects.add("config|" + id);
     }
     SwarmSecretBox running = (SwarmSecretBox) old.swarm().secrets();
-    await().until(running::isSettled);
+    await().until(running::areRemovedKeysDestroyed);
 
-    try (SwarmSecretBox stored = NodeKeys.open(folder.resolve("first/swarm")).box()) {
+    try (SwarmSecretBox stored = NodeKeys.open(folder.resolve("first/swarm")).secretBox()) {
       for (String object : objects) {
         assertThatThrownBy(() -> stored.sealPayload(object, new byte[1]))
             .hasMessage(object + " was removed");

@@ -24,7 +24,7 @@ final class StartupCachesTest {
   void nothingThatMakesCachesOutlivesTheDaemon() throws Exception {
     String launcher = installed().toString();
     List<ProcessHandle> started;
-    try (StartupCaches _ = StartupCaches.begin(launcher).orElseThrow()) {
+    try (StartupCaches _ = StartupCaches.create(launcher).orElseThrow()) {
       // The launcher's watcher, its monitor for this process, the process that does the work, and
       // its sleep.
       await().until(() -> startedBy(launcher).anyMatch(each -> calls(each, "sleep")));
@@ -37,7 +37,7 @@ final class StartupCachesTest {
 
   @Test
   void aLauncherThatIsGoneStopsNobody() {
-    assertThat(StartupCaches.begin(folder.resolve("gone").toString())).isEmpty();
+    assertThat(StartupCaches.create(folder.resolve("gone").toString())).isEmpty();
   }
 
   /** Installs the launcher with a fake jar. */

@@ -43,7 +43,7 @@ final class AssignedDependenciesTest {
          {"Target":"host","Aliases":["a"]}]}
       """;
 
-  private final Assignment assignment = new Assignment(AssignedTasks.DECRYPTER);
+  private final AssignmentBuilder assignment = new AssignmentBuilder(AssignedTasks.DECRYPTER);
 
   private SwarmView view = SwarmView.empty();
 
@@ -90,8 +90,8 @@ final class AssignedDependenciesTest {
     AssignedTask told = assignment.of(view, TASK).orElseThrow();
 
     assertThat(told.spec().networks()).containsExactly(new NetworkAttachment("host", null, null));
-    assertThat(told.met().networksNotCarried()).containsExactly("span");
-    NodeNetwork made = told.met().networks().getFirst();
+    assertThat(told.dependencies().networksNotCarried()).containsExactly("span");
+    NodeNetwork made = told.dependencies().networks().getFirst();
     assertThat(made.id()).isEqualTo("lan");
     assertThat(made.aliases()).containsExactly("a");
     assertThat(made.driverOpts()).containsEntry("b", "c");
@@ -109,6 +109,6 @@ final class AssignedDependenciesTest {
   }
 
   private @Nullable List<Payload> secrets(List<TaskId> lacking) {
-    return assignment.all(view, NODE, lacking).getFirst().met().payloads();
+    return assignment.all(view, NODE, lacking).getFirst().dependencies().payloads();
   }
 }

@@ -23,7 +23,7 @@ final class AssignedPortsTest {
     List<PortConfig> onHost = range("sctp", 100, "host");
     List<PortConfig> all =
         Stream.of(range("udp", 10_000, "ingress"), web, onHost).flatMap(List::stream).toList();
-    assertThat(Assignment.shortened(new EndpointSpec("vip", all)).ports())
+    assertThat(AssignmentBuilder.truncatePorts(new EndpointSpec("vip", all)).ports())
         .hasSize(64 + 2 + 100)
         .containsAll(web)
         .containsAll(onHost);

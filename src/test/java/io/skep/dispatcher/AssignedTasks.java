@@ -23,12 +23,12 @@ final class AssignedTasks {
   static final Decrypter DECRYPTER =
       new Decrypter() {
         @Override
-        public String open(Sealed sealed) {
+        public String decrypt(Sealed sealed) {
           return "";
         }
 
         @Override
-        public Optional<byte[]> payload(String object, SealedBytes sealed) {
+        public Optional<byte[]> decryptPayload(String object, SealedBytes sealed) {
           return Optional.of("x".getBytes(StandardCharsets.UTF_8));
         }
       };

@@ -30,7 +30,7 @@ final class BacklogTest {
     all.addAll(pass());
 
     assertThat(calls).hasValue(1);
-    assertThat(backlog.take()).contains(new Backlog.Part(swarm.view(), all));
+    assertThat(backlog.take()).contains(new Backlog.Batch(swarm.view(), all));
     assertThat(backlog.take()).isEmpty();
   }
 

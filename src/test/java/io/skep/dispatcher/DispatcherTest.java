@@ -20,8 +20,8 @@ import io.skep.model.Sealed;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.protocol.AgentMessage;
-import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
+import io.skep.protocol.AgentMessage.RegisterAgain;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.simulation.InMemoryCommands;
@@ -66,12 +66,12 @@ final class DispatcherTest {
   private final HostProbe hosts =
       new HostProbe() {
         @Override
-        public void ask(Map<NodeId, String> wanted) {
+        public void probe(Map<NodeId, String> wanted) {
           // The test sets which hosts respond.
         }
 
         @Override
-        public boolean answers(NodeId node) {
+        public boolean hasAnswered(NodeId node) {
           return answering.contains(node);
         }
       };
@@ -140,7 +140,7 @@ final class DispatcherTest {
     Duration step = Duration.ofMillis(250);
     for (Duration left = all; left.isPositive(); left = left.minus(step)) {
       nanos.addAndGet(step.toNanos());
-      dispatcher.tell(Dispatcher.Tick.LOOK); // ManualTime sleeps 100 ms for each step.
+      dispatcher.tell(Dispatcher.Tick.CHECK_NODES); // ManualTime sleeps 100 ms for each step.
       settle();
     }
   }
@@ -151,7 +151,7 @@ final class DispatcherTest {
   private void settle() {
     TestProbe<AgentMessage> stranger = kit.createTestProbe();
     dispatcher.tell(new DispatcherMessage.Heartbeat(new NodeId("x"), stranger.ref()));
-    stranger.expectMessageClass(Again.class);
+    stranger.expectMessageClass(RegisterAgain.class);
   }
 
   private void heartbeat() {
@@ -172,13 +172,13 @@ final class DispatcherTest {
   private void endSession() {
     await().until(this::tellsItsClock);
     agent.stop();
-    await().until(() -> !clocks.ahead().containsKey(NODE));
+    await().until(() -> !clocks.offsets().containsKey(NODE));
   }
 
   private boolean tellsItsClock() {
     dispatcher.tell(new DispatcherMessage.Heartbeat(NODE, agent.ref(), Instant.now(), List.of()));
     settle();
-    return clocks.ahead().containsKey(NODE);
+    return clocks.offsets().containsKey(NODE);
   }
 
   private NodeStatus status() {
@@ -274,7 +274,7 @@ final class DispatcherTest {
   @Test
   void anAgentThatADispatcherDoesNotKnowIsToldToRegister() {
     dispatcher.tell(new DispatcherMessage.Heartbeat(NODE, agent.ref()));
-    assertThat(agent.expectMessageClass(Again.class).dispatcher()).isEqualTo(dispatcher);
+    assertThat(agent.expectMessageClass(RegisterAgain.class).dispatcher()).isEqualTo(dispatcher);
   }
 
   @Test

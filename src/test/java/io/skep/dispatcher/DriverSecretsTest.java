@@ -57,16 +57,16 @@ final class DriverSecretsTest implements SecretDrivers {
   private final List<AssignedTask> resent = new ArrayList<>();
   private final DriverSecrets secrets =
       new DriverSecrets(this, it -> deliver(it.task()), (_, why) -> rejections.add(why));
-  private final Assignment assignment = new Assignment(AssignedTasks.DECRYPTER);
+  private final AssignmentBuilder assignment = new AssignmentBuilder(AssignedTasks.DECRYPTER);
   private SwarmView view = SwarmView.empty();
 
   @Override
-  public CompletableFuture<Optional<Failure>> lookUp(String driver) {
+  public CompletableFuture<Optional<Failure>> checkEnabled(String driver) {
     throw new AssertionError("only a creation looks a driver up");
   }
 
   @Override
-  public CompletableFuture<SecretAnswer> ask(String driver, SecretRequest request) {
+  public CompletableFuture<SecretAnswer> getSecret(String driver, SecretRequest request) {
     requests.add(request);
     answers.add(new CompletableFuture<>());
     return answers.getLast();
@@ -75,7 +75,7 @@ final class DriverSecretsTest implements SecretDrivers {
   @BeforeEach
   void assignATask() throws IOException {
     SealedBytes data = new SealedBytes(new byte[1]);
-    Map<String, String> labels = Map.of(PayloadSpec.VERSION_OF, "pw");
+    Map<String, String> labels = Map.of(PayloadSpec.VERSION_OF_LABEL, "pw");
     happens(
         "secret|driven",
         new SecretCreated(
@@ -90,7 +90,7 @@ final class DriverSecretsTest implements SecretDrivers {
   private void happens(String id, Object event) {
     Meta meta = new Meta(Life.START, Principal.system("test"), Cause.event(1));
     view = view.apply(new LoggedEvent(view.index() + 1, id, new Recorded<>(meta, event)));
-    secrets.forgetSettled(view);
+    secrets.dropUnneeded(view);
   }
 
   private void reaches(TaskState state) {
@@ -105,8 +105,11 @@ final class DriverSecretsTest implements SecretDrivers {
   }
 
   private TaskDependencies register(TaskId... lacking) {
-    secrets.registered(view, NODE, Release.CURRENT, List.of(lacking));
-    return secrets.supply(view, assignment.all(view, NODE, List.of(lacking))).getFirst().met();
+    secrets.onRegistered(view, NODE, Release.CURRENT, List.of(lacking));
+    return secrets
+        .supply(view, assignment.all(view, NODE, List.of(lacking)))
+        .getFirst()
+        .dependencies();
   }
 
   private static List<String> payloads(TaskDependencies met) {
@@ -116,14 +119,14 @@ final class DriverSecretsTest implements SecretDrivers {
   @Test
   void aTaskIsSentAtOnceAndAgainWithItsValue() {
     TaskDependencies first = register();
-    assertThat(first.drivers()).isEqualTo(DriverSupply.AWAITED);
+    assertThat(first.drivers()).isEqualTo(DriverSupply.PENDING);
     assertThat(first.payloads()).isEmpty();
 
     answers.getFirst().complete(new Value("dg=="));
 
-    assertThat(payloads(resent.getFirst().met()))
+    assertThat(payloads(resent.getFirst().dependencies()))
         .containsExactly("secret|stored eA==", "secret|driven dg==");
-    assertThat(register()).as("after a new connection").isEqualTo(resent.getFirst().met());
+    assertThat(register()).as("after a new connection").isEqualTo(resent.getFirst().dependencies());
     assertThat(requests).extracting(SecretRequest::secretName).containsExactly("pw");
   }
 
@@ -132,9 +135,9 @@ final class DriverSecretsTest implements SecretDrivers {
     register();
     answers.getFirst().complete(new Failure("failed: sealed"));
 
-    assertThat(resent.getFirst().met().drivers())
+    assertThat(resent.getFirst().dependencies().drivers())
         .isEqualTo(new DriverSupply(List.of(), "secret pw.v2: driver vault failed: sealed"));
-    assertThat(register().drivers()).isEqualTo(DriverSupply.AWAITED);
+    assertThat(register().drivers()).isEqualTo(DriverSupply.PENDING);
     assertThat(requests).hasSize(2);
   }
 
@@ -160,11 +163,11 @@ final class DriverSecretsTest implements SecretDrivers {
   void aPreparedTaskGetsAValueOnceMoreAfterAReboot() {
     reaches(TaskState.READY);
     assertThat(register().drivers()).isNull();
-    assertThat(register(TASK).drivers()).isEqualTo(DriverSupply.AWAITED);
+    assertThat(register(TASK).drivers()).isEqualTo(DriverSupply.PENDING);
 
     answers.getFirst().complete(new Value("dg=="));
 
-    assertThat(resent.getFirst().met().payloads()).hasSize(2);
+    assertThat(resent.getFirst().dependencies().payloads()).hasSize(2);
     assertThat(register().payloads()).isEmpty();
     assertThat(requests).hasSize(1);
   }
@@ -177,13 +180,13 @@ final class DriverSecretsTest implements SecretDrivers {
     reaches(TaskState.READY);
     resent.clear();
 
-    assertThat(register().drivers()).isEqualTo(DriverSupply.AWAITED);
-    assertThat(resent.getFirst().met().payloads()).hasSize(2);
+    assertThat(register().drivers()).isEqualTo(DriverSupply.PENDING);
+    assertThat(resent.getFirst().dependencies().payloads()).hasSize(2);
   }
 
   @Test
   void anOlderAgentGetsNoSuchTask() {
-    secrets.registered(view, NODE, Release.SECOND, List.of());
+    secrets.onRegistered(view, NODE, Release.SECOND, List.of());
 
     assertThat(secrets.supply(view, assignment.all(view, NODE, List.of()))).isEmpty();
     assertThat(rejections)

@@ -14,7 +14,7 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import io.skep.testdata.Life;
 import java.time.Duration;
 import java.util.List;
@@ -41,15 +41,15 @@ final class EndedContainersTest {
     ended = new EndedContainers(swarm.view(), GRACE, now);
   }
 
-  private void after(int seconds, Map<String, Finding> findings) {
+  private void after(int seconds, Map<String, Liveness> findings) {
     now += Duration.ofSeconds(seconds).toNanos();
     ended
-        .look(swarm.view(), findings, now, Life.START)
+        .statusChanges(swarm.view(), findings, now, Life.START)
         .forEach(
             (id, status) ->
                 swarm.in(
                     world -> world.task(id.value(), new TaskCommand.SettleTaskStatus(status))));
-    ended.follow(swarm.view(), swarm.unsent(), now);
+    ended.track(swarm.view(), swarm.unsent(), now);
     swarm.send();
   }
 
@@ -64,11 +64,11 @@ final class EndedContainersTest {
   @Test
   void anEndedTaskLeavesTheMeshAtOnceAndFailsLater() {
     assertThat(getsConnections()).isTrue();
-    after(0, Map.of("t", Finding.ENDED));
+    after(0, Map.of("t", Liveness.ENDED));
     assertThat(getsConnections()).isFalse();
-    after(9, Map.of("t", Finding.ENDED));
+    after(9, Map.of("t", Liveness.ENDED));
     assertThat(status("t").state()).isEqualTo(TaskState.RUNNING);
-    after(1, Map.of("t", Finding.ENDED));
+    after(1, Map.of("t", Liveness.ENDED));
     assertThat(status("t").state()).isEqualTo(TaskState.FAILED);
     assertThat(status("t").message()).isEqualTo(TaskStatus.INTERRUPTED);
   }
@@ -76,31 +76,31 @@ final class EndedContainersTest {
   @Test
   void aTaskThatRunsOrCannotBeProbedIsLeftAlone() {
     after(100, Map.of());
-    after(100, Map.of("t", Finding.UNKNOWN, "other", Finding.ENDED));
-    after(100, Map.of("t", Finding.RUNS));
-    assertThat(status("t").runsWell()).isTrue();
+    after(100, Map.of("t", Liveness.UNKNOWN, "other", Liveness.ENDED));
+    after(100, Map.of("t", Liveness.RUNNING));
+    assertThat(status("t").runsHealthily()).isTrue();
   }
 
   @Test
   void aContainerThatWasStartedAgainKeepsItsTask() {
-    after(0, Map.of("t", Finding.ENDED));
-    after(10, Map.of("t", Finding.RUNS));
+    after(0, Map.of("t", Liveness.ENDED));
+    after(10, Map.of("t", Liveness.RUNNING));
     after(100, Map.of());
     assertThat(getsConnections()).isTrue();
   }
 
   @Test
   void theNodeMayStillReportTheExitCode() {
-    after(0, Map.of("t", Finding.ENDED));
+    after(0, Map.of("t", Liveness.ENDED));
     swarm.reaches("t", TaskState.COMPLETE);
-    after(1, Map.of("t", Finding.ENDED));
+    after(1, Map.of("t", Liveness.ENDED));
     after(100, Map.of());
     assertThat(status("t").state()).isEqualTo(TaskState.COMPLETE);
   }
 
   @Test
   void theNextLeaderGoesOn() {
-    after(0, Map.of("t", Finding.ENDED));
+    after(0, Map.of("t", Liveness.ENDED));
     ended = new EndedContainers(swarm.view(), GRACE, now);
     after(10, Map.of());
     assertThat(status("t").state()).isEqualTo(TaskState.FAILED);
@@ -136,7 +136,7 @@ final class EndedContainersTest {
             null);
     swarm.in(world -> world.task("u", new TaskCommand.CreateTask(created)));
     swarm.reaches("u", TaskState.RUNNING);
-    after(0, Map.of("u", Finding.ENDED));
+    after(0, Map.of("u", Liveness.ENDED));
     after(seconds - 1, Map.of());
     assertThat(status("u").hasLostContainer()).isTrue();
     after(1, Map.of());

@@ -29,11 +29,11 @@ final class FailureDetectorTest {
           FailureDetectorSettings.defaults().withQuiet(Duration.ofMillis(2_500)), 0);
 
   /** Checks every 250 ms, like the dispatcher. */
-  private List<FailureDetector.Fall> pass(Duration time, Set<NodeId> unreachable) {
+  private List<FailureDetector.Transition> pass(Duration time, Set<NodeId> unreachable) {
     long end = now + time.toNanos();
     while (now < end) {
       now = Math.min(end, now + Duration.ofMillis(250).toNanos());
-      List<FailureDetector.Fall> falls = look(unreachable);
+      List<FailureDetector.Transition> falls = look(unreachable);
       if (!falls.isEmpty()) {
         return falls;
       }
@@ -41,8 +41,8 @@ final class FailureDetectorTest {
     return List.of();
   }
 
-  private List<FailureDetector.Fall> look(Set<NodeId> unreachable) {
-    return failureDetector.look(
+  private List<FailureDetector.Transition> look(Set<NodeId> unreachable) {
+    return failureDetector.check(
         now,
         new LifeSigns(unreachable, answering::contains, answering::contains, _ -> false),
         PERIOD);
@@ -62,7 +62,7 @@ final class FailureDetectorTest {
     "true, 2500, true",
   })
   void gossipAndSilenceTogetherOrLongSilenceAlone(boolean unreachable, long silent, boolean down) {
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     assertThat(pass(Duration.ofMillis(silent), unreachable ? Set.of(NODE) : NOBODY))
         .hasSize(down ? 1 : 0);
   }
@@ -70,31 +70,31 @@ final class FailureDetectorTest {
   @Test
   void aNodeThatSpeaksIsUpWhateverGossipSays() {
     for (int second = 0; second < 60; second++) {
-      failureDetector.heard(NODE, now);
+      failureDetector.recordMessage(NODE, now);
       assertThat(pass(Duration.ofSeconds(1), Set.of(NODE))).isEmpty();
     }
   }
 
   @Test
   void theReasonSaysWhatWasSeen() {
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     assertThat(pass(Duration.ofSeconds(5), Set.of(NODE)))
         .containsExactly(
-            new FailureDetector.Fall(
-                NODE, FailureDetector.Step.DOWN, "unreachable by gossip and silent for 2.5 s"));
-    failureDetector.heard(NODE, now);
+            new FailureDetector.Transition(
+                NODE, FailureDetector.Stage.DOWN, "unreachable by gossip and silent for 2.5 s"));
+    failureDetector.recordMessage(NODE, now);
     assertThat(pass(Duration.ofSeconds(20), NOBODY))
         .containsExactly(
-            new FailureDetector.Fall(
-                NODE, FailureDetector.Step.DOWN, "heartbeat failure: silent for 15.0 s"));
+            new FailureDetector.Transition(
+                NODE, FailureDetector.Stage.DOWN, "heartbeat failure: silent for 15.0 s"));
   }
 
   @Test
   void aNodeFallsOnceAndAgainOnlyAfterItSpoke() {
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     assertThat(pass(Duration.ofSeconds(5), Set.of(NODE))).hasSize(1);
     assertThat(pass(Duration.ofMinutes(5), Set.of(NODE))).isEmpty();
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     assertThat(pass(Duration.ofSeconds(5), Set.of(NODE))).hasSize(1);
   }
 
@@ -112,7 +112,7 @@ final class FailureDetectorTest {
 
   @Test
   void aNodeThatIsForgottenDoesNotFall() {
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     failureDetector.forget(NODE);
     assertThat(pass(Duration.ofMinutes(1), Set.of(NODE))).isEmpty();
   }
@@ -120,7 +120,7 @@ final class FailureDetectorTest {
   /** A leader that was paused for a minute has missed heartbeats that were sent. */
   @Test
   void aLeaderThatStoodStillBlamesNobody() {
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     pass(Duration.ofSeconds(1), NOBODY);
     now += Duration.ofMinutes(1).toNanos();
     assertThat(look(Set.of(NODE))).isEmpty();
@@ -132,16 +132,16 @@ final class FailureDetectorTest {
   void aNodeThatComesAndGoesMustStayLongerEachTime() {
     long[] waits = new long[7];
     for (int fall = 0; fall < waits.length; fall++) {
-      failureDetector.heard(NODE, now);
+      failureDetector.recordMessage(NODE, now);
       assertThat(pass(Duration.ofSeconds(3), Set.of(NODE))).hasSize(1);
       long back = now;
-      failureDetector.heard(NODE, now);
-      while (!failureDetector.hold(NODE, now).isZero()) {
+      failureDetector.recordMessage(NODE, now);
+      while (!failureDetector.remainingHold(NODE, now).isZero()) {
         now += Duration.ofMillis(250).toNanos();
         look(NOBODY);
-        failureDetector.heard(NODE, now);
+        failureDetector.recordMessage(NODE, now);
       }
-      failureDetector.release(NODE);
+      failureDetector.endHold(NODE);
       waits[fall] = since(back).toSeconds();
     }
     assertThat(waits).startsWith(0, 10, 20, 40, 80, 160);
@@ -151,40 +151,40 @@ final class FailureDetectorTest {
   @Test
   void aNodeThatFallsWhileItProvesItselfBeginsAnew() {
     for (int fall = 0; fall < 2; fall++) {
-      failureDetector.heard(NODE, now);
+      failureDetector.recordMessage(NODE, now);
       pass(Duration.ofSeconds(3), Set.of(NODE));
     }
-    failureDetector.heard(NODE, now);
-    assertThat(failureDetector.hold(NODE, now)).isEqualTo(Duration.ofSeconds(10));
+    failureDetector.recordMessage(NODE, now);
+    assertThat(failureDetector.remainingHold(NODE, now)).isEqualTo(Duration.ofSeconds(10));
     assertThat(pass(Duration.ofSeconds(3), Set.of(NODE))).hasSize(1);
-    failureDetector.heard(NODE, now);
-    assertThat(failureDetector.hold(NODE, now)).isEqualTo(Duration.ofSeconds(20));
+    failureDetector.recordMessage(NODE, now);
+    assertThat(failureDetector.remainingHold(NODE, now)).isEqualTo(Duration.ofSeconds(20));
   }
 
   @Test
   void oldFallsAreForgiven() {
     for (int fall = 0; fall < 3; fall++) {
-      failureDetector.heard(NODE, now);
+      failureDetector.recordMessage(NODE, now);
       pass(Duration.ofSeconds(3), Set.of(NODE));
     }
     pass(Duration.ofMinutes(11), NOBODY);
-    failureDetector.heard(NODE, now);
-    assertThat(failureDetector.hold(NODE, now)).isZero();
+    failureDetector.recordMessage(NODE, now);
+    assertThat(failureDetector.remainingHold(NODE, now)).isZero();
   }
 
   /** The daemon has crashed or was killed, but its host is up, so its containers keep running. */
   @Test
   void aNodeWhoseHostAnswersIsAwayAndDownOnlyAfterTheGrace() {
     answering.add(NODE);
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     assertThat(pass(Duration.ofSeconds(3), Set.of(NODE)))
         .containsExactly(
-            new FailureDetector.Fall(
-                NODE, FailureDetector.Step.AWAY, "its daemon does not answer, its host does"));
+            new FailureDetector.Transition(
+                NODE, FailureDetector.Stage.AWAY, "its daemon does not answer, its host does"));
     long gone = now;
     assertThat(pass(Duration.ofMinutes(2), Set.of(NODE)))
-        .extracting(FailureDetector.Fall::step)
-        .containsExactly(FailureDetector.Step.DOWN);
+        .extracting(FailureDetector.Transition::stage)
+        .containsExactly(FailureDetector.Stage.DOWN);
     assertThat(since(gone)).isEqualTo(Duration.ofSeconds(60));
   }
 
@@ -192,20 +192,20 @@ final class FailureDetectorTest {
   void aDaemonThatIsBackInTimeHasNotFallen() {
     answering.add(NODE);
     for (int restart = 0; restart < 20; restart++) {
-      failureDetector.heard(NODE, now);
-      failureDetector.stopping(NODE, now);
+      failureDetector.recordMessage(NODE, now);
+      failureDetector.recordStopping(NODE, now);
       assertThat(pass(Duration.ofSeconds(50), Set.of(NODE))).isEmpty();
     }
-    failureDetector.heard(NODE, now);
-    assertThat(failureDetector.hold(NODE, now)).isZero();
-    assertThat(failureDetector.timesFallen(NODE, now)).isZero();
+    failureDetector.recordMessage(NODE, now);
+    assertThat(failureDetector.remainingHold(NODE, now)).isZero();
+    assertThat(failureDetector.recentFailureCount(NODE, now)).isZero();
   }
 
   /** An orderly reboot: the daemon reports that it stops, then the host goes down. */
   @Test
   void aHostThatGoesAfterItsDaemonIsDownAtOnce() {
-    failureDetector.heard(NODE, now);
-    failureDetector.stopping(NODE, now);
+    failureDetector.recordMessage(NODE, now);
+    failureDetector.recordStopping(NODE, now);
     answering.add(NODE);
     assertThat(pass(Duration.ofSeconds(5), Set.of(NODE))).isEmpty();
     answering.clear();
@@ -217,8 +217,8 @@ final class FailureDetectorTest {
   /** If a firewall drops the probes, the daemon's own message must be sufficient. */
   @Test
   void aDaemonThatSaidSoMayBeAwayThoughItsHostIsNeverSeen() {
-    failureDetector.heard(NODE, now);
-    failureDetector.stopping(NODE, now);
+    failureDetector.recordMessage(NODE, now);
+    failureDetector.recordStopping(NODE, now);
     assertThat(pass(Duration.ofSeconds(59), Set.of(NODE))).isEmpty();
     assertThat(pass(Duration.ofSeconds(2), Set.of(NODE))).hasSize(1);
   }
@@ -234,8 +234,8 @@ final class FailureDetectorTest {
     "10000, false, 108500"
   })
   void nodesOfLargeSwarmsMayBeSilentForLonger(int nodes, boolean unreachable, long millis) {
-    failureDetector.pace(Frame.Pace.of(nodes));
-    failureDetector.heard(NODE, now);
+    failureDetector.setPace(Frame.Pace.of(nodes));
+    failureDetector.recordMessage(NODE, now);
 
     assertThat(pass(Duration.ofMinutes(5), unreachable ? Set.of(NODE) : NOBODY)).hasSize(1);
     assertThat(since(0)).hasMillis(millis);
@@ -249,7 +249,7 @@ final class FailureDetectorTest {
 
     for (NodeId other : others) {
       assertThat(pass(Duration.ofSeconds(10), NOBODY)).isEmpty();
-      failureDetector.heard(other, now);
+      failureDetector.recordMessage(other, now);
       failureDetector.forget(other);
     }
 
@@ -259,11 +259,12 @@ final class FailureDetectorTest {
 
   @Test
   void ofManySilentNodesOnlyThoseAboutToFailAreProbed() {
-    failureDetector.heard(NODE, now);
+    failureDetector.recordMessage(NODE, now);
     pass(Duration.ofSeconds(5), NOBODY);
-    IntStream.range(0, 200).forEach(i -> failureDetector.heard(new NodeId("other" + i), now));
+    IntStream.range(0, 200)
+        .forEach(i -> failureDetector.recordMessage(new NodeId("other" + i), now));
     pass(Duration.ofSeconds(9), NOBODY);
 
-    assertThat(failureDetector.silent(now)).containsExactly(NODE);
+    assertThat(failureDetector.nodesToProbe(now)).containsExactly(NODE);
   }
 }

@@ -56,7 +56,7 @@ final class FedSwarm {
 
   /** Starts with the ingress network and these nodes, which are connected. */
   FedSwarm(String... nodes) {
-    this(NetworkScopes.SMALL, nodes);
+    this(NetworkScopes.SMALL_SWARM_SIZE, nodes);
   }
 
   /** The same with another size up to which each node gets all others. */
@@ -64,7 +64,7 @@ final class FedSwarm {
     this.small = small;
     this.sessions =
         new AgentSessions(
-            1, new Assignment(Sealed::base64), FailureDetectorSettings.defaults(), small);
+            1, new AssignmentBuilder(Sealed::base64), FailureDetectorSettings.defaults(), small);
     network("ingress", new NetworkEvent.NetworkCreated(NetworkSpec.initial().getFirst()));
     for (String node : nodes) {
       NodeDescription host = new NodeDescription("host-" + node, null, null, null, null);
@@ -161,7 +161,10 @@ final class FedSwarm {
   }
 
   AllocatedAddress free(NetworkId network) {
-    return view.shared().addresses().next(network, any -> false, Life.START).orElseThrow();
+    return view.shared()
+        .addresses()
+        .nextFreeAddress(network, any -> false, Life.START)
+        .orElseThrow();
   }
 
   void reaches(String task, TaskState state) {
@@ -192,16 +195,16 @@ final class FedSwarm {
     agents.clear();
     sessions =
         new AgentSessions(
-            1, new Assignment(Sealed::base64), FailureDetectorSettings.defaults(), small);
+            1, new AssignmentBuilder(Sealed::base64), FailureDetectorSettings.defaults(), small);
   }
 
   void applied(String node) {
-    sessions.applied(new NodeId(node), agents.get(node).getRef(), followed.index());
+    sessions.onNetworksApplied(new NodeId(node), agents.get(node).getRef(), followed.index());
   }
 
   /** Passes on the events since the last call as one batch; returns what each node has got. */
   Map<String, List<AgentMessage>> send() {
-    sessions.follow(followed, view, List.copyOf(unsent), Life.START);
+    sessions.applyChanges(followed, view, List.copyOf(unsent), Life.START);
     sessions.releaseDrained(view, Life.START);
     followed = view;
     unsent.clear();

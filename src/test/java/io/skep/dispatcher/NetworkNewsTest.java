@@ -134,14 +134,15 @@ final class NetworkNewsTest {
   /** Stops the task of n1 while n3 confirms nothing; returns whether n1 is told at once. */
   private boolean stopsAtOnce() {
     AgentSessions sessions =
-        new AgentSessions(1, new Assignment(Sealed::base64), FailureDetectorSettings.defaults());
+        new AgentSessions(
+            1, new AssignmentBuilder(Sealed::base64), FailureDetectorSettings.defaults());
     TestInbox<AgentMessage> agents = TestInbox.create();
     SwarmView before = world.view();
     sessions.open(new NodeId("n1"), agents.getRef(), before, List.of());
     sessions.open(new NodeId("n2"), agents.getRef(), before, List.of());
     agents.getAllReceived();
     world.task("t1", new DesireTaskState(TaskState.SHUTDOWN));
-    sessions.follow(before, world.view(), since(before), Life.START);
+    sessions.applyChanges(before, world.view(), since(before), Life.START);
     sessions.releaseDrained(world.view(), Life.START);
     return agents.getAllReceived().stream().anyMatch(AgentMessage.Assignments.class::isInstance);
   }
@@ -158,7 +159,7 @@ final class NetworkNewsTest {
   void aNodeIsWaitedForAsLongAsItMayBeSilent(long silent, long waited) {
     task(1, "", TaskState.RUNNING);
     task(2, "", TaskState.RUNNING);
-    DrainedTasks draining = new DrainedTasks(Duration.ofMillis(silent));
+    DrainingTasks draining = new DrainingTasks(Duration.ofMillis(silent));
     draining.add(new TaskId("t1"), 1, List.of(new NodeId("n3")), Life.START);
     Instant end = Life.START.plusMillis(waited);
     assertThat(draining.release(world.view(), (_, _) -> false, end.minusMillis(1))).isEmpty();

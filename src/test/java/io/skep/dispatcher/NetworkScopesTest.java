@@ -147,7 +147,7 @@ final class NetworkScopesTest {
   void afterAnyEventsAndReconnectsANodeHasWhatItNeeds() {
     for (int seed = 0; seed < 60; seed++) {
       Random random = new Random(seed);
-      int small = List.of(NetworkScopes.SMALL, 0, 4).get(seed % 3);
+      int small = List.of(NetworkScopes.SMALL_SWARM_SIZE, 0, 4).get(seed % 3);
       FedSwarm played = new FedSwarm(small, "n1", "n2", "n3", "n4", "n5");
       OVERLAYS.forEach(played::overlay);
       for (int step = 0; step < 150; step++) {

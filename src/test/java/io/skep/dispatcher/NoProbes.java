@@ -1,7 +1,7 @@
 package io.skep.dispatcher;
 
 import io.skep.model.NodeId;
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import io.skep.protocol.probe.TaskProber;
 import io.skep.protocol.probe.TaskProber.Target;
 import java.util.Map;
@@ -17,12 +17,12 @@ public final class NoProbes {
   private static final HostProbe HOSTS =
       new HostProbe() {
         @Override
-        public void ask(Map<NodeId, String> hosts) {
+        public void probe(Map<NodeId, String> hosts) {
           // Sends no probes.
         }
 
         @Override
-        public boolean answers(NodeId node) {
+        public boolean hasAnswered(NodeId node) {
           return false;
         }
       };
@@ -31,13 +31,13 @@ public final class NoProbes {
   static final TaskProber TASKS =
       new TaskProber() {
         @Override
-        public Map<String, Finding> ask(
+        public Map<String, Liveness> poll(
             Set<String> nodes, Function<String, Optional<Target>> targets) {
           return Map.of();
         }
 
         @Override
-        public Reply reply(String node) {
+        public Reply lastReply(String node) {
           return Reply.NONE;
         }
 

@@ -25,7 +25,7 @@ final class NodeClocksTest {
    */
   private void heartbeat(NodeId node, Duration ahead, Duration late) {
     now = now.plusSeconds(1);
-    clocks.heard(node, now.plus(ahead).minus(late), now);
+    clocks.addSample(node, now.plus(ahead).minus(late), now);
   }
 
   private void beats(int count, NodeId node, Duration ahead) {
@@ -40,8 +40,9 @@ final class NodeClocksTest {
     beats(3, M2, Duration.ofSeconds(12));
     beats(3, M3, Duration.ofMillis(-800));
 
-    assertThat(clocks.apart().keySet()).containsExactly(M2);
-    assertThat(clocks.apart().get(M2)).isBetween(Duration.ofSeconds(11), Duration.ofSeconds(13));
+    assertThat(clocks.skewedClocks().keySet()).containsExactly(M2);
+    assertThat(clocks.skewedClocks().get(M2))
+        .isBetween(Duration.ofSeconds(11), Duration.ofSeconds(13));
   }
 
   @Test
@@ -50,7 +51,7 @@ final class NodeClocksTest {
     beats(3, M2, Duration.ofSeconds(60));
     beats(3, M3, Duration.ofSeconds(60));
 
-    assertThat(clocks.apart()).containsExactly(Map.entry(LEADER, Duration.ofSeconds(-60)));
+    assertThat(clocks.skewedClocks()).containsExactly(Map.entry(LEADER, Duration.ofSeconds(-60)));
   }
 
   @Test
@@ -58,7 +59,7 @@ final class NodeClocksTest {
     beats(3, LEADER, Duration.ZERO);
     beats(3, M2, Duration.ofSeconds(-30));
 
-    assertThat(clocks.apart().keySet()).containsExactly(M2);
+    assertThat(clocks.skewedClocks().keySet()).containsExactly(M2);
   }
 
   /** An overloaded host sends its heartbeats late, although its clock is right. */
@@ -69,17 +70,17 @@ final class NodeClocksTest {
       heartbeat(M2, Duration.ZERO, i % 5 == 0 ? Duration.ofMillis(2) : Duration.ofSeconds(9));
     }
 
-    assertThat(clocks.apart()).isEmpty();
+    assertThat(clocks.skewedClocks()).isEmpty();
   }
 
   @Test
   void aClockThatWasSetRightIsNotNamedForLong() {
     beats(8, LEADER, Duration.ZERO);
     beats(20, M2, Duration.ofHours(1));
-    assertThat(clocks.apart().keySet()).containsExactly(M2);
+    assertThat(clocks.skewedClocks().keySet()).containsExactly(M2);
 
     beats(16, M2, Duration.ZERO);
-    assertThat(clocks.apart()).isEmpty();
+    assertThat(clocks.skewedClocks()).isEmpty();
   }
 
   @Test
@@ -88,8 +89,8 @@ final class NodeClocksTest {
     beats(9, M3, Duration.ofHours(1));
     clocks.forget(M3);
 
-    assertThat(clocks.ahead()).isEmpty();
-    assertThat(clocks.apart()).isEmpty();
+    assertThat(clocks.offsets()).isEmpty();
+    assertThat(clocks.skewedClocks()).isEmpty();
   }
 
   /** After a failover among thousands of workers, all first heartbeats of a session were late. */
@@ -98,7 +99,7 @@ final class NodeClocksTest {
     beats(8, LEADER, Duration.ZERO);
     for (int late = 12; late >= 0; late--) {
       heartbeat(M2, Duration.ZERO, Duration.ofSeconds(late));
-      assertThat(clocks.apart()).isEmpty();
+      assertThat(clocks.skewedClocks()).isEmpty();
     }
   }
 }

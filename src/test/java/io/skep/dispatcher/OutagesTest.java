@@ -32,7 +32,7 @@ final class OutagesTest {
 
   private void swarm(int all, int lost) {
     IntStream.range(0, all).forEach(i -> nodes.add(new NodeId("n" + i)));
-    nodes.forEach(node -> detector.heard(node, 0));
+    nodes.forEach(node -> detector.recordMessage(node, 0));
     mute.addAll(nodes.subList(0, lost));
     cutOff.addAll(mute);
   }
@@ -43,12 +43,12 @@ final class OutagesTest {
       long now = Duration.ofMillis(millis).toNanos();
       nodes.stream()
           .filter(node -> !mute.contains(node))
-          .forEach(node -> detector.heard(node, now));
+          .forEach(node -> detector.recordMessage(node, now));
       Predicate<NodeId> answers = node -> !cutOff.contains(node);
       detector
-          .look(
+          .check(
               now, new LifeSigns(gossip ? mute : Set.of(), answers, answers, _ -> rebooted), period)
-          .forEach(fall -> steps.add(fall.step() + " " + millis));
+          .forEach(fall -> steps.add(fall.stage() + " " + millis));
     }
   }
 
@@ -104,7 +104,7 @@ final class OutagesTest {
   @Test
   void aHostThatRebootsBeforeItsFirstProbeTakesBothSteps() {
     swarm(3, 1);
-    detector.stopping(nodes.getFirst(), 0);
+    detector.recordStopping(nodes.getFirst(), 0);
     pass(5);
     rebooted = true;
     pass(100);

@@ -29,7 +29,7 @@ final class RoutedSubnetsTest {
         .map(
             each ->
                 each[0].equals("engine")
-                    ? HostRoute.inEngine(each[1])
+                    ? HostRoute.forEngineNetwork(each[1])
                     : new HostRoute(each[1], "eth0", each[0].equals("link")))
         .toList();
   }
@@ -67,7 +67,7 @@ final class RoutedSubnetsTest {
     swarm.send();
     SwarmView before = swarm.view();
     change.run();
-    return OverlapWarnings.after(before, swarm.view(), swarm.unsent());
+    return OverlapWarnings.warnings(before, swarm.view(), swarm.unsent());
   }
 
   @Test

@@ -23,7 +23,8 @@ final class SessionHoldersTest {
   private static final String ORIGINAL = "10.0.0.2";
   private static final String COPY = "10.0.0.3";
   private static final Node READY = node(NodeState.READY, null, List.of());
-  private static final List<NodeCondition> KNOWN = List.of(SessionHolders.condition(READY, COPY));
+  private static final List<NodeCondition> KNOWN =
+      List.of(SessionHolders.duplicateCondition(READY, COPY));
 
   private final SessionHolders holders = new SessionHolders(new NodeId("leader"));
 
@@ -42,7 +43,7 @@ final class SessionHoldersTest {
   }
 
   private SessionHolders.Outcome judge(Node node, String address, int second) {
-    return holders.judge(
+    return holders.decide(
         ID, node, address, Duration.ofSeconds(10), Duration.ofSeconds(second).toNanos());
   }
 
@@ -73,10 +74,10 @@ final class SessionHoldersTest {
     SessionHolders own = new SessionHolders(ID);
     Duration silence = Duration.ofSeconds(10);
 
-    assertThat(own.judge(ID, READY, COPY, silence, 0)).isEqualTo(REFUSED);
-    assertThat(own.judge(ID, READY, COPY, silence, silence.toNanos() + 1)).isEqualTo(DUPLICATE);
+    assertThat(own.decide(ID, READY, COPY, silence, 0)).isEqualTo(REFUSED);
+    assertThat(own.decide(ID, READY, COPY, silence, silence.toNanos() + 1)).isEqualTo(DUPLICATE);
     own.opened(ID, COPY);
-    assertThat(own.isHeldByCopy(ID, READY)).isTrue();
+    assertThat(own.isHeldByClone(ID, READY)).isTrue();
   }
 
   @Test
@@ -91,6 +92,6 @@ final class SessionHoldersTest {
     assertThat(judge(node(NodeState.DOWN, "gone", KNOWN), COPY, 0)).isEqualTo(ACCEPTED);
 
     holders.opened(ID, COPY);
-    assertThat(holders.isHeldByCopy(ID, node(NodeState.READY, null, KNOWN))).isTrue();
+    assertThat(holders.isHeldByClone(ID, node(NodeState.READY, null, KNOWN))).isTrue();
   }
 }

@@ -43,16 +43,17 @@ public final class SteppedDispatcher {
     this.clock = clock;
     this.seen = view;
     this.agentSessions =
-        new AgentSessions(term, new Assignment(text -> ""), FailureDetectorSettings.defaults());
+        new AgentSessions(
+            term, new AssignmentBuilder(text -> ""), FailureDetectorSettings.defaults());
     this.nodes =
         new NodeMonitor(
             commands, clock, ids, nanos, FailureDetectorSettings.defaults(), this::noted);
     nodes.takeOver(view);
   }
 
-  private void noted(NodeMonitor.Asked asked, CompletionStage<CommandResult> outcome) {
+  private void noted(NodeMonitor.SentCommand asked, CompletionStage<CommandResult> outcome) {
     if (outcome.toCompletableFuture().join() instanceof CommandResult.Unavailable) {
-      nodes.notStored(asked);
+      nodes.onNotStored(asked);
     }
   }
 
@@ -60,14 +61,14 @@ public final class SteppedDispatcher {
   public void follow(SwarmView view, List<LoggedEvent> events) {
     SwarmView before = seen;
     seen = view;
-    agentSessions.follow(before, view, events, clock.instant());
-    events.forEach(nodes::follow);
+    agentSessions.applyChanges(before, view, events, clock.instant());
+    events.forEach(nodes::onEvent);
   }
 
   /** Checks which nodes are down. */
   public void look(Set<NodeId> unreachable) {
     agentSessions.releaseDrained(seen, clock.instant());
-    nodes.look(
+    nodes.check(
         seen,
         new LifeSigns(unreachable, node -> !unreachable.contains(node), node -> false, _ -> false));
   }
@@ -81,22 +82,22 @@ public final class SteppedDispatcher {
     switch (message) {
       case DispatcherMessage.Register register -> {
         if (seen.node(register.node()).isPresent()) {
-          agentSessions.open(register.node(), register.agent(), seen, register.lacking());
-          nodes.registered(seen, register.node(), register.description());
+          agentSessions.open(register.node(), register.agent(), seen, register.needPayloads());
+          nodes.onRegistered(seen, register.node(), register.description());
         }
       }
       case DispatcherMessage.Heartbeat heartbeat -> {
-        if (agentSessions.isWith(heartbeat.node(), heartbeat.agent())) {
-          nodes.reported(seen, heartbeat.node(), heartbeat.conditions());
+        if (agentSessions.belongsTo(heartbeat.node(), heartbeat.agent())) {
+          nodes.onConditionsReported(seen, heartbeat.node(), heartbeat.conditions());
           heard(heartbeat.node());
         } else {
-          heartbeat.agent().tell(new AgentMessage.Again(self));
+          heartbeat.agent().tell(new AgentMessage.RegisterAgain(self));
         }
       }
-      case DispatcherMessage.Unwell unwell ->
-          nodes.reported(seen, unwell.node(), unwell.conditions());
+      case DispatcherMessage.Unhealthy unwell ->
+          nodes.onConditionsReported(seen, unwell.node(), unwell.conditions());
       case DispatcherMessage.Describe describe -> {
-        nodes.described(describe.node(), "describe", describe.description());
+        nodes.onDescribed(describe.node(), "describe", describe.description());
         heard(describe.node());
       }
       case DispatcherMessage.Reports reports -> {
@@ -104,16 +105,16 @@ public final class SteppedDispatcher {
         heard(reports.node());
       }
       case DispatcherMessage.NetworksApplied applied ->
-          agentSessions.applied(applied.node(), applied.agent(), applied.version());
+          agentSessions.onNetworksApplied(applied.node(), applied.agent(), applied.version());
       case DispatcherMessage.Leaving leaving -> {
         if (agentSessions.isOpen(leaving.node())) {
-          nodes.leaving(leaving.node());
+          nodes.onLeaving(leaving.node());
         }
       }
       case DispatcherMessage.Leave leave -> {
         if (agentSessions.isOpen(leave.node())) {
           agentSessions.close(leave.node());
-          nodes.left(leave.node());
+          nodes.onLeft(leave.node());
         }
       }
       default -> throw new IllegalArgumentException("not for a dispatcher: " + message);
@@ -122,7 +123,7 @@ public final class SteppedDispatcher {
 
   private void heard(NodeId node) {
     if (agentSessions.isOpen(node)) {
-      nodes.heard(seen, node, "heartbeat");
+      nodes.onSignOfLife(seen, node, "heartbeat");
     }
   }
 

@@ -18,8 +18,8 @@ final class TcpHostProbeTest {
     await()
         .until(
             () -> {
-              probe.ask(Map.of(NODE, "127.0.0.1"));
-              return probe.answers(NODE);
+              probe.probe(Map.of(NODE, "127.0.0.1"));
+              return probe.hasAnswered(NODE);
             });
     return probe;
   }
@@ -28,7 +28,9 @@ final class TcpHostProbeTest {
   void aDaemonThatAcceptsNothingIsAbsentThoughItsHostAnswers() throws IOException {
     try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       TcpHostProbe probe = asking(frozen.getLocalPort());
-      await().untilAsserted(() -> assertThat(probe.absent(node -> true)).containsExactly(NODE));
+      await()
+          .untilAsserted(
+              () -> assertThat(probe.nodesWithoutDaemon(node -> true)).containsExactly(NODE));
     }
   }
 
@@ -39,7 +41,9 @@ final class TcpHostProbeTest {
       port = gone.getLocalPort();
     }
     TcpHostProbe probe = asking(port);
-    await().untilAsserted(() -> assertThat(probe.absent(node -> false)).containsExactly(NODE));
-    await().untilAsserted(() -> assertThat(probe.absent(node -> true)).isEmpty());
+    await()
+        .untilAsserted(
+            () -> assertThat(probe.nodesWithoutDaemon(node -> false)).containsExactly(NODE));
+    await().untilAsserted(() -> assertThat(probe.nodesWithoutDaemon(node -> true)).isEmpty());
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class ApiPageTest {
   private final GeneratedPage page = new GeneratedPage(Path.of("docs/reference/api.md"));
   private final List<Route> routes = Route.all();
-  private final JsonNode document = OpenApi.tree();
+  private final JsonNode document = OpenApi.build();
   private final List<Operation> operations = Operation.all(document);
 
   @Test

@@ -34,7 +34,7 @@ final class LimitsPageTest {
   void theDefaultsOfTheReferenceAreThoseOfTheCode() {
     Limits read = Limits.of(ConfigFactory.parseFile(Setting.FILE.toFile()));
     for (Limit limit : Limit.values()) {
-      assertThat(read.most(limit)).as(limit.setting()).isEqualTo(Limits.DEFAULT.most(limit));
+      assertThat(read.max(limit)).as(limit.setting()).isEqualTo(Limits.DEFAULT.max(limit));
     }
   }
 }

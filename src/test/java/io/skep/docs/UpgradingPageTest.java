@@ -50,7 +50,7 @@ final class UpgradingPageTest {
                 .filter(feature::isIn)
                 .min()
                 .orElseThrow(),
-            markdown(feature.untilThen()));
+            markdown(feature.fallback()));
   }
 
   private static String markdown(String text) {
@@ -79,8 +79,7 @@ final class UpgradingPageTest {
       case EXEC_RECORDS -> "jobs.md";
       case APPROVAL_ENDS -> "../access.md#require-a-second-persons-approval";
       case REQUEST_RECORDS -> "history.md#what-is-recorded";
-      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, RESTING_SERVICES ->
-          "../deploy.md";
+      case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, ENDED_SERVICES -> "../deploy.md";
       case IMAGE_SENDING -> "deployments.md#images-without-a-registry";
       case ONE_OFF_TASKS -> "../jobs.md#run-a-one-off-command";
       case CANARIES -> "../deploy.md#try-a-release-on-canaries";
@@ -96,10 +95,10 @@ final class UpgradingPageTest {
       case CONTAINER_OPTIONS, MEMORY_RESERVATION -> "compose-files.md#container-options";
       case COMPOSE_RULES -> "compose-files.md#stacks-from-skep-040";
       case COMPOSE_CHECKS -> "compose-files.md#health-checks";
-      case KEPT_CONTAINERS -> "compose-files.md#restarts";
+      case CONTAINER_REUSE -> "compose-files.md#restarts";
       case USAGE -> "health.md#usage-samples";
       case HOST_MTU -> "networks.md#mtu";
-      case TASK_WAYS -> "networks.md#diagnostics";
+      case TASK_PATH_PROBES -> "networks.md#diagnostics";
       case HOST_CHECKS -> "../firewalls.md";
       case NODE_CONDITIONS -> "nodes.md#conditions";
       case TASK_PROBES -> "../nodes.md#handle-a-node-failure";

@@ -74,7 +74,7 @@ final class CrashTest {
                         .docker()
                         .run("service", "ls")
                         .err()
-                        .contains(LocalNodeStatus.UNREAD_WORDS));
+                        .contains(LocalNodeStatus.LOG_UNREAD_ERROR));
         try {
           workload.check();
           assertThat(containers(host, "anchor")).as(where).containsExactlyElementsOf(seedNode);

@@ -35,7 +35,7 @@ final class TextFileTest {
   @ParameterizedTest
   @EnumSource
   void soAreKeysAndAddresses(SavedAs way) throws IOException {
-    assertThat(AgeKeys.secret(way.write(file(), SECRET + " \n\n"))).containsExactly(SECRET);
+    assertThat(AgeKeys.secretKeys(way.write(file(), SECRET + " \n\n"))).containsExactly(SECRET);
     assertThat(AgeKeys.recipients(way.write(file(), PUBLIC + "\u00A0\n#\n" + PUBLIC + " # b\n\n")))
         .containsExactly(PUBLIC, PUBLIC);
     way.write(file(), "10.0.0.1\n# ours\n10.0.0.2:1\u00A0\n\n");
@@ -64,7 +64,7 @@ final class TextFileTest {
     assertThatThrownBy(() -> AgeKeys.recipients(file()))
         .hasMessage(file() + ": line 2 is a secret key (expected: a public key, age1...)");
     Files.writeString(file(), "# " + PUBLIC);
-    assertThatThrownBy(() -> AgeKeys.secret(file())).hasMessageContaining("has no secret key");
+    assertThatThrownBy(() -> AgeKeys.secretKeys(file())).hasMessageContaining("has no secret key");
     assertThatThrownBy(() -> AgeKeys.recipients(file())).hasMessageContaining("has no key");
   }
 

@@ -108,7 +108,7 @@ final class EventFormTest {
 
   @Test
   void theTableNamesNothingElse() {
-    assertThat(EventManifests.all().values()).containsExactlyInAnyOrderElementsOf(types());
+    assertThat(EventManifests.typesByName().values()).containsExactlyInAnyOrderElementsOf(types());
   }
 
   private static Iterable<Class<?>> types() {

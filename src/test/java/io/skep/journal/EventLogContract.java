@@ -118,9 +118,9 @@ public abstract class EventLogContract {
   @Test
   public void theTreeRecordsWhatIsTheSameForAllJournals(@TempDir Path folder) throws Exception {
     try (var journal = openJournal();
-        var tree = EventTree.of(journal.log(), folder, SignerKey.create("log"))) {
+        var tree = EventTree.open(journal.log(), folder, SignerKey.create("log"))) {
       journal.writeText("a", 1, "a-1");
-      tree.signed(Duration.ofSeconds(LIMIT_SECONDS));
+      tree.awaitSigned(Duration.ofSeconds(LIMIT_SECONDS));
       var opened = journal.log().get(1).orElseThrow();
       var leaves = new String(tree.entries(new TilePath(0, 2)).orElseThrow(), UTF_8);
       assertThat(leaves)
@@ -241,8 +241,8 @@ public abstract class EventLogContract {
     try (var journal = openJournal()) {
       writeAll(journal, "a", 5);
       var log = journal.log();
-      assertThat(log.lastNumber("a")).isEqualTo(5);
-      assertThat(log.lastNumber("none")).isZero();
+      assertThat(log.lastSequenceNr("a")).isEqualTo(5);
+      assertThat(log.lastSequenceNr("none")).isZero();
       assertThat(texts(log.streamEntity("a", 2, 3).toList())).containsExactly("a-2", "a-3");
       assertThat(texts(log.streamEntity("a", 5, 9).toList())).containsExactly("a-5");
       assertThat(log.streamEntity("a", 6, 9)).isEmpty();

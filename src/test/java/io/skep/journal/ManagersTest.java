@@ -109,7 +109,7 @@ final class ManagersTest {
     managers.with("m1", "m2");
     managers.writeAll("a", 1, 20);
     managers.writeAll("b", 1, 20);
-    managers.leader().empty("a", 1_000).toCompletableFuture().join();
+    managers.leader().removePayloads("a", 1_000).toCompletableFuture().join();
     managers.join("m3");
     managers.writeAll("b", 21, 30);
     managers.awaitSame();

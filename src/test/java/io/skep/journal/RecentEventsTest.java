@@ -12,23 +12,23 @@ final class RecentEventsTest {
   @Test
   void ofSmallEventsTheNewestThousandsAreKept() {
     add(1, 5_000, 1_000);
-    assertThat(recent.after(2_952, 5_000)).hasSize(2_048);
-    assertThat(recent.after(2_951, 5_000)).isEmpty();
+    assertThat(recent.eventsAfter(2_952, 5_000)).hasSize(2_048);
+    assertThat(recent.eventsAfter(2_951, 5_000)).isEmpty();
   }
 
   @Test
   void ofLargeEventsOnlyFewAreKept() {
     add(1, 100, 2 << 20);
-    assertThat(recent.after(92, 100)).hasSize(8);
-    assertThat(recent.after(91, 100)).isEmpty();
+    assertThat(recent.eventsAfter(92, 100)).hasSize(8);
+    assertThat(recent.eventsAfter(91, 100)).isEmpty();
   }
 
   @Test
   void whatPrecedesAGapIsForgottenAndTakesNoRoom() {
     add(1, 8, 2 << 20);
     add(10, 17, 2 << 20);
-    assertThat(recent.after(7, 100)).isEmpty();
-    assertThat(recent.after(9, 100)).hasSize(8);
+    assertThat(recent.eventsAfter(7, 100)).isEmpty();
+    assertThat(recent.eventsAfter(9, 100)).hasSize(8);
   }
 
   private void add(long first, long last, int size) {

@@ -19,21 +19,21 @@ final class LaggingLeaderTest {
 
   @Test
   void oneThatStartsFromACheckpointOrIsAloneLeads() {
-    assertThat(leader.elected(20_000, OTHERS)).isEmpty();
-    assertThat(leader.elected(FAR_BEHIND, List.of())).isEmpty();
+    assertThat(leader.chooseSuccessor(20_000, OTHERS)).isEmpty();
+    assertThat(leader.chooseSuccessor(FAR_BEHIND, List.of())).isEmpty();
   }
 
   @Test
   void oneThatGetsTheLeadershipBackTriesAnotherAndThenKeepsIt() {
-    assertThat(leader.elected(FAR_BEHIND, OTHERS)).contains("b");
-    assertThat(leader.elected(FAR_BEHIND, OTHERS)).contains("c");
-    assertThat(leader.elected(FAR_BEHIND, OTHERS)).isEmpty();
+    assertThat(leader.chooseSuccessor(FAR_BEHIND, OTHERS)).contains("b");
+    assertThat(leader.chooseSuccessor(FAR_BEHIND, OTHERS)).contains("c");
+    assertThat(leader.chooseSuccessor(FAR_BEHIND, OTHERS)).isEmpty();
   }
 
   @Test
   void oneThatHasCaughtUpAndLagsAgainBeginsAnew() {
-    assertThat(leader.elected(FAR_BEHIND, OTHERS)).contains("b");
-    assertThat(leader.elected(0, OTHERS)).isEmpty();
-    assertThat(leader.elected(FAR_BEHIND, OTHERS)).contains("b");
+    assertThat(leader.chooseSuccessor(FAR_BEHIND, OTHERS)).contains("b");
+    assertThat(leader.chooseSuccessor(0, OTHERS)).isEmpty();
+    assertThat(leader.chooseSuccessor(FAR_BEHIND, OTHERS)).contains("b");
   }
 }

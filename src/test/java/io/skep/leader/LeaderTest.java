@@ -125,7 +125,7 @@ final class LeaderTest {
     leader.tell(new Lead(1));
     seen.expectMessage("start 1");
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    leader.tell(new Leader.End(ended));
+    leader.tell(new Leader.Shutdown(ended));
     ended.join();
     seen.expectMessage("stop 1");
     leader.tell(new Lead(2));

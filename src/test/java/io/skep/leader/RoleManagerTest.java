@@ -141,7 +141,7 @@ final class RoleManagerTest {
     }
 
     @Override
-    public CompletionStage<Long> confirm() {
+    public CompletionStage<Long> confirmLeadership() {
       return CompletableFuture.completedStage(1L);
     }
 

@@ -41,7 +41,7 @@ final class RunningDutiesTest {
             Duty.of(
                 "retention",
                 _ ->
-                    Rounds.blocking(
+                    PeriodicDuty.blocking(
                         Thread.ofVirtual(),
                         PAUSE,
                         _ -> () -> failOnce(new NoClassDefFoundError("planted")))));
@@ -58,7 +58,7 @@ final class RunningDutiesTest {
             Duty.of(
                 "trail",
                 _ ->
-                    OwnThreads.of(
+                    ThreadedDuty.of(
                         failed -> {
                           steps.add("start");
                           if (steps.size() == 1) {
@@ -106,7 +106,9 @@ final class RunningDutiesTest {
     start(
         Duty.of(
             "retention",
-            _ -> Rounds.blocking(Thread.ofVirtual(), PAUSE, asked -> () -> ended.complete(asked))));
+            _ ->
+                PeriodicDuty.blocking(
+                    Thread.ofVirtual(), PAUSE, asked -> () -> ended.complete(asked))));
 
     assertThat(ended.join().getAsBoolean()).isFalse();
     kit.stop(term);
@@ -118,19 +120,19 @@ final class RunningDutiesTest {
     DutyReport report = new DutyReport("retention", () -> now);
     for (int minutes = 2; minutes <= 10; minutes += 2) {
       now = NOON.plus(Duration.ofMinutes(minutes));
-      report.failed(new IllegalStateException("rare"));
+      report.recordFailure(new IllegalStateException("rare"));
     }
-    report.waits(Optional.of("the database\n\033is away"));
+    report.setWaiting(Optional.of("the database\n\033is away"));
     assertThat(report.status())
         .isEqualTo(new DutyStatus("retention", "waiting", 5, "the database is away"));
-    assertThat(DutyStatus.trouble(List.of(report.status()))).isEmpty();
+    assertThat(DutyStatus.failureWarning(List.of(report.status()))).isEmpty();
 
-    report.failed(new IllegalStateException("again"));
-    report.failed(new IllegalStateException("and again"));
-    assertThat(DutyStatus.trouble(List.of(report.status())).orElseThrow())
+    report.recordFailure(new IllegalStateException("again"));
+    report.recordFailure(new IllegalStateException("and again"));
+    assertThat(DutyStatus.failureWarning(List.of(report.status())).orElseThrow())
         .contains("'retention' keeps failing", "12:10:00Z", "and again");
 
-    report.waits(Optional.empty());
+    report.setWaiting(Optional.empty());
     now = now.plusSeconds(61);
     assertThat(report.status().state()).isEqualTo("running");
     assertThat(report.status().failures()).isEqualTo(7);

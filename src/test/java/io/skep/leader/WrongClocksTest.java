@@ -19,7 +19,7 @@ final class WrongClocksTest {
   private final WrongClocks clocks = new WrongClocks();
 
   private boolean found(long millis) {
-    return clocks.changes(
+    return clocks.update(
         Map.of(NODE, Duration.ofMillis(millis)), new DisplayNames(SwarmView.empty()));
   }
 
@@ -28,15 +28,15 @@ final class WrongClocksTest {
     assertThat(found(12_400)).isTrue();
     assertThat(found(12_600)).isFalse();
     assertThat(found(15_000)).isTrue();
-    assertThat(clocks.changes(Map.of(), new DisplayNames(SwarmView.empty()))).isTrue();
-    assertThat(clocks.changes(Map.of(), new DisplayNames(SwarmView.empty()))).isFalse();
+    assertThat(clocks.update(Map.of(), new DisplayNames(SwarmView.empty()))).isTrue();
+    assertThat(clocks.update(Map.of(), new DisplayNames(SwarmView.empty()))).isFalse();
   }
 
   @Test
   void theNodeIsNamedWithWhatToDo() {
-    assertThat(WrongClocks.words(new Frame.Clock(NODE, "m2", 12)))
+    assertThat(WrongClocks.warning(new Frame.Clock(NODE, "m2", 12)))
         .startsWith("The clock of node m2 is 12 s ahead of those of the other nodes: set it");
-    assertThat(WrongClocks.words(new Frame.Clock(NODE, "m2", -3600)))
+    assertThat(WrongClocks.warning(new Frame.Clock(NODE, "m2", -3600)))
         .startsWith("The clock of node m2 is 3600 s behind those of the other nodes: set it");
   }
 }

@@ -88,7 +88,7 @@ final class GossipSize {
     UniqueAddress[] all = new UniqueAddress[members];
     for (int i = 0; i < members; i++) {
       String host = "10.%d.%d.%d".formatted(i >> 16, i >> 8 & 255, i & 255);
-      Address address = new GossipAddress(host, 7946).in(GossipSystem.NAME);
+      Address address = new GossipAddress(host, 7946).toPekkoAddress(GossipSystem.NAME);
       all[i] = UniqueAddress.apply(address, random.nextLong());
       gossip = gossip.$colon$plus(member(all[i], random));
     }

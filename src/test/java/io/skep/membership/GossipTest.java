@@ -32,7 +32,7 @@ final class GossipTest {
   private final GossipSettings settings =
       new GossipSettings(
           Duration.ofMillis(500),
-          TestSettings.of().membership().gossip().pause(),
+          TestSettings.of().membership().gossip().acceptablePause(),
           Duration.ofSeconds(3),
           Duration.ofHours(1));
 
@@ -66,7 +66,7 @@ final class GossipTest {
             new GossipAddress("127.0.0.1", port),
             "127.0.0.1",
             credentials.identity().node(),
-            credentials.guardedContext(this::allowed),
+            credentials.revocableContext(this::allowed),
             settings);
     started.add(gossip);
     return gossip;

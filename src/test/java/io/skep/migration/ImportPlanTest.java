@@ -130,7 +130,7 @@ final class ImportPlanTest {
                 List.of()));
     assertThat(
             new ImportPlan(source, target, Set.of(), new ImportScope.HostByHost(Set.of(), Set.of()))
-                .steps(FoundData.NOTHING)
+                .steps(FoundData.EMPTY)
                 .getLast()
                 .work())
         .isEqualTo(
@@ -205,18 +205,19 @@ final class ImportPlanTest {
             target,
             Set.of(),
             new ImportScope.HostByHost(Set.of("db"), detached ? Set.of("data") : Set.of()));
-    assertThat(plan.steps(FoundData.NOTHING))
+    assertThat(plan.steps(FoundData.EMPTY))
         .map(ImportStep::action)
         .containsExactly(action, ImportStep.Action.CREATE);
-    assertThat(plan.steps(FoundData.NOTHING).getFirst().note()).contains(note);
-    assertThat(plan.steps(FoundData.NOTHING).getFirst().work())
+    assertThat(plan.steps(FoundData.EMPTY).getFirst().note()).contains(note);
+    assertThat(plan.steps(FoundData.EMPTY).getFirst().work())
         .isEqualTo(
             action == ImportStep.Action.WAIT
                 ? null
-                : new ImportStep.CreateVolume(spec.with(cluster.withAvailability("active"))));
+                : new ImportStep.CreateVolume(
+                    spec.withClusterSpec(cluster.withAvailability("active"))));
 
     target.volumes().put("data", new Inventory.Volume(spec, "v2", List.of()));
-    assertThat(plan.steps(FoundData.NOTHING))
+    assertThat(plan.steps(FoundData.EMPTY))
         .map(ImportStep::note)
         .containsExactly("has the storage v2 here, but v1 in the old swarm", "needs volume data");
   }
@@ -254,7 +255,7 @@ final class ImportPlanTest {
 
   private List<String> rows(Set<String> supplied, Set<String> named) {
     return new ImportPlan(source, target, supplied, new ImportScope.HostByHost(named, Set.of()))
-        .steps(FoundData.NOTHING).stream()
+        .steps(FoundData.EMPTY).stream()
             .map(step -> step.action() + " " + step.name() + ": " + step.note())
             .toList();
   }
@@ -262,7 +263,7 @@ final class ImportPlanTest {
   /** The planned networks, each with its subnets. */
   private List<String> networks() {
     return new ImportPlan(source, target, Set.of(), new ImportScope.HostByHost(Set.of(), Set.of()))
-        .steps(FoundData.NOTHING).stream()
+        .steps(FoundData.EMPTY).stream()
             .map(step -> ((CreateNetwork) step.work()).spec())
             .map(
                 spec ->

@@ -86,7 +86,8 @@ final class MigrationPlanTest {
         .hasSize(isRefused ? 1 : 0)
         .allMatch(it -> it.contains("would run again"));
     assertThat(
-            ReturnPlan.of(old.source, WHOLE, old.source, Map.of()).renewed(old.source, old.source))
+            ReturnPlan.of(old.source, WHOLE, old.source, Map.of())
+                .servicesToReset(old.source, old.source))
         .isEmpty();
   }
 

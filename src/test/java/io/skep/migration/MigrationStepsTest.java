@@ -173,7 +173,7 @@ final class MigrationStepsTest {
                       host.is(Fact.IN_DOCKER) && !host.is(Fact.DATA_HOSTS_OUTDATED),
                       "slots start on their data")
                   .with(Fact.DOCKER_SCHEDULES, Fact.DOCKER_RUNS_TASKS));
-      case "TIDY_UP" -> List.of(host.without(Fact.TASKS_SAVED, Fact.HAS_MOVED).at(Stage.PLANNED));
+      case "CLEAN_UP" -> List.of(host.without(Fact.TASKS_SAVED, Fact.HAS_MOVED).at(Stage.PLANNED));
       default -> List.of(host);
     };
   }

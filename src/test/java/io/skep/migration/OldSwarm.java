@@ -103,7 +103,7 @@ final class OldSwarm {
 
   /** Returns the spec with which a service is created when the whole swarm moves. */
   ServiceSpec copy(String service) {
-    return created(step(service, swarm("m1", "w1", "w2"), WHOLE, FoundData.NOTHING));
+    return created(step(service, swarm("m1", "w1", "w2"), WHOLE, FoundData.EMPTY));
   }
 
   static ServiceSpec created(ImportStep step) {

@@ -80,7 +80,7 @@ final class ReturnHostsTest {
 
   @Test
   void aLostVolumeStopsItsSlotOnASingleHostToo() {
-    old.source.nodes().removeIf(node -> !node.manages());
+    old.source.nodes().removeIf(node -> !node.hasManagerRole());
     old.add("db", "app", volume("data"), "1@m1:running");
     record("data", "db", 1, "m1", "missing");
     assertThat(plan().incomplete()).isEqualTo(Map.of("db", "slot 1 lacks its volume data on m1"));
@@ -235,8 +235,8 @@ final class ReturnHostsTest {
             name, new ListedVolume.Node(host), state, "", users, Stream.of(copies).toList()));
   }
 
-  private ReturnHosts.Skep state() {
-    return new ReturnHosts.Skep(skep.source, volumes, moving);
+  private ReturnHosts.SkepState state() {
+    return new ReturnHosts.SkepState(skep.source, volumes, moving);
   }
 
   private ReturnHosts hosts() {

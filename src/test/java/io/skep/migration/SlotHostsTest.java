@@ -62,7 +62,7 @@ final class SlotHostsTest {
   private FoundData ask(Inventory target, Map<String, List<String>> present) {
     Map<String, List<String>> answers = new HashMap<>();
     new ImportPlan(old.source, target, Set.of(), WHOLE)
-        .questions()
+        .dataToLocate()
         .forEach(name -> answers.put(name, present.getOrDefault(name, List.of())));
     return new FoundData(answers, List.of());
   }
@@ -93,7 +93,7 @@ final class SlotHostsTest {
   /** Slot 1 got the only port, and did not find the data that slot 2 had kept under its name. */
   @Test
   void onOneHostTheSlotThatRanHasTheFirstChoice() {
-    old.source.nodes().removeIf(node -> !node.manages());
+    old.source.nodes().removeIf(node -> !node.hasManagerRole());
     old.addWith("mq", "app", volume("data"), replicas(2), "1@:pending", "2@m1:running");
     old.addWith("off", "app", volume("data"), replicas(0));
     assertThat(hosts(old.copy("mq"))).isEqualTo("2=m1");
@@ -121,27 +121,26 @@ final class SlotHostsTest {
     old.add("db", "app", volume("data"), "1@m1:running");
     old.add("other", "app", volume("more"), "1@w2:running");
     Inventory target = swarm("w1");
-    assertThat(hosts(created(old.step("db", target, HOST_BY_HOST, FoundData.NOTHING))))
+    assertThat(hosts(created(old.step("db", target, HOST_BY_HOST, FoundData.EMPTY))))
         .isEqualTo("1=m1");
-    assertThat(old.step("m1", target, HOST_BY_HOST, FoundData.NOTHING).note())
+    assertThat(old.step("m1", target, HOST_BY_HOST, FoundData.EMPTY).note())
         .contains("last manager");
-    assertThat(old.step("other", target, HOST_BY_HOST, FoundData.NOTHING).work()).isNull();
+    assertThat(old.step("other", target, HOST_BY_HOST, FoundData.EMPTY).work()).isNull();
     ImportScope named = new ImportScope.HostByHost(Set.of("other"), Set.of());
-    assertThat(hosts(created(old.step("other", target, named, FoundData.NOTHING))))
-        .isEqualTo("1=w2");
+    assertThat(hosts(created(old.step("other", target, named, FoundData.EMPTY)))).isEqualTo("1=w2");
   }
 
   @Test
   void aSlotThatADrainHasSentToAnEmptyVolumeWaitsForTheOperator() {
     old.add("db", "app", volume("data"), "1@w2:running", "1@w1:shutdown");
     ImportScope named = new ImportScope.HostByHost(Set.of("db"), Set.of());
-    assertThat(hosts(created(old.step("db", swarm("w1"), named, FoundData.NOTHING))))
+    assertThat(hosts(created(old.step("db", swarm("w1"), named, FoundData.EMPTY))))
         .isEqualTo("1=unknown");
   }
 
   @Test
   void aVolumeKeepsTheNameThatTheServicesIdHasGivenIt() {
     old.add("db", "app", volume("d-{{ .Service.ID }}"), "1@w1:running");
-    assertThat(LocalVolumes.of(old.copy("db").taskTemplate())).containsExactly("d-sdb");
+    assertThat(LocalVolumes.writable(old.copy("db").taskTemplate())).containsExactly("d-sdb");
   }
 }

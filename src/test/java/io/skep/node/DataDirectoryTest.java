@@ -58,7 +58,7 @@ final class DataDirectoryTest {
     try (DataDirectory data = DataDirectory.lock(folder)) {
       Files.createDirectories(data.swarm());
       Files.writeString(data.swarm().resolve("log"), "history");
-      data.keepLeftSwarm("c1", Instant.ofEpochMilli(7));
+      data.archiveLeftSwarm("c1", Instant.ofEpochMilli(7));
       assertThat(data.swarm()).doesNotExist();
       assertThat(folder.resolve("left/c1-7/log")).hasContent("history");
     }
@@ -93,7 +93,7 @@ final class DataDirectoryTest {
     try (DataDirectory data = DataDirectory.lock(root)) {
       Files.writeString(
           Files.createDirectories(data.swarm().resolve("agent")).resolve("term"), "1");
-      Path journal = Files.createDirectories(JournalPlace.folder(data.swarm()));
+      Path journal = Files.createDirectories(JournalLocation.journalDir(data.swarm()));
 
       assertThatThrownBy(data::dropUnfinishedSwarm)
           .hasMessageContainingAll(

@@ -36,21 +36,21 @@ final class NodeKeysTest {
     swarm = data.resolve("swarm");
     pki = new TestPki(data, "c1");
     NodeKeys nodeKeys = NodeKeys.empty(swarm);
-    nodeKeys.found(RANDOM);
+    nodeKeys.createShared(RANDOM);
     Credentials.create(nodeKeys.keyStore(), certified(NodeRole.WORKER));
   }
 
   @Test
   void theCertificateIsShownFromTheJoinOnThroughEachRenewalAndRole() throws IOException {
     Credentials credentials = NodeKeys.open(swarm).credentials();
-    assertThatItShows(credentials.certified());
+    assertThatItShows(credentials.nodeCertificate());
 
     NodeCertificate manager = certified(NodeRole.MANAGER);
     credentials.replace(manager);
     assertThatItShows(manager);
 
     String roots = manager.trust() + new TestPki(data, "next").root().certificate();
-    credentials.trust(roots);
+    credentials.replaceRoots(roots);
     assertThatItShows(new NodeCertificate(manager.key(), manager.chain(), roots));
   }
 
@@ -62,7 +62,7 @@ final class NodeKeysTest {
 
     UnlockKey key = UnlockKey.create(RANDOM);
     nodeKeys.lock(nodeKeys.vault().seal(key.text()));
-    assertThat(Files.readString(NodeKeys.folder(swarm).resolve("chest.json")))
+    assertThat(Files.readString(NodeKeys.keysDir(swarm).resolve("chest.json")))
         .doesNotContain("signer");
     assertThat(NodeKeys.unlock(swarm, key).signer("skep/c1").toText()).isEqualTo(signer.toText());
   }
@@ -76,10 +76,10 @@ final class NodeKeysTest {
     Credentials credentials = nodeKeys.credentials();
     credentials.replace(certified(NodeRole.MANAGER));
     assertThat(NodeKeys.isLocked(swarm)).isTrue();
-    assertThatItShows(credentials.certified());
+    assertThatItShows(credentials.nodeCertificate());
 
     Files.delete(node());
-    assertThatItShows(NodeKeys.unlock(swarm, key).credentials().certified());
+    assertThatItShows(NodeKeys.unlock(swarm, key).credentials().nodeCertificate());
   }
 
   private NodeCertificate certified(NodeRole role) {

@@ -39,24 +39,24 @@ final class OwnAddressTest {
   }
 
   private static SwarmState followed(OwnAddress own, SwarmState state) throws IOException {
-    return own.followed(state, Duration.ofHours(1), Optional::empty);
+    return own.withReplacements(state, Duration.ofHours(1), Optional::empty);
   }
 
   @Test
   void theAddressOfANatRouterIsNotMissing() {
     OwnAddress own = new OwnAddress(folder);
     SwarmState state = state(GONE, "0.0.0.0", GONE);
-    own.note(state);
-    assertThat(own.trouble(state)).isEmpty();
+    own.recordLocalAddresses(state);
+    assertThat(own.problem(state)).isEmpty();
   }
 
   @Test
   void theAddressOfAnEarlierReleaseIsFixed() throws IOException {
     Files.writeString(folder.resolve("address.seen"), GONE);
     SwarmState state = state(GONE, "0.0.0.0", null);
-    new OwnAddress(folder).note(state);
+    new OwnAddress(folder).recordLocalAddresses(state);
     OwnAddress own = new OwnAddress(folder);
-    assertThat(own.trouble(state).orElseThrow())
+    assertThat(own.problem(state).orElseThrow())
         .startsWith("advertised address " + GONE + " is not on this host")
         .contains("skep move ADDRESS")
         .doesNotContain("waits");
@@ -66,11 +66,11 @@ final class OwnAddressTest {
   @Test
   void sourcesAndManagersAreStored() throws IOException {
     OwnAddress first = new OwnAddress(folder);
-    first.choose(Map.of(AddressUse.DATA_PATH, AddressSource.given("none0")));
-    first.giveManagers(List.of("10.0.0.1:2377"));
+    first.recordSources(Map.of(AddressUse.DATA_PATH, AddressSource.given("none0")));
+    first.setGivenManagers(List.of("10.0.0.1:2377"));
     OwnAddress own = new OwnAddress(folder);
     assertThat(own.givenManagers()).containsExactly("10.0.0.1:2377");
-    assertThat(own.trouble(state("127.0.0.1", "0.0.0.0", GONE)).orElseThrow())
+    assertThat(own.problem(state("127.0.0.1", "0.0.0.0", GONE)).orElseThrow())
         .contains("data path address " + GONE, "waits for an address on none0", "--data-path-addr");
   }
 
@@ -79,7 +79,7 @@ final class OwnAddressTest {
     for (String content :
         List.of("", "{", "{}", "null", "{\"sources\":{\"ADVERTISED\":{}},\"managers\":[]}")) {
       Files.writeString(folder.resolve("addresses.json"), content);
-      assertThat(new OwnAddress(folder).trouble(state(GONE, "0.0.0.0", null)))
+      assertThat(new OwnAddress(folder).problem(state(GONE, "0.0.0.0", null)))
           .as(content)
           .isEmpty();
     }
@@ -87,15 +87,16 @@ final class OwnAddressTest {
 
   /** The node listened on loopback instead, and said nothing. */
   @Test
-  void aMissingListenAddressIsReportedAndMoved() throws AdvertiseAddress.Unusable {
+  void aMissingListenAddressIsReportedAndMoved() throws AdvertiseAddress.InvalidAddressException {
     OwnAddress own = new OwnAddress(folder);
     SwarmState state = state("127.0.0.1", GONE, null);
-    assertThat(own.trouble(state).orElseThrow()).startsWith("listen address " + GONE);
-    assertThat(own.trouble(AddressMove.of("127.0.0.1", null).applyTo(state))).isEmpty();
+    assertThat(own.problem(state).orElseThrow()).startsWith("listen address " + GONE);
+    assertThat(own.problem(AddressMove.of("127.0.0.1", null).applyTo(state))).isEmpty();
   }
 
   @Test
-  void addressesThatEqualTheAdvertisedOneMoveWithIt() throws AdvertiseAddress.Unusable {
+  void addressesThatEqualTheAdvertisedOneMoveWithIt()
+      throws AdvertiseAddress.InvalidAddressException {
     AddressMove move = AddressMove.of("lo", null);
     SwarmState moved = move.applyTo(state(GONE, GONE, GONE));
     assertThat(moved).isEqualTo(state("127.0.0.1", "127.0.0.1", "127.0.0.1"));

@@ -20,25 +20,25 @@ final class SwarmStateFileTest {
   @Test
   void anUnfinishedSwarmIsNotOnTheDisk() {
     SwarmStateFile kept = new SwarmStateFile(STATE, folder);
-    kept.update(state -> state.knowing(List.of("10.0.0.9:2377")));
+    kept.update(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
     assertThat(folder).isEmptyDirectory();
   }
 
   @Test
   void whatWasLearntBeforeIsWrittenWithIt() throws IOException {
     SwarmStateFile kept = new SwarmStateFile(STATE, folder);
-    kept.update(state -> state.knowing(List.of("10.0.0.9:2377")));
+    kept.update(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
     kept.write();
-    assertThat(SwarmState.read(folder)).hasValue(kept.now());
-    assertThat(kept.now().managers()).containsExactly("10.0.0.9:2377");
+    assertThat(SwarmState.read(folder)).hasValue(kept.current());
+    assertThat(kept.current().managers()).containsExactly("10.0.0.9:2377");
   }
 
   @Test
   void laterChangesAreWrittenAtOnce() throws IOException {
     SwarmStateFile kept = new SwarmStateFile(STATE, folder);
     kept.write();
-    kept.update(state -> state.knowing(List.of("10.0.0.9:2377")));
-    assertThat(SwarmState.read(folder)).hasValue(kept.now());
+    kept.update(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
+    assertThat(SwarmState.read(folder)).hasValue(kept.current());
   }
 
   /**
@@ -48,14 +48,14 @@ final class SwarmStateFileTest {
    */
   @Test
   void whoIsToldOfNobodyElseKeepsThoseItKnew() {
-    SwarmState worker = STATE.knowing(List.of("10.0.0.9:2377", "10.0.0.8:2377"));
-    assertThat(worker.knowing(List.of())).isEqualTo(worker);
-    assertThat(worker.knowing(List.of(worker.advertised()))).isEqualTo(worker);
+    SwarmState worker = STATE.withKnownManagers(List.of("10.0.0.9:2377", "10.0.0.8:2377"));
+    assertThat(worker.withKnownManagers(List.of())).isEqualTo(worker);
+    assertThat(worker.withKnownManagers(List.of(worker.advertised()))).isEqualTo(worker);
   }
 
   @Test
   void whatANewManagerReadsFirstReplacesNobody() {
-    SwarmState known = STATE.knowing(List.of("10.0.0.9:2377"));
+    SwarmState known = STATE.withKnownManagers(List.of("10.0.0.9:2377"));
     assertThat(known.managersWith(List.of("10.0.0.1:2377")))
         .containsExactly("10.0.0.1:2377", "10.0.0.9:2377");
   }

@@ -28,13 +28,13 @@ public final class CheckedForecast {
           Plan plan(SwarmView present, Instant now) {
             Plan plan = super.plan(present, now);
             Plan expected = manager.plan(present, id, now);
-            assertThat(plan.orders()).isEqualTo(expected.orders());
-            if (plan.orders().isEmpty()) {
+            assertThat(plan.commands()).isEqualTo(expected.commands());
+            if (plan.commands().isEmpty()) {
               assertThat(plan.wakeAt()).isEqualTo(expected.wakeAt());
             }
             return plan;
           }
         };
-    return Forecast.of(view, id, change, meta, checked, Effort.FULL);
+    return Forecast.of(view, id, change, meta, checked, ForecastBudget.UNTIMED);
   }
 }

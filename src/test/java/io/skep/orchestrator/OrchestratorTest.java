@@ -333,7 +333,7 @@ final class OrchestratorTest {
 
     await().until(() -> created() > 0 && live.current().tasks().isEmpty());
 
-    assertThat(created()).isEqualTo(Batches.SIZE);
+    assertThat(created()).isEqualTo(Batches.MAX_SIZE);
   }
 
   private long created() {

@@ -44,8 +44,8 @@ final class RootRotationReconcilerTest {
     swarm();
     node("n1", OLD);
 
-    assertThat(reconciler.all(view)).isEmpty();
-    assertThat(plan().orders()).isEmpty();
+    assertThat(reconciler.allKeys(view)).isEmpty();
+    assertThat(plan().commands()).isEmpty();
   }
 
   @Test
@@ -54,14 +54,14 @@ final class RootRotationReconcilerTest {
     node("n1", OLD);
     node("n2", null);
     rotation();
-    assertThat(reconciler.all(view)).containsExactly(SWARM);
-    assertThat(plan().orders()).isEmpty();
+    assertThat(reconciler.allKeys(view)).containsExactly(SWARM);
+    assertThat(plan().commands()).isEmpty();
 
     described("n1", MOVED);
-    assertThat(plan().orders()).isEmpty();
+    assertThat(plan().commands()).isEmpty();
 
     described("n2", MOVED);
-    assertThat(plan().orders())
+    assertThat(plan().commands())
         .containsExactly(new PlannedCommand.ToCluster(new FinishRootRotation("next-key"), index));
   }
 
@@ -74,7 +74,7 @@ final class RootRotationReconcilerTest {
 
     log("node|n2", new NodeEvent.NodeRemoved());
 
-    assertThat(plan().orders()).hasSize(1);
+    assertThat(plan().commands()).hasSize(1);
   }
 
   private Plan plan() {
@@ -103,7 +103,7 @@ final class RootRotationReconcilerTest {
                 NEXT, new Sealed("key2"), "cross", new Sealed("w2"), new Sealed("m2")));
     SwarmView before = view;
     LoggedEvent logged = log("swarm|swarm", started);
-    assertThat(reconciler.touched(before, view, logged)).containsExactly(SWARM);
+    assertThat(reconciler.affectedKeys(before, view, logged)).containsExactly(SWARM);
   }
 
   private void node(String id, @Nullable TlsInfo tls) {
@@ -119,7 +119,7 @@ final class RootRotationReconcilerTest {
   private void described(String id, TlsInfo tls) {
     SwarmView before = view;
     LoggedEvent logged = log("node|" + id, new NodeEvent.NodeDescribed(description(tls)));
-    assertThat(reconciler.touched(before, view, logged)).containsExactly(SWARM);
+    assertThat(reconciler.affectedKeys(before, view, logged)).containsExactly(SWARM);
   }
 
   private static NodeDescription description(@Nullable TlsInfo tls) {

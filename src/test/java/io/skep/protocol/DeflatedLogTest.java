@@ -45,7 +45,7 @@ final class DeflatedLogTest {
             .orElseThrow()
             .concat(LogProtocol.end(null));
 
-    ByteString sent = LogProtocol.deflated(plain);
+    ByteString sent = LogProtocol.deflate(plain);
     reader.read(sent.take(100));
     reader.read(sent.drop(100));
 
@@ -60,7 +60,7 @@ final class DeflatedLogTest {
     new Random(1).nextBytes(random);
 
     for (byte[] data : List.of(new byte[1_000], new byte[1 << 20], random)) {
-      assertThat(LogProtocol.deflated(line(data)).toArray()).isEqualTo(line(data).toArray());
+      assertThat(LogProtocol.deflate(line(data)).toArray()).isEqualTo(line(data).toArray());
     }
   }
 

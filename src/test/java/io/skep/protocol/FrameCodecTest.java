@@ -190,7 +190,7 @@ final class FrameCodecTest {
         .isInstanceOf(FrameException.class)
         .hasMessageNotContaining("hunter2");
     assertThatThrownBy(() -> FrameCodec.decode("x")).isInstanceOf(FrameException.class);
-    assertThatThrownBy(() -> FrameCodec.decode(" ".repeat(FrameCodec.LARGEST + 1)))
+    assertThatThrownBy(() -> FrameCodec.decode(" ".repeat(FrameCodec.MAX_FRAME_CHARS + 1)))
         .isInstanceOf(FrameException.class);
   }
 
@@ -202,9 +202,9 @@ final class FrameCodecTest {
             3, 9, true, tasks, List.of(new TaskId("gone")), new LogPosition("b1", 40, 100));
     AssignmentAssembler parts = new AssignmentAssembler();
     List<Assignments> taken = new ArrayList<>();
-    for (Assign part : FrameCodec.parts(order)) {
+    for (Assign part : FrameCodec.split(order)) {
       Frame read = FrameCodec.decode(FrameCodec.encode(part)).orElseThrow();
-      assertThat(part.tasks()).hasSizeLessThanOrEqualTo(FrameCodec.PART);
+      assertThat(part.tasks()).hasSizeLessThanOrEqualTo(FrameCodec.MAX_TASKS_PER_PART);
       Optional<Assignments> whole = parts.add((Assign) read);
       whole.ifPresent(taken::add);
     }
@@ -214,7 +214,7 @@ final class FrameCodecTest {
   @Test
   void anEmptyOrderIsOnePart() {
     Assignments order = new Assignments(3, 9, true, List.of(), List.of());
-    assertThat(FrameCodec.parts(order)).hasSize(1);
-    assertThat(new AssignmentAssembler().add(FrameCodec.parts(order).getFirst())).contains(order);
+    assertThat(FrameCodec.split(order)).hasSize(1);
+    assertThat(new AssignmentAssembler().add(FrameCodec.split(order).getFirst())).contains(order);
   }
 }

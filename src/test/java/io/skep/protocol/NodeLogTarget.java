@@ -19,7 +19,7 @@ public final class NodeLogTarget implements FuzzTarget {
     ByteString out = LogProtocol.line(new LogLine(LogLine.Stream.STDOUT, time, new byte[] {'a'}));
     ByteString err = LogProtocol.line(new LogLine(LogLine.Stream.STDERR, time, new byte[40]));
     return List.of(
-        out.concat(LogProtocol.nothing()).concat(err).concat(LogProtocol.end(null)).toArray(),
+        out.concat(LogProtocol.keepalive()).concat(err).concat(LogProtocol.end(null)).toArray(),
         out.concat(LogProtocol.end("the engine is gone")).toArray());
   }
 

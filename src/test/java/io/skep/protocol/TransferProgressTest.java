@@ -9,15 +9,16 @@ import org.junit.jupiter.api.Test;
 final class TransferProgressTest {
   private final TransferProgress progress = new TransferProgress();
 
-  private static TransferProgress.Line image(String name, String to) {
+  private static TransferProgress.Progress image(String name, String to) {
     PinnedImage image = new PinnedImage(name, "sha256:" + "a".repeat(64));
-    return new TransferProgress.Line(new NodeId("m"), new NodeId(to), new ImageCargo(image), 0, 0);
+    return new TransferProgress.Progress(
+        new NodeId("m"), new NodeId(to), new ImageCargo(image), 0, 0);
   }
 
   /** The second image then finds the layers that it shares with the first. */
   @Test
   void aNodeGetsOneImageAtATime() {
-    TransferProgress.Line web = image("web:1", "a");
+    TransferProgress.Progress web = image("web:1", "a");
 
     assertThat(progress.begin(web)).isTrue();
     assertThat(progress.begin(image("worker:1", "a"))).isFalse();

@@ -66,12 +66,12 @@ public final class ThrowAwayCertificates {
               (X509ExtendedTrustManager) trustManagers.getTrustManagers()[0], node, isolation),
           new TransportSecurity.Peers() {
             @Override
-            public String member(X509Certificate certificate) {
+            public String memberId(X509Certificate certificate) {
               return NameBlind.name(certificate);
             }
 
             @Override
-            public boolean maySpeak(String member) {
+            public boolean isAuthorized(String member) {
               return isolation.isHeard(member);
             }
           });

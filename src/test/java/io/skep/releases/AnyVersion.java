@@ -33,11 +33,12 @@ public final class AnyVersion {
         type("agent.memory.InMemoryEngine")
             .getConstructor(InstantSource.class)
             .newInstance(InstantSource.system());
-    Object forever = method(type("agent.memory.Program"), "forever").invoke(null);
+    Object forever =
+        method(type("agent.memory.Program"), "runsUntilStopped", "forever").invoke(null);
     for (String image : List.of("a", "a:1")) {
       method(engine.getClass(), "withImage").invoke(engine, image, forever);
     }
-    Method address = method(options, "address");
+    Method address = method(options, "parseAddress", "address");
     List<Object> values =
         new ArrayList<>(
             Arrays.asList(
@@ -67,10 +68,10 @@ public final class AnyVersion {
     throw new ClassNotFoundException(String.join(", ", names));
   }
 
-  private static Method method(Class<?> type, String name) {
+  private static Method method(Class<?> type, String... names) {
     Method method =
         Arrays.stream(type.getDeclaredMethods())
-            .filter(each -> each.getName().equals(name))
+            .filter(each -> List.of(names).contains(each.getName()))
             .findFirst()
             .orElseThrow();
     method.setAccessible(true);

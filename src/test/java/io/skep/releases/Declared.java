@@ -54,7 +54,7 @@ final class Declared {
   static SortedSet<String> operations() {
     // The releases up to 0.2.0 have it as one file.
     Path single = Path.of("src/main/resources/io/skep/api/openapi.json");
-    JsonNode document = Files.exists(single) ? LocalDaemon.json(read(single)) : OpenApi.tree();
+    JsonNode document = Files.exists(single) ? LocalDaemon.json(read(single)) : OpenApi.build();
     SortedSet<String> lines = new TreeSet<>();
     for (var path : document.path("paths").properties()) {
       for (String method : METHODS.stream().filter(path.getValue()::has).toList()) {

@@ -179,8 +179,8 @@ final class EditedHistoryTest {
     forged.set(
         0,
         new String(
-                ExportLines.head(
-                    forger.verifier(), checkpoint.signed(forger), ExportStart.FIRST_EVENT),
+                ExportLines.header(
+                    forger.verifier(), checkpoint.sign(forger), ExportStart.FIRST_EVENT),
                 UTF_8)
             .strip());
     replace(own, piece, forged);
@@ -191,11 +191,11 @@ final class EditedHistoryTest {
   }
 
   private static Archive archive(Path own) throws IOException {
-    return Archive.at(own.resolve("archive"), AgeKeys.secret(own.resolve("key")));
+    return Archive.open(own.resolve("archive"), AgeKeys.secretKeys(own.resolve("key")));
   }
 
   private static void replace(Path own, Piece piece, List<String> lines) throws Exception {
-    byte[] secret = AgeKeys.secret(own.resolve("key")).getFirst().getBytes(UTF_8);
+    byte[] secret = AgeKeys.secretKeys(own.resolve("key")).getFirst().getBytes(UTF_8);
     String recipient =
         new X25519KeyFactory().translateKey(new SecretKeySpec(secret, "X25519")).toString();
     try (OutputStream file = Files.newOutputStream(own.resolve("archive").resolve(piece.name()));

@@ -135,7 +135,7 @@ final class Administrator {
     for (PayloadCommand command :
         List.of(
             new PayloadCommand.CreatePayload(spec, new SealedBytes(new byte[] {1})),
-            new PayloadCommand.UpdatePayload(spec.labelled(Map.of("team", "a")), 1),
+            new PayloadCommand.UpdatePayload(spec.withLabels(Map.of("team", "a")), 1),
             new PayloadCommand.RemovePayload())) {
       if (secret) {
         commands.secret(new SecretId(id), command, user());

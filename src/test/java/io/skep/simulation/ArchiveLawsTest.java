@@ -119,15 +119,15 @@ final class ArchiveLawsTest {
 
   private static void keptEventsAreToldTruly(
       EventLog log, EventHistory history, LiveView live, FinishedLog whole) {
-    for (LoggedEvent event : log.kept().map(LoggedEvents::of).toList()) {
-      EventSummary told = EventSummary.of(history.before(live, event.index()), event);
+    for (LoggedEvent event : log.retainedEvents().map(LoggedEvents::of).toList()) {
+      EventSummary told = EventSummary.of(history.viewBefore(live, event.index()), event);
       EventSummary truth =
           EventSummary.of(
-              whole.history().before(whole.view(), event.index()),
+              whole.history().viewBefore(whole.view(), event.index()),
               whole.history().get(event.index()).orElseThrow());
       if (event.kind() == EntityKind.SERVICE || event.kind() == EntityKind.NODE) {
         assertThat(told.subject()).isEqualTo(truth.subject());
-        assertThat(told.deed()).as(truth.sentence()).isIn("", truth.deed());
+        assertThat(told.action()).as(truth.sentence()).isIn("", truth.action());
         assertThat(told.differences()).hasSizeLessThanOrEqualTo(truth.differences().size());
       }
     }
@@ -154,7 +154,7 @@ final class ArchiveLawsTest {
                       List<LoggedEvent> chain =
                           new CauseChain(history).chain(now, kind, id.toString());
                       assertThat(chain).as(kind + " " + id).isNotEmpty();
-                      LongFunction<SwarmView> before = index -> history.before(live, index);
+                      LongFunction<SwarmView> before = index -> history.viewBefore(live, index);
                       CauseReport report =
                           kind.equals("service")
                               ? CauseReport.ofService(now, chain, before, Masking.ON)
@@ -198,10 +198,10 @@ final class ArchiveLawsTest {
     if (Boolean.getBoolean("golden.write") && !Files.exists(sample)) {
       List<LoggedEvent> all = story(kind, 1);
       SwarmView view = SwarmView.empty().applyAll(all.subList(0, all.size() / 2));
-      Files.write(sample, ViewFormat.packed(new ArchivedState(view, "AAAA", List.of("secret|a"))));
+      Files.write(sample, ViewFormat.toGzip(new ArchivedState(view, "AAAA", List.of("secret|a"))));
     }
     byte[] stored = Files.readAllBytes(sample);
-    byte[] again = ViewFormat.packed(ViewFormat.unpacked(new ByteArrayInputStream(stored)));
+    byte[] again = ViewFormat.toGzip(ViewFormat.fromGzip(new ByteArrayInputStream(stored)));
     assertThat(values(again)).containsAll(values(stored));
   }
 

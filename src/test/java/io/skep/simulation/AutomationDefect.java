@@ -26,13 +26,13 @@ record AutomationDefect(String law, Mutation mutation) {
             "a clock that goes back repeats runs",
             TWICE,
             "model/spec/Schedule",
-            ".compareTo(CORRECTION) > 0",
+            ".compareTo(CLOCK_CORRECTION_THRESHOLD) > 0",
             ".isPositive()"),
         of(
             "a job runs twice when daylight saving ends",
             TWICE,
             "model/spec/Schedule",
-            "start = start.isBefore(left) ? left : start;",
+            "start = start.isBefore(beforeTransition) ? beforeTransition : start;",
             ""),
         of(
             "a job misses the night in which daylight saving begins",
@@ -44,13 +44,13 @@ record AutomationDefect(String law, Mutation mutation) {
             "a schedule does not wait for the present run",
             "automation does not interrupt a run",
             "automation/CronPlanner",
-            "JobRuns.isUnderWay(view, id, now, limits)",
+            "JobRuns.isInProgress(view, id, now, limits)",
             "false"),
         of(
             "a run starts while the one before it stops",
             "runs do not overlap",
             "orchestrator/JobPlan",
-            "waits |= !service.hasStopped(task);",
+            "mustWait |= !service.hasStopped(task);",
             ""));
   }
 
@@ -81,26 +81,27 @@ record AutomationDefect(String law, Mutation mutation) {
             "a deploy goes below the minimum",
             "replicas stay within their limits",
             "entity/service/AutomatedSpecs",
-            "bounds.within(replicas)",
+            "bounds.clamp(replicas)",
             "Math.min(bounds.max(), replicas)"),
         of(
             "an autoscaled service cannot be scaled to 0",
             "a user's replicas hold within the limits, and so does 0",
             "entity/service/AutomatedSpecs",
-            "named == null || named.equals(repeated)",
-            "named == null || named == 0 || named.equals(repeated)"),
+            "explicit == null || explicit.equals(repeated)",
+            "explicit == null || explicit == 0 || explicit.equals(repeated)"),
         of(
             "a deploy without replicas resets the autoscaler's",
             UNCHANGED,
             "entity/service/AutomatedSpecs",
-            "asked == null ? now.replicas().orElse(1L) : asked",
-            "named(update.spec()) == null ? 1 : asked == null ? now.replicas().orElse(1L) : asked"),
+            "requested == null ? current.replicas().orElse(1L) : requested",
+            "explicitReplicas(update.spec()) == null ? 1 : requested == null ?"
+                + " current.replicas().orElse(1L) : requested"),
         of(
             "an unchanged deploy runs a scheduled job",
             UNCHANGED,
             "entity/service/ServiceUpdates",
-            "if (automated && next.equals(now)",
-            "if (automated && next.equals(now) && !now.runsToCompletion()"),
+            "if (automated && next.equals(current)",
+            "if (automated && next.equals(current) && !current.runsToCompletion()"),
         takenBack("a rollback takes back a scaling", "SCALING"),
         takenBack("a rollback takes back a run", "RUN"),
         takenBack("a rollback takes back a rebalance", "REBALANCE"),
@@ -109,7 +110,7 @@ record AutomationDefect(String law, Mutation mutation) {
             "a rollback keeps the autoscaler's replicas",
             "entity/service/AutomatedSpecs",
             "withReplicas(earlier, service.spec().replicas().orElse(1L))",
-            "bounded(earlier)"),
+            "clampReplicas(earlier)"),
         of(
             "a digest that was rolled back is tried again",
             "a rolled-back digest is not retried",

@@ -137,7 +137,7 @@ final class BackupLawsTest {
   /** Does what the command does before it waits, unless a restore is under way. */
   private void startRestore() {
     if (restore().plan(1L, null) instanceof BackupRestore.Plan plan
-        && restore().runOf(plan).isEmpty()) {
+        && restore().findRestoreTask(plan).isEmpty()) {
       TaskId id = new TaskId(swarm.newId());
       RunRequest run =
           new RunRequest(
@@ -166,21 +166,25 @@ final class BackupLawsTest {
 
   private void finishRestore() {
     if (restore().plan(1L, null) instanceof BackupRestore.Plan plan) {
-      restore().runOf(plan).ifPresent(run -> acts.repair("db", _ -> restore().finish(run)));
+      restore()
+          .findRestoreTask(plan)
+          .ifPresent(run -> acts.repair("db", _ -> restore().finish(run)));
     }
   }
 
   private VolumeRecord current() {
     LocalData data = new LocalData(swarm.view());
     return data.of("db").stream()
-        .filter(it -> !data.needing(it).isEmpty())
+        .filter(it -> !data.usersInNeed(it).isEmpty())
         .findFirst()
         .orElseThrow();
   }
 
   private HostDisk home() {
     return hosts.stream()
-        .filter(host -> host.node.id().equals(new LocalData(swarm.view()).node(current().host())))
+        .filter(
+            host ->
+                host.node.id().equals(new LocalData(swarm.view()).currentNode(current().host())))
         .findFirst()
         .orElseThrow();
   }
@@ -227,7 +231,7 @@ final class BackupLawsTest {
   }
 
   private Map<String, String> variables() {
-    return ((BackupRestore.Plan) restore().plan(1L, null)).variables();
+    return ((BackupRestore.Plan) restore().plan(1L, null)).environment();
   }
 
   @Test

@@ -12,7 +12,7 @@ import io.skep.orchestrator.deploy.draft.ImageFacts;
 import io.skep.orchestrator.deploy.draft.ImageHints;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.StackImages;
-import io.skep.orchestrator.deploy.draft.StackImages.Reach;
+import io.skep.orchestrator.deploy.draft.StackImages.ImageAccess;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class BuildBench {
 
   String builder = "";
   KeptImages kept = KeptImages.NONE;
-  Reach reach = Reach.PIN;
+  ImageAccess reach = ImageAccess.PIN;
   boolean resolves = true;
   boolean keepsDigests;
 
@@ -81,7 +81,7 @@ final class BuildBench {
             new ImageHints(built, builder, "", buildable, refusals, resolves),
             _ -> reach,
             new ImageFacts(found, Map.of()));
-    Map<String, List<ImageFacts.Said>> heard = new HashMap<>();
+    Map<String, List<ImageFacts.RegistryResponse>> heard = new HashMap<>();
     lookups.clear();
     lookups.addAll(known.lookups());
     if (toNodes != null) {
@@ -90,10 +90,13 @@ final class BuildBench {
               heard.put(
                   lookup.service(),
                   lookup.nodes().stream()
-                      .map(node -> new ImageFacts.Said(node, toNode.getOrDefault(node, toNodes)))
+                      .map(
+                          node ->
+                              new ImageFacts.RegistryResponse(
+                                  node, toNode.getOrDefault(node, toNodes)))
                       .toList()));
     }
-    return known.knowing(new ImageFacts(found, heard));
+    return known.withFacts(new ImageFacts(found, heard));
   }
 
   /** Builds an image on a host, a moment after all that has happened. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.automation.ImagePlan;
 import io.skep.automation.Load;
-import io.skep.automation.LoadQuestion;
+import io.skep.automation.LoadRequest;
 import io.skep.automation.ScalingPlan;
 import io.skep.command.admission.ServiceRules;
 import io.skep.diagnosis.verdict.ServiceHealth;
@@ -145,8 +145,7 @@ final class CanaryCasesTest extends LawBench {
     SimulatedSwarm earlier = new SimulatedSwarm(Seeds.generator(1), 0);
     new Administrator(earlier).initialize(Release.SECOND.format());
     var rule = ServiceRules.of(earlier.view(), id, new ServiceCommand.CreateService(labelled(OLD)));
-    assertThat(rule.against(earlier.view()).orElseThrow().message())
-        .contains("skep upgrade finish");
+    assertThat(rule.check(earlier.view()).orElseThrow().message()).contains("skep upgrade finish");
   }
 
   @Test
@@ -164,7 +163,7 @@ final class CanaryCasesTest extends LawBench {
             spec.withLabel("io.skep.autoscale.max", "5").withLabel("io.skep.autoscale.cpu", "50");
     deploy(scaled.apply(labelled(OLD)));
     deploy(scaled.apply(labelled(NEW)));
-    var question = new LoadQuestion(1, id, 3, 4, List.of(), "");
+    var question = new LoadRequest(1, id, 3, 4, List.of(), "");
     give(
         ScalingPlan.of(swarm.view(), Limits.DEFAULT, question, new Load(100, 0, 0))
             .change()

@@ -106,7 +106,7 @@ final class CanaryLaws {
     List<Task> canaries = staying.get(true);
     long count = canaries.size();
     boolean takesBack = false;
-    for (PlannedCommand order : plan.orders()) {
+    for (PlannedCommand order : plan.commands()) {
       switch (order) {
         case PlannedCommand.ToTask(_, TaskCommand.CreateTask(var task), _) ->
             Laws.hold(
@@ -151,11 +151,15 @@ final class CanaryLaws {
   private static void mayPromote(
       SwarmView view, Service service, List<Task> canaries, List<Task> old, Instant now) {
     Optional<Instant> latest =
-        service.spec().label(CanaryPolicy.PROMOTE_AFTER).flatMap(GoDuration::parse).map(now::minus);
+        service
+            .spec()
+            .label(CanaryPolicy.PROMOTE_AFTER_LABEL)
+            .flatMap(GoDuration::parse)
+            .map(now::minus);
     Laws.hold(
         SOAKED,
         canaries.isEmpty()
-            ? old.stream().noneMatch(task -> SpecDrift.isOn(view, service, task))
+            ? old.stream().noneMatch(task -> SpecDrift.isOutdated(view, service, task))
             : latest.isPresent()
                 && canaries.stream()
                     .allMatch(

@@ -20,8 +20,8 @@ final class CanaryLawsTest {
               Mutation.of(
                       "an old task is replaced by a new one",
                       "orchestrator/ReplicatedPlan",
-                      "whole.stable()",
-                      "whole")
+                      "unfiltered.withStableSpec()",
+                      "unfiltered")
                   .and(
                       "orchestrator/ServiceContext",
                       "service().stable(), slot, node, TaskState.READY",
@@ -30,15 +30,16 @@ final class CanaryLawsTest {
               Mutation.of(
                   "a canary takes the place of an old task",
                   "orchestrator/CanaryPlan",
-                  "fill(progress, kept, taken);",
-                  "fill(progress, kept, taken); kept.stream().filter(s ->"
-                      + " taken.contains(s.slot().number())).forEach(s ->"
-                      + " service.draft().desire(s.newest(), TaskState.SHUTDOWN, 1));"),
+                  "createMissing(progress, keptSlots, canarySlots);",
+                  "createMissing(progress, keptSlots, canarySlots);"
+                      + " keptSlots.stream().filter(s ->"
+                      + " canarySlots.contains(s.slot().number())).forEach(s ->"
+                      + " service.plan().setDesired(s.newest(), TaskState.SHUTDOWN, 1));"),
           CanaryLaws.LAST_GOOD,
               Mutation.of(
                   "a second update makes the canaries' spec the previous one",
                   "entity/service/ServiceDecider",
-                  " && !waited;",
+                  " && !hadWaitingCanaries;",
                   ";"),
           CanaryLaws.SOAKED,
               Mutation.of(

@@ -105,7 +105,7 @@ public final class CanaryStory extends SeededStory {
       CanaryProgress progress = CanaryProgress.of(swarm.view(), id).orElseThrow();
       Laws.hold(
           "in peace, canaries start unless they lack a node",
-          progress.words().contains("no suitable node"),
+          progress.describe().contains("no suitable node"),
           progress);
     }
     if (service().canaries() == null || service().awaitsPromotion()) {
@@ -119,10 +119,10 @@ public final class CanaryStory extends SeededStory {
     Map<String, String> all =
         new TreeMap<>(Map.of(CanaryPolicy.LABEL, chance.any("0", "1", "1", "1", "2", "2", "9")));
     if (chance.half()) {
-      all.put(CanaryPolicy.PROMOTE_AFTER, chance.any("2s", "15s"));
+      all.put(CanaryPolicy.PROMOTE_AFTER_LABEL, chance.any("2s", "15s"));
     }
     if (chance.below(3) == 0) {
-      all.put(CanaryPolicy.DEADLINE, "20s");
+      all.put(CanaryPolicy.DEADLINE_LABEL, "20s");
     }
     if (chance.below(3) == 0) {
       all.put(UpdateDeadline.LABEL, "10s");

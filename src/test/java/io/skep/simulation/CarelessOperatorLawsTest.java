@@ -24,8 +24,8 @@ final class CarelessOperatorLawsTest {
               Mutation.of(
                   "the gate holds no task back",
                   "agent/data/VolumeGate",
-                  "lost.isPresent() && isHeld(request, volume)",
-                  "lost.isPresent() && !isHeld(request, volume)")),
+                  "lost.isPresent() && isBlockedByLoss(request, volume)",
+                  "lost.isPresent() && !isBlockedByLoss(request, volume)")),
           new Defect(
               DataLedger.ONE_WRITER,
               Mutation.of(
@@ -38,8 +38,8 @@ final class CarelessOperatorLawsTest {
               Mutation.of(
                   "a prune takes the current copy",
                   "state/ExpectedVolumes",
-                  "return data.wants(user) || LocalData",
-                  "return !data.wants(user) && LocalData")),
+                  "return data.needsData(user) || LocalData",
+                  "return !data.needsData(user) && LocalData")),
           new Defect(
               DataLedger.REPORTED,
               Mutation.of(

@@ -271,8 +271,8 @@ public final class CarelessStory {
       case KILL_DAEMON -> host.node.restartAgent();
       case KILL_LEADER -> swarm.killLeader();
       case START_EMPTY -> data.repair(kind.name(), it -> it.startEmpty(null));
-      case RETURN -> data.repair(kind.name(), it -> it.goBack(1L, null));
-      case ACCEPT -> data.repair(kind.name(), DataRepairs::accept);
+      case RETURN -> data.repair(kind.name(), it -> it.revertToCopy(1L, null));
+      case ACCEPT -> data.repair(kind.name(), DataRepairs::acceptLosses);
       case REMOVE_OLD_COPIES -> data.removeOldCopies();
       case PEACE -> peace();
     }

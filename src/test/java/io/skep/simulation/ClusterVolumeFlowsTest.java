@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.audit.undo.UndoPlan;
 import io.skep.automation.Load;
-import io.skep.automation.LoadQuestion;
+import io.skep.automation.LoadRequest;
 import io.skep.automation.Rebalancing;
 import io.skep.automation.ScalingPlan;
 import io.skep.command.admission.ServiceRules;
@@ -30,8 +30,8 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.orchestrator.DrainForecast;
-import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.oneoff.Leases;
 import io.skep.orchestrator.oneoff.OneOffPlanner;
@@ -42,7 +42,7 @@ import io.skep.orchestrator.runtime.PlannedCommands;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.whatif.Changes;
-import io.skep.whatif.RecordedTime;
+import io.skep.whatif.RecordedPeriod;
 import io.skep.whatif.Report;
 import io.skep.whatif.WhatIf;
 import java.time.Duration;
@@ -103,13 +103,13 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     List<ServiceEvent> change =
         List.of(new ServiceEvent.ServiceUpdated(database.withImage("db:2")));
     Forecast.Outcome outcome =
-        Forecast.of(swarm.view(), id, change, swarm.user(), this::nextTask, Effort.FULL);
-    assertThat(outcome.moves())
-        .map(Forecast.Move::kind)
-        .containsExactly(Forecast.Move.Kind.STOP, Forecast.Move.Kind.START);
-    assertThat(outcome.moves())
+        Forecast.of(swarm.view(), id, change, swarm.user(), this::nextTask, ForecastBudget.UNTIMED);
+    assertThat(outcome.actions())
+        .map(Forecast.Action::kind)
+        .containsExactly(Forecast.Action.Kind.STOP, Forecast.Action.Kind.START);
+    assertThat(outcome.actions())
         .allMatch(move -> node.equals(move.node()) && move.leftBehind().isEmpty());
-    assertThat(outcome.end().service(id).orElseThrow().value().hasSettled()).isTrue();
+    assertThat(outcome.finalView().service(id).orElseThrow().value().hasSettled()).isTrue();
   }
 
   @Test
@@ -117,14 +117,15 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     ServiceId id = started(database);
     NodeId node = running(id).getFirst().nodeId();
     Forecast.Outcome outcome =
-        DrainForecast.of(swarm.view(), node, null, swarm.user(), this::nextTask, Effort.FULL)
+        DrainForecast.of(
+                swarm.view(), node, null, swarm.user(), this::nextTask, ForecastBudget.UNTIMED)
             .services()
             .get(id);
-    assertThat(outcome.moves())
-        .map(Forecast.Move::kind)
-        .containsExactly(Forecast.Move.Kind.STOP, Forecast.Move.Kind.START);
-    assertThat(outcome.moves()).allMatch(move -> move.leftBehind().isEmpty());
-    assertThat(outcome.length()).isLessThan(Duration.ofMinutes(1));
+    assertThat(outcome.actions())
+        .map(Forecast.Action::kind)
+        .containsExactly(Forecast.Action.Kind.STOP, Forecast.Action.Kind.START);
+    assertThat(outcome.actions()).allMatch(move -> move.leftBehind().isEmpty());
+    assertThat(outcome.duration()).isLessThan(Duration.ofMinutes(1));
   }
 
   @Test
@@ -134,7 +135,8 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     NodeId fresh = join("n4");
     assertThat(Rebalancing.obstacle(swarm.view(), id, false)).isEmpty();
     Rebalancing plan =
-        Rebalancing.of(swarm.view(), id, swarm.user(), this::nextTask, Effort.FULL).orElseThrow();
+        Rebalancing.of(swarm.view(), id, swarm.user(), this::nextTask, ForecastBudget.UNTIMED)
+            .orElseThrow();
     assertThat(plan.moves())
         .singleElement()
         .matches(move -> move.to().equals(fresh) && move.leftBehind().isEmpty());
@@ -155,8 +157,8 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
             .build());
     swarm.update(id, spec.withImage("db:2"));
     pass(20);
-    RecordedTime time = WhatIfTest.after(swarm.commands().log(), from, swarm.clock().instant());
-    assertThat(WhatIf.answer(time, Changes.NONE, Limits.DEFAULT, _ -> {}).fidelity())
+    RecordedPeriod time = WhatIfTest.after(swarm.commands().log(), from, swarm.clock().instant());
+    assertThat(WhatIf.analyze(time, Changes.NONE, Limits.DEFAULT, _ -> {}).fidelity())
         .isEqualTo(new Report.Fidelity(3, 3));
   }
 
@@ -176,7 +178,7 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
 
   private Optional<String> refusal(ServiceId id, ServiceSpec spec) {
     ServiceCommand update = new ServiceCommand.UpdateService(spec, swarm.service(id).revision());
-    return ServiceRules.of(swarm.view(), id, update).against(swarm.view()).map(Rejection::message);
+    return ServiceRules.of(swarm.view(), id, update).check(swarm.view()).map(Rejection::message);
   }
 
   @Test
@@ -199,7 +201,7 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     run(id);
     pass(1);
     Volume volume = swarm.view().shared().volumes().get(spare).orElseThrow();
-    assertThat(volume.attached()).hasSize(1);
+    assertThat(volume.activeAttachments()).hasSize(1);
     assertThat(volume.keepers()).isEmpty();
   }
 
@@ -208,11 +210,11 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     ServiceId id = started(Specs.replicated("db", 0).mounting(cluster("data", false)));
     TaskId task = run(id);
     letWait(task, TaskState.PREPARING);
-    Planner<ServiceId> planner = new OneOffPlanner(_ -> Leases.LENGTH);
-    assertThat(planner.plan(swarm.view(), id, swarm.clock().instant()).orders()).isEmpty();
+    Planner<ServiceId> planner = new OneOffPlanner(_ -> Leases.LEASE_DURATION);
+    assertThat(planner.plan(swarm.view(), id, swarm.clock().instant()).commands()).isEmpty();
     planner
         .plan(swarm.view(), id, swarm.clock().instant().plusSeconds(120))
-        .orders()
+        .commands()
         .forEach(order -> PlannedCommands.send(swarm.commands(), order, swarm.user()));
     assertThat(RunOutcome.of(swarm.view(), task).orElseThrow().error())
         .contains("not started", "being detached from n2");
@@ -248,8 +250,7 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
                 .withLabel(ChangeLaws.MIN, "1")
                 .withLabel(ChangeLaws.MAX, "9")
                 .withLabel("io.skep.autoscale.cpu", "10"));
-    LoadQuestion question =
-        new LoadQuestion(1, id, swarm.service(id).revision(), 1, List.of(), null);
+    LoadRequest question = new LoadRequest(1, id, swarm.service(id).revision(), 1, List.of(), null);
     var change =
         ScalingPlan.of(swarm.view(), Limits.DEFAULT, question, new Load(90, 0, 0)).change();
     swarm.commands().service(id, change.command(), swarm.user());
@@ -282,13 +283,13 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     assertThat(undo(created).notes()).singleElement().asString().startsWith("volume data stays");
     LoggedEvent paused = availability("pause");
     assertThat(undo(paused).steps())
-        .map(UndoPlan.Step::changed)
+        .map(UndoPlan.Step::describeChanges)
         .containsExactly("availability pause -> active");
     LoggedEvent drained = availability("drain");
     assertThat(undo(paused).conflicts())
         .containsExactly("volume data has another availability since");
     assertThat(undo(drained, paused).steps())
-        .map(UndoPlan.Step::changed)
+        .map(UndoPlan.Step::describeChanges)
         .containsExactly("availability drain -> active");
   }
 

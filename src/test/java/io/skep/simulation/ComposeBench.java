@@ -54,7 +54,7 @@ final class ComposeBench {
           volumes.stream().filter(it -> query.volumes().contains(it.name())).toList(),
           paths.stream().filter(query.paths()::contains).toList(),
           containers.stream()
-              .filter(it -> query.concerns(it) || query.services().contains(it.service()))
+              .filter(it -> query.matches(it) || query.services().contains(it.service()))
               .toList(),
           listeners.stream().filter(it -> query.ports().contains(it.port())).toList(),
           networks.stream().filter(query.networks()::contains).toList(),
@@ -103,7 +103,7 @@ final class ComposeBench {
   }
 
   Draft plan(String services) {
-    return completed(stacks.draft(StackBench.USUAL.readAs(format), "one", services));
+    return completed(stacks.draft(StackBench.USUAL.withFormat(format), "one", services));
   }
 
   Draft completed(Draft draft) {
@@ -122,7 +122,7 @@ final class ComposeBench {
             found.put(stacks.node(name), host.answer(asked));
           }
         });
-    return checks.completed(new Inventories(found, silent, old));
+    return checks.complete(new Inventories(found, silent, old));
   }
 
   /** Returns the hosts of a service's tasks that are meant to run. */

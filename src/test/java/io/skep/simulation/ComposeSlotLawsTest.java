@@ -14,7 +14,7 @@ import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.FollowedSlots;
+import io.skep.orchestrator.ComposeEventTracker;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -53,12 +53,12 @@ final class ComposeSlotLawsTest {
   private final Map<String, Object> fed = new HashMap<>();
 
   /** A client of {@code docker compose logs --follow app}, and the containers that it waits for. */
-  private FollowedSlots follower;
+  private ComposeEventTracker follower;
 
   private final List<String> followed = new ArrayList<>();
 
   private void begin(RandomGenerator random, int format) {
-    follower = new FollowedSlots("s", service -> service.name().equals("s_app"));
+    follower = new ComposeEventTracker("s", service -> service.name().equals("s_app"));
     followed.clear();
     bench = new StackBench(random);
     new Administrator(bench.swarm).initialize(format);
@@ -73,7 +73,7 @@ final class ComposeSlotLawsTest {
   private DeploymentId deploy(int release) {
     return bench.start(
         bench.draft(
-            StackBench.USUAL.readAs("compose"), "one", FILE.replace("RELEASE", "" + release)));
+            StackBench.USUAL.withFormat("compose"), "one", FILE.replace("RELEASE", "" + release)));
   }
 
   @Test
@@ -129,7 +129,7 @@ final class ComposeSlotLawsTest {
 
   /** Does with the events what Compose does. */
   private List<String> follow() {
-    for (FollowedSlots.Change change :
+    for (ComposeEventTracker.Change change :
         follower.changes(bench.swarm.view(), bench.swarm.clock().instant())) {
       if (!change.isStart()) {
         assertThat(followed.remove(change.container())).as("%s had started", change).isTrue();
@@ -211,7 +211,7 @@ final class ComposeSlotLawsTest {
                 && last.task().status().containerId().equals(task.status().containerId());
         if (isAlike && !interrupted.contains(task.slotName())) {
           assertThat(isSame).as("%s keeps its container", task.slotName()).isTrue();
-        } else if (!isAlike && !RestartLabel.marks(task.serviceLabels(), task.spec())) {
+        } else if (!isAlike && !RestartLabel.marksRestart(task.serviceLabels(), task.spec())) {
           assertThat(isSame).as("%s gets a new container", task.slotName()).isFalse();
         }
       }
@@ -225,7 +225,7 @@ final class ComposeSlotLawsTest {
 
   private static boolean isSameSpec(Task last, Task task) {
     return last.spec().equals(task.spec())
-        || (RestartLabel.marks(task.serviceLabels(), task.spec())
+        || (RestartLabel.marksRestart(task.serviceLabels(), task.spec())
             && last.spec().withForceUpdate(task.spec().forceUpdate()).equals(task.spec()));
   }
 

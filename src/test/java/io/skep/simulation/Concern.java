@@ -74,11 +74,11 @@ final class Concern<K> {
     this.clock = clock;
     this.chance = chance;
     this.laws = laws;
-    dirty.addAll(new TreeSet<>(planner.all(live.current())));
+    dirty.addAll(new TreeSet<>(planner.allKeys(live.current())));
   }
 
   void follow(SwarmView before, SwarmView after, LoggedEvent event) {
-    dirty.addAll(planner.touched(before, after, event));
+    dirty.addAll(planner.affectedKeys(before, after, event));
   }
 
   private void wake() {
@@ -107,21 +107,21 @@ final class Concern<K> {
   private void plan(K key) {
     dirty.remove(key);
     wakes.remove(key);
-    SwarmView view = clock.present(live.current());
+    SwarmView view = clock.shiftToWallClock(live.current());
     Plan plan = planner.plan(view, key, clock.instant());
     laws.plan(view, planner.name(), key, plan, clock.instant());
-    if (plan.orders().isEmpty()) {
+    if (plan.commands().isEmpty()) {
       if (plan.wakeAt() != null) {
-        Instant latest = clock.instant().plus(Plan.LONGEST_WAIT);
+        Instant latest = clock.instant().plus(Plan.MAX_WAKE_DELAY);
         Instant at = plan.wakeAt().isAfter(latest) ? latest : plan.wakeAt();
         wakes.put(key, time.instant().plus(Duration.between(clock.instant(), at)).plusMillis(1));
       }
       return;
     }
     List<PlannedCommand> creates =
-        new ArrayList<>(plan.orders().stream().filter(PlannedCommand::creates).toList());
+        new ArrayList<>(plan.commands().stream().filter(PlannedCommand::creates).toList());
     List<PlannedCommand> rest =
-        new ArrayList<>(plan.orders().stream().filter(o -> !o.creates()).toList());
+        new ArrayList<>(plan.commands().stream().filter(o -> !o.creates()).toList());
     Collections.shuffle(creates, new Random(chance.random().nextLong()));
     Collections.shuffle(rest, new Random(chance.random().nextLong()));
     Deque<PlannedCommand> orders = new ArrayDeque<>(creates);

@@ -73,7 +73,7 @@ final class Crowd {
   /** Runs the simulation; throws {@link LawBroken}. */
   void run() {
     found();
-    live.listen(
+    live.addListener(
         (view, events) -> {
           events.forEach(trace::event);
           SharedLaws.check(view, answering);

@@ -42,7 +42,7 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
               view,
               from,
               DataGroup.on(view, from).stream()
-                  .filter(it -> it.isNeeded(view) && it.has(service, 1))
+                  .filter(it -> it.isNeeded(view) && it.hasSlot(service, 1))
                   .toList(),
               null,
               false);
@@ -85,7 +85,7 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
   private Optional<DataEvent> restored(DataEvent.SlotsReturned event) {
     HostDisk host = disks.reach(event.host().id()).orElse(null);
     DataEvent.Returned it = event.volumes().getFirst();
-    if (host == null || host.look(it.copy()).files() == CopyState.EMPTY) {
+    if (host == null || host.inspect(it.copy()).files() == CopyState.EMPTY) {
       return Optional.empty();
     }
     if (it.copy().equals(it.volume())) {
@@ -109,9 +109,9 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
         surveys(data.all().stream().map(VolumeRecord::name).distinct().toList());
     for (CopyRemoval removal : CopyRemoval.of(data, "")) {
       VolumeRecord copy = removal.copy();
-      HostDisk host = disks.reach(data.node(copy.host())).orElse(null);
+      HostDisk host = disks.reach(data.currentNode(copy.host())).orElse(null);
       if (removal.obstacle(surveys).isEmpty()
-          && !removal.isOutOfReach()
+          && !removal.isUnreachable()
           && host != null
           && host.node.engine().users(copy.name()).stream().noneMatch(VolumeSurvey.User::running)) {
         HostDisk.Stored removed = host.volumes().remove(copy.name());
@@ -119,7 +119,7 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
             HostDisks.LAST_COPY,
             removed == null
                 || hosts.stream()
-                    .anyMatch(it -> it.look(copy.mountedName()).files() == CopyState.FILLED),
+                    .anyMatch(it -> it.inspect(copy.mountedName()).files() == CopyState.FILLED),
             copy);
         Optional.ofNullable(removed).ifPresent(it -> ledger.pruned(it.rows));
       }

@@ -134,7 +134,7 @@ final class DataLaws {
     }
     Set<String> dropped = new HashSet<>();
     Set<String> filled = new HashSet<>();
-    for (PlannedCommand order : plan.orders()) {
+    for (PlannedCommand order : plan.commands()) {
       if (order instanceof PlannedCommand.ToTask to) {
         if (to.command() instanceof TaskCommand.CreateTask create) {
           filled.add(service.name() + "." + create.task().slot());
@@ -240,6 +240,6 @@ final class DataLaws {
   /** Whether a task with a volume has said that it cannot run beside the one before it. */
   static boolean needsRoom(Task task) {
     return task.spec().containerSpec().mounts() != null
-        && TaskStatus.NEEDS_ROOM.equals(task.status().err());
+        && TaskStatus.NEEDS_RESOURCES.equals(task.status().err());
   }
 }

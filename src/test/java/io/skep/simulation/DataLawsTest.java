@@ -34,8 +34,8 @@ import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.DrainProgress;
-import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.data.DataRepairs;
 import io.skep.orchestrator.data.DataRisks;
 import io.skep.orchestrator.move.DataGroup;
@@ -101,7 +101,7 @@ final class DataLawsTest extends LawBench {
                     ? it.leftBehind()
                     : null)
         .filter(Objects::nonNull)
-        .map(LeftData::words)
+        .map(LeftData::describe)
         .toList();
   }
 
@@ -293,17 +293,18 @@ final class DataLawsTest extends LawBench {
     start(old);
     reportFiles();
     ServiceSpec away = DB.constraints("node.hostname==n2").mounting(DATA);
-    assertThat(DataRisks.ofUpdate(swarm.view(), old, away))
+    assertThat(DataRisks.updateWarnings(swarm.view(), old, away))
         .singleElement()
         .asString()
         .startsWith("db cannot run on n1, and starts without its volume data");
-    assertThat(DataRisks.ofUpdate(swarm.view(), old, away.withLabel(DataPolicy.LABEL, "never")))
+    assertThat(
+            DataRisks.updateWarnings(swarm.view(), old, away.withLabel(DataPolicy.LABEL, "never")))
         .isEmpty();
     ServiceSpec pinned = DB.constraints("node.hostname==n1").mounting(DATA);
-    assertThat(DataRisks.ofUpdate(swarm.view(), old, pinned)).isEmpty();
+    assertThat(DataRisks.updateWarnings(swarm.view(), old, pinned)).isEmpty();
     update(pinned);
     swarm.availability(home, "drain");
-    assertThat(DataRisks.ofUpdate(swarm.view(), pinned, old)).hasSize(1);
+    assertThat(DataRisks.updateWarnings(swarm.view(), pinned, old)).hasSize(1);
   }
 
   @ParameterizedTest
@@ -313,7 +314,7 @@ final class DataLawsTest extends LawBench {
     reportFiles();
     ServiceSpec spec = Specs.replicated("new", 1).mounting(DATA).withLabel(DataHosts.LABEL, host);
     swarm.create(spec);
-    assertThat(DataRisks.emptyNamesake(swarm.view(), spec).isPresent()).isEqualTo(warns);
+    assertThat(DataRisks.emptyVolumeWarning(swarm.view(), spec).isPresent()).isEqualTo(warns);
   }
 
   @Test
@@ -324,9 +325,9 @@ final class DataLawsTest extends LawBench {
     runsOn(other);
     report("db", CopyState.FILLED);
     LocalData data = new LocalData(swarm.view());
-    assertThat(DataRisks.outdated(data, data.find(home, "data").orElseThrow()))
+    assertThat(DataRisks.unusedCopyWarning(data, data.find(home, "data").orElseThrow()))
         .contains("volume data on n1 is not in use; db.1 runs with its data on n2");
-    assertThat(DataRisks.outdated(data, data.find(other, "data").orElseThrow())).isEmpty();
+    assertThat(DataRisks.unusedCopyWarning(data, data.find(other, "data").orElseThrow())).isEmpty();
   }
 
   @Test
@@ -339,13 +340,13 @@ final class DataLawsTest extends LawBench {
     var _ = swarm.commands().data("lost", lost, swarm.user());
     LocalData before = new LocalData(swarm.view());
     new DataRepairs(before, before.service("db").orElseThrow())
-        .goBack(1L, other)
+        .revertToCopy(1L, other)
         .events()
         .forEach(event -> swarm.commands().data("returned", event, swarm.user()));
     LocalData data = new LocalData(swarm.view());
     ExpectedVolumes expected = new ExpectedVolumes(data);
     assertThat(
-            expected.on(
+            expected.forNode(
                 home, data.find(home, "data").stream().toList(), expected.unrecorded().get(home)))
         .flatExtracting(ExpectedVolume::services)
         .extracting(ExpectedVolume.Service::name)
@@ -365,7 +366,7 @@ final class DataLawsTest extends LawBench {
 
   private List<String> effectsOfReturn(NodeId node) {
     LocalData data = new LocalData(swarm.view());
-    return new DataRepairs(data, data.service("db").orElseThrow()).goBack(1L, node).effects();
+    return new DataRepairs(data, data.service("db").orElseThrow()).revertToCopy(1L, node).effects();
   }
 
   @Test
@@ -375,10 +376,10 @@ final class DataLawsTest extends LawBench {
     swarm.availability(home, "drain");
     runsOn(other);
     String offer = "skep data return db.1  # goes back to an older copy";
-    assertThat(DataFault.of(swarm.view(), "db").getFirst().next().getLast())
+    assertThat(DataFault.of(swarm.view(), "db").getFirst().remedies().getLast())
         .isEqualTo(offer + ", but at present db.1 cannot return to n1: it is not ready and active");
     swarm.availability(home, "active");
-    assertThat(DataFault.of(swarm.view(), "db").getFirst().next()).last().isEqualTo(offer);
+    assertThat(DataFault.of(swarm.view(), "db").getFirst().remedies()).last().isEqualTo(offer);
   }
 
   @Test
@@ -417,7 +418,8 @@ final class DataLawsTest extends LawBench {
     }
     report("db", CopyState.FILLED, id);
     LocalData data = new LocalData(swarm.view());
-    assertThat(data.hasOpenLoss(data.of("db").getFirst().users().getFirst())).isEqualTo(isFault);
+    assertThat(data.hasUnresolvedLoss(data.of("db").getFirst().users().getFirst()))
+        .isEqualTo(isFault);
   }
 
   private void report(String service, CopyState state) {
@@ -516,15 +518,15 @@ final class DataLawsTest extends LawBench {
     assertThat(List.of(DB.replicas(2), Specs.replicated("web", 1)))
         .allSatisfy(
             specs -> {
-              assertThat(DataRisks.emptyNamesake(swarm.view(), specs.mounting(DATA)))
+              assertThat(DataRisks.emptyVolumeWarning(swarm.view(), specs.mounting(DATA)))
                   .contains(
                       "volume data has its files on n1; a task that starts on another node gets an empty one");
               assertThat(
-                      DataRisks.emptyNamesake(
+                      DataRisks.emptyVolumeWarning(
                           swarm.view(), specs.constraints("node.hostname==n1").mounting(DATA)))
                   .isEmpty();
             });
-    assertThat(DataRisks.emptyNamesake(swarm.view(), DB.mounting(DATA))).isEmpty();
+    assertThat(DataRisks.emptyVolumeWarning(swarm.view(), DB.mounting(DATA))).isEmpty();
   }
 
   @Test
@@ -673,17 +675,22 @@ final class DataLawsTest extends LawBench {
     IdSource ids = new IdSource(Seeds.generator(1));
     Map<ServiceId, Forecast.Outcome> plan =
         DrainForecast.of(
-                swarm.view(), home, null, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL)
+                swarm.view(),
+                home,
+                null,
+                swarm.user(),
+                () -> new TaskId(ids.next()),
+                ForecastBudget.UNTIMED)
             .services();
     assertThat(plan).hasSize(3);
-    assertThat(plan.get(tied).moves())
-        .extracting(Forecast.Move::kind)
-        .containsExactly(Forecast.Move.Kind.STOP);
+    assertThat(plan.get(tied).actions())
+        .extracting(Forecast.Action::kind)
+        .containsExactly(Forecast.Action.Kind.STOP);
     swarm.availability(home, "drain");
     runsOn(other);
     assertThat(warnings())
         .containsExactly("starts without its data: volume data is on n1 (drained)")
-        .containsExactly(LeftData.words(plan.get(db).moves().getLast().leftBehind()));
+        .containsExactly(LeftData.describe(plan.get(db).actions().getLast().leftBehind()));
   }
 
   @Test
@@ -691,7 +698,12 @@ final class DataLawsTest extends LawBench {
     start(DB.mounting(DATA));
     IdSource ids = new IdSource(Seeds.generator(1));
     Rebalancing plan =
-        Rebalancing.of(swarm.view(), db, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL)
+        Rebalancing.of(
+                swarm.view(),
+                db,
+                swarm.user(),
+                () -> new TaskId(ids.next()),
+                ForecastBudget.UNTIMED)
             .orElseThrow();
     ServiceSpec moved = plan.spec();
     assertThat(plan.moves()).flatMap(Rebalancing.Move::leftBehind).hasSize(1);
@@ -702,22 +714,22 @@ final class DataLawsTest extends LawBench {
                     List.of(new ServiceEvent.ServiceUpdated(moved)),
                     swarm.user(),
                     () -> new TaskId(ids.next()),
-                    Effort.FULL)
-                .moves())
-        .flatMap(Forecast.Move::leftBehind)
+                    ForecastBudget.UNTIMED)
+                .actions())
+        .flatMap(Forecast.Action::leftBehind)
         .containsExactly(new LeftData("data", home, "n1", "moved by skep rebalance", false));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "sometimes", "5", "-1m"})
   void aWrongLabelIsNamed(String value) {
-    assertThat(DataPolicy.check(DB.build().withLabel(DataPolicy.LABEL, value)).toString())
+    assertThat(DataPolicy.validate(DB.build().withLabel(DataPolicy.LABEL, value)).toString())
         .contains("io.skep.data.move: " + value + " (expected: never, freely, or a duration");
   }
 
   @Test
   void aMisspeltLabelIsRefusedAndOneOnTheContainersCounts() throws IOException {
-    assertThat(DataPolicy.check(DB.build().withLabel("io.skep.data.mvoe", "never")).toString())
+    assertThat(DataPolicy.validate(DB.build().withLabel("io.skep.data.mvoe", "never")).toString())
         .contains("io.skep.data.mvoe (expected: io.skep.data.move)");
     String json = "{'TaskTemplate':{'ContainerSpec':{'Labels':{'io.skep.data.move':'never'}}}}";
     ServiceSpec spec = new ObjectMapper().readValue(json.replace('\'', '"'), ServiceSpec.class);

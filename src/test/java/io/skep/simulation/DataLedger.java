@@ -211,7 +211,7 @@ final class DataLedger {
             (name, id) -> {
               HealthVerdict verdict = ServiceHealth.of(view, id, swarm.clock().instant()).verdict();
               boolean isReported =
-                  verdict.isTroubled() && verdict.code().matches("data-.*|second-writer");
+                  verdict.needsAttention() && verdict.code().matches("data-.*|second-writer");
               Laws.hold(NO_FALSE_ALARM, !isReported || harmed.contains(name), name, verdict);
               for (TaskId each : view.tasksOf(id)) {
                 Task task = view.task(each).orElseThrow().value();
@@ -232,7 +232,7 @@ final class DataLedger {
                   Laws.hold(
                       SAYS_WHY,
                       task.status().err() != null
-                          && (verdict.isTroubled() || !task.status().lacksData())
+                          && (verdict.needsAttention() || !task.status().hasMissingData())
                           && !task.status().err().contains("the leader to check"),
                       task.slotName(),
                       task.status(),

@@ -47,12 +47,12 @@ final class DrainLaws {
       Laws.hold(
           "no task outstays the deadline of a drain",
           task.state() != TaskState.RUNNING
-              || !plan.orders().isEmpty()
+              || !plan.commands().isEmpty()
               || NodeDrain.of(view, task.nodeId()).filter(drain -> drain.isOver(now)).isEmpty(),
           task);
     }
     long begun = 0;
-    for (PlannedCommand order : plan.orders()) {
+    for (PlannedCommand order : plan.commands()) {
       if (order instanceof PlannedCommand.ToTask(TaskId task, TaskCommand command, long cause)) {
         if (command instanceof TaskCommand.CreateTask create
             && isLeaving(view, create.task().replaces(), now)) {
@@ -90,8 +90,8 @@ final class DrainLaws {
         && node.isReady()
         && task.isRunnable()
         && task.state() == TaskState.RUNNING
-        && Moves.stopping(view, task).isEmpty()
-        && view.shared().homes().returnOf(task).isEmpty()
+        && Moves.moveStopping(view, task).isEmpty()
+        && view.shared().homes().pendingReturnIndex(task).isEmpty()
         && NodeDrain.of(view, task.nodeId()).filter(drain -> !drain.isOver(now)).isPresent();
   }
 
@@ -129,7 +129,7 @@ final class DrainLaws {
   private static boolean needsNode(SwarmView view, Service service, Task task, NodeId node) {
     return view.dataPolicy(service.spec()) instanceof DataPolicy.Never
         && view.shared().homes().of(task).homes().stream()
-            .anyMatch(home -> new LocalData(view).node(home).equals(node));
+            .anyMatch(home -> new LocalData(view).currentNode(home).equals(node));
   }
 
   /** Whether a replacement may start beside the task that it replaces. */
@@ -152,8 +152,8 @@ final class DrainLaws {
                         && !volume.mode().sharing().equals("none")
                         && ClusterMount.of(task.spec()).stream().noneMatch(ClusterMount::writes))
         && (view.shared().homes().of(task).homes().isEmpty()
-            || (LocalVolumes.of(task.spec()).isEmpty()
-                && LocalVolumes.onlyRead(task.spec()).isEmpty())
+            || (LocalVolumes.writable(task.spec()).isEmpty()
+                && LocalVolumes.readOnly(task.spec()).isEmpty())
             || service.spec().label(DataPolicy.LABEL).equals(Optional.of("freely")));
   }
 }

@@ -17,8 +17,8 @@ import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.DrainProgress;
 import io.skep.orchestrator.DrainProgress.Departure;
 import io.skep.orchestrator.DrainProgress.Phase;
-import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.testdata.Seeds;
@@ -122,13 +122,18 @@ final class DrainLawsTest extends LawBench {
     IdSource ids = new IdSource(Seeds.generator(1));
     var plan =
         DrainForecast.of(
-                swarm.view(), first, null, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL)
+                swarm.view(),
+                first,
+                null,
+                swarm.user(),
+                () -> new TaskId(ids.next()),
+                ForecastBudget.UNTIMED)
             .services();
     drain(LONG);
-    List<Forecast.Move> stops =
+    List<Forecast.Action> stops =
         plan.values().stream()
-            .flatMap(it -> it.moves().stream())
-            .filter(move -> move.kind() == Forecast.Move.Kind.STOP)
+            .flatMap(it -> it.actions().stream())
+            .filter(move -> move.kind() == Forecast.Action.Kind.STOP)
             .toList();
     assertThat(stops)
         .hasSize(4)
@@ -136,7 +141,7 @@ final class DrainLawsTest extends LawBench {
             stop ->
                 assertThat(Duration.between(begun, Past.task(swarm.view(), stop.task()).endedAt()))
                     .isCloseTo(stop.after(), Duration.ofSeconds(3)));
-    assertThat(plan.get(agent).moves().getFirst().after()).isGreaterThanOrEqualTo(MINUTE);
+    assertThat(plan.get(agent).actions().getFirst().after()).isGreaterThanOrEqualTo(MINUTE);
   }
 
   @Test
@@ -146,9 +151,14 @@ final class DrainLawsTest extends LawBench {
     runUntil(() -> !swarm.view().tasksOn(second).isEmpty());
     var plan =
         DrainForecast.of(
-            swarm.view(), first, null, swarm.user(), () -> new TaskId("new"), Effort.FULL);
-    assertThat(plan.services().get(web).moves())
-        .extracting(Forecast.Move::node)
+            swarm.view(),
+            first,
+            null,
+            swarm.user(),
+            () -> new TaskId("new"),
+            ForecastBudget.UNTIMED);
+    assertThat(plan.services().get(web).actions())
+        .extracting(Forecast.Action::node)
         .containsExactly(second, first);
   }
 
@@ -160,13 +170,18 @@ final class DrainLawsTest extends LawBench {
     swarm.update(web, web(4, order, 1, 0).forced().build());
     IdSource ids = new IdSource(Seeds.generator(1));
     int running = 4;
-    for (Forecast.Move move :
+    for (Forecast.Action move :
         DrainForecast.of(
-                swarm.view(), first, null, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL)
+                swarm.view(),
+                first,
+                null,
+                swarm.user(),
+                () -> new TaskId(ids.next()),
+                ForecastBudget.UNTIMED)
             .services()
             .get(web)
-            .moves()) {
-      running += move.kind() == Forecast.Move.Kind.START ? 1 : -1;
+            .actions()) {
+      running += move.kind() == Forecast.Action.Kind.START ? 1 : -1;
       serving.accept(running);
     }
     assertThat(serving.getMin()).isEqualTo(fewest);
@@ -335,7 +350,7 @@ final class DrainLawsTest extends LawBench {
     Plan plan =
         new ServicePlanner(() -> new TaskId("new"))
             .plan(swarm.view(), web, swarm.clock().instant());
-    assertThat(plan.orders()).isEmpty();
+    assertThat(plan.commands()).isEmpty();
   }
 
   @Test

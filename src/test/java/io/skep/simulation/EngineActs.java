@@ -98,7 +98,7 @@ record EngineActs(SimulatedSwarm swarm, DataLedger ledger, Set<String> wasRemove
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      host.gate.started(request);
+      host.gate.endStart(request);
     }
   }
 

@@ -169,7 +169,7 @@ final class FirstStartTest extends LawBench {
   @ParameterizedTest
   @ValueSource(strings = {"", "a,b", "1=", "1=a,1=b", "x=a", "a b", "1=a,", "-1=a", "a\u001b[2J"})
   void aValueThatNamesNoHostsIsRefused(String value) {
-    assertThat(DataHosts.check(db(1, DATA, value)).orElseThrow().message())
+    assertThat(DataHosts.validate(db(1, DATA, value)).orElseThrow().message())
         .contains("io.skep.data.on: ", "(expected: a host name, or at most 1000 slots");
   }
 
@@ -177,6 +177,6 @@ final class FirstStartTest extends LawBench {
   @ValueSource(strings = {"", "db,", "web", "a b"})
   void aValueThatNamesNoOtherServicesIsRefused(String value) {
     ServiceSpec web = Specs.replicated("web", 1).build().withLabel(StartAfter.LABEL, value);
-    assertThat(StartAfter.check(web).orElseThrow().message()).contains("other services");
+    assertThat(StartAfter.validate(web).orElseThrow().message()).contains("other services");
   }
 }

@@ -16,9 +16,9 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateStatus;
-import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
-import io.skep.orchestrator.Forecast.Move;
+import io.skep.orchestrator.Forecast.Action;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.testdata.Seeds;
@@ -47,7 +47,7 @@ final class ForecastTest {
         List.of(new ServiceUpdated(spec)),
         meta,
         () -> new TaskId(ids.next()),
-        Effort.FULL);
+        ForecastBudget.UNTIMED);
   }
 
   private static Stream<Task> tasks(SwarmView view, ServiceId id) {
@@ -72,14 +72,14 @@ final class ForecastTest {
             List.of(new ServiceCreated(spec)),
             meta,
             () -> new TaskId(ids.next()),
-            Effort.FULL);
-    assertThat(foretold.whole()).isTrue();
+            ForecastBudget.UNTIMED);
+    assertThat(foretold.converged()).isTrue();
     assertThat(swarm.commands().size()).isEqualTo(written);
     assertThat(swarm.view().services()).isEmpty();
 
     ServiceId real = swarm.create(spec);
     swarm.settle(LONG);
-    assertThat(tasks(foretold.end(), id).map(Task::nodeId))
+    assertThat(tasks(foretold.finalView(), id).map(Task::nodeId))
         .containsExactlyInAnyOrderElementsOf(swarm.tasks(real).stream().map(Task::nodeId).toList());
   }
 
@@ -92,14 +92,14 @@ final class ForecastTest {
     ServiceId id = swarm.create(spec.build());
     swarm.settle(LONG);
     Forecast.Outcome foretold = update(id, spec.image("alpine:2").build());
-    assertThat(foretold.moves().stream().filter(move -> move.kind() == Move.Kind.START))
-        .extracting(Move::after)
+    assertThat(foretold.actions().stream().filter(move -> move.kind() == Action.Kind.START))
+        .extracting(Action::after)
         .containsExactly(
             Duration.ZERO, Duration.ZERO, Duration.ofSeconds(10), Duration.ofSeconds(10));
-    assertThat(foretold.end().service(id).orElseThrow().value().updateStatus())
+    assertThat(foretold.finalView().service(id).orElseThrow().value().updateStatus())
         .extracting(UpdateStatus::state)
         .isEqualTo("completed");
-    assertThat(tasks(foretold.end(), id).filter(task -> task.state() == TaskState.RUNNING))
+    assertThat(tasks(foretold.finalView(), id).filter(task -> task.state() == TaskState.RUNNING))
         .hasSize(4)
         .allMatch(task -> task.revision() == 2);
   }
@@ -111,8 +111,9 @@ final class ForecastTest {
     ServiceId id = swarm.create(spec.build());
     swarm.settle(LONG);
     Forecast.Outcome foretold = update(id, spec.replicas(3).build());
-    assertThat(tasks(foretold.end(), id).filter(task -> only.equals(task.nodeId()))).hasSize(2);
-    assertThat(tasks(foretold.end(), id).filter(task -> task.nodeId() == null))
+    assertThat(tasks(foretold.finalView(), id).filter(task -> only.equals(task.nodeId())))
+        .hasSize(2);
+    assertThat(tasks(foretold.finalView(), id).filter(task -> task.nodeId() == null))
         .hasSize(1)
         .allMatch(
             task ->
@@ -124,7 +125,7 @@ final class ForecastTest {
     swarm.join("n1", 4, Map.of());
     ServiceId id = swarm.create(Specs.replicated("web", 3).build());
     swarm.settle(LONG);
-    assertThat(update(id, Specs.replicated("web", 3).build()).moves()).isEmpty();
+    assertThat(update(id, Specs.replicated("web", 3).build()).actions()).isEmpty();
   }
 
   @Test
@@ -133,7 +134,7 @@ final class ForecastTest {
     ServiceId id = swarm.create(Specs.job("batch", 1, 1).build());
     swarm.settle(LONG);
     Forecast.Outcome foretold = update(id, Specs.job("batch", 2, 5).build());
-    assertThat(tasks(foretold.end(), id).filter(task -> task.state() == TaskState.COMPLETE))
+    assertThat(tasks(foretold.finalView(), id).filter(task -> task.state() == TaskState.COMPLETE))
         .filteredOn(task -> task.revision() == 2)
         .hasSize(5);
   }

@@ -70,7 +70,7 @@ final class HindsightTest {
   }
 
   /** Provides only the log, without snapshots. */
-  private record FromTheFirst(List<LoggedEvent> log) implements PlacementReplay.Past {
+  private record FromTheFirst(List<LoggedEvent> log) implements PlacementReplay.History {
     @Override
     public SwarmView before(long index, Instant time) {
       return SwarmView.empty();
@@ -83,7 +83,7 @@ final class HindsightTest {
   }
 
   /** Provides the log, and a snapshot for every event. */
-  private static final class FromTheNearest implements PlacementReplay.Past {
+  private static final class FromTheNearest implements PlacementReplay.History {
     private final List<LoggedEvent> log;
     private final TreeMap<Long, SwarmView> views = new TreeMap<>();
     private int read;

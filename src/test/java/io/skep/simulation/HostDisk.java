@@ -114,7 +114,7 @@ final class HostDisk implements VolumeStore, VolumeDisk {
   }
 
   @Override
-  public FoundVolume look(String name) {
+  public FoundVolume inspect(String name) {
     Stored volume = volumes().get(name);
     return volume == null
         ? FoundVolume.unmarked(false, CopyState.EMPTY, mounted.id)
@@ -135,7 +135,7 @@ final class HostDisk implements VolumeStore, VolumeDisk {
       volume.sealed = sealed;
       mounted.movedTo.remove(name);
     }
-    return look(name);
+    return inspect(name);
   }
 
   @Override
@@ -145,11 +145,11 @@ final class HostDisk implements VolumeStore, VolumeDisk {
 
   @Override
   public boolean holdsDatabase(String name) {
-    return look(name).files() == CopyState.FILLED;
+    return inspect(name).files() == CopyState.FILLED;
   }
 
   @Override
-  public Path folder() {
+  public Path directory() {
     throw EngineException.refused("it has no files");
   }
 

@@ -96,7 +96,7 @@ final class HostDisks implements MoveDisks {
                             check(
                                 disk,
                                 new ExpectedVolumes(new LocalData(view))
-                                    .on(node, records, List.of())))
+                                    .forNode(node, records, List.of())))
                     .filter(_ -> !swarm.chance().in(swarm.weather().loss))
                     .ifPresent(
                         findings ->
@@ -109,7 +109,7 @@ final class HostDisks implements MoveDisks {
                                       for (DataEvent event :
                                           new RecordUpdates(
                                                   new LocalData(swarm.view()), node, since, now)
-                                              .of(records, findings)) {
+                                              .eventsFor(records, findings)) {
                                         leader
                                             .commands()
                                             .data(
@@ -139,7 +139,7 @@ final class HostDisks implements MoveDisks {
         names.stream()
             .map(
                 name -> {
-                  FoundVolume found = disk.look(name);
+                  FoundVolume found = disk.inspect(name);
                   return new VolumeSurvey.Volume(
                       name,
                       found.exists(),
@@ -250,7 +250,7 @@ final class HostDisks implements MoveDisks {
     }
     Laws.hold(
         LAST_COPY,
-        rows.isEmpty() || part.source.look(name).files() == CopyState.FILLED,
+        rows.isEmpty() || part.source.inspect(name).files() == CopyState.FILLED,
         name,
         "of a move");
     return Optional.empty();

@@ -13,7 +13,7 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Platform;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.KeptImages;
-import io.skep.orchestrator.deploy.draft.StackImages.Reach;
+import io.skep.orchestrator.deploy.draft.StackImages.ImageAccess;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
@@ -397,7 +397,7 @@ final class ImageChoiceTest {
 
   @Test
   void withoutTheRightAManagersImageIsNeitherSentNorMentioned() {
-    bench.reach = Reach.ASK;
+    bench.reach = ImageAccess.QUERY;
     String without = refusal(SHOP);
     bench.build("m1", ONE);
     assertThat(refusal(SHOP)).isEqualTo(without).contains("use:image:name=shop");

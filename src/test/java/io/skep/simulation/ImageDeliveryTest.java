@@ -214,21 +214,21 @@ final class ImageDeliveryTest {
           return error;
         }
         case ImageDelivery.Step.Pause _ -> {}
-        case ImageDelivery.Step.Ask(List<NodeId> asked) -> {
+        case ImageDelivery.Step.Query(List<NodeId> asked) -> {
           for (NodeId node : asked) {
             if (node.equals(silent)) {
-              delivery.silent(node, "not connected", ++silences < 3);
+              delivery.recordNoResponse(node, "not connected", ++silences < 3);
             } else {
-              delivery.answered(node, nodes("m1").contains(node));
+              delivery.recordResponse(node, nodes("m1").contains(node));
             }
           }
         }
-        case ImageDelivery.Step.Send(List<ImageDelivery.Way> ways) -> {
-          for (ImageDelivery.Way way : ways) {
+        case ImageDelivery.Step.Send(List<ImageDelivery.Route> ways) -> {
+          for (ImageDelivery.Route way : ways) {
             if (targets.contains(way.to())) {
-              delivery.sent(way);
+              delivery.recordSuccess(way);
             } else {
-              delivery.failed(way, "no space left", false);
+              delivery.recordFailure(way, "no space left", false);
             }
           }
         }
@@ -242,7 +242,7 @@ final class ImageDeliveryTest {
     bench.images.holders(ONE).addAll(nodes("n3"));
     deploy(ONE, 3);
     assertThat(bench.images.sent)
-        .extracting(ImageDelivery.Way::from)
+        .extracting(ImageDelivery.Route::from)
         .containsOnly(bench.stacks.node("n3"));
   }
 
@@ -254,7 +254,7 @@ final class ImageDeliveryTest {
         .contains("no space left", "--allow-pending");
     DeploymentId lenient =
         bench.stacks.start(
-            bench.stacks.draft(StackBench.USUAL.allowingPending(), "one", WEB.formatted(0)));
+            bench.stacks.draft(StackBench.USUAL.withPendingAllowed(), "one", WEB.formatted(0)));
     assertThat(bench.stacks.end(lenient).failure()).isNull();
   }
 
@@ -268,7 +268,7 @@ final class ImageDeliveryTest {
             bench
                 .stacks
                 .service("web")
-                .hasMessage(
+                .hasUpdateMessage(
                     "update paused due to a missing image: no node has the image " + TWO.tag()))
         .isTrue();
     assertThat(bench.running()).isEqualTo(before);

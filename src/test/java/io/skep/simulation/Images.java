@@ -38,34 +38,35 @@ final class Images {
   private Images() {}
 
   static InMemoryEngine all(InMemoryEngine engine) {
-    Program report = Program.ends(Duration.ofSeconds(12), 0);
+    Program report = Program.exitsAfter(Duration.ofSeconds(12), 0);
     for (String digest : GOOD_DIGESTS) {
-      engine.withImage(TRACKED_SERVICE + "@" + digest, Program.forever());
+      engine.withImage(TRACKED_SERVICE + "@" + digest, Program.runsUntilStopped());
       engine.withImage(TRACKED_JOB + "@" + digest, report);
     }
-    BUILDS.forEach(build -> engine.withImage(build.reference(), Program.forever()));
-    engine.withImage("shop:latest", Program.forever());
-    engine.withImage(TRACKED_SERVICE + "@" + DIGEST, Program.forever());
+    BUILDS.forEach(build -> engine.withImage(build.reference(), Program.runsUntilStopped()));
+    engine.withImage("shop:latest", Program.runsUntilStopped());
+    engine.withImage(TRACKED_SERVICE + "@" + DIGEST, Program.runsUntilStopped());
     for (String digest : BAD_DIGESTS) {
       TRACKED.forEach(
-          tag -> engine.withImage(tag + "@" + digest, Program.ends(Duration.ofSeconds(1), 1)));
+          tag ->
+              engine.withImage(tag + "@" + digest, Program.exitsAfter(Duration.ofSeconds(1), 1)));
     }
     return engine
-        .withImage(TRACKED_SERVICE, Program.forever())
+        .withImage(TRACKED_SERVICE, Program.runsUntilStopped())
         .withImage(TRACKED_JOB, report)
-        .withImage("web:1", Program.forever())
-        .withImage("web:2", Program.forever())
-        .withImage("web:3", Program.forever())
-        .withImage(GOOD, Program.forever())
-        .withImage("slow:1", Program.checked(Duration.ofSeconds(3), true))
-        .withImage("sick:1", Program.checked(Duration.ofSeconds(2), false))
-        .withImage("crash:1", Program.ends(Duration.ofSeconds(1), 1))
-        .withImage("crash:2", Program.ends(Duration.ofSeconds(4), 2))
-        .withImage("ends:1", Program.ends(Duration.ofSeconds(2), 0))
-        .withImage("broken:1", Program.broken("exec format error"))
-        .withImage("job:1", Program.ends(Duration.ofSeconds(1), 0))
-        .withImage("job:2", Program.ends(Duration.ofSeconds(5), 0))
-        .withImage(GOOD_JOB, Program.ends(Duration.ofSeconds(2), 0))
-        .withImage("jobfail:1", Program.ends(Duration.ofSeconds(2), 3));
+        .withImage("web:1", Program.runsUntilStopped())
+        .withImage("web:2", Program.runsUntilStopped())
+        .withImage("web:3", Program.runsUntilStopped())
+        .withImage(GOOD, Program.runsUntilStopped())
+        .withImage("slow:1", Program.withHealthCheck(Duration.ofSeconds(3), true))
+        .withImage("sick:1", Program.withHealthCheck(Duration.ofSeconds(2), false))
+        .withImage("crash:1", Program.exitsAfter(Duration.ofSeconds(1), 1))
+        .withImage("crash:2", Program.exitsAfter(Duration.ofSeconds(4), 2))
+        .withImage("ends:1", Program.exitsAfter(Duration.ofSeconds(2), 0))
+        .withImage("broken:1", Program.failsToStart("exec format error"))
+        .withImage("job:1", Program.exitsAfter(Duration.ofSeconds(1), 0))
+        .withImage("job:2", Program.exitsAfter(Duration.ofSeconds(5), 0))
+        .withImage(GOOD_JOB, Program.exitsAfter(Duration.ofSeconds(2), 0))
+        .withImage("jobfail:1", Program.exitsAfter(Duration.ofSeconds(2), 3));
   }
 }

@@ -133,7 +133,8 @@ public class InMemoryCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta) {
     SwarmView now = view.current();
-    ServiceCommand allowed = now.cluster() == null ? command : ServiceRules.inFormat(now, command);
+    ServiceCommand allowed =
+        now.cluster() == null ? command : ServiceRules.forStorageFormat(now, command);
     Function<ServiceCommand, CompletableFuture<CommandResult>> entity =
         it ->
             decide("service|" + id, new ServiceDecider(id.value()), it, meta).toCompletableFuture();
@@ -142,7 +143,7 @@ public class InMemoryCommands implements Commands {
         () ->
             addresses == null
                 ? entity.apply(allowed)
-                : addresses.service(
+                : addresses.allocateForService(
                     view::current,
                     id,
                     allowed,
@@ -157,7 +158,7 @@ public class InMemoryCommands implements Commands {
         it -> decide("task|" + id, new TaskDecider(id.value()), it, meta).toCompletableFuture();
     return addresses == null
         ? entity.apply(command)
-        : addresses.task(view::current, id, command, meta.time(), entity);
+        : addresses.allocateForTask(view::current, id, command, meta.time(), entity);
   }
 
   @Override
@@ -197,7 +198,7 @@ public class InMemoryCommands implements Commands {
   }
 
   @Override
-  public long acknowledged(SubscriptionId id) {
+  public long highestUnstoredAck(SubscriptionId id) {
     return 0;
   }
 
@@ -224,7 +225,7 @@ public class InMemoryCommands implements Commands {
   /** Checks the admission rules, and then asks the entity. */
   CompletionStage<CommandResult> judged(
       AdmissionRule rule, Supplier<CompletionStage<CommandResult>> entity) {
-    return rule.against(view.current())
+    return rule.check(view.current())
         .<CompletionStage<CommandResult>>map(
             why -> CompletableFuture.completedFuture(new CommandResult.Refused(why)))
         .orElseGet(entity);
@@ -243,7 +244,7 @@ public class InMemoryCommands implements Commands {
 
   @Override
   public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
-    return decide("history|" + event.entity(), new RetentionDecider(), event, meta);
+    return decide("history|" + event.entityId(), new RetentionDecider(), event, meta);
   }
 
   /** Stores an event of the swarm or a node that was decided elsewhere. */

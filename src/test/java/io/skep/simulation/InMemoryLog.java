@@ -32,7 +32,7 @@ public record InMemoryLog(InMemoryCommands commands) implements EventLog {
             commands.log().stream()
                 .filter(event -> event.persistenceId().equals(persistenceId))
                 .toList());
-    return events.between(1, events.last()).toList();
+    return events.between(1, events.lastSequenceNr()).toList();
   }
 
   /** The numbers within an entity are left out, as readers of the whole log do not use them. */

@@ -35,14 +35,14 @@ import io.skep.model.volume.AccessMode;
 import io.skep.model.volume.ClusterVolumeSpec;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.model.volume.VolumeSpec;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.deploy.draft.Draft;
-import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.KeptImages;
+import io.skep.orchestrator.deploy.draft.PlanningHistory;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
@@ -143,8 +143,8 @@ abstract class InstantDriverBench extends LawBench {
 
   private <K> void carryOut(Planner<K> planner) {
     Instant now = swarm.clock().instant();
-    for (K key : planner.all(swarm.view())) {
-      for (PlannedCommand order : planner.plan(swarm.view(), key, now).orders()) {
+    for (K key : planner.allKeys(swarm.view())) {
+      for (PlannedCommand order : planner.plan(swarm.view(), key, now).commands()) {
         // The agents of this bench start containers without waiting for a grant.
         if (!(order instanceof PlannedCommand.ToTask)) {
           PlannedCommands.send(
@@ -217,17 +217,18 @@ abstract class InstantDriverBench extends LawBench {
         tools());
   }
 
-  private StackDraft.Tools tools() {
-    return new StackDraft.Tools(
+  private StackDraft.Context tools() {
+    return new StackDraft.Context(
         new PlainBox(),
         ids::next,
-        (view, sent, _, _) -> Optional.of(ServiceChanges.checked(view, sent, null)),
-        new FormerObjects(new FinishedLog(swarm.commands().log()).history()),
+        (view, sent, _, _) -> Optional.of(ServiceChanges.validatedSpec(view, sent, null)),
+        new PlanningHistory(new FinishedLog(swarm.commands().log()).history()),
         swarm.user());
   }
 
   List<String> refusals(Draft draft) {
-    return DeploymentForecast.of(swarm.view(), draft.started(), swarm.user(), Effort.FULL)
+    return DeploymentForecast.of(
+            swarm.view(), draft.startEvent(), swarm.user(), ForecastBudget.UNTIMED)
         .refusals();
   }
 
@@ -237,7 +238,7 @@ abstract class InstantDriverBench extends LawBench {
     DeploymentId id = new DeploymentId(ids.next());
     swarm
         .commands()
-        .deployment(id, new DeploymentCommand.StartDeployment(draft.started()), swarm.user());
+        .deployment(id, new DeploymentCommand.StartDeployment(draft.startEvent()), swarm.user());
     started.put(id, draft.changes());
     return id;
   }

@@ -195,7 +195,7 @@ final class InterruptedUpdateTest {
   private void storeOfNextPlan(ServiceId id, Class<? extends TaskCommand> stored) {
     new ServicePlanner(() -> new TaskId("replacement"))
         .plan(swarm.view(), id, swarm.clock().instant())
-        .orders()
+        .commands()
         .forEach(
             order -> {
               if (order instanceof PlannedCommand.ToTask to && stored.isInstance(to.command())) {

@@ -2,7 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.diagnosis.health.Troubles;
+import io.skep.diagnosis.health.ManagerProblems;
 import io.skep.entity.task.TaskCommand;
 import io.skep.model.IdSource;
 import io.skep.model.ServiceId;
@@ -11,12 +11,12 @@ import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
 import io.skep.model.limit.Size;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
-import io.skep.orchestrator.TrialSwarm;
 import io.skep.scheduler.Scheduler;
 import io.skep.scheduler.UnreportedReasons;
 import io.skep.testdata.Seeds;
@@ -40,7 +40,7 @@ final class LimitLawsTest {
   private List<PlannedCommand> plan(Limits limits, ServiceId id) {
     return new ServicePlanner(() -> new TaskId(ids.next()), limits)
         .plan(swarm.view(), id, swarm.clock().instant())
-        .orders();
+        .commands();
   }
 
   /** A release stored 100,000,000 replicas, and each start ran out of memory planning them. */
@@ -49,12 +49,12 @@ final class LimitLawsTest {
     swarm.join("n1", 4, Map.of());
     ServiceId id = swarm.create(Specs.replicated("web", 3).build());
     swarm.settle(Duration.ofMinutes(3));
-    assertThat(Troubles.ofLimits(LIMITS, swarm.view())).isEmpty();
+    assertThat(ManagerProblems.ofLimits(LIMITS, swarm.view())).isEmpty();
 
     swarm.update(id, Specs.replicated("web", 100_000_000).build());
 
     assertThat(plan(LIMITS, id)).isEmpty();
-    assertThat(Troubles.ofLimits(LIMITS, swarm.view()).orElseThrow())
+    assertThat(ManagerProblems.ofLimits(LIMITS, swarm.view()).orElseThrow())
         .contains("Service web", "100000000", "skep.limits.replicas");
     swarm.update(id, Specs.replicated("web", 4).build());
     assertThat(plan(LIMITS, id)).hasSize(1);
@@ -86,9 +86,9 @@ final class LimitLawsTest {
             List.of(),
             swarm.user(),
             () -> new TaskId(ids.next()),
-            new Effort(LIMITS, () -> rounds.getAndDecrement() > 0));
-    assertThat(outcome.whole()).isFalse();
-    assertThat(outcome.moves()).hasSize(3);
+            new ForecastBudget(LIMITS, () -> rounds.getAndDecrement() > 0));
+    assertThat(outcome.converged()).isFalse();
+    assertThat(outcome.actions()).hasSize(3);
   }
 
   @Test
@@ -114,7 +114,7 @@ final class LimitLawsTest {
   }
 
   private int removed(Limits limits, ServiceId id) {
-    return new TaskReaper(limits).plan(swarm.view(), id, swarm.clock().instant()).orders().size();
+    return new TaskReaper(limits).plan(swarm.view(), id, swarm.clock().instant()).commands().size();
   }
 
   @Test
@@ -126,12 +126,12 @@ final class LimitLawsTest {
         swarm.create(Specs.replicated("one", 1).constraints("node.labels.none==1").build());
     Instant now = swarm.clock().instant();
     Scheduler scheduler = Scheduler.of(swarm.view());
-    TrialSwarm trial =
-        new TrialSwarm(
+    DryRunSwarm trial =
+        new DryRunSwarm(
             swarm.view(), (before, after, event) -> scheduler.follow(after, List.of(event)));
     Stream.of(many, one)
         .flatMap(id -> plan(LIMITS, id).stream())
-        .forEach(order -> trial.carryOut(order, "test", now));
+        .forEach(order -> trial.execute(order, "test", now));
     UnreportedReasons reasons = new UnreportedReasons(scheduler);
     reasons.add(scheduler.place(now).waiting());
 
@@ -139,7 +139,7 @@ final class LimitLawsTest {
         .extracting(waiting -> trial.view().task(waiting.task()).orElseThrow().value().serviceId())
         .containsExactly(many, one, many);
     for (TaskId task : trial.view().tasksOf(many)) {
-      trial.tell(task, new TaskCommand.DesireTaskState(TaskState.REMOVE), swarm.user());
+      trial.send(task, new TaskCommand.DesireTaskState(TaskState.REMOVE), swarm.user());
     }
     assertThat(reasons.take(100)).isEmpty();
     assertThat(reasons.isEmpty()).isTrue();

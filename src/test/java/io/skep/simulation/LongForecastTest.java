@@ -16,8 +16,8 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.orchestrator.CheckedForecast;
-import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
@@ -56,10 +56,10 @@ final class LongForecastTest {
           Meta meta = meta(event.recorded().meta().time());
           for (ServiceId id : new TreeMap<>(view.serviceNames()).values()) {
             ServiceSpec next = changed(view.service(id).orElseThrow().value().spec(), random);
-            moves += CheckedForecast.of(view, id, List.of(), meta).moves().size();
+            moves += CheckedForecast.of(view, id, List.of(), meta).actions().size();
             moves +=
                 CheckedForecast.of(view, id, List.of(new ServiceUpdated(next)), meta)
-                    .moves()
+                    .actions()
                     .size();
           }
         }
@@ -139,7 +139,7 @@ final class LongForecastTest {
     ServiceId id = new ServiceId(ids.next());
     SwarmView view =
         forecast(swarm.view(), id, new ServiceCreated(specs.build()), swarm.clock().instant())
-            .end();
+            .finalView();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
     Forecast.Outcome outcome =
@@ -149,15 +149,15 @@ final class LongForecastTest {
             new ServiceUpdated(specs.image("web:2").build()),
             swarm.clock().instant().plusSeconds(60));
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-    assertThat(outcome.whole()).isTrue();
-    assertThat(outcome.end().tasksOf(id)).hasSize(2 * size);
+    assertThat(outcome.converged()).isTrue();
+    assertThat(outcome.finalView().tasksOf(id)).hasSize(2 * size);
     return allocated;
   }
 
   private Forecast.Outcome forecast(
       SwarmView view, ServiceId id, ServiceEvent change, Instant now) {
     return Forecast.of(
-        view, id, List.of(change), meta(now), () -> new TaskId(ids.next()), Effort.FULL);
+        view, id, List.of(change), meta(now), () -> new TaskId(ids.next()), ForecastBudget.UNTIMED);
   }
 
   private static Meta meta(Instant now) {

@@ -28,8 +28,8 @@ final class MoveLawsTest {
               Mutation.of(
                   "the last copy does not wait for the tasks to stop",
                   "orchestrator/move/MoveSteps",
-                  "lost().or(this::stillRuns)",
-                  "lost()")),
+                  "abortIfNodeLost().or(this::waitForTasksToStop)",
+                  "abortIfNodeLost()")),
           new Defect(
               SimulatedDisks.ONE_COPY,
               Mutation.of(
@@ -78,7 +78,7 @@ final class MoveLawsTest {
         Object before = last.put(logged.persistenceId(), event);
         types.add(event.getClass().getSimpleName());
         if (event instanceof MoveEvent.MoveAbandoned && before instanceof MoveEvent.Step step) {
-          types.add("given up after " + step.ends().word());
+          types.add("given up after " + step.endedPhase().apiName());
         }
       }
     }

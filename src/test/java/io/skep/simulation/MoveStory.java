@@ -121,7 +121,9 @@ public final class MoveStory extends SeededStory {
       Move move = view.shared().moves().get(new MoveId(logged.id())).orElseThrow().value();
       swarm
           .time()
-          .after(chance.millis(5), () -> strike(move.spec().from().id(), move.present().to().id()));
+          .after(
+              chance.millis(5),
+              () -> strike(move.spec().from().id(), move.currentPart().to().id()));
     }
   }
 
@@ -217,7 +219,7 @@ public final class MoveStory extends SeededStory {
         drains
             ? DataGroup.neededOn(view, from)
             : DataGroup.on(view, from).stream()
-                .filter(group -> group.isNeeded(view) && group.has(kind.name(), 1))
+                .filter(group -> group.isNeeded(view) && group.hasSlot(kind.name(), 1))
                 .toList();
     MovePlan plan = new MovePlan(view, from, groups, null, false);
     Map<NodeId, VolumeSurvey> surveys = new HashMap<>();

@@ -34,8 +34,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a global job's MaxAttempts is never enforced",
             "orchestrator/RestartSupervisor",
-            "if (attempts == 0 ||",
-            "if (attempts == 0 || service.service().spec().mode().globalJob() != null ||"),
+            "if (maxAttempts == 0 ||",
+            "if (maxAttempts == 0 || service.service().spec().mode().globalJob() != null ||"),
         of(
             "one service's tasks change another's path",
             "orchestrator/SlotTasks",
@@ -43,25 +43,25 @@ record Mutation(String name, List<Patch> patches) {
             "for (TaskId id : view.allTasks().keySet()) {"),
         of(
             "a slot does not wait for its data",
-            "scheduler/Homing",
+            "scheduler/DataLocality",
             "return now.isBefore(until)",
             "return false"),
         of(
             "a move keeps quiet about the data",
-            "scheduler/Homing",
-            "!on.equals(host(home))",
+            "scheduler/DataLocality",
+            "!target.equals(nodeOf(home))",
             "false"),
         of(
             "the reaper skips jobs",
             "orchestrator/TaskReaper",
-            "forgetRemoved(slot, draft);",
+            "reapRemoved(slot, builder);",
             "if (service != null && service.spec().runsToCompletion()) continue;"
-                + " forgetRemoved(slot, draft);"),
+                + " reapRemoved(slot, builder);"),
         of(
             "the updater waits without limit for RUNNING",
             "orchestrator/UpdateTimeout",
-            "this.deadline = UpdateDeadline.of(service.service().spec());",
-            "this.deadline = Optional.empty();"),
+            "this.timeout = UpdateDeadline.of(service.service().spec());",
+            "this.timeout = Optional.empty();"),
         of(
                 "restart history is lost on failover",
                 "orchestrator/RestartSupervisor",
@@ -77,17 +77,18 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "2/1 replicas after a node left",
             "orchestrator/ConstraintEnforcer",
-            "settle(view, id, draft, removal, task -> orphaned(now, task.value().status()));",
+            "updateStatuses(view, id, builder, removalIndex, task -> orphaned(now,"
+                + " task.value().status()));",
             ""),
         of(
             "tasks of a dead node are left there",
             "orchestrator/ServiceContext",
-            "there == null || there.isDown() || there.isLeaving() || hasExpired(node)",
-            "there == null || there.isLeaving() || hasExpired(node)"),
+            "state == null || state.isDown() || state.isLeaving() || isDrainOver(node)",
+            "state == null || state.isLeaving() || isDrainOver(node)"),
         of(
             "the scheduler ignores max replicas",
             "scheduler/MaxReplicasFilter",
-            "return node.activeOf(service) < limit;",
+            "return node.activeTasksOf(service) < limit;",
             "return true;"),
         of(
             "the scheduler ignores host ports",
@@ -111,8 +112,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a task's state goes back",
             "entity/task/TaskDecider",
-            "if (!state.state().isAfter(seen) && !sameButForTime",
-            "if (!sameButForTime"),
+            "if (!state.state().isAfter(reported) && !equalsIgnoringTime",
+            "if (!equalsIgnoringTime"),
         of(
             "a first task goes to a slot that has one",
             "orchestrator/SlotChoice",
@@ -126,13 +127,13 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a job counts only what runs",
             "orchestrator/JobPlan",
-            "most) - done - taken.size()",
-            "most)"),
+            "maxCompletions) - completedSlots - usedSlots.size()",
+            "maxCompletions)"),
         of(
             "an update ignores its parallelism",
             "orchestrator/RollingUpdate",
-            "if (free-- <= 0) {",
-            "if (free-- <= Long.MIN_VALUE) {"),
+            "if (freeParallelism-- <= 0) {",
+            "if (freeParallelism-- <= Long.MIN_VALUE) {"),
         of(
             "start-first stops the old task first",
             "orchestrator/RollingUpdate",
@@ -141,13 +142,14 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "an update goes on after failures",
             "orchestrator/RollingUpdate",
-            "if (isUnderWay() && hasFailed(",
-            "if (isUnderWay() && service.now().isBefore(Instant.EPOCH) && hasFailed("),
+            "if (isInProgress() && failIfTooManyFailures(",
+            "if (isInProgress() && service.now().isBefore(Instant.EPOCH) &&"
+                + " failIfTooManyFailures("),
         of(
             "a replacement does not wait for its delay",
             "orchestrator/RestartSupervisor",
-            "service.hasCome(RestartBackoff.due(service.view(), task.entry()))",
-            "service.hasCome(Instant.EPOCH)"),
+            "service.isDueElseWake(RestartBackoff.earliestStart(service.view(), task.entry()))",
+            "service.isDueElseWake(Instant.EPOCH)"),
         of(
             "a replacement does not wait for the old task to stop",
             "orchestrator/ServiceContext",
@@ -161,12 +163,12 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a drain does not wait for the replacement",
             "orchestrator/ReplicatedDrain",
-            "if (pace.standsIn(next, old)) {",
-            "if (next.isWanted()) {"),
+            "if (pace.canServeFor(replacement, old)) {",
+            "if (replacement.isWanted()) {"),
         of(
             "a drain stops the last replica",
             "orchestrator/ReplicatedDrain",
-            "return alone ||",
+            "return isOnlyReplica ||",
             "return true ||"),
         of(
             "a drain ignores the parallelism",
@@ -176,17 +178,17 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a drain stops global services first",
             "orchestrator/GlobalDrain",
-            "hasOthers(service.view(), node)",
+            "hasNonGlobalTasks(service.view(), node)",
             "false"),
         of(
             "drained nodes keep their tasks",
             "orchestrator/ServiceContext",
-            "there == null || there.isDown() || there.isLeaving() || hasExpired(node)",
-            "there == null || there.isDown() || there.isLeaving()"),
+            "state == null || state.isDown() || state.isLeaving() || isDrainOver(node)",
+            "state == null || state.isDown() || state.isLeaving()"),
         of(
             "tasks of a removed service are left behind",
             "orchestrator/ServicePlanner",
-            "      removeOrphans(view, id, draft);\n",
+            "      removeOrphans(view, id, builder);\n",
             ""));
   }
 
@@ -196,22 +198,22 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "the rules between objects are asked before the turn",
             "command/AdmissionControl",
-            "commandLocks.take(rule.locks(), () -> judged(rule, entity))",
-            "judged(rule, entity).toCompletableFuture()"),
+            "commandLocks.runLocked(rule.locks(), () -> checkAndSend(rule, send))",
+            "checkAndSend(rule, send).toCompletableFuture()"),
         of(
             "what may have been written all the same is forgotten",
             "command/AdmissionControl",
-            "if (!doubtful) {",
-            "if (!doubtful || !rule.locks().isEmpty()) {"),
+            "if (!hadUnknownOutcome) {",
+            "if (!hadUnknownOutcome || !rule.locks().isEmpty()) {"),
         of(
             "two creations with one port go side by side",
             "command/admission/PublishedPortRules",
-            "locks.alone(LockNames.port(port));",
+            "locks.exclusive(LockNames.port(port));",
             ""),
         of(
             "a port is picked while another service asks for it by number",
             "command/admission/PublishedPortRules",
-            "locks.together(LockNames.PICKED_PORTS, NAMED);",
+            "locks.shared(LockNames.AUTO_ASSIGNED_PORTS, EXPLICIT_PORT_MODE);",
             ""),
         of(
             "a secret goes while a service comes that names it",
@@ -221,7 +223,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "who goes back to an earlier spec is not asked whether it can stand",
             "command/admission/ServiceRules",
-            "case RollBackService back -> previous(before);",
+            "case RollBackService back -> previousSpec(before);",
             "case RollBackService back -> null;"),
         of(
             "two managers are demoted where one may be",

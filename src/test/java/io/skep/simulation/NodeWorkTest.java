@@ -7,7 +7,7 @@ import io.skep.entity.move.MovePhase;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.leader.nodework.DataMoves;
-import io.skep.leader.nodework.PullsAhead;
+import io.skep.leader.nodework.ImagePrefetcher;
 import io.skep.model.MoveId;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
@@ -50,7 +50,7 @@ final class NodeWorkTest {
           }
           return answers.apply(question);
         },
-        _ -> List.of(new PullsAhead(), new DataMoves()));
+        _ -> List.of(new ImagePrefetcher(), new DataMoves()));
   }
 
   private void join(String name, Release release) {

@@ -101,8 +101,8 @@ final class OneOffLawsTest {
     Instant now = swarm.clock().instant();
     OneOffPlanner planner = new OneOffPlanner(_ -> Duration.ofDays(1));
     Plan plan = planner.plan(swarm.view(), agent, now);
-    assertThat(plan.orders()).isEmpty();
-    assertThat(planner.plan(swarm.view(), agent, plan.wakeAt()).orders()).hasSize(1);
+    assertThat(plan.commands()).isEmpty();
+    assertThat(planner.plan(swarm.view(), agent, plan.wakeAt()).commands()).hasSize(1);
     assertThat(DrainProgress.of(swarm.view(), node, now).orElseThrow().tasks())
         .extracting(DrainProgress.Departure::reason)
         .containsExactly(

@@ -47,7 +47,7 @@ final class OneOffStory {
     hosts = new Hosts(swarm);
     leases =
         new Leases(() -> Duration.between(VirtualClock.START, swarm.time().instant()).toNanos());
-    swarm.equipLeaders(leader -> leader.add(leases.lead(), leader.commands()));
+    swarm.equipLeaders(leader -> leader.add(leases.startTerm(), leader.commands()));
     swarm.listen(this::check);
   }
 
@@ -138,7 +138,7 @@ final class OneOffStory {
         .forEach(
             (id, entry) -> {
               Task task = entry.value();
-              if (OneOff.is(task.serviceId()) && task.desired() != TaskState.REMOVE) {
+              if (OneOff.isOneOff(task.serviceId()) && task.desired() != TaskState.REMOVE) {
                 Laws.hold(
                     "a one-off task goes with its client",
                     present.contains(id)
@@ -156,7 +156,7 @@ final class OneOffStory {
     }
     TaskId id = new TaskId(event.id());
     Task task = after.task(id).map(Versioned::value).orElse(null);
-    if (task == null || !OneOff.is(task.serviceId())) {
+    if (task == null || !OneOff.isOneOff(task.serviceId())) {
       return;
     }
     excuse(after, id);

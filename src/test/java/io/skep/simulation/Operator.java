@@ -13,7 +13,7 @@ import io.skep.model.TaskId;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
@@ -161,7 +161,12 @@ final class Operator {
     boolean all = chance.below(4) > 0;
     for (ServiceId id : all ? new TreeSet<>(swarm.view().services().keySet()) : Set.of(named)) {
       if (Rebalancing.obstacle(swarm.view(), id, !all).isEmpty()) {
-        Rebalancing.of(swarm.view(), id, swarm.user(), () -> new TaskId(swarm.newId()), Effort.FULL)
+        Rebalancing.of(
+                swarm.view(),
+                id,
+                swarm.user(),
+                () -> new TaskId(swarm.newId()),
+                ForecastBudget.UNTIMED)
             .filter(plan -> give(id, plan.command(), "rebalance"))
             .ifPresent(plan -> moved.add(id));
       }

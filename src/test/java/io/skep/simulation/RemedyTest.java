@@ -2,12 +2,12 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.Revision;
 import io.skep.audit.history.RollbackTarget;
 import io.skep.diagnosis.why.Asking;
-import io.skep.diagnosis.why.Story;
+import io.skep.diagnosis.why.Diagnosis;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.ServiceCommand;
@@ -87,9 +87,10 @@ final class RemedyTest {
             new Ending(Ending.Kind.OUT_OF_MEMORY, null, 16L << 20));
     log.write(
         "task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(killed)));
-    Story story = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web");
+    Diagnosis story = new Asking(log, swarm.clock().instant(), HistoryVisibility.ALL).why("web");
     assertThat(story.health().reason()).endsWith("out of memory at its limit of 16 MiB");
-    assertThat(story.next().getLast()).startsWith("docker service update --limit-memory 32M web");
+    assertThat(story.nextCommands().getLast())
+        .startsWith("docker service update --limit-memory 32M web");
   }
 
   @ParameterizedTest
@@ -114,7 +115,8 @@ final class RemedyTest {
             Ending.of(kind));
     MemoryLog log = log();
     log.write("task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(ended)));
-    List<String> next = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web").next();
+    List<String> next =
+        new Asking(log, swarm.clock().instant(), HistoryVisibility.ALL).why("web").nextCommands();
     assertThat(next.contains("skep rollback web --revision 1")).as("%s", next).isEqualTo(isOffered);
   }
 
@@ -131,15 +133,15 @@ final class RemedyTest {
             .status()
             .withError(swarm.clock().instant(), TaskStatus.CONTAINER_ENDED);
     NodeCondition stopped =
-        NodeCondition.Type.ENGINE_UNAVAILABLE.because("Run \"systemctl start docker\".");
+        NodeCondition.Type.ENGINE_UNAVAILABLE.withMessage("Run \"systemctl start docker\".");
     MemoryLog log = log();
     log.write(
         "node|" + first.id(),
         new Recorded<>(swarm.user(), new NodeEvent.NodeConditionsChanged(List.of(stopped))));
     log.write("task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(ended)));
-    Story story = new Asking(log, swarm.clock().instant(), Sight.ALL).why("web");
+    Diagnosis story = new Asking(log, swarm.clock().instant(), HistoryVisibility.ALL).why("web");
     assertThat(story.report().reason()).contains("engine unavailable on n1");
-    assertThat(story.next()).containsExactly("systemctl start docker  # on n1");
+    assertThat(story.nextCommands()).containsExactly("systemctl start docker  # on n1");
   }
 
   @Test
@@ -158,7 +160,10 @@ final class RemedyTest {
         new TaskStatus(
             swarm.clock().instant(), TaskState.REJECTED, "preparing", error, null, null, null);
     log.write("task|" + task, new Recorded<>(swarm.user(), new TaskEvent.TaskStatusChanged(lost)));
-    assertThat(new Asking(log, swarm.clock().instant(), Sight.ALL).why("web").next())
+    assertThat(
+            new Asking(log, swarm.clock().instant(), HistoryVisibility.ALL)
+                .why("web")
+                .nextCommands())
         .singleElement()
         .asString()
         .startsWith("skep deploy --build shop");
@@ -178,7 +183,9 @@ final class RemedyTest {
     ServiceSpec good = web("web:1").build();
     deploy(good.withNetworks(List.of(new NetworkAttachment("removed", null, null))));
     deploy(web("crash:1").build());
-    assertThat(why("web").next()).isNotEmpty().noneMatch(command -> command.contains("rollback"));
+    assertThat(why("web").nextCommands())
+        .isNotEmpty()
+        .noneMatch(command -> command.contains("rollback"));
     assertThat(offeredByTheDashboard()).isEmpty();
   }
 
@@ -204,7 +211,7 @@ final class RemedyTest {
     assertThat(why("web").report().reason()).isEqualTo("1 of 1 task completed");
     deploy(job.image("jobfail:1").build());
     says("web", "non-zero exit (3)", "docker service update --force web");
-    assertThat(why("web").next()).noneMatch(command -> command.contains("rollback"));
+    assertThat(why("web").nextCommands()).noneMatch(command -> command.contains("rollback"));
   }
 
   @ParameterizedTest
@@ -235,7 +242,7 @@ final class RemedyTest {
     first.powerOn();
     run(60);
     for (String name : List.of("shop", "web", "web.1", "n1")) {
-      assertThat(why(name).next()).as(name).isEmpty();
+      assertThat(why(name).nextCommands()).as(name).isEmpty();
     }
   }
 
@@ -245,12 +252,16 @@ final class RemedyTest {
     run(40);
     MemoryLog log = log();
     NodeCondition stopped =
-        NodeCondition.Type.ENGINE_UNAVAILABLE.because("Run \"systemctl start docker\".");
+        NodeCondition.Type.ENGINE_UNAVAILABLE.withMessage("Run \"systemctl start docker\".");
     log.write(
         "node|" + first.id(),
         new Recorded<>(swarm.user(), new NodeEvent.NodeConditionsChanged(List.of(stopped))));
 
-    assertThat(new Asking(log, swarm.clock().instant(), Sight.ALL).why("n1").next().getFirst())
+    assertThat(
+            new Asking(log, swarm.clock().instant(), HistoryVisibility.ALL)
+                .why("n1")
+                .nextCommands()
+                .getFirst())
         .startsWith("systemctl start docker  # on n1");
   }
 
@@ -261,11 +272,11 @@ final class RemedyTest {
     long revision = swarm.view().node(first.id()).orElseThrow().value().revision();
     swarm.log().node(first.id(), new NodeCommand.UpdateNode(spec, revision), swarm.user());
     run(5);
-    assertThat(why("n1").next().getFirst()).startsWith("skep reboot");
+    assertThat(why("n1").nextCommands().getFirst()).startsWith("skep reboot");
 
     first.powerOff();
     run(40);
-    assertThat(why("n1").next().getFirst()).startsWith("skep reboot");
+    assertThat(why("n1").nextCommands().getFirst()).startsWith("skep reboot");
   }
 
   @Test
@@ -277,7 +288,8 @@ final class RemedyTest {
     swarm.log().node(first.id(), new NodeCommand.RemoveNode(true), swarm.user());
     run(40);
     allSay("waiting for n1 (removed from the swarm)", "docker swarm join-token worker");
-    assertThat(why("web").next()).anyMatch(it -> it.startsWith("skep data start-empty web.1 "));
+    assertThat(why("web").nextCommands())
+        .anyMatch(it -> it.startsWith("skep data start-empty web.1 "));
 
     LocalData data = new LocalData(swarm.view());
     new DataRepairs(data, data.service("web").orElseThrow())
@@ -285,7 +297,7 @@ final class RemedyTest {
         .events()
         .forEach(event -> swarm.log().data(swarm.newId(), event, swarm.user()));
     run(40);
-    assertThat(why("web").next().getLast()).contains("--constraint-rm node.hostname==n1");
+    assertThat(why("web").nextCommands().getLast()).contains("--constraint-rm node.hostname==n1");
     deploy(web("web:1").mounting(Specs.volume("data")).withLabel(DataPolicy.LABEL, "never"));
     assertThat(why("web").report().reason()).contains("1 of 1");
   }
@@ -298,7 +310,7 @@ final class RemedyTest {
     first.powerOff();
     run(40);
     assertThat(why("web").report().reason()).contains("starts elsewhere without it at");
-    assertThat(why("web").next())
+    assertThat(why("web").nextCommands())
         .anyMatch(
             it -> it.contains("--label-add io.skep.data.move=never web  # stops the countdown"));
     deploy(database.withLabel(DataPolicy.LABEL, "never"));
@@ -313,7 +325,7 @@ final class RemedyTest {
     run(40);
     swarm.join(Specs.node("active", Map.of()), Specs.description("n1", 2));
     run(40);
-    assertThat(why(first.id().value()).next())
+    assertThat(why(first.id().value()).nextCommands())
         .singleElement()
         .asString()
         .startsWith("docker node rm " + first.id());
@@ -376,17 +388,17 @@ final class RemedyTest {
   }
 
   private void says(String name, String cause, String remedy) {
-    Story story = why(name);
+    Diagnosis story = why(name);
     assertThat(story.report().reason()).as(name).containsOnlyOnce(cause);
-    assertThat(story.next()).as(name).last().asString().startsWith(remedy);
+    assertThat(story.nextCommands()).as(name).last().asString().startsWith(remedy);
   }
 
   private Optional<Long> offeredByTheDashboard() {
     return RollbackTarget.of(new EventHistory(log()), swarm.view(), WEB).map(Revision::number);
   }
 
-  private Story why(String name) {
-    return new Asking(log(), swarm.clock().instant(), Sight.ALL).why(name);
+  private Diagnosis why(String name) {
+    return new Asking(log(), swarm.clock().instant(), HistoryVisibility.ALL).why(name);
   }
 
   private MemoryLog log() {
@@ -400,6 +412,8 @@ final class RemedyTest {
   void aRevisionThatFailsAsWellIsNotOffered(String first, String second) {
     deploy(web(first).build());
     deploy(web(second).reserving(1, 1 << 23).build());
-    assertThat(why("web").next()).isNotEmpty().noneMatch(command -> command.contains("rollback"));
+    assertThat(why("web").nextCommands())
+        .isNotEmpty()
+        .noneMatch(command -> command.contains("rollback"));
   }
 }

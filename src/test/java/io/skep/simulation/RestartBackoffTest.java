@@ -2,7 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.agent.memory.Program;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.diagnosis.why.Asking;
@@ -54,7 +54,7 @@ final class RestartBackoffTest {
 
     assertThat(eventsIn(Duration.ofMinutes(15))).isPositive().isLessThan(early);
     Task waiting = awaitWaiting(id);
-    assertThat(TaskWaits.overdue(swarm.view(), waiting, swarm.time().instant()).orElseThrow())
+    assertThat(TaskWaits.overdueReason(swarm.view(), waiting, swarm.time().instant()).orElseThrow())
         .contains("restarts are slowed to one in 60 s, the next at ");
     assertThat(ServiceHealth.of(swarm.view(), id, swarm.time().instant()).verdict().reason())
         .contains("times in a row", "restarts are slowed to one in 60 s");
@@ -68,7 +68,11 @@ final class RestartBackoffTest {
     MemoryLog log = new MemoryLog();
     swarm.log().log().forEach(event -> log.write(event.persistenceId(), event.recorded()));
     for (String name : List.of(id.value(), slot)) {
-      assertThat(new Asking(log, swarm.time().instant(), Sight.ALL).why(name).report().reason())
+      assertThat(
+              new Asking(log, swarm.time().instant(), HistoryVisibility.ALL)
+                  .why(name)
+                  .report()
+                  .reason())
           .containsOnlyOnce("restarts are slowed")
           .containsOnlyOnce("the next at");
     }
@@ -107,7 +111,7 @@ final class RestartBackoffTest {
             swarm.user());
 
     swarm.run(Duration.ofSeconds(1));
-    assertThat(TaskWaits.overdue(swarm.view(), waiting, swarm.time().instant()).orElse(""))
+    assertThat(TaskWaits.overdueReason(swarm.view(), waiting, swarm.time().instant()).orElse(""))
         .doesNotContain("slowed", "" + waiting.notBefore().truncatedTo(ChronoUnit.SECONDS));
     assertThat(restartsIn(id, Duration.ofSeconds(30))).isGreaterThanOrEqualTo(3);
     assertThat(restartsIn(id, Duration.ofMinutes(3))).isGreaterThan(20);
@@ -117,9 +121,9 @@ final class RestartBackoffTest {
   void aGoodRunEndsIt() {
     ServiceId id = create(spec("crash:1"));
     swarm.run(Duration.ofMinutes(8));
-    node.engine().withImage("crash:1", Program.ends(Duration.ofSeconds(70), 1));
+    node.engine().withImage("crash:1", Program.exitsAfter(Duration.ofSeconds(70), 1));
     swarm.run(Duration.ofMinutes(3));
-    node.engine().withImage("crash:1", Program.ends(Duration.ofSeconds(1), 1));
+    node.engine().withImage("crash:1", Program.exitsAfter(Duration.ofSeconds(1), 1));
     swarm.run(Duration.ofSeconds(160));
 
     assertThat(restartsIn(id, MINUTE)).isGreaterThanOrEqualTo(8);
@@ -163,7 +167,7 @@ final class RestartBackoffTest {
   }
 
   private List<Optional<Duration>> delays(ServiceId id) {
-    return tasks(id).map(RestartBackoff::of).toList();
+    return tasks(id).map(RestartBackoff::backoffOf).toList();
   }
 
   /** Runs until a replacement has just been created, and returns it. */

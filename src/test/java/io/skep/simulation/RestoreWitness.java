@@ -86,8 +86,9 @@ final class RestoreWitness {
     SwarmView now = past.after(index);
     EventHistory history = new FinishedLog(past.events().subList(0, (int) now.index())).history();
     List<LoggedEvent> chain = new CauseChain(history).chain(now, kind, id);
-    return CauseReport.of(now, chain, each -> log.history().before(log.view(), each), Masking.ON)
-        .because()
+    return CauseReport.of(
+            now, chain, each -> log.history().viewBefore(log.view(), each), Masking.ON)
+        .causes()
         .stream()
         .map(CauseReport.Line::text)
         .toList();

@@ -43,7 +43,7 @@ final class RolloutLaws {
     UpdateConfig asked = ServicePlanLaws.config(service);
     UpdateConfig config = asked == null ? DEFAULT : asked;
     List<Task> made = madeByUpdate(view, id, service);
-    long begun = plan.orders().stream().filter(RolloutLaws::begins).count();
+    long begun = plan.commands().stream().filter(RolloutLaws::begins).count();
     if (begun > 0) {
       UpdateStatus status = service.updateStatus();
       Laws.hold(
@@ -77,16 +77,16 @@ final class RolloutLaws {
           made);
     }
     if ("start-first".equals(config.order())) {
-      plan.orders().forEach(plannedCommand -> startsFirst(view, service, plannedCommand));
+      plan.commands().forEach(plannedCommand -> startsFirst(view, service, plannedCommand));
     }
-    if (plan.orders().stream().anyMatch(RolloutLaws::completes)) {
+    if (plan.commands().stream().anyMatch(RolloutLaws::completes)) {
       Set<Versioned<Task>> stopped = ServicePlanLaws.stopped(view, plan);
       for (TaskId task : view.tasksOf(id)) {
         Versioned<Task> entry = view.tasks().get(task);
         Laws.hold(
             "an update completes once nothing old is left but what its deadline gave up",
             !entry.value().isRunnable()
-                || !SpecDrift.isOn(view, service, entry.value())
+                || !SpecDrift.isOutdated(view, service, entry.value())
                 || stopped.contains(entry)
                 || made.stream()
                     .anyMatch(by -> by.slot() == entry.value().slot() && isLate(service, by, now))
@@ -142,7 +142,7 @@ final class RolloutLaws {
         && ServicePlanLaws.slot(view, old.serviceId(), old.slot(), null).stream()
             .map(Versioned::value)
             .filter(task -> !task.desired().isAfter(TaskState.RUNNING) && task.runningAt() == null)
-            .anyMatch(task -> !SpecDrift.isOn(view, service, task));
+            .anyMatch(task -> !SpecDrift.isOutdated(view, service, task));
   }
 
   /** Whether the task has neither started nor ended, and can be placed. */
@@ -179,8 +179,8 @@ final class RolloutLaws {
         || node.isDown()
         || node.isDrained()
         || service.isStopped()
-        || Moves.stopping(view, task).isPresent()
-        || view.shared().homes().returnOf(task).isPresent()
+        || Moves.moveStopping(view, task).isPresent()
+        || view.shared().homes().pendingReturnIndex(task).isPresent()
         || (task.spec().containerSpec().mounts() != null
             && service.spec().label("io.skep.data.move").filter("never"::equals).isPresent())
         || (CanaryLaws.mayBeOne(task)
@@ -189,7 +189,7 @@ final class RolloutLaws {
                     old ->
                         old.value().revision() < task.revision()
                             && !old.value().desired().isAfter(TaskState.RUNNING)))
-        || !SpecDrift.isOn(view, service, task)) {
+        || !SpecDrift.isOutdated(view, service, task)) {
       return;
     }
     Laws.hold(

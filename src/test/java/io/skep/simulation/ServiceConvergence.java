@@ -97,7 +97,7 @@ final class ServiceConvergence {
    * placed.
    */
   private void slot(List<Task> tasks, int waiting, String place) {
-    boolean fresh = tasks.stream().anyMatch(task -> !SpecDrift.isOn(view, service, task));
+    boolean fresh = tasks.stream().anyMatch(task -> !SpecDrift.isOutdated(view, service, task));
     long waits = tasks.stream().filter(task -> task.state() == TaskState.PENDING).count();
     boolean two = startsFirst() && ((waits == 1 && (fresh || hasGivenUp())) || isProtected(tasks));
     if (tasks.size() > (two ? 2 : 1)) {
@@ -106,7 +106,7 @@ final class ServiceConvergence {
     boolean waitsForUpdate = isUnderWay() ? waiting > 0 : two || hasGivenUp();
     for (Task task : tasks) {
       if (task.state() == TaskState.RUNNING
-          && SpecDrift.isOn(view, service, task)
+          && SpecDrift.isOutdated(view, service, task)
           && !keepsOld(task)
           && !waitsForUpdate) {
         problems.add("slot " + place + " has an old task: " + brief(task) + status());
@@ -116,11 +116,12 @@ final class ServiceConvergence {
 
   /** After a pause or a rollback, the old task keeps running beside a new one that fails. */
   private boolean isProtected(List<Task> tasks) {
-    long old = tasks.stream().filter(task -> SpecDrift.isOn(view, service, task)).count();
+    long old = tasks.stream().filter(task -> SpecDrift.isOutdated(view, service, task)).count();
     return hasGivenUp()
         && old == 1
         && tasks.stream()
-            .allMatch(t -> SpecDrift.isOn(view, service, t) == (t.state() == TaskState.RUNNING));
+            .allMatch(
+                t -> SpecDrift.isOutdated(view, service, t) == (t.state() == TaskState.RUNNING));
   }
 
   private String brief() {

@@ -36,7 +36,7 @@ final class ServicePlanLaws {
 
   static void check(SwarmView view, ServiceId id, Plan plan, Instant now) {
     Set<List<Object>> filled = new HashSet<>();
-    for (PlannedCommand plannedCommand : plan.orders()) {
+    for (PlannedCommand plannedCommand : plan.commands()) {
       switch (plannedCommand) {
         case PlannedCommand.ToService to -> {
           Laws.hold("a plan is for its own service alone", to.id().equals(id), id, to);
@@ -80,7 +80,7 @@ final class ServicePlanLaws {
   /** Returns the tasks that the plan stops. */
   static Set<Versioned<Task>> stopped(SwarmView view, Plan plan) {
     Set<Versioned<Task>> stopped = new HashSet<>();
-    for (PlannedCommand plannedCommand : plan.orders()) {
+    for (PlannedCommand plannedCommand : plan.commands()) {
       if (plannedCommand
               instanceof
               PlannedCommand.ToTask(TaskId id, TaskCommand.DesireTaskState desire, long c)
@@ -178,7 +178,7 @@ final class ServicePlanLaws {
     boolean back = status != null && BACK.contains(String.valueOf(status.state()));
     boolean likeAnUpdate =
         back
-            && UpdateStatus.TAKEN_BACK.equals(status.message())
+            && UpdateStatus.DEPLOYMENT_ROLLED_BACK.equals(status.message())
             && service.spec().rollbackConfig() == null;
     return back && !likeAnUpdate ? service.spec().rollbackConfig() : service.spec().updateConfig();
   }

@@ -1,11 +1,11 @@
 package io.skep.simulation;
 
+import io.skep.leader.nodework.ImageReplicator;
 import io.skep.leader.nodework.ImageSender;
-import io.skep.leader.nodework.SecondCopies;
 import io.skep.leader.nodework.Transfers.Outcome;
 import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
-import io.skep.orchestrator.image.ImageDelivery.Way;
+import io.skep.orchestrator.image.ImageDelivery.Route;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.Cargo;
@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class SimulatedImages implements SimulatedNodeWork.Engines {
   final Set<NodeId> sickSenders = new HashSet<>();
   final Set<NodeId> fullDisks = new HashSet<>();
-  final List<Way> sent = new ArrayList<>();
+  final List<Route> sent = new ArrayList<>();
 
   /** How likely a transfer is to break on its way. */
   double breaks;
@@ -32,7 +32,7 @@ final class SimulatedImages implements SimulatedNodeWork.Engines {
 
   SimulatedImages(SimulatedSwarm swarm) {
     this.chance = swarm.chance();
-    SimulatedNodeWork.equip(swarm, this, _ -> List.of(new ImageSender(), new SecondCopies()));
+    SimulatedNodeWork.equip(swarm, this, _ -> List.of(new ImageSender(), new ImageReplicator()));
   }
 
   Set<NodeId> holders(PinnedImage image) {
@@ -58,7 +58,7 @@ final class SimulatedImages implements SimulatedNodeWork.Engines {
       return new Outcome(0, "no space left", to.id());
     }
     have.add(to.id());
-    sent.add(new Way(from.id(), to.id()));
+    sent.add(new Route(from.id(), to.id()));
     return new Outcome(1000, "", null);
   }
 }

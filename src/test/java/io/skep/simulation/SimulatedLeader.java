@@ -104,7 +104,7 @@ final class SimulatedLeader {
             Limits.DEFAULT);
     this.unreachable = unreachable;
     this.listener = this::follow;
-    this.seen = live.listen(listener);
+    this.seen = live.addListener(listener);
     this.scheduler = Scheduler.of(seen, ofView());
     add(new ServicePlanner(() -> new TaskId(ids.next())), commands);
     add(new TaskReaper(), commands);
@@ -154,7 +154,7 @@ final class SimulatedLeader {
   /** Stops the leader at once; its remaining messages are lost. */
   void die() {
     alive = false;
-    live.unlisten(listener);
+    live.removeListener(listener);
     atDeath.forEach(Runnable::run);
   }
 

@@ -54,7 +54,7 @@ final class SimulatedLoop<Q, A> {
   private void take(List<Step<Q>> steps) {
     for (Step<Q> step : steps) {
       switch (step) {
-        case Step.Ask<Q>(Q question) -> ask(question);
+        case Step.Request<Q>(Q question) -> ask(question);
         case Step.Change<Q> change -> after(swarm.chance().millis(200), () -> send(change));
         case Step.Cancel<Q> _, Step.Report<Q> _ -> {} // the answer comes all the same
       }
@@ -68,8 +68,8 @@ final class SimulatedLoop<Q, A> {
         () ->
             take(
                 answer.isPresent()
-                    ? loop.observed(swarm.view(), question, answer.get())
-                    : loop.failed(swarm.view(), question, "no answer")));
+                    ? loop.onResponse(swarm.view(), question, answer.get())
+                    : loop.onFailure(swarm.view(), question, "no answer")));
   }
 
   private void send(Step.Change<Q> change) {
@@ -80,7 +80,7 @@ final class SimulatedLoop<Q, A> {
             Cause.command(swarm.newId(), change.reason()));
     CommandResult result =
         commands.service(change.id(), change.command(), meta).toCompletableFuture().join();
-    take(loop.executed(swarm.view(), change, result));
+    take(loop.onExecuted(swarm.view(), change, result));
   }
 
   private void after(Duration wait, Runnable action) {

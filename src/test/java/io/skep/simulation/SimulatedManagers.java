@@ -56,11 +56,11 @@ final class SimulatedManagers {
 
     Concern(Planner<K> planner) {
       this.planner = planner;
-      dirty.addAll(planner.all(live.current()));
+      dirty.addAll(planner.allKeys(live.current()));
     }
 
     void follow(SwarmView before, SwarmView after, LoggedEvent event) {
-      dirty.addAll(planner.touched(before, after, event));
+      dirty.addAll(planner.affectedKeys(before, after, event));
     }
 
     void wake() {
@@ -83,16 +83,16 @@ final class SimulatedManagers {
       dirty.remove(key);
       wakes.remove(key);
       Plan plan = planner.plan(live.current(), key, clock.instant());
-      if (plan.orders().isEmpty()) {
+      if (plan.commands().isEmpty()) {
         if (plan.wakeAt() != null) {
           wakes.put(key, plan.wakeAt());
         }
         return;
       }
       List<PlannedCommand> creates =
-          new ArrayList<>(plan.orders().stream().filter(PlannedCommand::creates).toList());
+          new ArrayList<>(plan.commands().stream().filter(PlannedCommand::creates).toList());
       List<PlannedCommand> rest =
-          new ArrayList<>(plan.orders().stream().filter(o -> !o.creates()).toList());
+          new ArrayList<>(plan.commands().stream().filter(o -> !o.creates()).toList());
       Collections.shuffle(creates, new Random(random.nextLong()));
       Collections.shuffle(rest, new Random(random.nextLong()));
       Deque<PlannedCommand> orders = new ArrayDeque<>(creates);
@@ -143,7 +143,7 @@ final class SimulatedManagers {
     this.clock = clock;
     this.ids = ids;
     this.random = random;
-    this.seen = live.listen(this::follow);
+    this.seen = live.addListener(this::follow);
     this.scheduler = Scheduler.of(seen);
     startTerm();
   }

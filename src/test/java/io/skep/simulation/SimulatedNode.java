@@ -147,7 +147,7 @@ final class SimulatedNode {
   private List<NodeCondition> conditions() {
     return sickness == null || time.instant().isBefore(sickSince.plus(NOTICED))
         ? List.of()
-        : List.of(sickness.because("simulated"));
+        : List.of(sickness.withMessage("simulated"));
   }
 
   /** Gives the host a sickness, or with null ends it; its containers keep running. */
@@ -249,14 +249,14 @@ final class SimulatedNode {
   /** Switches the host off; all containers end. */
   void powerOff() {
     on = false;
-    engine.goAway(true);
+    engine.disconnect(true);
   }
 
   /** Switches the host on again, with its data on disk. */
   void powerOn() {
     if (!on) {
       on = true;
-      engine.comeBack();
+      engine.reconnect();
       toLeader = null;
       agent.restart();
       stepSoon();
@@ -278,13 +278,13 @@ final class SimulatedNode {
       toLeader.tell(new DispatcherMessage.Leave(id));
     }
     gone = true;
-    engine.goAway(true);
+    engine.disconnect(true);
   }
 
   /** Handles its removal from the swarm; the host is switched off. */
   void expelled() {
     gone = true;
-    engine.goAway(true);
+    engine.disconnect(true);
   }
 
   /** Ends one of its containers unexpectedly. */

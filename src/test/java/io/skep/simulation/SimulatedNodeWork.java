@@ -77,7 +77,7 @@ final class SimulatedNodeWork implements AgentQuestions {
                   new SimulatedWorkers(swarm.time()));
           works
               .apply(leader.term())
-              .forEach(work -> leader.atDeath(NodeWorkDriver.lead(work, context)));
+              .forEach(work -> leader.atDeath(NodeWorkDriver.run(work, context)));
         });
   }
 

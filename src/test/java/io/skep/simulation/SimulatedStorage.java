@@ -234,7 +234,7 @@ final class SimulatedStorage {
     }
 
     @Override
-    public boolean isIntact() {
+    public boolean isStillMounted() {
       return true;
     }
   }
@@ -312,7 +312,7 @@ final class SimulatedStorage {
                       .shared()
                       .volumes()
                       .get(volume.id())
-                      .flatMap(it -> it.on(node))
+                      .flatMap(it -> it.attachmentOn(node))
                       .filter(it -> it.phase().compareTo(Attachment.Phase.FENCING) >= 0)
                       .isPresent();
               hold(ORDER, released, "detached while mounted:", volume.info(), node);

@@ -12,7 +12,7 @@ import io.skep.model.Principal;
 import io.skep.model.Release;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
-import io.skep.orchestrator.TrialSwarm;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.state.ClockShift;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
@@ -63,7 +63,7 @@ final class SimulatedSwarm {
   private final Wire.Weather weather = new Wire.Weather();
   private final Troubles troubles = new Troubles();
   private final Map<NodeId, SimulatedNode> nodes = new LinkedHashMap<>();
-  private final List<TrialSwarm.Listener> listeners = new ArrayList<>();
+  private final List<DryRunSwarm.Listener> listeners = new ArrayList<>();
   private Consumer<SimulatedLeader> equipment = any -> {};
   private @Nullable SimulatedStorage storage;
   private @Nullable SimulatedLeader leader;
@@ -99,18 +99,18 @@ final class SimulatedSwarm {
     this.trace = new Trace(time, kept);
     this.chance = new Chance(random);
     this.ids = new IdSource(random);
-    live.listen(this::watch);
+    live.addListener(this::watch);
     elect();
   }
 
   private void watch(SwarmView view, List<LoggedEvent> events) {
     swarmClocks.forEach(each -> each.observe(events, view.index()));
-    SwarmView before = ClockShift.to(seen, view.clockOffset());
+    SwarmView before = ClockShift.shiftTo(seen, view.clockOffset());
     seen = view;
     for (LoggedEvent event : events) {
       trace.event(event);
       laws.event(before, view, event);
-      listeners.forEach(listener -> listener.happened(before, view, event));
+      listeners.forEach(listener -> listener.onEvent(before, view, event));
     }
   }
 
@@ -118,9 +118,9 @@ final class SimulatedSwarm {
     if (!hasManagers) {
       return;
     }
-    swarmClock().follow();
+    swarmClock().becomeFollower();
     term++;
-    swarmClock().lead(live.current());
+    swarmClock().becomeLeader(live.current());
     trace.word("a leader takes office, term " + term);
     leader =
         new SimulatedLeader(
@@ -144,7 +144,7 @@ final class SimulatedSwarm {
   }
 
   /** Tells the listener of each event from now on. */
-  void listen(TrialSwarm.Listener listener) {
+  void listen(DryRunSwarm.Listener listener) {
     listeners.add(listener);
   }
 

@@ -42,7 +42,7 @@ final class SimulatedVolumeCalls {
 
   private void look() {
     if (leader.isAlive()) {
-      loop.begin(swarm.view(), now()).forEach(this::make);
+      loop.startDueCalls(swarm.view(), now()).forEach(this::make);
       swarm.time().after(LOOK, this::look);
     }
   }
@@ -58,7 +58,7 @@ final class SimulatedVolumeCalls {
   }
 
   private Optional<VolumeEvent> control(DriverRequest request) {
-    return Optional.of(request.control(storage.drivers(null), 0));
+    return Optional.of(request.execute(storage.drivers(null), 0));
   }
 
   private Optional<VolumeEvent> ask(DriverRequest request) {
@@ -67,7 +67,7 @@ final class SimulatedVolumeCalls {
         // A node reads nothing more from a session that it has replaced.
         .filter(_ -> leader.isAlive())
         .findFirst()
-        .map(node -> node.answer(request.question()))
+        .map(node -> node.answer(request.nodeRequest()))
         .filter(_ -> !swarm.chance().in(swarm.weather().loss))
         .flatMap(request::outcome);
   }
@@ -85,6 +85,6 @@ final class SimulatedVolumeCalls {
               ? VolumeLoop.Result.FAILED
               : VolumeLoop.Result.DONE;
     }
-    loop.ended(call, result, now());
+    loop.recordResult(call, result, now());
   }
 }

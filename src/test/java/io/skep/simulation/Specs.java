@@ -156,7 +156,9 @@ public record Specs(
 
   /** Returns the service spec with these mounts. */
   public ServiceSpec mounting(Mount... mounts) {
-    return build().withTaskTemplate(task(container(image).expanded(null, null, List.of(mounts))));
+    return build()
+        .withTaskTemplate(
+            task(container(image).withExpandedTemplates(null, null, List.of(mounts))));
   }
 
   /** Returns the writable mount of a named volume. */

@@ -33,7 +33,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.RuntimeTarget;
 import io.skep.model.stack.StackSpec;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
@@ -41,9 +41,9 @@ import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.deploy.ImageSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
-import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.OperationDraft;
+import io.skep.orchestrator.deploy.draft.PlanningHistory;
 import io.skep.orchestrator.deploy.draft.SpecCheck;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackImages;
@@ -104,7 +104,7 @@ final class StackBench {
     swarm.listen(
         (before, after, event) -> {
           if (!overlaps) {
-            laws.happened(before, after, event);
+            laws.onEvent(before, after, event);
           }
         });
     Leases leases = new Leases(() -> 0);
@@ -112,7 +112,7 @@ final class StackBench {
         leader -> {
           leader.add(
               new Defective(new DeploymentPlanner(Limits.DEFAULT), defect), leader.commands());
-          leader.add(leases.lead(), leader.commands());
+          leader.add(leases.startTerm(), leader.commands());
         });
     swarm
         .users()
@@ -142,20 +142,20 @@ final class StackBench {
     public Plan plan(SwarmView view, DeploymentId id, Instant now) {
       Plan plan = real.plan(view, id, now);
       return new Plan(
-          plan.orders().stream()
+          plan.commands().stream()
               .<PlannedCommand>map(each -> defect.apply((PlannedCommand.OfDeployment) each))
               .toList(),
           plan.wakeAt());
     }
 
     @Override
-    public Set<DeploymentId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
-      return real.touched(before, after, event);
+    public Set<DeploymentId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
+      return real.affectedKeys(before, after, event);
     }
 
     @Override
-    public Set<DeploymentId> all(SwarmView view) {
-      return real.all(view);
+    public Set<DeploymentId> allKeys(SwarmView view) {
+      return real.allKeys(view);
     }
   }
 
@@ -181,7 +181,8 @@ final class StackBench {
   Draft draft(DeploymentSpec spec, StackSpec stack) {
     if (images != null) {
       StackImages known = images.apply(stack);
-      return known.completed(StackDraft.of(swarm.view(), spec, stack, known.pinned(), tools()));
+      return known.addFindings(
+          StackDraft.of(swarm.view(), spec, stack, known.optionsWithPins(), tools()));
     }
     return StackDraft.of(
         swarm.view(),
@@ -192,22 +193,22 @@ final class StackBench {
         tools());
   }
 
-  private StackDraft.Tools tools() {
+  private StackDraft.Context tools() {
     // Simulated hosts have no files, so their tasks only name configs.
     SpecCheck check =
         (view, sent, _, _) ->
             Optional.of(
-                ServiceChanges.checked(view, sent, null)
+                ServiceChanges.validatedSpec(view, sent, null)
                     .withPayloads(
                         it -> it,
                         it ->
                             new ConfigReference(
                                 null, new RuntimeTarget(), it.configId(), it.configName())));
-    return new StackDraft.Tools(new PlainBox(), swarm::newId, check, past(), swarm.user());
+    return new StackDraft.Context(new PlainBox(), swarm::newId, check, past(), swarm.user());
   }
 
-  FormerObjects past() {
-    return new FormerObjects(new FinishedLog(swarm.log().log()).history());
+  PlanningHistory past() {
+    return new PlanningHistory(new FinishedLog(swarm.log().log()).history());
   }
 
   Draft draft(String services) {
@@ -226,7 +227,7 @@ final class StackBench {
   Draft operation(Operation operation, String... services) {
     return OperationDraft.of(
         swarm.view(),
-        USUAL.doing(operation),
+        USUAL.withOperation(operation),
         Stream.of(services).map(name -> "s_" + name).toList(),
         past(),
         swarm.clock().instant(),
@@ -234,14 +235,15 @@ final class StackBench {
   }
 
   DeploymentForecast.Outcome forecast(Draft draft) {
-    return DeploymentForecast.of(swarm.view(), draft.started(), swarm.user(), Effort.FULL);
+    return DeploymentForecast.of(
+        swarm.view(), draft.startEvent(), swarm.user(), ForecastBudget.UNTIMED);
   }
 
   DeploymentId start(Draft draft) {
     assertThat(draft.problems()).isEmpty();
     DeploymentId id = new DeploymentId(swarm.newId());
     DeploymentStarted start =
-        images == null ? draft.started() : ImageSteps.addTo(draft.started(), forecast(draft));
+        images == null ? draft.startEvent() : ImageSteps.addTo(draft.startEvent(), forecast(draft));
     assertThat(swarm.users().deployment(id, new StartDeployment(start), swarm.user()))
         .isCompletedWithValue(new CommandResult.Done(true));
     started.put(id, draft.changes());
@@ -288,7 +290,7 @@ final class StackBench {
   /** Carries out a draft that must be predicted to succeed, and must do so. */
   DeploymentId deploy(Draft draft) {
     assertThat(forecast(draft).refusals()).isEmpty();
-    assertThat(forecast(draft).whole()).isTrue();
+    assertThat(forecast(draft).complete()).isTrue();
     DeploymentId id = start(draft);
     assertThat(end(id).failure()).isNull();
     return id;

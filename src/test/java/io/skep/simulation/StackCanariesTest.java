@@ -33,7 +33,7 @@ final class StackCanariesTest {
   @Test
   void canariesHoldUpTheirDependentsWithoutATimeoutAndAnUndoHasNone() {
     bench.deploy(canary("web:1"));
-    assertThat(bench.forecast(bench.draft(canary("web:2"))).whole()).isTrue();
+    assertThat(bench.forecast(bench.draft(canary("web:2"))).complete()).isTrue();
     DeploymentId id = bench.startedFor(300, canary("web:2"));
     assertThat(bench.service("b").spec().image()).isEqualTo("web:1");
     assertThat(

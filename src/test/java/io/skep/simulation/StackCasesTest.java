@@ -89,7 +89,7 @@ final class StackCasesTest {
         .contains("s_b: 1 of its tasks", "insufficient resources");
     assertThat(bench.end(bench.start(bench.draft(both))).failure().reason())
         .contains("still pending after 120 s");
-    bench.deploy(bench.draft(StackBench.USUAL.allowingPending(), "one", both));
+    bench.deploy(bench.draft(StackBench.USUAL.withPendingAllowed(), "one", both));
   }
 
   @ParameterizedTest
@@ -114,7 +114,7 @@ final class StackCasesTest {
     String once = "a: {image: 'job:1', deploy: {restart_policy: %s}}".formatted(policy);
     bench.deploy(once);
     bench.deploy(once.replace("job:1", "ends:1"));
-    assertThat(bench.draft(once.replace("job:1", "ends:1")).changes().any()).isFalse();
+    assertThat(bench.draft(once.replace("job:1", "ends:1")).changes().hasChanges()).isFalse();
   }
 
   @ParameterizedTest
@@ -152,7 +152,7 @@ final class StackCasesTest {
     String next = chain.replaceFirst("web:1", "web:2");
     bench.deploy(next);
     assertThat(bench.service("b").spec().taskTemplate().forceUpdate()).isOne();
-    assertThat(bench.draft(next).changes().any()).isFalse();
+    assertThat(bench.draft(next).changes().hasChanges()).isFalse();
   }
 
   @Test
@@ -184,7 +184,7 @@ final class StackCasesTest {
                 null,
                 null,
                 new EndpointSpec("vip", it.endpointSpec().ports().reversed())));
-    assertThat(bench.draft(two).changes().any()).isFalse();
+    assertThat(bench.draft(two).changes().hasChanges()).isFalse();
   }
 
   @Test
@@ -197,7 +197,11 @@ final class StackCasesTest {
         .users()
         .history(
             new HistoryRemoved(
-                horizon.index(), bench.swarm.clock().instant(), 0, 0, DerivedStates.of(horizon)),
+                horizon.index(),
+                bench.swarm.clock().instant(),
+                0,
+                0,
+                DerivedStates.extract(horizon)),
             bench.swarm.user());
     SwarmView replayed =
         SwarmView.empty()
@@ -226,7 +230,7 @@ final class StackCasesTest {
         "a: {image: 'web:1', deploy: {labels: {io.skep.autoscale.max: '5', io.skep.autoscale.cpu: '50'}}}";
     bench.deploy(scaled);
     bench.edit("a", spec -> spec.withMode(Specs.replicated("", 4).mode()));
-    assertThat(bench.draft(scaled).changes().any()).isFalse();
+    assertThat(bench.draft(scaled).changes().hasChanges()).isFalse();
     DeploymentId id = bench.deploy(scaled.replace("web:1", "web:2"));
     assertThat(bench.service("a").spec().replicas()).contains(4L);
     bench.edit("a", spec -> spec.withMode(Specs.replicated("", 1).mode()));
@@ -270,7 +274,7 @@ final class StackCasesTest {
     bench.deploy(services);
     bench.deploy(services.replace("web:1", "web:2"));
     RevisionPage.Line last = bench.revisions(bench.id("job")).all().toList().getLast();
-    assertThat(last.revision().changed(last.before(), Differences.in(Masking.ON)))
+    assertThat(last.revision().describeChanges(last.before(), Differences.of(Masking.ON)))
         .isEqualTo("the job runs again");
   }
 }

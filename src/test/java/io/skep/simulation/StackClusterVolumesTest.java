@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.access.Action;
 import io.skep.access.Kind;
-import io.skep.access.References;
+import io.skep.access.ReferenceResolver;
 import io.skep.access.Verb;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentState;
@@ -20,13 +20,13 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.deploy.Progress;
 import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
-import io.skep.orchestrator.deploy.draft.DraftNeeds;
+import io.skep.orchestrator.deploy.draft.DraftPermissions;
 import io.skep.orchestrator.runtime.PlannedCommands;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
         .isEqualTo(draft(DATABASE).fingerprint())
         .isNotEqualTo(draft(DATABASE.replace("ssd", "hdd")).fingerprint());
     Map<String, String> labels = Map.of(StackSpec.NAMESPACE, "s");
-    assertThat(DraftNeeds.of(draft, new Unlabelled()))
+    assertThat(DraftPermissions.of(draft, new Unlabelled()))
         .containsKeys(
             new Action(Verb.CREATE, Kind.CLUSTER_VOLUME, labels),
             new Action(Verb.PRIVILEGED, Kind.CLUSTER_VOLUME, labels),
@@ -77,7 +77,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
     assertThat(running(service("s_db")))
         .singleElement()
         .matches(task -> task.writesTo(volume("s_data")));
-    assertThat(draft(DATABASE).changes().any()).isFalse();
+    assertThat(draft(DATABASE).changes().hasChanges()).isFalse();
     assertThat(
             draft(
                     DATABASE
@@ -140,7 +140,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
     assertThat(end(id).failure().reason())
         .isEqualTo("volume s_data cannot be created: " + driverError);
     assertThat(deployment(id).state()).isEqualTo(DeploymentState.ROLLED_BACK);
-    assertThat(new VolumeSteps(swarm.view(), deployment(id).changes()).existing())
+    assertThat(new VolumeSteps(swarm.view(), deployment(id).changes()).existingNames())
         .containsExactly("s_data");
     assertThat(swarm.view().services()).isEmpty();
     assertThat(draft(DATABASE.replace("ssd", "hdd")).problems())
@@ -167,7 +167,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
     while (swarm.view().services().isEmpty()) {
       new DeploymentPlanner(Limits.DEFAULT)
           .plan(swarm.view(), id, swarm.clock().instant())
-          .orders()
+          .commands()
           .forEach(order -> PlannedCommands.send(swarm.commands(), order, swarm.user()));
     }
     place();
@@ -236,12 +236,14 @@ final class StackClusterVolumesTest extends InstantDriverBench {
                 volumes: [{type: cluster, source: data, target: /d}]}
               db: {image: 'db:2', depends_on: {own: {condition: service_completed_successfully}},
             """);
-    DeploymentStarted started = draft(model).started();
+    DeploymentStarted started = draft(model).startEvent();
     DeploymentStarted lenient =
         new DeploymentStarted(
-            started.spec().allowingPending(), started.labels(), started.changes());
+            started.spec().withPendingAllowed(), started.labels(), started.changes());
 
-    assertThat(DeploymentForecast.of(swarm.view(), lenient, swarm.user(), Effort.FULL).refusals())
+    assertThat(
+            DeploymentForecast.of(swarm.view(), lenient, swarm.user(), ForecastBudget.UNTIMED)
+                .refusals())
         .singleElement()
         .asString()
         .contains("s_own", "volume s_data is in use by s_db.1");
@@ -260,7 +262,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
     assertThat(changed.changes().payloads())
         .extracting(it -> it.object().name())
         .containsExactly("s_key.v2");
-    assertThat(changed.changes().services()).allMatch(step -> step.changes());
+    assertThat(changed.changes().services()).allMatch(step -> step.changesService());
   }
 
   private String progress(DeploymentId id) {
@@ -269,7 +271,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
         .detail();
   }
 
-  private record Unlabelled() implements References {
+  private record Unlabelled() implements ReferenceResolver {
     @Override
     public NetworkSpec network(String target) {
       return new NetworkRequest(

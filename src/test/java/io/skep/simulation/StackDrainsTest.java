@@ -9,7 +9,7 @@ import io.skep.model.IdSource;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.DrainDataRule;
 import io.skep.orchestrator.DrainForecast;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.deploy.DrainConflict;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
@@ -50,7 +50,7 @@ final class StackDrainsTest {
             null,
             bench.swarm.user(),
             () -> new TaskId(ids.next()),
-            Effort.FULL);
+            ForecastBudget.UNTIMED);
     assertThat(DrainDataRule.servicesLeavingData(view, bench.node("n1"), forecast, List.of()))
         .isEmpty();
     assertThat(DrainDataRule.servicesLeavingData(view, bench.node("n1"), forecast, List.of("s_db")))
@@ -58,7 +58,7 @@ final class StackDrainsTest {
     bench.availability(bench.node("n1"), "drain");
     Deployment end = bench.end(id);
     assertThat(end.state()).isEqualTo(DeploymentState.FAILED);
-    assertThat(end.finished("s_db", true).orElseThrow().problem()).contains("without its data");
+    assertThat(end.finishedStep("s_db", true).orElseThrow().problem()).contains("without its data");
   }
 
   @Test

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A seed or a migration of a Compose file runs once, whatever is taken back. */
 class StackEndedServicesTest {
-  private static final DeploymentSpec COMPOSE = StackBench.USUAL.readAs("compose");
+  private static final DeploymentSpec COMPOSE = StackBench.USUAL.withFormat("compose");
   private static final DeploymentSpec LEAVES =
-      new DeploymentSpec("s", "", "", null, 120, false, false).readAs("compose");
+      new DeploymentSpec("s", "", "", null, 120, false, false).withFormat("compose");
   private static final String WEB = "web: {image: 'web:1', restart: always}\n";
   private static final String NEXT_WEB = "web: {image: 'web:2', restart: always}\n";
   private static final String BAD_WEB =
@@ -51,7 +51,7 @@ class StackEndedServicesTest {
     assertThat(bench.service("seed").spec().image()).isEqualTo("job:1");
     assertThat(runs).containsExactly("job:1", "job:2");
 
-    assertThat(draft(seed("job:1", restart) + WEB).changes().any()).isFalse();
+    assertThat(draft(seed("job:1", restart) + WEB).changes().hasChanges()).isFalse();
     deploy(seed("job:1", restart) + NEXT_WEB);
     rolledBack(seed("job:9", restart) + BAD_WEB);
     assertThat(runs).containsExactly("job:1", "job:2", "job:9");
@@ -63,7 +63,7 @@ class StackEndedServicesTest {
     for (int i = 0; i < 3; i++) {
       rolledBack(seed("jobfail:1") + WEB);
     }
-    assertThat(draft(seed("job:1") + WEB).changes().any()).isFalse();
+    assertThat(draft(seed("job:1") + WEB).changes().hasChanges()).isFalse();
     rolledBack(seed("job:2") + BAD_WEB);
     deploy(seed("job:2") + NEXT_WEB);
     assertThat(runs).containsExactly("job:1", "jobfail:1", "jobfail:1", "jobfail:1", "job:2");
@@ -119,7 +119,7 @@ class StackEndedServicesTest {
     deploy(seed("job:1") + WEB);
     DeploymentId second = deploy(seed("job:2") + WEB);
     undo(deploy(WEB));
-    assertThat(draft(seed("job:2") + WEB).changes().any()).isFalse();
+    assertThat(draft(seed("job:2") + WEB).changes().hasChanges()).isFalse();
     undo(second);
     assertThat(bench.service("seed").spec().image()).isEqualTo("job:1");
     deploy(seed("job:9") + WEB);
@@ -134,7 +134,7 @@ class StackEndedServicesTest {
     deploy(seed("job:1") + awaiting.formatted(1));
     undo(deploy(NEXT_WEB));
     assertThat(bench.service("web").spec().image()).isEqualTo("web:1");
-    assertThat(draft(seed("job:1") + awaiting.formatted(1)).changes().any()).isFalse();
+    assertThat(draft(seed("job:1") + awaiting.formatted(1)).changes().hasChanges()).isFalse();
     assertThat(runs).containsExactly("job:1");
     deploy(seed("job:1") + awaiting.formatted(3));
     assertThat(runs).containsExactly("job:1", "job:1");
@@ -205,13 +205,13 @@ class StackEndedServicesTest {
           bench.swarm.nodes().stream().filter(it -> it.id().equals(node)).findAny().orElseThrow();
       host.powerOff();
       run(120);
-      assertThat(draft(seed("job:1") + WEB).changes().any()).isFalse();
+      assertThat(draft(seed("job:1") + WEB).changes().hasChanges()).isFalse();
       host.powerOn();
       run(60);
     }
     bench.swarm.killLeader();
     run(60);
-    assertThat(draft(seed("job:1") + WEB).changes().any()).isFalse();
+    assertThat(draft(seed("job:1") + WEB).changes().hasChanges()).isFalse();
     deploy(seed("job:1") + NEXT_WEB);
     rolledBack(seed("job:1") + BAD_WEB);
     assertThat(runs).isEqualTo(before);

@@ -14,7 +14,7 @@ final class StackImagesTest {
   private final StackBench bench = new StackBench(Seeds.generator(1));
 
   private Set<String> needed(int keep) {
-    return new NeededImages(bench.past().history()::eventsOf).in(bench.swarm.view(), keep);
+    return new NeededImages(bench.past().history()::eventsOf).find(bench.swarm.view(), keep);
   }
 
   /** The old image went when its service was done, and the rollback of the whole had none. */

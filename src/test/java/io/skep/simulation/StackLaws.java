@@ -17,7 +17,7 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.stack.Dependency;
-import io.skep.orchestrator.TrialSwarm;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What holds for every deployment, judged from the events alone. */
-final class StackLaws implements TrialSwarm.Listener {
+final class StackLaws implements DryRunSwarm.Listener {
   private final Set<String> changed = new HashSet<>();
   private final Set<String> takenBack = new HashSet<>();
 
@@ -54,7 +54,7 @@ final class StackLaws implements TrialSwarm.Listener {
   }
 
   @Override
-  public void happened(SwarmView before, SwarmView after, LoggedEvent logged) {
+  public void onEvent(SwarmView before, SwarmView after, LoggedEvent logged) {
     switch (logged.recorded().event()) {
       case DeploymentStarted started -> {
         changes = started.changes();
@@ -72,7 +72,7 @@ final class StackLaws implements TrialSwarm.Listener {
                     jobWaits(before, id, cause);
                     service(
                         after.service(id).or(() -> before.service(id)).orElseThrow().value().name(),
-                        cause.back());
+                        cause.rollback());
                   });
       case TaskCreated task
           when after
@@ -97,7 +97,7 @@ final class StackLaws implements TrialSwarm.Listener {
         .filter(task -> task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING)
         .forEach(
             task ->
-                LocalVolumes.of(task.spec())
+                LocalVolumes.writable(task.spec())
                     .forEach(
                         volume ->
                             Laws.hold(
@@ -111,10 +111,10 @@ final class StackLaws implements TrialSwarm.Listener {
 
   private void stopsLast(SwarmView view, ServiceId id, DeploymentCause cause) {
     changes.services().stream()
-        .filter(step -> step.id().equals(id) && step.stops() && !cause.back())
+        .filter(step -> step.id().equals(id) && step.stopsService() && !cause.rollback())
         .flatMap(step -> step.dependencies().stream())
         .flatMap(client -> changes.service(client.service()).stream())
-        .filter(ServiceStep::stops)
+        .filter(ServiceStep::stopsService)
         .forEach(
             client ->
                 Laws.hold(
@@ -123,7 +123,7 @@ final class StackLaws implements TrialSwarm.Listener {
                             .deployments()
                             .get(cause.id())
                             .orElseThrow()
-                            .finished(client.name(), false)
+                            .finishedStep(client.name(), false)
                             .isPresent()
                         && view.tasksOf(client.id()).stream()
                             .map(task -> view.task(task).orElseThrow().value())
@@ -139,7 +139,7 @@ final class StackLaws implements TrialSwarm.Listener {
 
   private void jobWaits(SwarmView view, ServiceId id, DeploymentCause cause) {
     changes.services().stream()
-        .filter(step -> step.id().equals(id) && !cause.back())
+        .filter(step -> step.id().equals(id) && !cause.rollback())
         .filter(step -> step.specs().anyMatch(ServiceSpec::runsToCompletion))
         .flatMap(step -> step.dependencies().stream())
         .filter(each -> each.condition() == Dependency.Condition.HEALTHY)
@@ -151,7 +151,7 @@ final class StackLaws implements TrialSwarm.Listener {
                         .deployments()
                         .get(cause.id())
                         .orElseThrow()
-                        .finished(each.service(), false)
+                        .finishedStep(each.service(), false)
                         .isPresent(),
                     each));
   }
@@ -179,7 +179,7 @@ final class StackLaws implements TrialSwarm.Listener {
       Laws.hold(
           "a service changes after those that it depends on",
           each.condition() == Dependency.Condition.STARTED
-              || !changes.service(each.service()).orElseThrow().changes()
+              || !changes.service(each.service()).orElseThrow().changesService()
               || proven.contains(each.service())
               || (changed.contains(each.service()) && isResting(each.service())),
           name,
@@ -206,7 +206,7 @@ final class StackLaws implements TrialSwarm.Listener {
           takenBack);
     } else if (outcome == DeploymentState.SUCCEEDED) {
       changes.services().stream()
-          .filter(ServiceStep::changes)
+          .filter(ServiceStep::changesService)
           .forEach(
               step ->
                   Laws.hold(
@@ -219,6 +219,6 @@ final class StackLaws implements TrialSwarm.Listener {
   }
 
   private static ServiceSpec declared(ServiceSpec spec) {
-    return spec != null && Autoscaling.isAsked(spec) ? spec.withMode(null) : spec;
+    return spec != null && Autoscaling.isRequested(spec) ? spec.withMode(null) : spec;
   }
 }

@@ -38,7 +38,7 @@ final class StackLawsTest {
     finds(
         "a rollback leaves all as it was",
         planned ->
-            planned.source().back()
+            planned.source().rollback()
                     && planned.order() instanceof DeploymentOrder.ToService to
                     && to.name().equals("s_job")
                     && to.command() instanceof RevertService
@@ -61,8 +61,8 @@ final class StackLawsTest {
     return new PlannedCommand.OfDeployment(
         planned.source(),
         planned.origin(),
-        new DeploymentOrder.ToItself(
-            new FinishStep(new StepFinished(to.name(), planned.source().back(), null))),
+        new DeploymentOrder.ToDeployment(
+            new FinishStep(new StepFinished(to.name(), planned.source().rollback(), null))),
         planned.cause());
   }
 
@@ -109,12 +109,12 @@ final class StackLawsTest {
     if (isRough) {
       return;
     }
-    boolean succeeds = bad.isEmpty() && !(cancels && end.goesBack());
+    boolean succeeds = bad.isEmpty() && !(cancels && end.hasFailed());
     assertThat(end.state())
         .as("%s%s %s", services, end.failure(), end.finished())
         .isEqualTo(succeeds ? DeploymentState.SUCCEEDED : DeploymentState.ROLLED_BACK);
     if (succeeds) {
-      assertThat(bench.draft(StackBench.USUAL, config, services).changes().any())
+      assertThat(bench.draft(StackBench.USUAL, config, services).changes().hasChanges())
           .as("a repetition has changes")
           .isFalse();
       if (chance.in(0.3)) {
@@ -122,7 +122,7 @@ final class StackLawsTest {
         assertThat(StackLaws.specs(bench.swarm.view())).isEqualTo(before);
       } else if (chance.half()) {
         operations(bench, chance);
-        assertThat(bench.draft(StackBench.USUAL, config, services).changes().any())
+        assertThat(bench.draft(StackBench.USUAL, config, services).changes().hasChanges())
             .as("a repetition after a start has changes")
             .isFalse();
         if (chance.in(0.3)) {

@@ -81,7 +81,7 @@ final class StackNodesTest {
             });
     bench.stacks.deploy(bench.plan(files));
     assertThat(bench.hostsOf("db")).containsExactly(host);
-    assertThat(bench.plan(files).changes().any()).isFalse();
+    assertThat(bench.plan(files).changes().hasChanges()).isFalse();
     assertThat(bench.asked.asksNothing()).isTrue();
 
     bench.stacks.deploy(bench.plan(files.replace("web:1", "web:2")));
@@ -198,7 +198,7 @@ final class StackNodesTest {
                 """))
                 .spec()
                 .services())
-        .allMatch(each -> ComposeService.is(each.spec().taskTemplate()));
+        .allMatch(each -> ComposeService.hasComposeBehaviour(each.spec().taskTemplate()));
   }
 
   @Test
@@ -316,7 +316,7 @@ final class StackNodesTest {
     String files = db("{type: volume, target: /d}");
     bench.stacks.deploy(bench.plan(files));
     bench.stacks.edit("db", spec -> spec.withoutLabel(AnonymousVolumes.LABEL));
-    assertThat(bench.plan(files).changes().any()).isFalse();
+    assertThat(bench.plan(files).changes().hasChanges()).isFalse();
 
     String host = bench.hostsOf("db").getFirst();
     String volume = "a".repeat(64);
@@ -339,7 +339,7 @@ final class StackNodesTest {
                 List.of()));
     DeploymentId update = bench.stacks.deploy(bench.plan(files.replace("web:1", "web:2")));
     assertThat(bench.hostsOf("db")).containsExactly(host);
-    assertThat(bench.plan(files.replace("web:1", "web:2")).changes().any()).isFalse();
+    assertThat(bench.plan(files.replace("web:1", "web:2")).changes().hasChanges()).isFalse();
 
     bench.stacks.deploy(bench.stacks.undo(update));
     assertThat(bench.stacks.service("db").spec().image()).isEqualTo("web:1");

@@ -83,13 +83,13 @@ class StackOperationsTest {
     assertThat(bench.swarm.nodes()).allMatch(node -> node.running().isEmpty());
     assertThat(tasks("web")).hasSize(2).allMatch(task -> task.desired() == TaskState.SHUTDOWN);
     assertThat(verdict("web").code()).isEqualTo("stopped");
-    assertThat(bench.operation(STOP).changes().any()).isFalse();
+    assertThat(bench.operation(STOP).changes().hasChanges()).isFalse();
 
     operate(START);
     assertEachRanOnceInOrder();
     assertThat(StackLaws.specs(bench.swarm.view())).isEqualTo(specs);
-    assertThat(bench.operation(START).changes().any()).isFalse();
-    assertThat(draft(files).changes().any()).isFalse();
+    assertThat(bench.operation(START).changes().hasChanges()).isFalse();
+    assertThat(draft(files).changes().hasChanges()).isFalse();
   }
 
   @Test
@@ -99,8 +99,8 @@ class StackOperationsTest {
     assertEachRanOnceInOrder();
     assertThat(tasks("web").filter(Task::isRunning))
         .hasSize(2)
-        .allMatch(task -> RestartLabel.marks(task.serviceLabels(), task.spec()));
-    assertThat(draft(SHOP).changes().any()).isFalse();
+        .allMatch(task -> RestartLabel.marksRestart(task.serviceLabels(), task.spec()));
+    assertThat(draft(SHOP).changes().hasChanges()).isFalse();
     assertThat(bench.undo(release).problems()).isEmpty();
 
     bench.edit("db", spec -> spec.withImage("web:2"));
@@ -186,7 +186,7 @@ class StackOperationsTest {
       assertThat(bench.forecast(stop).refusals()).isEmpty();
       Deployment end = bench.end(bench.start(stop));
       assertThat(end.state()).isEqualTo(DeploymentState.FAILED);
-      assertThat(end.finished("s_agent", false).orElseThrow().problem())
+      assertThat(end.finishedStep("s_agent", false).orElseThrow().problem())
           .isEqualTo("1 task has not stopped yet; no answer from n2");
     }
     assertThat(verdict("agent").code()).isEqualTo("stopping");
@@ -195,7 +195,7 @@ class StackOperationsTest {
     away.reachable(true);
     run(60);
     assertThat(away.running()).isEmpty();
-    assertThat(bench.operation(STOP).changes().any()).isFalse();
+    assertThat(bench.operation(STOP).changes().hasChanges()).isFalse();
   }
 
   @Test
@@ -209,7 +209,7 @@ class StackOperationsTest {
 
     deploy(WEB.formatted("web:2", canary));
     assertThat(verdict("web").code()).isEqualTo("running");
-    assertThat(bench.service("web").previousSpec()).matches(spec -> !StoppedLabel.isOn(spec));
+    assertThat(bench.service("web").previousSpec()).matches(spec -> !StoppedLabel.isStopped(spec));
   }
 
   @Test
@@ -253,7 +253,7 @@ class StackOperationsTest {
     bench.autoscale("web", 4);
     Stream.of(STOP, START, RESTART).forEach(this::operate);
     assertThat(tasks("web").filter(Task::isRunning)).hasSize(4);
-    assertThat(draft(files).changes().any()).isFalse();
+    assertThat(draft(files).changes().hasChanges()).isFalse();
   }
 
   @Test
@@ -262,7 +262,7 @@ class StackOperationsTest {
         leader -> leader.add(new CronPlanner(Limits.DEFAULT), leader.commands()));
     deploy(
         "report: {image: 'job:1', deploy: {mode: replicated-job, labels: {io.skep.cron: '30 * * * *'}}}");
-    assertThat(bench.operation(RESTART).changes().any()).isFalse();
+    assertThat(bench.operation(RESTART).changes().hasChanges()).isFalse();
     operate(STOP);
     run(7_200);
     operate(START);
@@ -334,7 +334,7 @@ class StackOperationsTest {
   }
 
   private Draft draft(String services) {
-    return bench.draft(StackBench.USUAL.readAs(format), "one", services);
+    return bench.draft(StackBench.USUAL.withFormat(format), "one", services);
   }
 
   private DeploymentId deploy(String services) {
@@ -352,7 +352,7 @@ class StackOperationsTest {
 
   private static List<String> changed(Draft draft) {
     return draft.changes().services().stream()
-        .filter(ServiceStep::changes)
+        .filter(ServiceStep::changesService)
         .map(ServiceStep::name)
         .toList();
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The monitoring periods of services that depend on each other overlap. */
 class StackOverlapTest {
-  private static final DeploymentSpec COMPOSE = StackBench.USUAL.readAs("compose");
+  private static final DeploymentSpec COMPOSE = StackBench.USUAL.withFormat("compose");
 
   /** So long that all other steps of a deployment together take less. */
   private static final Duration PERIOD = Duration.ofSeconds(100);
@@ -53,7 +53,7 @@ class StackOverlapTest {
   @CsvSource({"compose,,1", "compose,false,3", "stack,,3", "stack,true,1"})
   void swarmsRulesKeepTheirTimingUnlessTheAuthorChooses(
       String format, Boolean overlap, long expected) {
-    DeploymentSpec spec = StackBench.USUAL.readAs(format).withOverlap(overlap);
+    DeploymentSpec spec = StackBench.USUAL.withFormat(format).withOverlap(overlap);
     for (String image : new String[] {"web:1", "web:2"}) {
       DeploymentId id = bench.deploy(bench.draft(spec, "one", chain(image, image)));
       assertThat(periods(bench, id)).isEqualTo(expected);

@@ -35,7 +35,7 @@ final class StackRetriesTest {
 
   @Test
   void aComposeServiceRunsOncePerDeploymentUntilItHasCompleted() {
-    DeploymentSpec compose = LEAVES.readAs("compose");
+    DeploymentSpec compose = LEAVES.withFormat("compose");
     for (int runs = 1; runs <= 2; runs++) {
       Draft draft = bench.draft(compose, "one", "a: {image: 'crash:1'}");
       assertThat(bench.end(bench.start(draft)).state()).isEqualTo(DeploymentState.FAILED);
@@ -44,7 +44,7 @@ final class StackRetriesTest {
     String seed = "a: {image: 'ends:1'}";
     assertThat(bench.end(bench.start(bench.draft(compose, "one", seed))).state())
         .isEqualTo(DeploymentState.SUCCEEDED);
-    assertThat(bench.draft(compose, "one", seed).changes().any()).isFalse();
+    assertThat(bench.draft(compose, "one", seed).changes().hasChanges()).isFalse();
   }
 
   private DeploymentId paused(String image) {
@@ -89,7 +89,7 @@ final class StackRetriesTest {
     bench.deploy(WEB.formatted("web:1"));
     paused("sick:1");
     assertThat(bench.forecast(bench.draft(WEB.formatted("sick:1"))).moves().get("s_a"))
-        .filteredOn(move -> move.kind() == Forecast.Move.Kind.STOP)
+        .filteredOn(move -> move.kind() == Forecast.Action.Kind.STOP)
         .hasSize(4);
   }
 

@@ -222,7 +222,7 @@ final class StackTakeOverTest {
 
   @Test
   void clientsStopFirstAndAnUndoStartsThemLast() {
-    assertThat(bench.stacks.forecast(bench.plan(FILES)).whole()).isTrue();
+    assertThat(bench.stacks.forecast(bench.plan(FILES)).complete()).isTrue();
     DeploymentId id = bench.stacks.start(bench.plan(FILES));
     isHeard = false;
     swarm.run(Duration.ofSeconds(2));
@@ -251,7 +251,7 @@ final class StackTakeOverTest {
 
     bench.takesOver = false;
     bench.on("n2").containers.clear();
-    assertThat(bench.plan(app.formatted(1, "")).changes().any()).isFalse();
+    assertThat(bench.plan(app.formatted(1, "")).changes().hasChanges()).isFalse();
     end(bench.stacks.start(bench.plan(app.formatted(2, ""))));
     assertThat(bench.hostsOf("app")).containsExactly("n2");
     bench.stacks.availability(bench.stacks.node("n2"), "drain");

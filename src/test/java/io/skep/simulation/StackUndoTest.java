@@ -29,7 +29,7 @@ final class StackUndoTest {
     assertThat(bench.end(id).state()).isEqualTo(DeploymentState.FAILED);
     assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
     bench.deploy(bench.undo(id));
-    assertThat(bench.draft(CHAIN).changes().any()).isFalse();
+    assertThat(bench.draft(CHAIN).changes().hasChanges()).isFalse();
   }
 
   @Test
@@ -39,7 +39,7 @@ final class StackUndoTest {
     bench.edit("a", spec -> spec.withLabel("note", "mine"));
     DeploymentId undo = bench.deploy(bench.undo(id));
     assertThat(bench.service("a").spec().image()).isEqualTo("web:1");
-    assertThat(bench.undo(id).changes().any()).isFalse();
+    assertThat(bench.undo(id).changes().hasChanges()).isFalse();
     bench.deploy(bench.undo(undo));
     assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
     assertThat(bench.service("a").spec().label("note")).contains("mine");
@@ -70,7 +70,7 @@ final class StackUndoTest {
     assertThat(bench.swarm.view().shared().named(EntityKind.NETWORK, "s_default")).isEmpty();
     assertThat(bench.undo(undo).fingerprint()).isEqualTo(bench.undo(undo).fingerprint());
     DeploymentId again = bench.deploy(bench.undo(undo));
-    assertThat(bench.draft(CHAIN).changes().services()).noneMatch(step -> step.changes());
+    assertThat(bench.draft(CHAIN).changes().services()).noneMatch(step -> step.changesService());
     bench.deploy(bench.undo(again));
     assertThat(bench.swarm.view().shared().named(EntityKind.NETWORK, "s_default")).isEmpty();
   }

@@ -51,10 +51,10 @@ final class StackUpgradeTest {
 
   @Test
   void unchangedFilesNeedNoChange() {
-    assertThat(converted().services()).map(StackService::earlier).isEqualTo(stored);
+    assertThat(converted().services()).map(StackService::legacySpec).isEqualTo(stored);
     assertThat(converted().services()).map(StackService::spec).doesNotContainAnyElementsOf(stored);
     assertThat(draft(converted()).problems()).isEmpty();
-    assertThat(draft(converted()).changes().any()).isFalse();
+    assertThat(draft(converted()).changes().hasChanges()).isFalse();
   }
 
   @Test
@@ -122,7 +122,7 @@ final class StackUpgradeTest {
 
     body.withObject("/compose/networks/default").put("name", "second");
     stacks.deploy(draft(converted()));
-    assertThat(draft(converted()).changes().any()).isFalse();
+    assertThat(draft(converted()).changes().hasChanges()).isFalse();
   }
 
   private ObjectNode service(String key) {
@@ -131,7 +131,9 @@ final class StackUpgradeTest {
 
   private ServiceStep onlyChange() {
     List<ServiceStep> steps =
-        draft(converted()).changes().services().stream().filter(ServiceStep::changes).toList();
+        draft(converted()).changes().services().stream()
+            .filter(ServiceStep::changesService)
+            .toList();
     assertThat(steps).hasSize(1);
     return steps.getFirst();
   }
@@ -145,6 +147,6 @@ final class StackUpgradeTest {
   }
 
   private Draft draft(StackSpec stack) {
-    return stacks.draft(StackBench.USUAL.readAs("compose"), stack);
+    return stacks.draft(StackBench.USUAL.withFormat("compose"), stack);
   }
 }

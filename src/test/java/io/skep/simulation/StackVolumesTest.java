@@ -115,7 +115,7 @@ final class StackVolumesTest {
     assertThat(others(bench.draft(CHAIN).warnings()))
         .containsExactly("s_db leaves the volume s_data behind on n1; it is not deleted");
     assertThat(bench.forecast(bench.draft(db.replace("n1", "n2"))).moves().get("s_db"))
-        .flatMap(Forecast.Move::leftBehind)
+        .flatMap(Forecast.Action::leftBehind)
         .extracting(LeftData::hostname)
         .containsExactly("n1");
   }
@@ -163,7 +163,7 @@ final class StackVolumesTest {
                         new ProjectOrigin("s", "/srv/s", Set.of(), ""),
                         false,
                         Set.of())
-                    .completed(Inventories.NONE)
+                    .complete(Inventories.NONE)
                     .warnings()))
         .singleElement()
         .asString()

@@ -62,8 +62,8 @@ final class StatisticsTest {
             List.of(),
             Optional.empty(),
             spec -> true);
-    log.subList(from, log.size()).forEach(statistics::next);
-    return statistics.end().stream()
+    log.subList(from, log.size()).forEach(statistics::apply);
+    return statistics.finish().stream()
         .filter(week -> week.wanted().isPositive())
         .collect(
             Collectors.toMap(

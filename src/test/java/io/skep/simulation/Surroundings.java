@@ -1,9 +1,9 @@
 package io.skep.simulation;
 
-import io.skep.automation.DigestAnswer;
-import io.skep.automation.DigestQuestion;
+import io.skep.automation.DigestRequest;
+import io.skep.automation.DigestResponse;
 import io.skep.automation.Load;
-import io.skep.automation.LoadQuestion;
+import io.skep.automation.LoadRequest;
 import io.skep.model.ServiceId;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,22 +44,22 @@ final class Surroundings {
     return digests.containsKey(tag) ? tag + "@" + digests.get(tag) : tag;
   }
 
-  Optional<Load> measure(LoadQuestion question) {
+  Optional<Load> measure(LoadRequest question) {
     double total = load(question.id()) * TARGET;
     return chance.in(failure)
         ? Optional.empty()
         : Optional.of(new Load(total / Math.max(1, question.running()), 0, total));
   }
 
-  Optional<DigestAnswer> lookUp(DigestQuestion question) {
+  Optional<DigestResponse> lookUp(DigestRequest question) {
     if (chance.in(failure)) {
       return chance.any(
           Optional.empty(),
-          Optional.of(new DigestAnswer.Throttled("too many requests", chance.millis(5000))),
-          Optional.of(new DigestAnswer.NeedsEngine("no digest in the header")));
+          Optional.of(new DigestResponse.Throttled("too many requests", chance.millis(5000))),
+          Optional.of(new DigestResponse.NeedsEngine("no digest in the header")));
     }
     String digest = digests.get(question.image());
     return Optional.of(
-        digest == null ? new DigestAnswer.Failed("not found") : new DigestAnswer.Found(digest));
+        digest == null ? new DigestResponse.Failed("not found") : new DigestResponse.Found(digest));
   }
 }

@@ -283,8 +283,8 @@ final class TaskOutcomesTest {
     ServiceStatistics statistics =
         new ServiceStatistics(
             SwarmView.empty(), new Period(start, now()), List.of(), Optional.empty(), spec -> true);
-    bench.swarm.log().log().forEach(statistics::next);
-    return statistics.end().getFirst();
+    bench.swarm.log().log().forEach(statistics::apply);
+    return statistics.finish().getFirst();
   }
 
   private List<String> marks() {

@@ -154,7 +154,7 @@ final class TimelineWitness {
     Task either = is == null ? was : is;
     assertThat(line.subject())
         .startsWith(either.serviceName() + "." + (either.slot() > 0 ? either.slot() + " " : ""))
-        .endsWith(" (" + DisplayNames.brief(id.value()) + ")");
+        .endsWith(" (" + DisplayNames.shortId(id.value()) + ")");
     if (was == null || is == null) {
       says(line, was == null ? "created" : "forgotten");
       return false;
@@ -211,7 +211,7 @@ final class TimelineWitness {
   private static String name(SwarmView view, NodeId id) {
     Node node = Past.node(view, id);
     return node == null || node.description() == null
-        ? DisplayNames.brief(id.value())
+        ? DisplayNames.shortId(id.value())
         : node.description().hostname();
   }
 

@@ -85,7 +85,7 @@ final class UndoWitness {
   private UndoPlan plan(List<Long> changes, SwarmView now) {
     return UndoPlan.of(
         changes.reversed().stream().map(index -> log.history().get(index).orElseThrow()),
-        index -> log.history().before(log.view(), index),
+        index -> log.history().viewBefore(log.view(), index),
         now,
         now,
         Masking.ON);

@@ -15,7 +15,7 @@ final class UpdateStatusLaws {
   void event(LoggedEvent logged) {
     switch (logged.recorded().event()) {
       // A pruned service can come back stopped, and each revision of that has a status.
-      case ServiceEvent.ServiceCreated it when StoppedLabel.isOn(it.spec()) -> {}
+      case ServiceEvent.ServiceCreated it when StoppedLabel.isStopped(it.spec()) -> {}
       case ServiceEvent.ServiceCreated it -> unchanged.put(logged.id(), it.spec().withMode(null));
       case ServiceEvent.ServiceUpdated it ->
           unchanged.computeIfPresent(

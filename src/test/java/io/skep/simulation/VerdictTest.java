@@ -96,7 +96,7 @@ final class VerdictTest {
     }
     assertThat(verdict()).endsWith("4 times in a row, last: task: non-zero exit (1)");
     Instant until = health().until();
-    assertThat(ServiceHealth.of(swarm.view(), ID, until.minusMillis(1)).verdict().isTroubled())
+    assertThat(ServiceHealth.of(swarm.view(), ID, until.minusMillis(1)).verdict().needsAttention())
         .isTrue();
     assertThat(ServiceHealth.of(swarm.view(), ID, until).verdict().state())
         .isEqualTo(State.HEALTHY);
@@ -115,7 +115,7 @@ final class VerdictTest {
     isAlways("failing " + code, 20);
     update(web(image).replicas(2), 0);
     for (int i = 0; i < 20; i++) {
-      assertThat(health().verdict().isTroubled()).as(verdict()).isTrue();
+      assertThat(health().verdict().needsAttention()).as(verdict()).isTrue();
       run(1);
     }
     update(web("web:1"), 30);
@@ -125,7 +125,8 @@ final class VerdictTest {
   private List<String> waits() {
     SwarmView view = swarm.view();
     return view.tasks().values().stream()
-        .flatMap(task -> TaskWaits.overdue(view, task.value(), swarm.clock().instant()).stream())
+        .flatMap(
+            task -> TaskWaits.overdueReason(view, task.value(), swarm.clock().instant()).stream())
         .toList();
   }
 

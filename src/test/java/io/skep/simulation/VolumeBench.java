@@ -80,7 +80,7 @@ final class VolumeBench {
   }
 
   CommandResult release(VolumeId id, NodeId node) {
-    long epoch = volumes().get(id).flatMap(it -> it.on(node)).orElseThrow().epoch();
+    long epoch = volumes().get(id).flatMap(it -> it.attachmentOn(node)).orElseThrow().epoch();
     return give(
         id,
         new VolumeCommand.ReleaseVolume(

@@ -90,7 +90,7 @@ final class VolumeCasesTest {
   }
 
   private void trust(SimulatedNode node, String drivers) {
-    update(node, Specs.node("active", Map.of(DetachPolicy.TRUSTED, drivers)));
+    update(node, Specs.node("active", Map.of(DetachPolicy.TRUSTED_DRIVERS_LABEL, drivers)));
   }
 
   private void update(SimulatedNode node, NodeSpec spec) {
@@ -309,13 +309,13 @@ final class VolumeCasesTest {
   })
   void otherwiseOnlyACommandFreesIt(boolean attaches, String label, String why) {
     SimulatedNode first = startDb(attaches, "single/none", Map.of(DetachPolicy.LABEL, label));
-    assertThat(bench.release(bench.id("data"), first.id()).toString()).contains("NodeUsesIt");
+    assertThat(bench.release(bench.id("data"), first.id()).toString()).contains("InUseOnNode");
     trust(first, SimulatedStorage.DRIVER);
     first.powerOff();
     run(600);
     assertThat(error("db")).contains(why, "run: skep volume release data n");
     ServiceId db = bench.swarm.view().serviceNamed("db").orElseThrow();
-    assertThat(VolumeWaits.ofSuccessor(bench.swarm.view(), first.id(), db, 1).orElseThrow())
+    assertThat(VolumeWaits.ofReplacement(bench.swarm.view(), first.id(), db, 1).orElseThrow())
         .contains(why);
     bench.release(bench.id("data"), first.id());
     run(20);
@@ -346,7 +346,7 @@ final class VolumeCasesTest {
         .as("the host is on, so only its name releases it")
         .isInstanceOf(VolumeRelease.Refused.class);
     Attachment.Host heir = new Attachment.Host(again, machine.hostname(), first.id().value());
-    assertThat(bench.volume("data").inTheWay(heir, true))
+    assertThat(bench.volume("data").conflictingAttachment(heir, true))
         .map(Attachment::node)
         .contains(first.id());
   }
@@ -417,7 +417,7 @@ final class VolumeCasesTest {
     bench.deploy(DB.mounting(mount(source, false)));
     run(5);
     assertThat(error("db")).contains(why);
-    assertThat(VolumeAdvice.of(bench.swarm.view(), bench.service("db").spec())).hasSize(1);
+    assertThat(VolumeAdvice.warnings(bench.swarm.view(), bench.service("db").spec())).hasSize(1);
   }
 
   @Test
@@ -448,7 +448,8 @@ final class VolumeCasesTest {
     bench.give(id, new VolumeCommand.SuspendVolume());
     bench.give(
         id,
-        new VolumeCommand.DoubtVolume(Volumes.suspects(bench.swarm.view(), bench.volume("data"))));
+        new VolumeCommand.DoubtVolume(
+            Volumes.possiblyAttachedHosts(bench.swarm.view(), bench.volume("data"))));
     int calls = bench.storage.calls();
     first.powerOff();
     run(600);

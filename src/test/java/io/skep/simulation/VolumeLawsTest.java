@@ -24,8 +24,8 @@ final class VolumeLawsTest {
               Mutation.of(
                   "a volume goes to the next node while it leaves the last",
                   "entity/volume/Volume",
-                  "each.counts() && mode().onOneNode()",
-                  "each.takesTasks() && mode().onOneNode()")),
+                  "each.mayHaveAccess() && mode().attachesToOneNode()",
+                  "each.acceptsTasks() && mode().attachesToOneNode()")),
           new Defect(
               SimulatedStorage.ONE_NODE,
               Mutation.of(
@@ -44,7 +44,7 @@ final class VolumeLawsTest {
               SimulatedStorage.ONE_NODE,
               Mutation.of(
                   "a volume that cannot be detached is taken from a silent node",
-                  "orchestrator/volume/VolumeScene",
+                  "orchestrator/volume/VolumeContext",
                   "volume().detaches() ||",
                   "true ||")),
           new Defect(
@@ -52,13 +52,13 @@ final class VolumeLawsTest {
               Mutation.of(
                   "a driver is believed that says it detaches",
                   "model/volume/DetachPolicy",
-                  "harmless || trusted",
+                  "safeWithoutFencing || trusted",
                   "true")),
           new Defect(
               VolumeStory.KEPT,
               Mutation.of(
                   "a slot takes any volume of its group",
-                  "scheduler/GroupMembers",
+                  "scheduler/VolumeGroupCandidates",
                   "if (own.isPresent()) {",
                   "if (own.isPresent() && uses.of(own.get()).isEmpty()) {")));
 

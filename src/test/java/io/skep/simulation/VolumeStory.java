@@ -183,7 +183,7 @@ public final class VolumeStory extends SeededStory {
     new TreeMap<>(bench.volumes().all())
         .forEach(
             (id, entry) ->
-                entry.value().attached().stream()
+                entry.value().activeAttachments().stream()
                     .filter(each -> bench.storage.isOff(each.node()))
                     .forEach(each -> bench.release(id, each.node())));
   }
@@ -251,7 +251,7 @@ public final class VolumeStory extends SeededStory {
         () ->
             Stream.<Object>concat(
                     bench.volumes().all().values().stream()
-                        .flatMap(it -> it.value().attached().stream()),
+                        .flatMap(it -> it.value().activeAttachments().stream()),
                     bench.storage.disks().stream()
                         .filter(it -> !bench.storage.holders(it).isEmpty()))
                 .findFirst());

@@ -13,11 +13,11 @@ import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.state.LoggedEvent;
 import io.skep.testdata.Seeds;
 import io.skep.whatif.Changes;
-import io.skep.whatif.RecordedTime;
+import io.skep.whatif.RecordedPeriod;
 import io.skep.whatif.Report;
 import io.skep.whatif.WhatIf;
 import java.time.Duration;
@@ -163,8 +163,8 @@ final class WhatIfAutomationTest {
                     event.kind() == EntityKind.TASK ? earlier(event, random.nextInt(300)) : event)
             .toList();
 
-    RecordedTime time = WhatIfTest.after(log, start, swarm.clock().instant());
-    Report report = WhatIf.answer(time, Changes.NONE, Limits.DEFAULT, percent -> {});
+    RecordedPeriod time = WhatIfTest.after(log, start, swarm.clock().instant());
+    Report report = WhatIf.analyze(time, Changes.NONE, Limits.DEFAULT, percent -> {});
 
     assertThat(report.fidelity()).isEqualTo(ask(Changes.NONE).fidelity());
     assertThat(report.fidelity().same()).isEqualTo(report.fidelity().placements()).isGreaterThan(9);
@@ -224,7 +224,11 @@ final class WhatIfAutomationTest {
     join("n2");
     Rebalancing plan =
         Rebalancing.of(
-                swarm.view(), web, swarm.user(), () -> new TaskId(swarm.newId()), Effort.FULL)
+                swarm.view(),
+                web,
+                swarm.user(),
+                () -> new TaskId(swarm.newId()),
+                ForecastBudget.UNTIMED)
             .orElseThrow();
     swarm.users().service(web, plan.command(), swarm.user());
     swarm.run(WHILE);
@@ -243,9 +247,9 @@ final class WhatIfAutomationTest {
     long same = 0;
     for (int seed = 1; seed <= 8; seed++) {
       List<LoggedEvent> log = new AutomatedStory(Seeds.generator(seed), 0).runCalmly(format);
-      RecordedTime time =
+      RecordedPeriod time =
           WhatIfTest.after(log, log.size() / 4, log.getLast().recorded().meta().time());
-      Report report = WhatIf.answer(time, Changes.NONE, Limits.DEFAULT, percent -> {});
+      Report report = WhatIf.analyze(time, Changes.NONE, Limits.DEFAULT, percent -> {});
       all += report.fidelity().placements();
       same += report.fidelity().same();
     }
@@ -292,7 +296,7 @@ final class WhatIfAutomationTest {
   }
 
   private Report ask(Changes changes) {
-    RecordedTime time = WhatIfTest.after(swarm.log().log(), start, swarm.clock().instant());
-    return WhatIf.answer(time, changes, Limits.DEFAULT, percent -> {});
+    RecordedPeriod time = WhatIfTest.after(swarm.log().log(), start, swarm.clock().instant());
+    return WhatIf.analyze(time, changes, Limits.DEFAULT, percent -> {});
   }
 }

@@ -14,7 +14,7 @@ import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
 import io.skep.whatif.Changes;
 import io.skep.whatif.Changes.NewNodes;
-import io.skep.whatif.RecordedTime;
+import io.skep.whatif.RecordedPeriod;
 import io.skep.whatif.Report;
 import io.skep.whatif.Report.Moved;
 import io.skep.whatif.Report.Waiting;
@@ -48,7 +48,7 @@ final class WhatIfTest extends LawBench {
         List<LoggedEvent> log = story.log();
         Instant end = log.getLast().recorded().meta().time();
         Report report =
-            WhatIf.answer(
+            WhatIf.analyze(
                 after(log, log.size() / 4, end), Changes.NONE, Limits.DEFAULT, percent -> {});
         all += report.fidelity().placements();
         same += report.fidelity().same();
@@ -171,10 +171,10 @@ final class WhatIfTest extends LawBench {
     swarm.join("n1", 2, Map.of());
     swarm.create(Specs.replicated("web", 1).build());
     pass(LONG);
-    RecordedTime time = after(swarm.commands().log(), 1, swarm.clock().instant());
+    RecordedPeriod time = after(swarm.commands().log(), 1, swarm.clock().instant());
     assertThatThrownBy(
             () ->
-                WhatIf.answer(
+                WhatIf.analyze(
                     time,
                     Changes.NONE,
                     Limits.DEFAULT,
@@ -194,12 +194,12 @@ final class WhatIfTest extends LawBench {
   }
 
   private Report ask(int from, Changes changes) {
-    RecordedTime time = after(swarm.commands().log(), from, swarm.clock().instant());
-    return WhatIf.answer(time, changes, Limits.DEFAULT, percent -> {});
+    RecordedPeriod time = after(swarm.commands().log(), from, swarm.clock().instant());
+    return WhatIf.analyze(time, changes, Limits.DEFAULT, percent -> {});
   }
 
-  static RecordedTime after(List<LoggedEvent> log, int from, Instant end) {
-    return new RecordedTime(
+  static RecordedPeriod after(List<LoggedEvent> log, int from, Instant end) {
+    return new RecordedPeriod(
         SwarmView.empty().applyAll(log.subList(0, from)),
         log.get(from - 1).recorded().meta().time(),
         end,

@@ -233,7 +233,7 @@ final class WhyTest {
     await(
         () ->
             new DisplayNames(swarm.view())
-                .taskIn("web.1")
+                .newestTaskIn("web.1")
                 .flatMap(swarm.view()::task)
                 .filter(task -> task.value().nodeId() != null)
                 .isPresent());
@@ -299,7 +299,7 @@ final class WhyTest {
 
   private SimulatedNode nodeOfFirstTask() {
     SwarmView view = swarm.view();
-    TaskId task = new DisplayNames(view).taskIn("web.1").orElseThrow();
+    TaskId task = new DisplayNames(view).newestTaskIn("web.1").orElseThrow();
     NodeId node = view.task(task).orElseThrow().value().nodeId();
     return nodes.stream().filter(each -> each.id().equals(node)).findFirst().orElseThrow();
   }
@@ -325,7 +325,7 @@ final class WhyTest {
     EventHistory history = new EventHistory(log);
     SwarmView now = log.view().current();
     List<LoggedEvent> chain = new CauseChain(history).chain(now, kind, name);
-    LongFunction<SwarmView> before = index -> history.before(log.view(), index);
+    LongFunction<SwarmView> before = index -> history.viewBefore(log.view(), index);
     CauseReport report =
         kind.equals("service")
             ? CauseReport.ofService(now, chain, before, Masking.ON)
@@ -333,7 +333,7 @@ final class WhyTest {
     String reason = report.reason().isEmpty() ? "" : " " + report.reason();
     List<String> lines = new ArrayList<>();
     lines.add(report.subject() + ": " + report.state() + reason);
-    report.because().forEach(line -> lines.add(line.text()));
+    report.causes().forEach(line -> lines.add(line.text()));
     return lines.stream()
         .map(line -> line.replaceAll(" \\([a-z0-9]{7}\\)", ""))
         .map(line -> line.replaceAll("replaced [a-z0-9]{7}", "replaced #"))

@@ -54,7 +54,7 @@ final class Witness {
 
   Witness(LiveView live) {
     this.live = live;
-    live.listen(this::note);
+    live.addListener(this::note);
   }
 
   private void note(SwarmView view, List<LoggedEvent> written) {
@@ -138,10 +138,10 @@ final class Witness {
           CauseReport.ofService(
               now,
               new CauseChain(history).chain(now, found),
-              index -> history.before(live, index),
+              index -> history.viewBefore(live, index),
               Masking.ON);
       assertThat(why.subject())
-          .isEqualTo("service " + (isLost ? DisplayNames.brief(id.value()) : nameOf(id)));
+          .isEqualTo("service " + (isLost ? DisplayNames.shortId(id.value()) : nameOf(id)));
       assertThat(why.state()).isEqualTo(found.isRemoved() ? "removed" : "");
     }
   }
@@ -161,10 +161,11 @@ final class Witness {
             .reversed();
     assertThat(names.find(List.of(EntityKind.SERVICE), nameOf(id)).map(NamedObject::id))
         .contains(namesakes.getFirst());
-    NamedObject found = names.find(ObjectNames.KINDS, DisplayNames.brief(id.value())).orElse(null);
+    NamedObject found =
+        names.find(ObjectNames.KINDS, DisplayNames.shortId(id.value())).orElse(null);
     assertThat(found).isNotNull();
     assertThat(found.isRemoved()).isEqualTo(now.service(id).isEmpty());
-    assertThat(names.earlier(found).stream().map(NamedObject::id))
+    assertThat(names.previousNamesakes(found).stream().map(NamedObject::id))
         .containsExactlyElementsOf(
             namesakes.stream().skip(namesakes.indexOf(id.value()) + 1L).limit(5).toList());
 
@@ -180,14 +181,14 @@ final class Witness {
     tasks.forEach(
         (task, known) -> own.add(known.serviceId().equals(id) ? task.value() : id.value()));
     assertThat(
-            selected(history, log, Optional.of(DisplayNames.brief(id.value())), Optional.empty()))
+            selected(history, log, Optional.of(DisplayNames.shortId(id.value())), Optional.empty()))
         .isEqualTo(indexesOf(own));
 
     CauseReport why =
         CauseReport.ofService(
             now,
             new CauseChain(history).chain(now, found),
-            index -> history.before(live, index),
+            index -> history.viewBefore(live, index),
             Masking.ON);
     assertThat(why.subject()).isEqualTo("service " + nameOf(id));
     assertThat(why.state()).isEqualTo(found.isRemoved() ? "removed" : "");
@@ -195,7 +196,7 @@ final class Witness {
       UndoPlan plan =
           UndoPlan.of(
               history.get(found.lastIndex()).stream(),
-              index -> history.before(live, index),
+              index -> history.viewBefore(live, index),
               views.get(found.lastIndex()),
               views.get(found.lastIndex()),
               Masking.ON);
@@ -209,7 +210,7 @@ final class Witness {
       EventHistory history, ObjectNames names, List<LoggedEvent> log, TaskId id) {
     SwarmView now = live.current();
     Task task = tasks.get(id);
-    for (String name : List.of(id.value(), DisplayNames.brief(id.value()), task.name(id))) {
+    for (String name : List.of(id.value(), DisplayNames.shortId(id.value()), task.name(id))) {
       assertThat(names.find(ObjectNames.KINDS, name).map(NamedObject::id))
           .as(name)
           .contains(id.value());
@@ -222,7 +223,8 @@ final class Witness {
     assertThat(chain.getLast().recorded().meta().cause().requestId())
         .as("the command behind %s", chain.getLast())
         .isPresent();
-    CauseReport why = CauseReport.of(now, chain, index -> history.before(live, index), Masking.ON);
+    CauseReport why =
+        CauseReport.of(now, chain, index -> history.viewBefore(live, index), Masking.ON);
     boolean isVanished = now.task(id).isEmpty() && !task.state().isTerminal();
     assertThat(why.state()).isEqualTo(isVanished ? "removed" : task.state().toString());
     List<String> replaced =
@@ -233,9 +235,9 @@ final class Witness {
                     event.recorded().event() instanceof TaskCreated created
                         ? Stream.ofNullable(created.replaces())
                         : Stream.empty())
-            .map(old -> DisplayNames.brief(old.value()))
+            .map(old -> DisplayNames.shortId(old.value()))
             .toList();
-    why.because().stream()
+    why.causes().stream()
         .map(CauseReport.Line::text)
         .filter(line -> line.startsWith("it replaced "))
         .forEach(line -> assertThat(line.split("[ ,]")[2]).as(line).isIn(replaced));
@@ -245,13 +247,13 @@ final class Witness {
     SwarmView then = SwarmView.empty().applyAll(history.after(0, (int) one));
     assertThat(then.equals(views.get(one))).as("the swarm after event %d", one).isTrue();
     Instant time = events.get((int) one - 1).recorded().meta().time();
-    long found = EventTimes.lastUntil(after -> history.after(after, 1), events.size(), time);
+    long found = EventTimes.lastIndexAt(after -> history.after(after, 1), events.size(), time);
     assertThat(events.get((int) found - 1).recorded().meta().time()).isBeforeOrEqualTo(time);
     assertThat(found).as("the last event of its time").isGreaterThanOrEqualTo(one);
 
     SwarmView later = views.get(other);
     List<String> changed =
-        ViewDiff.of(then, history.before(live, other + 1)).stream()
+        ViewDiff.of(then, history.viewBefore(live, other + 1)).stream()
             .filter(change -> change.kind().equals("service"))
             .map(ViewDiff.Change::id)
             .toList();
@@ -284,7 +286,7 @@ final class Witness {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            EventFilter.Part.ALL);
+            EventFilter.Category.ALL);
     return log.stream().filter(new EventFilter(query, history)).map(LoggedEvent::index).toList();
   }
 }

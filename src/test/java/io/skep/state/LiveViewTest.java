@@ -33,14 +33,14 @@ final class LiveViewTest {
     live.feed(events(1, 3));
 
     assertThat(live.current().index()).isEqualTo(3);
-    assertThat(live.reached(0).toCompletableFuture()).isCompleted();
-    assertThat(live.reached(3).toCompletableFuture()).isCompletedWithValue(live.current());
+    assertThat(live.whenReached(0).toCompletableFuture()).isCompleted();
+    assertThat(live.whenReached(3).toCompletableFuture()).isCompletedWithValue(live.current());
   }
 
   @Test
   void whatIsToComeIsReachedWhenItComes() throws Exception {
-    CompletableFuture<SwarmView> third = live.reached(3).toCompletableFuture();
-    CompletableFuture<SwarmView> second = live.reached(2).toCompletableFuture();
+    CompletableFuture<SwarmView> third = live.whenReached(3).toCompletableFuture();
+    CompletableFuture<SwarmView> second = live.whenReached(2).toCompletableFuture();
 
     live.feed(events(1, 2));
     assertThat(await(second).index()).isEqualTo(2);
@@ -53,7 +53,7 @@ final class LiveViewTest {
   @Test
   void nothingFedIsNothingHeard() {
     List<LoggedEvent> heard = new ArrayList<>();
-    live.listen((view, events) -> heard.addAll(events));
+    live.addListener((view, events) -> heard.addAll(events));
 
     live.feed(List.of());
 
@@ -65,7 +65,7 @@ final class LiveViewTest {
     live.feed(events(1, 2));
     List<Long> heard = new ArrayList<>();
     SwarmView start =
-        live.listen(
+        live.addListener(
             (view, events) -> {
               assertThat(view.index()).isEqualTo(events.getLast().index());
               assertThat(live.current()).isSameAs(view);
@@ -82,8 +82,8 @@ final class LiveViewTest {
   void whoStopsListeningHearsNoMore() {
     List<LoggedEvent> heard = new ArrayList<>();
     ViewListener listener = (view, events) -> heard.addAll(events);
-    live.listen(listener);
-    live.unlisten(listener);
+    live.addListener(listener);
+    live.removeListener(listener);
 
     live.feed(events(1, 1));
 
@@ -95,7 +95,7 @@ final class LiveViewTest {
   void whoWaitsDoesNotHoldUpTheFeed() throws Exception {
     CompletableFuture<Void> release = new CompletableFuture<>();
     CompletableFuture<SwarmView> slow =
-        live.reached(1)
+        live.whenReached(1)
             .thenApply(
                 view -> {
                   release.join();
@@ -151,11 +151,11 @@ final class LiveViewTest {
               last.complete(null);
             }
           };
-      long start = live.listen(listener).index();
+      long start = live.addListener(listener).index();
       long wanted = Math.min(end, start + 7);
-      SwarmView seen = await(live.reached(wanted));
+      SwarmView seen = await(live.whenReached(wanted));
       assertThat(seen.index()).isGreaterThanOrEqualTo(wanted);
-      live.unlisten(listener);
+      live.removeListener(listener);
       List<Long> indexes = List.copyOf(heard);
       assertThat(indexes)
           .isEqualTo(LongStream.rangeClosed(start + 1, start + indexes.size()).boxed().toList());

@@ -57,6 +57,6 @@ final class RollbackLoginTest {
             new TaskStatus(Life.START, TaskState.REJECTED, null, error, null, null)),
         COMMAND);
 
-    assertThat(RollbackLogin.stays(log.view().current(), ID)).isEqualTo(stays);
+    assertThat(RollbackLogin.keepsCurrent(log.view().current(), ID)).isEqualTo(stays);
   }
 }

@@ -150,19 +150,19 @@ final class SwarmViewTest {
         .node("n2", new RemoveNode(true));
     RemovedNodes removed = world.view().removedNodes();
     assertThat(removed.has(HERE)).isTrue();
-    assertThat(removed.after(0)).containsExactly(HERE, new NodeId("n2"));
-    assertThat(removed.after(3)).containsExactly(new NodeId("n2"));
-    assertThat(removed.last()).isEqualTo(4);
-    assertThat(removed.after(4)).isEmpty();
+    assertThat(removed.removedAfter(0)).containsExactly(HERE, new NodeId("n2"));
+    assertThat(removed.removedAfter(3)).containsExactly(new NodeId("n2"));
+    assertThat(removed.lastIndex()).isEqualTo(4);
+    assertThat(removed.removedAfter(4)).isEmpty();
   }
 
   @Test
   void ofVeryManyRemovedNodesTheOldestIsForgotten() {
     RemovedNodes removed = RemovedNodes.NONE;
     for (int i = 1; i <= 5; i++) {
-      removed = removed.and(new NodeId("n" + i), i, 3);
+      removed = removed.with(new NodeId("n" + i), i, 3);
     }
-    assertThat(removed.after(0))
+    assertThat(removed.removedAfter(0))
         .containsExactly(new NodeId("n3"), new NodeId("n4"), new NodeId("n5"));
     assertThat(removed.all()).hasSize(3);
   }
@@ -227,14 +227,14 @@ final class SwarmViewTest {
   void asManyRestartsAreKeptAsThePolicyCounts() {
     RestartHistory limited = RestartHistory.of(1);
     RestartHistory patient = RestartHistory.of(1);
-    for (int i = 0; i < RestartHistory.LIMIT + 500; i++) {
-      limited = limited.and(Life.START.plusSeconds(i), RestartHistory.LIMIT);
-      patient = patient.and(Life.START.plusSeconds(i), RestartHistory.LIMIT + 500);
+    for (int i = 0; i < RestartHistory.MAX_RESTARTS + 500; i++) {
+      limited = limited.with(Life.START.plusSeconds(i), RestartHistory.MAX_RESTARTS);
+      patient = patient.with(Life.START.plusSeconds(i), RestartHistory.MAX_RESTARTS + 500);
     }
 
-    assertThat(limited.restarts()).hasSize(RestartHistory.LIMIT);
+    assertThat(limited.restarts()).hasSize(RestartHistory.MAX_RESTARTS);
     assertThat(limited.restarts().getFirst()).isEqualTo(Life.START.plusSeconds(500));
-    assertThat(patient.restarts()).hasSize(RestartHistory.LIMIT + 500);
+    assertThat(patient.restarts()).hasSize(RestartHistory.MAX_RESTARTS + 500);
   }
 
   @Test

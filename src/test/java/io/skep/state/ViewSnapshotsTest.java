@@ -48,7 +48,7 @@ final class ViewSnapshotsTest {
       List<LoggedEvent> batch =
           List.of(new LoggedEvent(index, "task|t" + index, new Recorded<>(meta, task)));
       view = view.applyAll(batch);
-      viewSnapshots.passed(view, batch);
+      viewSnapshots.offer(view, batch);
     }
   }
 

@@ -43,8 +43,8 @@ public final class LocalDaemon implements AutoCloseable {
 
   private final InMemoryEngine containers =
       new InMemoryEngine(InstantSource.system())
-          .withImage("a", Program.forever())
-          .withImage("a:1", Program.forever());
+          .withImage("a", Program.runsUntilStopped())
+          .withImage("a:1", Program.runsUntilStopped());
   private final Daemon daemon;
   private final String host;
   private final Closeable addressLock;

@@ -5,7 +5,7 @@ import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.NodeKeys;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
@@ -23,8 +23,9 @@ public final class StoppedManager implements AutoCloseable {
   /** Opens the journal in the data directory of the node with this id. */
   public StoppedManager(Path data, String node) throws IOException {
     Path swarm = data.resolve("swarm");
-    journal = LongLog.open(JournalPlace.folder(swarm), node, NodeKeys.open(swarm).journal());
-    view = new EventHistory(journal.log()).before(new LiveView(), journal.log().lastIndex() + 1);
+    journal = LongLog.open(JournalLocation.journalDir(swarm), node, NodeKeys.open(swarm).journal());
+    view =
+        new EventHistory(journal.log()).viewBefore(new LiveView(), journal.log().lastIndex() + 1);
   }
 
   /** Appends events to a service, once. */

@@ -201,7 +201,7 @@ public final class CfsslServer implements AutoCloseable {
     Instant now = Instant.now();
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
-            new JcaX509CertificateHolder(Pem.first(root.certificate())).getSubject(),
+            new JcaX509CertificateHolder(Pem.firstCertificate(root.certificate())).getSubject(),
             new BigInteger(64, new SecureRandom()),
             Date.from(now.minusSeconds(60)),
             Date.from(now.plus(Duration.ofDays(400))),

@@ -65,7 +65,7 @@ public final class FinishedLog implements EventLog {
             log.get(horizon - 1).recorded().meta().time(),
             0,
             log.stream().filter(emptied).count(),
-            DerivedStates.of(then));
+            DerivedStates.extract(then));
     Meta meta =
         new Meta(
             log.getLast().recorded().meta().time(),

@@ -32,7 +32,7 @@ public final class RemovedHistory {
    */
   public static List<LoggedEvent> of(List<LoggedEvent> log, int horizon) {
     SwarmView then = SwarmView.empty().applyAll(log.subList(0, horizon));
-    DerivedState derived = throughBytes(DerivedStates.of(then));
+    DerivedState derived = throughBytes(DerivedStates.extract(then));
     List<LoggedEvent> left = new ArrayList<>(log);
     for (int i = 0; i < horizon; i++) {
       LoggedEvent event = log.get(i);

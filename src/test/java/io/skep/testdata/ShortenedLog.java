@@ -55,12 +55,14 @@ public final class ShortenedLog implements AutoCloseable {
     Meta last = events.getLast().recorded().meta();
     Meta meta =
         new Meta(last.time(), Principal.system("retention"), Cause.command("r", "retention"))
-            .at(last.time(), last.clockOffset());
+            .withTime(last.time(), last.clockOffset());
     record.forEach(
         each ->
             all.add(
                 new LoggedEvent(
-                    all.size() + 1L, ArchiveRecord.entity(archived), new Recorded<>(meta, each))));
+                    all.size() + 1L,
+                    ArchiveRecord.persistenceId(archived),
+                    new Recorded<>(meta, each))));
 
     Map<String, Long> numbers = new HashMap<>();
     KeptEvents rule = new KeptEvents(then, time, Duration.ZERO, latest);

@@ -18,7 +18,7 @@ enum Pass {
   static final Set<String> ON_MODERN_ENGINE =
       Set.of(
           "agent.docker.ContainerOptionsTest",
-          "agent.docker.EndingsTest",
+          "agent.docker.EndingDetectorTest",
           "agent.image.ImageCarrierTest",
           "agent.move.EngineVolumeMovesTest",
           "e2e.BuildPipelinesTest",

@@ -96,7 +96,7 @@ final class CertificateRenewerTest {
     ActorRef<CertificateRenewer.Message> renewal = start(credentials, joinService);
     joinService.roles.put(new NodeId("w1"), NodeRole.MANAGER);
 
-    renewal.tell(new CertificateRenewer.Wanted(joinService.policy(new NodeId("w1"), 0)));
+    renewal.tell(new CertificateRenewer.ApplyPolicy(joinService.policy(new NodeId("w1"), 0)));
 
     awaitRevision(credentials, 1);
     assertThat(credentials.identity().isManager()).isTrue();
@@ -120,7 +120,7 @@ final class CertificateRenewerTest {
     Credentials credentials = joinService.pki.worker("w1");
     ActorRef<CertificateRenewer.Message> renewal = start(credentials, joinService);
 
-    renewal.tell(new CertificateRenewer.Wanted(joinService.policy(new NodeId("w1"), 0)));
+    renewal.tell(new CertificateRenewer.ApplyPolicy(joinService.policy(new NodeId("w1"), 0)));
     renewal.tell(new CertificateRenewer.RenewNow());
 
     awaitRevision(credentials, 1);
@@ -137,7 +137,7 @@ final class CertificateRenewerTest {
     Credentials credentials = joinService.pki.worker("w1");
     start(credentials, joinService);
     X509Certificate[] other =
-        Pem.certificates(joinService.pki.worker("w2").certified().chain())
+        Pem.certificates(joinService.pki.worker("w2").nodeCertificate().chain())
             .toArray(X509Certificate[]::new);
     X509TrustManager trust = credentials.trustManager(peer -> true);
     assertThatNoException().isThrownBy(() -> trust.checkClientTrusted(other, "UNKNOWN"));

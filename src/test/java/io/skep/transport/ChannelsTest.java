@@ -198,12 +198,13 @@ final class ChannelsTest {
             .map(text -> client.post(port.address(), "/echo", text, String.class))
             .toList();
     assertThat(answers.stream().map(Wait::await)).isEqualTo(texts);
-    assertThat(port.server().connections(new NodeId("w1"))).isBetween(1, Timeouts.CONNECTIONS);
+    assertThat(port.server().connectionCount(new NodeId("w1")))
+        .isBetween(1, Timeouts.MAX_CONNECTIONS);
   }
 
   @Test
   void aRequestTooLargeForAChannelArrivesAllTheSame() {
-    String text = "x".repeat(CallCodec.LARGEST_REQUEST - 10);
+    String text = "x".repeat(CallCodec.MAX_REQUEST_BYTES - 10);
     assertThat(
             await(port.client(pki.worker("w1")).post(port.address(), "/echo", text, String.class)))
         .isEqualTo(text);
@@ -230,7 +231,7 @@ final class ChannelsTest {
     await(
         port.client(worker)
             .session(port.address(), "/session", LIMIT, end(new CompletableFuture<>(), got)));
-    worker.shutOut(Set.of(new NodeId("m1")));
+    worker.block(Set.of(new NodeId("m1")));
     await(fromManager).send(new Frame.Again());
     assertThat(next(got))
         .isEqualTo(new FrameStream.Event.Closed("node m1 is not allowed here any more"));

@@ -149,14 +149,15 @@ final class ControlServerTest {
               Flow.fromSinkAndSourceMat(
                   Sink.<Message>ignore(), Source.<Message>maybe(), Keep.left()));
       assertThat(await(session.first()).isValid()).isTrue();
-      assertThat(port.server().connections(new NodeId("w1"))).isEqualTo(1);
+      assertThat(port.server().connectionCount(new NodeId("w1"))).isEqualTo(1);
 
       removed.add(new NodeId("w1"));
       port.server().disconnect(new NodeId("w1"));
 
       assertThat(await(session.second())).isEqualTo(Done.getInstance());
       Wait.await()
-          .untilAsserted(() -> assertThat(port.server().connections(new NodeId("w1"))).isZero());
+          .untilAsserted(
+              () -> assertThat(port.server().connectionCount(new NodeId("w1"))).isZero());
       assertThatThrownBy(() -> await(client.get(port.address(), "/member", String.class)))
           .isNotNull();
     }
@@ -188,7 +189,7 @@ final class ControlServerTest {
                       Sink.<Message>ignore(), Source.<Message>maybe(), Keep.left()));
       assertThat(await(session.first()).isValid()).isTrue();
 
-      worker.shutOut(Set.of(new NodeId("m1")));
+      worker.block(Set.of(new NodeId("m1")));
 
       assertThatThrownBy(() -> await(session.second()))
           .hasStackTraceContaining("node m1 is not allowed here any more");

@@ -42,9 +42,9 @@ final class JoinClientTest {
 
       JoinedNode joinedNode = await(join(port, token).result());
 
-      Credentials credentials = joinService.pki.credentials(joinedNode.certified());
+      Credentials credentials = joinService.pki.credentials(joinedNode.certificate());
       assertThat(credentials.identity()).isEqualTo(joinService.pki.identity("n1", role));
-      assertThat(joinedNode.grant().role()).isEqualTo(role.toString());
+      assertThat(joinedNode.response().role()).isEqualTo(role.toString());
       assertThat(await(port.client(credentials).get(port.address(), "/member", String.class)))
           .isEqualTo("n1 " + role);
     }
@@ -114,7 +114,7 @@ final class JoinClientTest {
       JoinClient.Attempt<JoinedNode> attempt =
           joinClient.start(applicant(joinService.workerToken), List.of("127.0.0.1:1", here));
 
-      assertThat(await(attempt.result()).grant().node()).isEqualTo("n1");
+      assertThat(await(attempt.result()).response().node()).isEqualTo("n1");
     }
   }
 
@@ -126,7 +126,7 @@ final class JoinClientTest {
       JoinClient.Attempt<JoinedNode> attempt = join(port, joinService.workerToken);
       joinService.lead = new LeaderInfo.Here();
 
-      assertThat(await(attempt.result()).grant().node()).isEqualTo("n1");
+      assertThat(await(attempt.result()).response().node()).isEqualTo("n1");
     }
   }
 
@@ -137,7 +137,7 @@ final class JoinClientTest {
     try (ControlPort port = port(joinService, joinService.pki.manager("m1"))) {
       JoinClient.Attempt<JoinedNode> attempt = join(port, joinService.workerToken);
 
-      String obstacle = Wait.await().until(attempt::obstacle, Optional::isPresent).get();
+      String obstacle = Wait.await().until(attempt::lastFailure, Optional::isPresent).get();
       attempt.cancel();
       assertThat(obstacle).matches(".+ port \\d+ failed: .*leader.*");
     }
@@ -165,7 +165,7 @@ final class JoinClientTest {
 
       JoinedNode joinedNode = await(join(follower, joinService.managerToken).result());
 
-      assertThat(joinedNode.grant().role()).isEqualTo("manager");
+      assertThat(joinedNode.response().role()).isEqualTo("manager");
       assertThat(following.asked).hasValue(0);
       assertThat(joinService.from).containsExactly("127.0.0.1");
       assertRefused(join(follower, following.workerToken), 400, "A valid join token is necessary");

@@ -100,7 +100,7 @@ final class LiveRotationTest {
         CertificateAuthority.of(
             next.certificate(),
             next.key(),
-            RootCa.crossSigned(next.certificate(), oldRoot, pki.root().key(), RANDOM));
+            RootCa.crossSign(next.certificate(), oldRoot, pki.root().key(), RANDOM));
     Credentials manager = pki.manager("m1");
     Credentials worker = pki.worker("w1");
     try (ControlPort port = new ControlPort(manager, peer -> true, echo())) {
@@ -111,9 +111,9 @@ final class LiveRotationTest {
       assertServed(port, worker);
       manager.replace(moved(moving, oldRoot, manager.identity()));
       assertServed(port, worker);
-      manager.trust(next.certificate());
+      manager.replaceRoots(next.certificate());
       assertServed(port, worker);
-      worker.trust(next.certificate());
+      worker.replaceRoots(next.certificate());
       assertServed(port, worker);
 
       assertThat(session.say("through it all")).isEqualTo("through it all");

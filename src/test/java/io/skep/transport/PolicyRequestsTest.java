@@ -14,7 +14,7 @@ final class PolicyRequestsTest {
 
   @Test
   void asksInEachRoundWhileNobodyAnnounces() {
-    requests.answered(null);
+    requests.recordFetched(null);
     assertThat(dueIn(3)).isEqualTo(3);
   }
 
@@ -22,7 +22,7 @@ final class PolicyRequestsTest {
   void asksUntilTheAnnouncedPolicyHasComeAndThenRarely() {
     assertThat(requests.announce("a")).isTrue();
     assertThat(dueIn(2)).isEqualTo(2);
-    requests.answered("a");
+    requests.recordFetched("a");
     assertThat(dueIn(59)).isZero();
     assertThat(requests.isDue()).isTrue();
   }
@@ -30,7 +30,7 @@ final class PolicyRequestsTest {
   @Test
   void aNewSessionWithTheSameMarkCostsNoRequest() {
     requests.announce("a");
-    requests.answered("a");
+    requests.recordFetched("a");
     requests.announce(null);
     assertThat(requests.announce("a")).isFalse();
     assertThat(requests.isDue()).isFalse();
@@ -40,7 +40,7 @@ final class PolicyRequestsTest {
   void anAnswerToAnEarlierMarkDoesNotCount() {
     requests.announce("a");
     requests.announce("b");
-    requests.answered("a");
+    requests.recordFetched("a");
     assertThat(requests.isDue()).isTrue();
   }
 }

@@ -49,7 +49,7 @@ final class TestJoinService implements JoinService {
   }
 
   @Override
-  public LeaderInfo lead() {
+  public LeaderInfo leader() {
     return lead;
   }
 

@@ -46,7 +46,7 @@ final class TransfersTest {
     void play(Link link) throws IOException;
   }
 
-  private record Play(String place, Part sender, Part receiver) implements Cargo {}
+  private record Play(String destination, Part sender, Part receiver) implements Cargo {}
 
   private static final class Player implements Carrier<Play> {
     @Override
@@ -89,7 +89,8 @@ final class TransfersTest {
           new NodeTransfers(
               ticket ->
                   relay.dial(
-                      new Ticket(ticket.id(), node.equals(manager) ? Ticket.OWN : address, ""),
+                      new Ticket(
+                          ticket.id(), node.equals(manager) ? Ticket.LOCAL_RELAY : address, ""),
                       client),
               List.of(new Player())));
     }

@@ -23,16 +23,17 @@ record Attributes(
     Instant accessed,
     Instant modified,
     Map<String, String> extended) {
-  static final String ACL = "system.posix_acl_";
+  static final String ACL_PREFIX = "system.posix_acl_";
 
-  private static final int MOST_EXTENDED_BYTES = 8 << 20;
-  private static final List<String> COPIED = List.of("user.", "trusted.", "security.", ACL);
+  private static final int MAX_XATTR_BYTES = 8 << 20;
+  private static final List<String> COPIED_PREFIXES =
+      List.of("user.", "trusted.", "security.", ACL_PREFIX);
 
   /**
    * Attributes that are not copied, because each host's own kernel sets them. XFS lists each ACL a
    * second time in its raw form, as {@code trusted.SGI_ACL_*}.
    */
-  private static final Set<String> OF_HOST =
+  private static final Set<String> HOST_SPECIFIC =
       Set.of(
           "security.selinux",
           "security.evm",
@@ -41,11 +42,11 @@ record Attributes(
           "trusted.SGI_ACL_DEFAULT");
 
   /** Reads an inode's attributes, with user and group IDs mapped to those of the receiving host. */
-  static Attributes of(Inode inode, Status status, Owners owners) throws FileException {
-    Map<String, String> extended = extended(inode, owners);
-    String acl = extended.get(ACL + "access");
+  static Attributes of(Inode inode, FileStatus status, IdMapping owners) throws FileException {
+    Map<String, String> extended = readExtended(inode, owners);
+    String acl = extended.get(ACL_PREFIX + "access");
     return new Attributes(
-        acl == null ? status.mode() : agreeing(status.mode(), HexFormat.of().parseHex(acl)),
+        acl == null ? status.mode() : modeFromAcl(status.mode(), HexFormat.of().parseHex(acl)),
         owners.user(status.user()),
         owners.group(status.group()),
         status.accessed(),
@@ -53,18 +54,20 @@ record Attributes(
         extended);
   }
 
-  private static Map<String, String> extended(Inode inode, Owners owners) throws FileException {
+  private static Map<String, String> readExtended(Inode inode, IdMapping owners)
+      throws FileException {
     Map<String, String> all = new TreeMap<>();
     long bytes = 0;
     for (String name : inode.attributeNames()) {
-      boolean isCopied = COPIED.stream().anyMatch(name::startsWith) && !OF_HOST.contains(name);
+      boolean isCopied =
+          COPIED_PREFIXES.stream().anyMatch(name::startsWith) && !HOST_SPECIFIC.contains(name);
       byte[] value = isCopied ? inode.attribute(name) : null;
       if (value != null) {
         bytes += name.length() + value.length;
-        if (bytes > MOST_EXTENDED_BYTES) {
+        if (bytes > MAX_XATTR_BYTES) {
           throw new FileException("its extended attributes are larger than 8 MiB");
         }
-        all.put(name, HexFormat.of().formatHex(owners.translated(name, value)));
+        all.put(name, HexFormat.of().formatHex(owners.mapAttribute(name, value)));
       }
     }
     return all;
@@ -74,19 +77,19 @@ record Attributes(
    * Returns the mode with the permission bits of the ACL. The kernel keeps mode and ACL consistent,
    * but they were read one after the other, and an inconsistent pair could not be set on the copy.
    */
-  private static int agreeing(int mode, byte[] acl) {
-    int agreed = mode;
-    for (int at = 4; at + 8 <= acl.length; at += 8) {
+  private static int modeFromAcl(int mode, byte[] acl) {
+    int result = mode;
+    for (int offset = 4; offset + 8 <= acl.length; offset += 8) {
       int shift =
-          switch (acl[at]) {
+          switch (acl[offset]) {
             case 0x01 -> 6; // ACL_USER_OBJ
             case 0x04, 0x10 -> 3; // ACL_GROUP_OBJ, overridden by a later ACL_MASK
             case 0x20 -> 0; // ACL_OTHER
             default -> -1;
           };
-      agreed = shift < 0 ? agreed : (agreed & ~(7 << shift)) | (acl[at + 2] << shift);
+      result = shift < 0 ? result : (result & ~(7 << shift)) | (acl[offset + 2] << shift);
     }
-    return agreed;
+    return result;
   }
 
   void write(DataOutputStream out) throws IOException {
@@ -110,15 +113,17 @@ record Attributes(
     Instant accessed = Wire.readTime(in);
     Instant modified = Wire.readTime(in);
     Map<String, String> extended = new TreeMap<>();
-    int left = MOST_EXTENDED_BYTES;
+    int remaining = MAX_XATTR_BYTES;
     for (int count = in.readUnsignedShort(); count > 0; count--) {
       String name = Wire.readText(in);
-      left -= name.length();
-      byte[] value = Wire.readBytes(in, in.readInt(), Math.min(left, Kernel.BUFFER));
-      left -= value.length;
+      remaining -= name.length();
+      byte[] value = Wire.readBytes(in, in.readInt(), Math.min(remaining, Kernel.BUFFER_BYTES));
+      remaining -= value.length;
       extended.put(name, HexFormat.of().formatHex(value));
     }
-    extended.keySet().removeAll(OF_HOST); // A sender of release 0.4 includes the raw ACLs of XFS.
+    extended
+        .keySet()
+        .removeAll(HOST_SPECIFIC); // A sender of release 0.4 includes the raw ACLs of XFS.
     return new Attributes(mode, user, group, accessed, modified, extended);
   }
 
@@ -126,33 +131,36 @@ record Attributes(
    * Sets these attributes on an inode, and verifies them. The order matters: a change of owner
    * clears capabilities and the setuid bit, and an ACL changes the permissions.
    */
-  void giveTo(Inode inode, Status now) throws FileException {
-    boolean newOwner = now.user() != user || now.group() != group;
-    if (newOwner) {
+  void applyTo(Inode inode, FileStatus current) throws FileException {
+    boolean ownerDiffers = current.user() != user || current.group() != group;
+    if (ownerDiffers) {
       inode.setOwner(user, group);
     }
-    Map<String, String> present = extended(inode, Owners.SAME);
-    boolean newExtended = !present.equals(extended);
-    if (newExtended) {
-      replaceExtended(inode, present);
+    Map<String, String> existing = readExtended(inode, IdMapping.IDENTITY);
+    boolean extendedDiffers = !existing.equals(extended);
+    if (extendedDiffers) {
+      replaceExtended(inode, existing);
     }
-    if (now.type() != Status.SYMBOLIC_LINK && (newOwner || newExtended || now.mode() != mode)) {
-      inode.setPermissions(mode & Status.PERMISSIONS);
+    if (current.type() != FileStatus.S_IFLNK
+        && (ownerDiffers || extendedDiffers || current.mode() != mode)) {
+      inode.setPermissions(mode & FileStatus.ALLPERMS);
     }
     inode.setTimes(accessed, modified);
-    String lost = difference(inode.status(), newExtended ? extended(inode, Owners.SAME) : present);
-    if (!lost.isEmpty()) {
-      throw new FileException("this file system cannot store its " + lost);
+    String mismatch =
+        difference(
+            inode.status(), extendedDiffers ? readExtended(inode, IdMapping.IDENTITY) : existing);
+    if (!mismatch.isEmpty()) {
+      throw new FileException("this file system cannot store its " + mismatch);
     }
   }
 
   /** Whether the inode has these attributes, ignoring the access time. */
-  boolean areThoseOf(Inode inode, Status now) throws FileException {
-    return difference(now, extended(inode, Owners.SAME)).isEmpty();
+  boolean matches(Inode inode, FileStatus current) throws FileException {
+    return difference(current, readExtended(inode, IdMapping.IDENTITY)).isEmpty();
   }
 
-  private void replaceExtended(Inode inode, Map<String, String> present) throws FileException {
-    for (Map.Entry<String, String> each : present.entrySet()) {
+  private void replaceExtended(Inode inode, Map<String, String> existing) throws FileException {
+    for (Map.Entry<String, String> each : existing.entrySet()) {
       if (!each.getValue().equals(extended.get(each.getKey()))) {
         inode.removeAttribute(each.getKey());
       }
@@ -161,7 +169,7 @@ record Attributes(
       try {
         inode.setAttribute(each.getKey(), HexFormat.of().parseHex(each.getValue()));
       } catch (FileException e) {
-        String name = FileException.shown(each.getKey());
+        String name = FileException.displayName(each.getKey());
         throw new FileException(
             "this file system cannot store its attribute " + name + ": " + e.getMessage());
       }
@@ -169,16 +177,16 @@ record Attributes(
   }
 
   /** Describes the first attribute in which an inode differs; empty if none does. */
-  private String difference(Status now, Map<String, String> extendedNow) {
-    if (now.user() != user || now.group() != group) {
-      return "owner %d:%d (found: %d:%d)".formatted(user, group, now.user(), now.group());
+  private String difference(FileStatus current, Map<String, String> actualExtended) {
+    if (current.user() != user || current.group() != group) {
+      return "owner %d:%d (found: %d:%d)".formatted(user, group, current.user(), current.group());
     }
-    if (now.mode() != mode) {
-      return "mode %o (found: %o)".formatted(mode, now.mode());
+    if (current.mode() != mode) {
+      return "mode %o (found: %o)".formatted(mode, current.mode());
     }
-    if (!now.modified().equals(modified)) {
-      return "time %s (found: %s)".formatted(modified, now.modified());
+    if (!current.modified().equals(modified)) {
+      return "time %s (found: %s)".formatted(modified, current.modified());
     }
-    return extendedNow.equals(extended) ? "" : "extended attributes";
+    return actualExtended.equals(extended) ? "" : "extended attributes";
   }
 }

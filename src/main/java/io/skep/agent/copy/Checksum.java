@@ -13,30 +13,31 @@ final class Checksum {
    * Hashes an entry, with its attributes if {@code exact}. That must be false while the tree may
    * change, because the hard links of one file can then be seen with different attributes.
    */
-  static long of(String name, Status status, Owners owners, boolean exact) throws FileException {
-    long sum = of(name);
+  static long of(String name, FileStatus status, IdMapping owners, boolean exact)
+      throws FileException {
+    long hash = of(name);
     if (exact) {
-      sum = mix(sum, status.mode());
-      sum = mix(sum, owners.user(status.user()));
-      sum = mix(sum, owners.group(status.group()));
-      sum = mix(sum, Entry.sizeOf(status));
+      hash = mix(hash, status.mode());
+      hash = mix(hash, owners.user(status.user()));
+      hash = mix(hash, owners.group(status.group()));
+      hash = mix(hash, Entry.sizeOf(status));
       Instant modified = status.modified();
-      sum = mix(mix(sum, modified.getEpochSecond()), modified.getNano());
+      hash = mix(mix(hash, modified.getEpochSecond()), modified.getNano());
     }
-    return sum;
+    return hash;
   }
 
   /** Returns the hash of an entry's name only. */
   static long of(String name) {
-    long sum = name.length();
-    for (int at = 0; at < name.length(); at++) {
-      sum = mix(sum, name.charAt(at));
+    long hash = name.length();
+    for (int i = 0; i < name.length(); i++) {
+      hash = mix(hash, name.charAt(i));
     }
-    return sum;
+    return hash;
   }
 
-  static long mix(long sum, long value) {
-    long mixed = (sum + value + 1) * 0x9e3779b97f4a7c15L;
+  static long mix(long hash, long value) {
+    long mixed = (hash + value + 1) * 0x9e3779b97f4a7c15L;
     return mixed ^ (mixed >>> 29);
   }
 }

@@ -12,20 +12,20 @@ import java.util.Arrays;
  */
 final class ContentReceiver implements AutoCloseable {
   /** The disk space that a new inode is assumed to take. */
-  static final int INODE = 4096;
+  static final int INODE_BYTES = 4096;
 
   /** Free space is checked after this many bytes, which is less than the smallest reserve. */
-  private static final long BETWEEN_LOOKS = 1 << 20;
+  private static final long SPACE_CHECK_BYTES = 1 << 20;
 
   /** Writeback starts after this many bytes of a file, so that disk and network work together. */
-  private static final long BETWEEN_WRITES = 8 << 20;
+  private static final long WRITEBACK_BYTES = 8 << 20;
 
   private final DataInputStream in;
   private final Inode root;
   private final boolean mayChange;
   private final Sha256 hasher = Sha256.create();
-  private final byte[] bytes = new byte[Piece.LARGEST];
-  private long sinceLook = BETWEEN_LOOKS;
+  private final byte[] buffer = new byte[FileChunk.MAX_BYTES];
+  private long bytesSinceCheck = SPACE_CHECK_BYTES;
 
   ContentReceiver(DataInputStream in, Inode root, boolean mayChange) {
     this.in = in;
@@ -34,80 +34,81 @@ final class ContentReceiver implements AutoCloseable {
   }
 
   /** Throws if changes are not allowed, or if space is needed and only the reserve is left. */
-  void beforeChange(long needed) throws FileException {
+  void beforeChange(long neededBytes) throws FileException {
     if (!mayChange) {
       throw new FileException("it has changed since the last pass");
     }
-    sinceLook += needed;
-    if (needed > 0 && sinceLook >= BETWEEN_LOOKS) {
-      sinceLook = 0;
-      Room room = Room.at(root);
-      if (room.bytes() == 0 || room.files() == 0) {
-        String what = room.bytes() == 0 ? "room" : "inodes";
-        throw new FileException("the disk of the volumes has no " + what + " left but its reserve");
+    bytesSinceCheck += neededBytes;
+    if (neededBytes > 0 && bytesSinceCheck >= SPACE_CHECK_BYTES) {
+      bytesSinceCheck = 0;
+      FreeSpace free = FreeSpace.of(root);
+      if (free.bytes() == 0 || free.files() == 0) {
+        String resource = free.bytes() == 0 ? "room" : "inodes";
+        throw new FileException(
+            "the disk of the volumes has no " + resource + " left but its reserve");
       }
     }
   }
 
   /** Receives a regular file: all steps from {@link Step#OPEN} to {@link Step#CLOSE}. */
-  void takeFile(Directory here, String name, boolean isNew) throws IOException {
+  void receiveFile(Directory directory, String name, boolean isNew) throws IOException {
     if (isNew) {
-      beforeChange(INODE);
+      beforeChange(INODE_BYTES);
     }
-    try (Inode file = isNew ? here.createFile(name) : open(here, name)) {
-      long unwritten = 0;
+    try (Inode file = isNew ? directory.createFile(name) : open(directory, name)) {
+      long dirtyBytes = 0;
       for (Step step = Step.read(in); step != Step.CLOSE; step = Step.read(in)) {
         switch (step) {
-          case WRITE -> unwritten += write(file);
+          case WRITE -> dirtyBytes += receiveChunk(file);
           case PUNCH -> punch(file, in.readLong(), in.readLong());
           default -> throw Wire.unexpected(step + " inside a file");
         }
-        if (unwritten >= BETWEEN_WRITES) {
-          file.startWriting();
-          unwritten = 0;
+        if (dirtyBytes >= WRITEBACK_BYTES) {
+          file.startWriteback();
+          dirtyBytes = 0;
         }
       }
       long size = in.readLong();
-      Status now = file.status();
-      if (now.size() != size) {
+      FileStatus current = file.status();
+      if (current.size() != size) {
         beforeChange(0);
         file.setSize(size);
-        now = file.status();
+        current = file.status();
       }
-      give(Attributes.read(in), file, now);
+      applyAttributes(Attributes.read(in), file, current);
     }
   }
 
-  private static Inode open(Directory here, String name) throws FileException {
-    try (Inode held = here.hold(name)) {
-      if (held == null || !held.status().isRegular()) {
+  private static Inode open(Directory directory, String name) throws FileException {
+    try (Inode inode = directory.openPath(name)) {
+      if (inode == null || !inode.status().isRegular()) {
         throw new FileException("the copy has no such regular file");
       }
-      return held.open(true);
+      return inode.open(true);
     }
   }
 
-  private int write(Inode file) throws IOException {
-    Piece piece = Piece.read(in);
-    if (piece == null) {
+  private int receiveChunk(Inode file) throws IOException {
+    FileChunk chunk = FileChunk.read(in);
+    if (chunk == null) {
       throw Wire.unexpected("an empty piece");
     }
-    in.readFully(bytes, 0, piece.length);
-    if (!Piece.of(piece.offset, bytes, piece.length, hasher).isSameAs(piece)) {
-      throw new FileException("the data at offset " + piece.offset + " have arrived damaged");
+    in.readFully(buffer, 0, chunk.length);
+    if (!FileChunk.of(chunk.offset, buffer, chunk.length, hasher).isSameAs(chunk)) {
+      throw new FileException("the data at offset " + chunk.offset + " have arrived damaged");
     }
-    if (mayChange || !holds(file, piece)) {
-      beforeChange(piece.length);
-      file.write(piece.offset, bytes, piece.length);
+    if (mayChange || !hasSameBytes(file, chunk)) {
+      beforeChange(chunk.length);
+      file.write(chunk.offset, buffer, chunk.length);
     }
-    return piece.length;
+    return chunk.length;
   }
 
   /** Whether the file has the received bytes already; zeros may be a hole on only one disk. */
-  private boolean holds(Inode file, Piece piece) throws FileException {
-    byte[] present = new byte[piece.length];
-    int length = file.read(piece.offset, present, piece.length);
-    return Arrays.equals(present, 0, length, bytes, 0, piece.length);
+  private boolean hasSameBytes(Inode file, FileChunk chunk) throws FileException {
+    byte[] existing = new byte[chunk.length];
+    int length = file.read(chunk.offset, existing, chunk.length);
+    return Arrays.equals(existing, 0, length, buffer, 0, chunk.length);
   }
 
   /**
@@ -122,11 +123,11 @@ final class ContentReceiver implements AutoCloseable {
   }
 
   private boolean hasOnlyZeros(Inode file, long from, long to) throws IOException {
-    byte[] zeros = new byte[bytes.length];
-    for (long at = file.nextData(from); at < to; at = file.nextData(at + bytes.length)) {
-      Kernel.stopIfInterrupted();
-      int length = file.read(at, bytes, (int) Math.min(bytes.length, to - at));
-      if (!Arrays.equals(bytes, 0, length, zeros, 0, length)) {
+    byte[] zeros = new byte[buffer.length];
+    for (long at = file.nextData(from); at < to; at = file.nextData(at + buffer.length)) {
+      Kernel.throwIfInterrupted();
+      int length = file.read(at, buffer, (int) Math.min(buffer.length, to - at));
+      if (!Arrays.equals(buffer, 0, length, zeros, 0, length)) {
         return false;
       }
     }
@@ -134,33 +135,34 @@ final class ContentReceiver implements AutoCloseable {
   }
 
   /** Receives a symbolic link, FIFO, socket or device: the rest of a {@link Step#NODE}. */
-  void takeNode(Directory here, String name, boolean isNew) throws IOException {
+  void receiveSpecialFile(Directory directory, String name, boolean isNew) throws IOException {
     String target = Wire.readText(in);
     long device = in.readLong();
     Attributes attributes = Attributes.read(in);
-    boolean isLink = (attributes.mode() & Status.TYPE) == Status.SYMBOLIC_LINK;
+    boolean isLink = (attributes.mode() & FileStatus.S_IFMT) == FileStatus.S_IFLNK;
     if (isNew) {
-      beforeChange(INODE);
+      beforeChange(INODE_BYTES);
       if (isLink) {
-        here.createSymbolicLink(name, target);
+        directory.createSymbolicLink(name, target);
       } else {
-        here.createNode(name, attributes.mode() & Status.TYPE, device);
+        directory.createNode(name, attributes.mode() & FileStatus.S_IFMT, device);
       }
     }
-    try (Inode held = here.hold(name)) {
-      if (held == null
-          || held.status().device() != device
-          || (isLink && !held.readLink().equals(target))) {
+    try (Inode inode = directory.openPath(name)) {
+      if (inode == null
+          || inode.status().device() != device
+          || (isLink && !inode.readLink().equals(target))) {
         throw new FileException("the copy has something else under this name");
       }
-      give(attributes, held, held.status());
+      applyAttributes(attributes, inode, inode.status());
     }
   }
 
-  void give(Attributes attributes, Inode inode, Status now) throws FileException {
-    if (mayChange || !attributes.areThoseOf(inode, now)) {
+  void applyAttributes(Attributes attributes, Inode inode, FileStatus current)
+      throws FileException {
+    if (mayChange || !attributes.matches(inode, current)) {
       beforeChange(0);
-      attributes.giveTo(inode, now);
+      attributes.applyTo(inode, current);
     }
   }
 

@@ -13,86 +13,87 @@ import org.jspecify.annotations.Nullable;
 final class ContentSender implements AutoCloseable {
   private final TreeSender.Pass pass;
   private final Stamps stamps;
-  private final Scratch lists;
+  private final ScratchFile chunkLists;
   private final DataOutputStream out;
-  private final PieceReader reader = new PieceReader();
+  private final ChunkReader reader = new ChunkReader();
 
   /** The {@code chunkLists} file holds the chunk hashes of this pass and of all earlier ones. */
-  ContentSender(TreeSender.Pass pass, Stamps stamps, Scratch lists, DataOutputStream out) {
+  ContentSender(TreeSender.Pass pass, Stamps stamps, ScratchFile chunkLists, DataOutputStream out) {
     this.pass = pass;
     this.stamps = stamps;
-    this.lists = lists;
+    this.chunkLists = chunkLists;
     this.out = out;
   }
 
   /** Reports progress for a file whose content need not be read. */
-  void passOver(Status status) {
+  void reportSkipped(FileStatus status) {
     pass.progress().accept(status.allocated());
   }
 
   /** Sends a file, given the receiver's current version (or null); returns the new index entry. */
-  Entry send(String name, Inode held, Status status, String target, @Nullable Entry base)
+  Entry send(String name, Inode inode, FileStatus status, String linkTarget, @Nullable Entry base)
       throws IOException {
-    long pooled = base == null ? 0 : base.pooled();
+    long poolId = base == null ? 0 : base.poolId();
     if (!status.isRegular()) {
-      Entry.Stamp stamp = stamps.beforeReading(held, status);
-      Attributes attributes = Attributes.of(held, status, pass.owners());
+      Entry.Stamp stamp = stamps.beforeReading(inode, status);
+      Attributes attributes = Attributes.of(inode, status, pass.owners());
       Step.NODE.write(out, name);
       out.writeBoolean(base == null);
-      Wire.writeText(out, target);
+      Wire.writeText(out, linkTarget);
       out.writeLong(status.device());
       attributes.write(out);
-      return new Entry(name, status.type(), status.device(), target, 0, pooled, stamp);
+      return new Entry(name, status.type(), status.device(), linkTarget, 0, poolId, stamp);
     }
-    try (Inode file = held.open(false)) {
+    try (Inode file = inode.open(false)) {
       Step.OPEN.write(out, name);
       out.writeBoolean(base == null);
       Entry.Stamp stamp;
-      long pieces;
+      long chunkListOffset;
       if (base != null && base.hasContentOf(status)) {
         stamp = Entry.Stamp.of(status, true);
-        pieces = base.pieces();
-        passOver(status);
+        chunkListOffset = base.chunkListOffset();
+        reportSkipped(status);
       } else {
         stamp = stamps.beforeReading(file, status);
-        pieces = lists.end();
-        sendPieces(file, status, base);
+        chunkListOffset = chunkLists.end();
+        sendChunks(file, status, base);
       }
       Attributes attributes = Attributes.of(file, status, pass.owners());
-      if (pass.last() && !file.status().isUnchangedSince(status)) {
-        throw Comparison.changedInLastPass();
+      if (pass.isFinal() && !file.status().isUnchangedSince(status)) {
+        throw TreeDiff.changedInFinalPass();
       }
       Step.CLOSE.write(out);
       out.writeLong(status.size());
       attributes.write(out);
-      return new Entry(name, Status.REGULAR, status.size(), "", pieces, pooled, stamp);
+      return new Entry(name, FileStatus.S_IFREG, status.size(), "", chunkListOffset, poolId, stamp);
     }
   }
 
   /** Sends the changed chunks. If the file shrinks, the copy ends in a hole until the next pass. */
-  private void sendPieces(Inode file, Status status, @Nullable Entry base) throws IOException {
-    Earlier earlier = new Earlier(base == null ? null : lists.from(base.pieces(), 1024));
+  private void sendChunks(Inode file, FileStatus status, @Nullable Entry base) throws IOException {
+    RemoteChunks remote =
+        new RemoteChunks(base == null ? null : chunkLists.readFrom(base.chunkListOffset(), 1024));
     long end = 0;
     reader.begin(status);
-    for (Piece piece = reader.next(file); piece != null; piece = reader.next(file)) {
-      punch(earlier, end, piece.offset);
-      if (!piece.isSameAs(earlier.next)) {
+    for (FileChunk chunk = reader.next(file); chunk != null; chunk = reader.next(file)) {
+      punch(remote, end, chunk.offset);
+      if (!chunk.isSameAs(remote.next)) {
         Step.WRITE.write(out);
-        piece.write(out);
-        out.write(reader.bytes(), 0, piece.length);
+        chunk.write(out);
+        out.write(reader.bytes(), 0, chunk.length);
       }
-      piece.write(lists.out());
-      end = piece.end();
-      pass.progress().accept(piece.length);
+      chunk.write(chunkLists.out());
+      end = chunk.end();
+      pass.progress().accept(chunk.length);
     }
-    punch(earlier, end, status.size());
-    Piece.writeEnd(lists.out());
+    punch(remote, end, status.size());
+    FileChunk.writeEnd(chunkLists.out());
   }
 
   /** Tells the receiver to punch a hole in this range, if its copy has data there. */
-  private void punch(Earlier earlier, long from, long to) throws IOException {
-    earlier.passAllBefore(to);
-    if (from < to && earlier.end > from) {
+  private void punch(RemoteChunks remote, long from, long to) throws IOException {
+    remote.skipTo(to);
+    if (from < to && remote.end > from) {
       Step.PUNCH.write(out);
       out.writeLong(from);
       out.writeLong(to - from);
@@ -105,22 +106,22 @@ final class ContentSender implements AutoCloseable {
   }
 
   /** A cursor over the chunks that the receiver already has. */
-  private static final class Earlier {
+  private static final class RemoteChunks {
     private final @Nullable DataInputStream in;
-    private @Nullable Piece next;
+    private @Nullable FileChunk next;
 
     /** The end offset of the last skipped chunk. */
     private long end;
 
-    Earlier(@Nullable DataInputStream in) throws IOException {
+    RemoteChunks(@Nullable DataInputStream in) throws IOException {
       this.in = in;
-      this.next = in == null ? null : Piece.read(in);
+      this.next = in == null ? null : FileChunk.read(in);
     }
 
-    void passAllBefore(long offset) throws IOException {
+    void skipTo(long offset) throws IOException {
       while (in != null && next != null && next.offset < offset) {
         end = next.end();
-        next = Piece.read(in);
+        next = FileChunk.read(in);
       }
     }
   }

@@ -14,12 +14,12 @@ final class Directory implements AutoCloseable {
   private static final long AT_REMOVEDIR = 0x200;
   private static final long O_RDWR = 2;
   private static final long O_CREAT_EXCL = 0xc0;
-  private static final long O_DIRECTORY = Kernel.ARM ? 0x4000 : 0x10000;
-  private static final long O_NOFOLLOW = Kernel.ARM ? 0x8000 : 0x20000;
+  private static final long O_DIRECTORY = Kernel.IS_ARM64 ? 0x4000 : 0x10000;
+  private static final long O_NOFOLLOW = Kernel.IS_ARM64 ? 0x8000 : 0x20000;
   private static final long O_PATH = 0x200000;
-  private static final int OWNER_ONLY = 0x1c0;
-  private static final int OWNER_WRITES = 0x180;
-  private static final int NAMES_AT_ONCE = 16 * 1024;
+  private static final int MODE_0700 = 0x1c0;
+  private static final int MODE_0600 = 0x180;
+  private static final int GETDENTS_BUFFER_BYTES = 16 * 1024;
 
   private final Kernel kernel;
   private final Inode self;
@@ -32,9 +32,9 @@ final class Directory implements AutoCloseable {
   /** Opens the root of a tree. The directories above it must be writable only by the root user. */
   static Directory open(Kernel kernel, Path path) throws IOException {
     byte[] bytes = path.toString().getBytes(StandardCharsets.UTF_8);
-    long name = kernel.text(new String(bytes, StandardCharsets.ISO_8859_1));
+    long name = kernel.cString(new String(bytes, StandardCharsets.ISO_8859_1));
     try {
-      long flags = O_DIRECTORY | O_NOFOLLOW | Inode.QUIETLY;
+      long flags = O_DIRECTORY | O_NOFOLLOW | Inode.O_NOATIME_CLOEXEC;
       return new Directory(kernel, kernel.call(Call.OPENAT, AT_FDCWD, name, flags));
     } catch (FileException e) {
       throw new IOException(path + ": " + e.getMessage(), e);
@@ -46,12 +46,12 @@ final class Directory implements AutoCloseable {
   }
 
   /** Returns the status of an entry; null if it does not exist. */
-  @Nullable Status status(String name) throws FileException {
+  @Nullable FileStatus status(String name) throws FileException {
     return Inode.status(kernel, self.descriptor(), name);
   }
 
   /** Opens a subdirectory; returns null if the name does not exist or is not a directory. */
-  @Nullable Directory enter(String name) throws FileException {
+  @Nullable Directory openSubdirectory(String name) throws FileException {
     long opened = open(name, O_DIRECTORY);
     return opened == -Kernel.ENOENT || opened == -Kernel.ENOTDIR || opened == -Kernel.ELOOP
         ? null
@@ -59,11 +59,11 @@ final class Directory implements AutoCloseable {
   }
 
   /** Opens with O_PATH, which cannot block or trigger a device; null if the name does not exist. */
-  @Nullable Inode hold(String name) throws FileException {
-    long held = open(name, O_PATH);
-    return held == -Kernel.ENOENT
+  @Nullable Inode openPath(String name) throws FileException {
+    long descriptor = open(name, O_PATH);
+    return descriptor == -Kernel.ENOENT
         ? null
-        : new Inode(kernel, Kernel.checked(Call.OPENAT, held), false);
+        : new Inode(kernel, Kernel.checked(Call.OPENAT, descriptor), false);
   }
 
   /** Creates and opens a regular file, which must not exist. */
@@ -72,36 +72,43 @@ final class Directory implements AutoCloseable {
   }
 
   private long open(String name, long flags) {
-    long all = flags | O_NOFOLLOW | Inode.QUIETLY;
-    return kernel.attempt(Call.OPENAT, self.descriptor(), kernel.text(name), all, OWNER_WRITES, 0);
+    long allFlags = flags | O_NOFOLLOW | Inode.O_NOATIME_CLOEXEC;
+    return kernel.tryCall(
+        Call.OPENAT, self.descriptor(), kernel.cString(name), allFlags, MODE_0600, 0);
   }
 
   void createDirectory(String name) throws FileException {
-    kernel.call(Call.MKDIRAT, self.descriptor(), kernel.text(name), OWNER_ONLY);
+    kernel.call(Call.MKDIRAT, self.descriptor(), kernel.cString(name), MODE_0700);
   }
 
   void createSymbolicLink(String name, String target) throws FileException {
-    kernel.call(Call.SYMLINKAT, kernel.otherText(target), self.descriptor(), kernel.text(name));
+    kernel.call(
+        Call.SYMLINKAT, kernel.secondCString(target), self.descriptor(), kernel.cString(name));
   }
 
   /** Creates a FIFO, a socket or a device. */
   void createNode(String name, int type, long device) throws FileException {
-    kernel.call(Call.MKNODAT, self.descriptor(), kernel.text(name), type | OWNER_WRITES, device, 0);
+    kernel.call(Call.MKNODAT, self.descriptor(), kernel.cString(name), type | MODE_0600, device, 0);
   }
 
   /** Hard-links a file of this directory into another one. The new name must not exist. */
   void link(String name, Directory other, String otherName) throws FileException {
     long to = other.self.descriptor();
     kernel.call(
-        Call.LINKAT, self.descriptor(), kernel.text(name), to, kernel.otherText(otherName), 0);
+        Call.LINKAT,
+        self.descriptor(),
+        kernel.cString(name),
+        to,
+        kernel.secondCString(otherName),
+        0);
   }
 
   void removeFile(String name) throws FileException {
-    kernel.call(Call.UNLINKAT, self.descriptor(), kernel.text(name), 0);
+    kernel.call(Call.UNLINKAT, self.descriptor(), kernel.cString(name), 0);
   }
 
   void removeEmptyDirectory(String name) throws FileException {
-    kernel.call(Call.UNLINKAT, self.descriptor(), kernel.text(name), AT_REMOVEDIR);
+    kernel.call(Call.UNLINKAT, self.descriptor(), kernel.cString(name), AT_REMOVEDIR);
   }
 
   /** Restarts the listing of {@link #nextNames}. */
@@ -114,16 +121,18 @@ final class Directory implements AutoCloseable {
     List<String> names = new ArrayList<>();
     while (names.isEmpty()) {
       long length =
-          kernel.attempt(Call.GETDENTS, self.descriptor(), kernel.address(), NAMES_AT_ONCE, 0, 0);
+          kernel.tryCall(
+              Call.GETDENTS, self.descriptor(), kernel.address(), GETDENTS_BUFFER_BYTES, 0, 0);
       if (length == 0 || length == -Kernel.ENOENT) {
         break;
       }
       String records =
           new String(
-              kernel.take(Kernel.checked(Call.GETDENTS, length)), StandardCharsets.ISO_8859_1);
+              kernel.copyBuffer(Kernel.checked(Call.GETDENTS, length)),
+              StandardCharsets.ISO_8859_1);
       // A struct linux_dirent64 has its length at offset 16, and its name at 19.
-      for (int at = 0; at < length; at += kernel.buffer().getShort(at + 16)) {
-        String name = records.substring(at + 19, records.indexOf(0, at + 19));
+      for (int offset = 0; offset < length; offset += kernel.buffer().getShort(offset + 16)) {
+        String name = records.substring(offset + 19, records.indexOf(0, offset + 19));
         if (!name.equals(".") && !name.equals("..")) {
           names.add(name);
         }

@@ -8,17 +8,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A map from longs to non-zero longs: a hash table with linear probing in a temporary file. */
 final class DiskMap implements Closeable {
-  private static final int SLOT = 2 * Long.BYTES;
-  private static final int FIRST_SLOTS = 4096;
+  private static final int SLOT_BYTES = 2 * Long.BYTES;
+  private static final int INITIAL_SLOTS = 4096;
 
-  private final Path folder;
-  private final ByteBuffer slot = ByteBuffer.allocate(SLOT);
-  private @Nullable Scratch file;
-  private long slots;
+  private final Path scratchDir;
+  private final ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
+  private @Nullable ScratchFile file;
+  private long slotCount;
   private long size;
 
-  DiskMap(Path folder) {
-    this.folder = folder;
+  DiskMap(Path scratchDir) {
+    this.scratchDir = scratchDir;
   }
 
   /** Returns 0 if the key is missing. */
@@ -32,19 +32,19 @@ final class DiskMap implements Closeable {
 
   /** Adds a key, which must not be in the map yet. */
   void put(long key, long value) throws IOException {
-    store(file == null || 2 * size >= slots ? grow() : file, key, value);
+    store(file == null || 2 * size >= slotCount ? grow() : file, key, value);
     size++;
   }
 
-  private void store(Scratch table, long key, long value) throws IOException {
+  private void store(ScratchFile table, long key, long value) throws IOException {
     long position = find(table, key);
     table.write(slot.clear().putLong(0, key).putLong(Long.BYTES, value), position);
   }
 
   /** Reads the key's slot, or the free slot where it belongs, and returns its file position. */
-  private long find(Scratch table, long key) throws IOException {
+  private long find(ScratchFile table, long key) throws IOException {
     for (long index = Checksum.mix(0, key); ; index++) {
-      long position = (index & (slots - 1)) * SLOT;
+      long position = (index & (slotCount - 1)) * SLOT_BYTES;
       table.read(slot.clear().putLong(Long.BYTES, 0), position);
       if (slot.getLong(Long.BYTES) == 0 || slot.getLong(0) == key) {
         return position;
@@ -52,18 +52,18 @@ final class DiskMap implements Closeable {
     }
   }
 
-  private Scratch grow() throws IOException {
-    Scratch larger = new Scratch(folder);
-    long before = slots;
-    try (Scratch old = file) {
+  private ScratchFile grow() throws IOException {
+    ScratchFile larger = new ScratchFile(scratchDir);
+    long oldSlots = slotCount;
+    try (ScratchFile old = file) {
       file = larger;
-      slots = Math.max(FIRST_SLOTS, 4 * before);
-      for (long first = 0; old != null && first < before; first += FIRST_SLOTS) {
-        ByteBuffer some = ByteBuffer.allocate(FIRST_SLOTS * SLOT);
-        old.read(some, first * SLOT);
-        for (int at = 0; at < some.capacity(); at += SLOT) {
-          if (some.getLong(at + Long.BYTES) != 0) {
-            store(larger, some.getLong(at), some.getLong(at + Long.BYTES));
+      slotCount = Math.max(INITIAL_SLOTS, 4 * oldSlots);
+      for (long first = 0; old != null && first < oldSlots; first += INITIAL_SLOTS) {
+        ByteBuffer batch = ByteBuffer.allocate(INITIAL_SLOTS * SLOT_BYTES);
+        old.read(batch, first * SLOT_BYTES);
+        for (int offset = 0; offset < batch.capacity(); offset += SLOT_BYTES) {
+          if (batch.getLong(offset + Long.BYTES) != 0) {
+            store(larger, batch.getLong(offset), batch.getLong(offset + Long.BYTES));
           }
         }
       }

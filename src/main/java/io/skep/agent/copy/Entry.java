@@ -12,31 +12,37 @@ import org.jspecify.annotations.Nullable;
  * or hard-linked file, so that it can give the file a new name without receiving it again.
  *
  * @param size the size of a regular file, or the number of a device
- * @param target the target of a symbolic link; otherwise empty
- * @param pieces the offset of the file's chunk hashes in the sender's scratch file; {@link
- *     #ELSEWHERE} for a hard link to a file that has an earlier entry
- * @param pooled the file's number in the pool; 0 if it is not there
+ * @param linkTarget the target of a symbolic link; otherwise empty
+ * @param chunkListOffset the offset of the file's chunk hashes in the sender's scratch file; {@link
+ *     #HARD_LINK} for a hard link to a file that has an earlier entry
+ * @param poolId the file's number in the pool; 0 if it is not there
  */
 record Entry(
-    String name, int type, long size, String target, long pieces, long pooled, Stamp stamp) {
-  static final long ELSEWHERE = -1;
+    String name,
+    int type,
+    long size,
+    String linkTarget,
+    long chunkListOffset,
+    long poolId,
+    Stamp stamp) {
+  static final long HARD_LINK = -1;
 
   /** Smaller files are sent again after a rename, which costs little more than finding them. */
-  private static final long LARGE = 1 << 20;
+  private static final long MIN_POOLED_BYTES = 1 << 20;
 
   /**
    * The sender's inode when it was read, for detecting changes. Times are in nanoseconds.
    *
    * @param inode 0 if unknown
-   * @param changed the ctime; 0 if a later change might leave the ctime unchanged
+   * @param ctime the ctime; 0 if a later change might leave the ctime unchanged
    */
-  record Stamp(long inode, long changed, long modified, long accessed) {
+  record Stamp(long inode, long ctime, long mtime, long atime) {
     static final Stamp NONE = new Stamp(0, 0, 0, 0);
 
-    static Stamp of(Status status, boolean showsChanges) {
+    static Stamp of(FileStatus status, boolean isCtimeReliable) {
       return new Stamp(
           status.inode(),
-          showsChanges ? nanos(status.changed()) : 0,
+          isCtimeReliable ? nanos(status.changed()) : 0,
           nanos(status.modified()),
           nanos(status.accessed()));
     }
@@ -47,43 +53,43 @@ record Entry(
   }
 
   /** Whether the receiver keeps such a file in its pool. */
-  static boolean isPooled(Status status) {
-    return status.links() > 1 || (status.isRegular() && status.size() >= LARGE);
+  static boolean belongsInPool(FileStatus status) {
+    return status.links() > 1 || (status.isRegular() && status.size() >= MIN_POOLED_BYTES);
   }
 
-  static long sizeOf(Status status) {
+  static long sizeOf(FileStatus status) {
     return status.isRegular() ? status.size() : status.device();
   }
 
   boolean isDirectory() {
-    return type == Status.DIRECTORY;
+    return type == FileStatus.S_IFDIR;
   }
 
   /** Whether the entry was made from this inode, and the inode has at most been read since. */
-  boolean hasContentOf(Status now) {
-    return stamp.changed() != 0
-        && stamp.inode() == now.inode()
-        && stamp.changed() == Stamp.nanos(now.changed())
-        && stamp.modified() == Stamp.nanos(now.modified())
-        && type == now.type()
-        && size == sizeOf(now);
+  boolean hasContentOf(FileStatus current) {
+    return stamp.ctime() != 0
+        && stamp.inode() == current.inode()
+        && stamp.ctime() == Stamp.nanos(current.changed())
+        && stamp.mtime() == Stamp.nanos(current.modified())
+        && type == current.type()
+        && size == sizeOf(current);
   }
 
-  boolean isUpToDate(Status now) {
-    return hasContentOf(now) && stamp.accessed() == Stamp.nanos(now.accessed());
+  boolean isUpToDate(FileStatus current) {
+    return hasContentOf(current) && stamp.atime() == Stamp.nanos(current.accessed());
   }
 
   void write(DataOutputStream out) throws IOException {
     out.write(type >> 12);
     Wire.writeText(out, name);
     out.writeLong(size);
-    Wire.writeText(out, target);
-    out.writeLong(pieces);
-    out.writeLong(pooled);
+    Wire.writeText(out, linkTarget);
+    out.writeLong(chunkListOffset);
+    out.writeLong(poolId);
     out.writeLong(stamp.inode());
-    out.writeLong(stamp.changed());
-    out.writeLong(stamp.modified());
-    out.writeLong(stamp.accessed());
+    out.writeLong(stamp.ctime());
+    out.writeLong(stamp.mtime());
+    out.writeLong(stamp.atime());
   }
 
   /** Writes the marker that ends the entries of a directory. */

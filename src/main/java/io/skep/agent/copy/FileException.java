@@ -8,7 +8,7 @@ import java.util.List;
 /** An error about the file being processed. The code that walks the tree adds the file's path. */
 final class FileException extends IOException {
   private static final long serialVersionUID = 1;
-  private static final int LONGEST_PATH = 300;
+  private static final int MAX_PATH_LENGTH = 300;
 
   private final int errno;
 
@@ -27,16 +27,16 @@ final class FileException extends IOException {
   }
 
   /** Returns this error with its path, given as the names from the root of the tree. */
-  IOException at(List<String> names) {
+  IOException withPath(List<String> names) {
     String path =
-        shown("/" + String.join("/", names.stream().filter(it -> !it.isEmpty()).toList()));
-    int cut = path.length() - LONGEST_PATH;
+        displayName("/" + String.join("/", names.stream().filter(it -> !it.isEmpty()).toList()));
+    int excess = path.length() - MAX_PATH_LENGTH;
     return new IOException(
-        (cut > 0 ? "..." + path.substring(cut) : path) + ": " + getMessage(), this);
+        (excess > 0 ? "..." + path.substring(excess) : path) + ": " + getMessage(), this);
   }
 
   /** Decodes a raw file name, which has one character per byte, as UTF-8 text for users. */
-  static String shown(String name) {
+  static String displayName(String name) {
     return PlainText.line(
         new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
   }

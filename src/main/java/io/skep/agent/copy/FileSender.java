@@ -16,25 +16,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileSender {
   /** Makes the receiver enter the file's directory, if it has not yet. */
-  interface Lead {
-    void here() throws IOException;
+  interface ReceiverCursor {
+    void enterDirectory() throws IOException;
   }
 
-  private final Index before;
-  private final Index after;
-  private final DiskMap claimed;
+  private final Index previousIndex;
+  private final Index newIndex;
+  private final DiskMap claimedPoolIds;
   private final ContentSender content;
   private final DataOutputStream out;
-  private long highestPooled;
+  private long maxPoolId;
 
   FileSender(
-      Index before, Index after, DiskMap claimed, ContentSender content, DataOutputStream out) {
-    this.before = before;
-    this.after = after;
-    this.claimed = claimed;
+      Index previousIndex,
+      Index newIndex,
+      DiskMap claimedPoolIds,
+      ContentSender content,
+      DataOutputStream out) {
+    this.previousIndex = previousIndex;
+    this.newIndex = newIndex;
+    this.claimedPoolIds = claimedPoolIds;
     this.content = content;
     this.out = out;
-    this.highestPooled = before.highestPooled();
+    this.maxPoolId = previousIndex.maxPoolId();
   }
 
   /**
@@ -42,83 +46,92 @@ final class FileSender {
    *
    * @param old the receiver's current entry under this name, which is not a directory
    */
-  @Nullable Entry send(Directory parent, String name, Status status, @Nullable Entry old, Lead lead)
+  @Nullable Entry send(
+      Directory parent, String name, FileStatus status, @Nullable Entry old, ReceiverCursor cursor)
       throws IOException {
-    boolean isPooled = Entry.isPooled(status);
-    Entry first = isPooled ? after.ofInode(status.inode()) : null;
-    if (first != null) {
-      put(name, old, first, lead);
+    boolean isPooled = Entry.belongsInPool(status);
+    Entry firstLink = isPooled ? newIndex.findPooled(status.inode()) : null;
+    if (firstLink != null) {
+      relink(name, old, firstLink, cursor);
       return new Entry(
-          name, status.type(), 0, "", Entry.ELSEWHERE, first.pooled(), Entry.Stamp.NONE);
+          name, status.type(), 0, "", Entry.HARD_LINK, firstLink.poolId(), Entry.Stamp.NONE);
     }
-    Entry base = base(status, old);
+    Entry base = chooseBase(status, old);
     Entry sent;
     if (base != null && base.isUpToDate(status)) {
-      put(name, old, base, lead);
-      content.passOver(status);
+      relink(name, old, base, cursor);
+      content.reportSkipped(status);
       sent = base;
     } else {
-      try (Inode held = parent.hold(name)) {
-        Status now = held == null ? null : held.status();
-        if (held == null
-            || now == null
-            || now.inode() != status.inode()
-            || now.type() != status.type()) {
+      try (Inode inode = parent.openPath(name)) {
+        FileStatus current = inode == null ? null : inode.status();
+        if (inode == null
+            || current == null
+            || current.inode() != status.inode()
+            || current.type() != status.type()) {
           return null;
         }
-        String target = now.type() == Status.SYMBOLIC_LINK ? held.readLink() : "";
+        String linkTarget = current.type() == FileStatus.S_IFLNK ? inode.readLink() : "";
         if (base != null
-            && !now.isRegular()
-            && (base.size() != now.device() || !base.target().equals(target))) {
+            && !current.isRegular()
+            && (base.size() != current.device() || !base.linkTarget().equals(linkTarget))) {
           base = null;
         }
-        put(name, old, base, lead);
-        lead.here();
-        sent = content.send(name, held, now, target, base);
+        relink(name, old, base, cursor);
+        cursor.enterDirectory();
+        sent = content.send(name, inode, current, linkTarget, base);
       }
     }
-    long pooled = sent.pooled();
-    if (pooled != 0) {
-      claimed.put(pooled, 1);
+    long poolId = sent.poolId();
+    if (poolId != 0) {
+      claimedPoolIds.put(poolId, 1);
     } else if (isPooled) {
-      pooled = ++highestPooled;
-      lead.here();
+      poolId = ++maxPoolId;
+      cursor.enterDirectory();
       Step.POOL.write(out, name);
-      out.writeLong(pooled);
+      out.writeLong(poolId);
     }
     return new Entry(
-        name, sent.type(), sent.size(), sent.target(), sent.pieces(), pooled, sent.stamp());
+        name,
+        sent.type(),
+        sent.size(),
+        sent.linkTarget(),
+        sent.chunkListOffset(),
+        poolId,
+        sent.stamp());
   }
 
   /** Returns the receiver's file that is the best starting point, or null to create a new file. */
-  private @Nullable Entry base(Status status, @Nullable Entry old) throws IOException {
-    boolean isPooled = Entry.isPooled(status);
-    Entry ofInode = isPooled ? before.ofInode(status.inode()) : null;
-    if (ofInode != null && ofInode.type() == status.type() && claimed.get(ofInode.pooled()) == 0) {
-      return ofInode;
+  private @Nullable Entry chooseBase(FileStatus status, @Nullable Entry old) throws IOException {
+    boolean isPooled = Entry.belongsInPool(status);
+    Entry sameInode = isPooled ? previousIndex.findPooled(status.inode()) : null;
+    if (sameInode != null
+        && sameInode.type() == status.type()
+        && claimedPoolIds.get(sameInode.poolId()) == 0) {
+      return sameInode;
     }
-    if (old == null || old.type() != status.type() || old.pieces() == Entry.ELSEWHERE) {
+    if (old == null || old.type() != status.type() || old.chunkListOffset() == Entry.HARD_LINK) {
       return null;
     }
     // A much smaller file under the old name suggests log rotation: leave the old file for its new
     // name.
-    boolean replacesIt = isPooled && Entry.sizeOf(status) >= old.size() / 2;
-    return old.pooled() == 0 || (replacesIt && claimed.get(old.pooled()) == 0) ? old : null;
+    boolean replacesOld = isPooled && Entry.sizeOf(status) >= old.size() / 2;
+    return old.poolId() == 0 || (replacesOld && claimedPoolIds.get(old.poolId()) == 0) ? old : null;
   }
 
   /** Makes the receiver link the name to the base, or remove the name if there is no base. */
-  private void put(String name, @Nullable Entry old, @Nullable Entry base, Lead lead)
+  private void relink(String name, @Nullable Entry old, @Nullable Entry base, ReceiverCursor cursor)
       throws IOException {
-    if (old != null && base != null && old.pooled() == base.pooled()) {
+    if (old != null && base != null && old.poolId() == base.poolId()) {
       return;
     }
-    lead.here();
+    cursor.enterDirectory();
     if (old != null) {
       Step.REMOVE.write(out, name);
     }
     if (base != null) {
       Step.LINK.write(out, name);
-      out.writeLong(base.pooled());
+      out.writeLong(base.poolId());
     }
   }
 }

@@ -8,27 +8,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The sender's record of the receiver's copy of a tree after a pass, in temporary files. The
- * entries are in the order of a sorted {@link Walk}: a directory, its contents, and an end marker.
- * A pool ID numbers the extra hard link that the receiver keeps to a large or hard-linked file.
+ * entries are in the order of a sorted {@link TreeWalk}: a directory, its contents, and an end
+ * marker. A pool ID numbers the extra hard link that the receiver keeps to a large or hard-linked
+ * file.
  */
 final class Index implements Closeable {
-  private final Scratch entries;
+  private final ScratchFile entries;
 
   /** Maps the sender's inode of each pooled file to the offset of its first entry, plus 1. */
-  private final DiskMap pooled;
+  private final DiskMap offsetByInode;
 
-  private long highestPooled;
+  private long maxPoolId;
 
-  Index(Path folder) throws IOException {
-    entries = new Scratch(folder);
-    pooled = new DiskMap(folder);
+  Index(Path scratchDir) throws IOException {
+    entries = new ScratchFile(scratchDir);
+    offsetByInode = new DiskMap(scratchDir);
   }
 
   void add(Entry entry) throws IOException {
-    if (entry.pooled() != 0 && entry.stamp().inode() != 0) {
-      pooled.put(entry.stamp().inode(), entries.end() + 1);
+    if (entry.poolId() != 0 && entry.stamp().inode() != 0) {
+      offsetByInode.put(entry.stamp().inode(), entries.end() + 1);
     }
-    highestPooled = Math.max(highestPooled, entry.pooled());
+    maxPoolId = Math.max(maxPoolId, entry.poolId());
     entry.write(entries.out());
   }
 
@@ -37,31 +38,31 @@ final class Index implements Closeable {
   }
 
   /** Returns the entry of the pooled file that was copied from this inode, or null. */
-  @Nullable Entry ofInode(long inode) throws IOException {
-    long position = pooled.get(inode);
-    return position == 0 ? null : Entry.read(entries.from(position - 1, 256));
+  @Nullable Entry findPooled(long inode) throws IOException {
+    long position = offsetByInode.get(inode);
+    return position == 0 ? null : Entry.read(entries.readFrom(position - 1, 256));
   }
 
-  long highestPooled() {
-    return highestPooled;
+  long maxPoolId() {
+    return maxPoolId;
   }
 
   /** Returns a cursor at the first entry, which is the root's. */
-  Cursor read() throws IOException {
-    return new Cursor(entries.from(0, 32 * 1024));
+  Cursor cursor() throws IOException {
+    return new Cursor(entries.readFrom(0, 32 * 1024));
   }
 
   @Override
   public void close() throws IOException {
     try (entries) {
-      pooled.close();
+      offsetByInode.close();
     }
   }
 
   static final class Cursor {
     private final DataInputStream in;
     private @Nullable Entry next;
-    private boolean hasLooked;
+    private boolean hasPeeked;
 
     private Cursor(DataInputStream in) {
       this.in = in;
@@ -69,9 +70,9 @@ final class Index implements Closeable {
 
     /** Returns the next entry of the current directory, or null at its end. */
     @Nullable Entry peek() throws IOException {
-      if (!hasLooked) {
+      if (!hasPeeked) {
         next = Entry.read(in);
-        hasLooked = true;
+        hasPeeked = true;
       }
       return next;
     }
@@ -79,7 +80,7 @@ final class Index implements Closeable {
     /** Like {@link #peek}, but advances: past a file or an end marker, or into a directory. */
     @Nullable Entry take() throws IOException {
       Entry taken = peek();
-      hasLooked = false;
+      hasPeeked = false;
       return taken;
     }
 

@@ -14,61 +14,70 @@ import org.jspecify.annotations.Nullable;
  *     which leads to the inode itself, even if that is a symbolic link.
  */
 record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoCloseable {
-  static final long QUIETLY = 0x40000 | 0x80000;
+  static final long O_NOATIME_CLOEXEC = 0x40000 | 0x80000;
 
   private static final long AT_FDCWD = -100;
   private static final long AT_EMPTY_PATH = 0x1000;
-  private static final long AT_NOFOLLOW_NO_AUTOMOUNT = 0x100 | 0x800;
+  private static final long AT_SYMLINK_NOFOLLOW_NO_AUTOMOUNT = 0x100 | 0x800;
   private static final long STATX_BASIC_STATS = 0x7ff;
   private static final long SEEK_DATA = 3;
   private static final long SEEK_HOLE = 4;
-  private static final long PUNCH_HOLE_KEEP_SIZE = 3;
-  private static final long START_WRITING = 2;
-  private static final long WRITE_AND_WAIT = 7;
-  private static final long FADV_DONTNEED = 4;
+  private static final long FALLOC_FL_PUNCH_HOLE_KEEP_SIZE = 3;
+  private static final long SYNC_FILE_RANGE_WRITE = 2;
+  private static final long SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
+  private static final long POSIX_FADV_DONTNEED = 4;
 
   /** Calls statx on a name in a directory, or on the descriptor for ""; null on ENOENT. */
-  static @Nullable Status status(Kernel kernel, long descriptor, String name) throws FileException {
-    long flags = AT_EMPTY_PATH | AT_NOFOLLOW_NO_AUTOMOUNT;
+  static @Nullable FileStatus status(Kernel kernel, long descriptor, String name)
+      throws FileException {
+    long flags = AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW_NO_AUTOMOUNT;
     long result =
-        kernel.attempt(
-            Call.STATX, descriptor, kernel.text(name), flags, STATX_BASIC_STATS, kernel.address());
+        kernel.tryCall(
+            Call.STATX,
+            descriptor,
+            kernel.cString(name),
+            flags,
+            STATX_BASIC_STATS,
+            kernel.address());
     if (result == -Kernel.ENOENT) {
       return null;
     }
     Kernel.checked(Call.STATX, result);
-    return Status.of(kernel.buffer());
+    return FileStatus.of(kernel.buffer());
   }
 
-  Status status() throws FileException {
+  FileStatus status() throws FileException {
     return Objects.requireNonNull(status(kernel, descriptor, ""));
   }
 
   /** Opens the inode for reading or writing. It must be known to be a regular file. */
-  Inode open(boolean writes) throws FileException {
-    long flags = QUIETLY | (writes ? 2 : 0);
-    return new Inode(kernel, kernel.call(Call.OPENAT, AT_FDCWD, path(), flags), true);
+  Inode open(boolean writable) throws FileException {
+    long flags = O_NOATIME_CLOEXEC | (writable ? 2 : 0);
+    return new Inode(kernel, kernel.call(Call.OPENAT, AT_FDCWD, procPath(), flags), true);
   }
 
-  private long path() {
-    return kernel.otherText("/proc/self/fd/" + descriptor);
+  private long procPath() {
+    return kernel.secondCString("/proc/self/fd/" + descriptor);
   }
 
-  private long target() {
-    return isOpen ? descriptor : path();
+  private long descriptorOrPath() {
+    return isOpen ? descriptor : procPath();
   }
 
   String readLink() throws FileException {
     long length =
-        kernel.call(Call.READLINKAT, descriptor, kernel.text(""), kernel.address(), 4096, 0);
-    return new String(kernel.take(length), StandardCharsets.ISO_8859_1);
+        kernel.call(Call.READLINKAT, descriptor, kernel.cString(""), kernel.address(), 4096, 0);
+    return new String(kernel.copyBuffer(length), StandardCharsets.ISO_8859_1);
   }
 
-  /** Reads up to {@link Kernel#BUFFER} bytes, and returns the count, which is short only at EOF. */
+  /**
+   * Reads up to {@link Kernel#BUFFER_BYTES} bytes, and returns the count, which is short only at
+   * EOF.
+   */
   int read(long offset, byte[] into, int length) throws FileException {
     int done = 0;
-    for (long part = 1; done < length && part > 0; done += (int) part) {
-      part =
+    for (long count = 1; done < length && count > 0; done += (int) count) {
+      count =
           kernel.call(
               Call.PREAD, descriptor, kernel.address() + done, length - done, offset + done, 0);
     }
@@ -76,7 +85,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     return done;
   }
 
-  /** Writes at most {@link Kernel#BUFFER} bytes. */
+  /** Writes at most {@link Kernel#BUFFER_BYTES} bytes. */
   void write(long offset, byte[] bytes, int length) throws FileException {
     kernel.buffer().put(0, bytes, 0, length);
     for (long done = 0; done < length; ) {
@@ -96,13 +105,13 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     return seek(from, SEEK_HOLE);
   }
 
-  private long seek(long from, long what) throws FileException {
-    long found = kernel.attempt(Call.LSEEK, descriptor, from, what, 0, 0);
+  private long seek(long from, long whence) throws FileException {
+    long found = kernel.tryCall(Call.LSEEK, descriptor, from, whence, 0, 0);
     return found == -Kernel.ENXIO ? Long.MAX_VALUE : Kernel.checked(Call.LSEEK, found);
   }
 
   void punchHole(long offset, long length) throws FileException {
-    kernel.call(Call.FALLOCATE, descriptor, PUNCH_HOLE_KEEP_SIZE, offset, length, 0);
+    kernel.call(Call.FALLOCATE, descriptor, FALLOC_FL_PUNCH_HOLE_KEEP_SIZE, offset, length, 0);
   }
 
   void setSize(long size) throws FileException {
@@ -111,16 +120,16 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
 
   /** Writes out dirty pages and waits, so that the next write through mmap updates the ctime. */
   void writeBack() throws FileException {
-    kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, WRITE_AND_WAIT, 0);
+    kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT, 0);
   }
 
-  void startWriting() throws FileException {
-    kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, START_WRITING, 0);
+  void startWriteback() throws FileException {
+    kernel.call(Call.SYNC_FILE_RANGE, descriptor, 0, 0, SYNC_FILE_RANGE_WRITE, 0);
   }
 
   /** Drops the clean pages from the page cache, so that the next read comes from the disk. */
-  void forgetCachedPages() throws FileException {
-    kernel.call(Call.FADVISE, descriptor, 0, 0, FADV_DONTNEED, 0);
+  void dropCachedPages() throws FileException {
+    kernel.call(Call.FADVISE, descriptor, 0, 0, POSIX_FADV_DONTNEED, 0);
   }
 
   void syncFileSystem() throws FileException {
@@ -128,14 +137,14 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
   }
 
   void setOwner(long user, long group) throws FileException {
-    kernel.call(Call.FCHOWNAT, descriptor, kernel.text(""), user, group, AT_EMPTY_PATH);
+    kernel.call(Call.FCHOWNAT, descriptor, kernel.cString(""), user, group, AT_EMPTY_PATH);
   }
 
   void setPermissions(int permissions) throws FileException {
     if (isOpen) {
       kernel.call(Call.FCHMOD, descriptor, permissions, 0);
     } else {
-      kernel.call(Call.FCHMODAT, AT_FDCWD, path(), permissions);
+      kernel.call(Call.FCHMODAT, AT_FDCWD, procPath(), permissions);
     }
   }
 
@@ -147,17 +156,19 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
         .putLong(16, modified.getEpochSecond())
         .putLong(24, modified.getNano());
     kernel.call(
-        Call.UTIMENSAT, isOpen ? descriptor : AT_FDCWD, isOpen ? 0 : path(), kernel.address());
+        Call.UTIMENSAT, isOpen ? descriptor : AT_FDCWD, isOpen ? 0 : procPath(), kernel.address());
   }
 
   List<String> attributeNames() throws FileException {
     Call call = isOpen ? Call.FLISTXATTR : Call.LISTXATTR;
     // Get the size first, or the kernel would allocate a full-size buffer for every file.
-    long needed = kernel.attempt(call, target(), 0, 0, 0, 0);
+    long needed = kernel.tryCall(call, descriptorOrPath(), 0, 0, 0, 0);
     if (needed == 0 || needed == -Kernel.EOPNOTSUPP) {
       return List.of();
     }
-    byte[] names = kernel.take(kernel.call(call, target(), kernel.address(), Kernel.BUFFER));
+    byte[] names =
+        kernel.copyBuffer(
+            kernel.call(call, descriptorOrPath(), kernel.address(), Kernel.BUFFER_BYTES));
     return List.of(new String(names, StandardCharsets.ISO_8859_1).split("\0", -1)).stream()
         .filter(name -> !name.isEmpty())
         .toList();
@@ -167,20 +178,26 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
   byte @Nullable [] attribute(String name) throws FileException {
     Call call = isOpen ? Call.FGETXATTR : Call.GETXATTR;
     long length =
-        kernel.attempt(call, target(), kernel.text(name), kernel.address(), Kernel.BUFFER, 0);
-    return length == -Kernel.ENODATA ? null : kernel.take(Kernel.checked(call, length));
+        kernel.tryCall(
+            call,
+            descriptorOrPath(),
+            kernel.cString(name),
+            kernel.address(),
+            Kernel.BUFFER_BYTES,
+            0);
+    return length == -Kernel.ENODATA ? null : kernel.copyBuffer(Kernel.checked(call, length));
   }
 
   void setAttribute(String name, byte[] value) throws FileException {
     kernel.buffer().put(0, value);
     Call call = isOpen ? Call.FSETXATTR : Call.SETXATTR;
-    kernel.call(call, target(), kernel.text(name), kernel.address(), value.length, 0);
+    kernel.call(call, descriptorOrPath(), kernel.cString(name), kernel.address(), value.length, 0);
   }
 
   /** Removes an extended attribute, if it exists. */
   void removeAttribute(String name) throws FileException {
     Call call = isOpen ? Call.FREMOVEXATTR : Call.REMOVEXATTR;
-    long result = kernel.attempt(call, target(), kernel.text(name), 0, 0, 0);
+    long result = kernel.tryCall(call, descriptorOrPath(), kernel.cString(name), 0, 0, 0);
     if (result != -Kernel.ENODATA) {
       Kernel.checked(call, result);
     }
@@ -188,6 +205,6 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
 
   @Override
   public void close() {
-    var _ = kernel.attempt(Call.CLOSE, descriptor, 0, 0, 0, 0);
+    var _ = kernel.tryCall(Call.CLOSE, descriptor, 0, 0, 0, 0);
   }
 }

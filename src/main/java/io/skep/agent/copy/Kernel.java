@@ -32,15 +32,15 @@ final class Kernel implements AutoCloseable {
   static final int EOPNOTSUPP = 95;
 
   /** The size of {@link #buffer}, which is also the kernel's limit for an extended attribute. */
-  static final int BUFFER = 64 * 1024;
+  static final int BUFFER_BYTES = 64 * 1024;
 
-  static final boolean ARM = System.getProperty("os.arch", "").equals("aarch64");
+  static final boolean IS_ARM64 = System.getProperty("os.arch", "").equals("aarch64");
 
   private static final int EINTR = 4;
-  private static final int TEXT = 8192;
-  private static final MethodHandle SYSCALL = link();
+  private static final int C_STRING_BYTES = 8192;
+  private static final MethodHandle SYSCALL = linkSyscall();
   private static final MethodHandle STRERROR = CLibrary.function("strerror", ADDRESS, JAVA_INT);
-  private static final long ERRNO =
+  private static final long ERRNO_OFFSET =
       Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
   /** The system calls, with their numbers on x86-64 and on arm64. */
@@ -80,25 +80,25 @@ final class Kernel implements AutoCloseable {
     private final long number;
 
     Call(long amd64, long arm64) {
-      this.number = ARM ? arm64 : amd64;
+      this.number = IS_ARM64 ? arm64 : amd64;
     }
   }
 
   private final Arena arena = Arena.ofConfined();
-  private final MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
-  private final MemorySegment memory = arena.allocate(BUFFER + 2 * TEXT, 4096);
+  private final MemorySegment callState = arena.allocate(Linker.Option.captureStateLayout());
+  private final MemorySegment memory = arena.allocate(BUFFER_BYTES + 2 * C_STRING_BYTES, 4096);
   private final ByteBuffer bytes = memory.asByteBuffer().order(ByteOrder.nativeOrder());
 
   Kernel() throws FileException {
     String architecture = System.getProperty("os.arch", "");
-    if (!ARM && !architecture.equals("amd64")) {
+    if (!IS_ARM64 && !architecture.equals("amd64")) {
       arena.close();
       throw new FileException("architecture: " + architecture + " (expected: amd64 or aarch64)");
     }
   }
 
   /** Throws if the thread was interrupted, which the system calls themselves do not notice. */
-  static void stopIfInterrupted() throws InterruptedIOException {
+  static void throwIfInterrupted() throws InterruptedIOException {
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedIOException("the copy was called off");
     }
@@ -114,25 +114,27 @@ final class Kernel implements AutoCloseable {
   }
 
   /** Copies text to a C string, and returns its address, valid until this method's next call. */
-  long text(String text) {
-    return put(BUFFER, text);
+  long cString(String text) {
+    return put(BUFFER_BYTES, text);
   }
 
-  /** Like {@link #text}, but in separate memory, for calls that take two strings. */
-  long otherText(String text) {
-    return put(BUFFER + TEXT, text);
+  /** Like {@link #cString}, but in separate memory, for calls that take two strings. */
+  long secondCString(String text) {
+    return put(BUFFER_BYTES + C_STRING_BYTES, text);
   }
 
-  private long put(int at, String text) {
-    if (text.length() >= TEXT) {
+  private long put(int offset, String text) {
+    if (text.length() >= C_STRING_BYTES) {
       throw new IllegalArgumentException("a name of " + text.length() + " bytes");
     }
-    bytes.put(at, text.getBytes(StandardCharsets.ISO_8859_1)).put(at + text.length(), (byte) 0);
-    return memory.address() + at;
+    bytes
+        .put(offset, text.getBytes(StandardCharsets.ISO_8859_1))
+        .put(offset + text.length(), (byte) 0);
+    return memory.address() + offset;
   }
 
   /** Returns a copy of the first bytes of the buffer. */
-  byte[] take(long length) {
+  byte[] copyBuffer(long length) {
     byte[] copy = new byte[(int) length];
     bytes.get(0, copy);
     return copy;
@@ -144,15 +146,15 @@ final class Kernel implements AutoCloseable {
 
   /** Makes a system call, and throws if it fails. */
   long call(Call call, long a, long b, long c, long d, long e) throws FileException {
-    return checked(call, attempt(call, a, b, c, d, e));
+    return checked(call, tryCall(call, a, b, c, d, e));
   }
 
   /** Makes a system call, retrying on EINTR, and returns its result or the negated errno. */
-  long attempt(Call call, long a, long b, long c, long d, long e) {
+  long tryCall(Call call, long a, long b, long c, long d, long e) {
     try {
       while (true) {
-        long result = (long) SYSCALL.invokeExact(state, call.number, a, b, c, d, e);
-        int errno = result < 0 ? state.get(JAVA_INT, ERRNO) : 0;
+        long result = (long) SYSCALL.invokeExact(callState, call.number, a, b, c, d, e);
+        int errno = result < 0 ? callState.get(JAVA_INT, ERRNO_OFFSET) : 0;
         if (errno != EINTR || call == Call.CLOSE) {
           return result < 0 ? -errno : result;
         }
@@ -162,32 +164,32 @@ final class Kernel implements AutoCloseable {
     }
   }
 
-  /** Returns the result of {@link #attempt}, or throws its error. */
+  /** Returns the result of {@link #tryCall}, or throws its error. */
   static long checked(Call call, long result) throws FileException {
     if (result < 0) {
       String name = call.name().toLowerCase(Locale.ROOT);
-      throw new FileException(words((int) -result) + " (" + name + ")", (int) -result);
+      throw new FileException(strerror((int) -result) + " (" + name + ")", (int) -result);
     }
     return result;
   }
 
   @SuppressWarnings("restricted") // the launcher enables native access
-  private static String words(int errno) {
+  private static String strerror(int errno) {
     try {
-      return ((MemorySegment) STRERROR.invokeExact(errno)).reinterpret(TEXT).getString(0);
+      return ((MemorySegment) STRERROR.invokeExact(errno)).reinterpret(C_STRING_BYTES).getString(0);
     } catch (Throwable failure) {
       throw new IllegalStateException("cannot call the C library", failure);
     }
   }
 
   @SuppressWarnings("restricted")
-  private static MethodHandle link() {
-    MemoryLayout[] words = new MemoryLayout[6];
-    Arrays.fill(words, JAVA_LONG);
+  private static MethodHandle linkSyscall() {
+    MemoryLayout[] argumentLayouts = new MemoryLayout[6];
+    Arrays.fill(argumentLayouts, JAVA_LONG);
     Linker linker = Linker.nativeLinker();
     return linker.downcallHandle(
         linker.defaultLookup().findOrThrow("syscall"),
-        FunctionDescriptor.of(JAVA_LONG, words),
+        FunctionDescriptor.of(JAVA_LONG, argumentLayouts),
         Linker.Option.firstVariadicArg(1),
         Linker.Option.captureCallState("errno"));
   }

@@ -14,35 +14,37 @@ final class Stamps {
    * The magic numbers of ext4, XFS, Btrfs and F2FS, which update the ctime on the first mmap write
    * after a page was written back. Others, such as tmpfs, may not, so their files are always read.
    */
-  private static final Set<Long> STAMPING = Set.of(0xef53L, 0x58465342L, 0x9123683eL, 0xf2f52010L);
+  private static final Set<Long> MMAP_CTIME_FILE_SYSTEMS =
+      Set.of(0xef53L, 0x58465342L, 0x9123683eL, 0xf2f52010L);
 
   /** A change within the same tick of the file system's clock leaves the ctime unchanged. */
-  private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration CLOCK_TICK = Duration.ofMillis(500);
 
-  private static final Duration TICK_OF_WHOLE_SECONDS = Duration.ofSeconds(3);
+  private static final Duration COARSE_CLOCK_TICK = Duration.ofSeconds(3);
 
-  private final boolean stampsMappedWrites;
+  private final boolean mmapUpdatesCtime;
   private final InstantSource clock;
-  private final boolean last;
+  private final boolean isFinalPass;
 
-  Stamps(Inode root, InstantSource clock, boolean last) throws FileException {
-    this.stampsMappedWrites = STAMPING.contains(Room.statfs(root).getLong(0));
+  Stamps(Inode root, InstantSource clock, boolean isFinalPass) throws FileException {
+    this.mmapUpdatesCtime = MMAP_CTIME_FILE_SYSTEMS.contains(FreeSpace.statfs(root).getLong(0));
     this.clock = clock;
-    this.last = last;
+    this.isFinalPass = isFinalPass;
   }
 
   /** Returns the stamp of an inode that is about to be read. A regular file must be open. */
-  Entry.Stamp beforeReading(Inode inode, Status status) throws FileException {
-    boolean isWhole = status.changed().truncatedTo(ChronoUnit.SECONDS).equals(status.changed());
-    Duration tick = isWhole ? TICK_OF_WHOLE_SECONDS : TICK;
-    boolean showsChanges = status.changed().isBefore(clock.instant().minus(tick));
-    if (showsChanges && status.isRegular() && status.size() > 0) {
+  Entry.Stamp beforeReading(Inode inode, FileStatus status) throws FileException {
+    boolean hasWholeSeconds =
+        status.changed().truncatedTo(ChronoUnit.SECONDS).equals(status.changed());
+    Duration tick = hasWholeSeconds ? COARSE_CLOCK_TICK : CLOCK_TICK;
+    boolean isCtimeReliable = status.changed().isBefore(clock.instant().minus(tick));
+    if (isCtimeReliable && status.isRegular() && status.size() > 0) {
       // The final pass skips the writeback, because its stamps are hardly ever used.
-      showsChanges = stampsMappedWrites && !last;
-      if (showsChanges) {
+      isCtimeReliable = mmapUpdatesCtime && !isFinalPass;
+      if (isCtimeReliable) {
         inode.writeBack();
       }
     }
-    return Entry.Stamp.of(status, showsChanges);
+    return Entry.Stamp.of(status, isCtimeReliable);
   }
 }

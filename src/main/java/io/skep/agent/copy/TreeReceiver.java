@@ -16,60 +16,61 @@ import java.nio.file.Path;
 public final class TreeReceiver {
   private final Path root;
   private final Path pool;
-  private final Path scratch;
-  private long lastPass;
+  private final Path scratchDir;
+  private long previousPassId;
 
   /**
    * Creates a receiver for a copy that may exist already. Nothing else may change root or pool.
    *
    * @param pool a directory outside the tree but on the same mount, for extra hard links to large
    *     or hard-linked files; it must be deleted before the copy is used
-   * @param scratch a directory on disk, for sorting large directories
+   * @param scratchDir a directory on disk, for sorting large directories
    */
-  public TreeReceiver(Path root, Path pool, Path scratch) {
+  public TreeReceiver(Path root, Path pool, Path scratchDir) {
     this.root = root;
     this.pool = pool;
-    this.scratch = scratch;
+    this.scratchDir = scratchDir;
   }
 
   /** Receives one pass, and returns when the copy is synced. The streams should be buffered. */
   public void receive(InputStream in, OutputStream out) throws IOException {
-    take(new DataInputStream(in), new DataOutputStream(out), true);
+    runPass(new DataInputStream(in), new DataOutputStream(out), true);
   }
 
   /** Receives one pass without changing the copy, and fails if the copy differs. */
   public void compare(InputStream in, OutputStream out) throws IOException {
-    take(new DataInputStream(in), new DataOutputStream(out), false);
+    runPass(new DataInputStream(in), new DataOutputStream(out), false);
   }
 
-  private void take(DataInputStream in, DataOutputStream out, boolean mayChange)
+  private void runPass(DataInputStream in, DataOutputStream out, boolean mayChange)
       throws IOException {
-    boolean remembers = in.readLong() == lastPass && lastPass != 0 && Files.exists(pool);
-    long next = in.readLong();
-    boolean last = in.readBoolean();
-    lastPass = 0;
+    boolean knowsPreviousPass =
+        in.readLong() == previousPassId && previousPassId != 0 && Files.exists(pool);
+    long passId = in.readLong();
+    boolean isFinalPass = in.readBoolean();
+    previousPassId = 0;
     Files.createDirectories(root);
     Files.createDirectories(pool);
     try (Kernel kernel = new Kernel();
         Directory tree = Directory.open(kernel, root);
-        Directory pooled = Directory.open(kernel, pool)) {
-      out.writeBoolean(remembers);
-      if (!remembers) {
-        Description.write(tree, pooled, scratch, out);
+        Directory poolDirectory = Directory.open(kernel, pool)) {
+      out.writeBoolean(knowsPreviousPass);
+      if (!knowsPreviousPass) {
+        TreeManifest.write(tree, poolDirectory, scratchDir, out);
       }
       out.flush();
       try (ContentReceiver content = new ContentReceiver(in, tree.inode(), mayChange)) {
-        new Steps(in, pooled, content, last).run(tree);
+        new StepExecutor(in, poolDirectory, content, isFinalPass).run(tree);
       }
-      Walk.unsorted(pooled, TreeReceiver::removeIfUnused);
+      TreeWalk.unsorted(poolDirectory, TreeReceiver::removeIfUnused);
       tree.inode().syncFileSystem();
     }
-    out.writeLong(next);
+    out.writeLong(passId);
     out.flush();
-    lastPass = next;
+    previousPassId = passId;
   }
 
-  private static void removeIfUnused(Directory pool, String name, Status status)
+  private static void removeIfUnused(Directory pool, String name, FileStatus status)
       throws IOException {
     if (status.links() == 1) {
       pool.removeFile(name);

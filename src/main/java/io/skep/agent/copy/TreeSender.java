@@ -21,26 +21,27 @@ public final class TreeSender implements Closeable {
   /**
    * The parameters of one pass.
    *
-   * @param last whether the tree no longer changes and the copy must be exact; a change is an error
+   * @param isFinal whether the tree no longer changes and the copy must be exact; a change is an
+   *     error
    * @param progress receives the size on disk of each part of the tree that has been processed
    */
-  public record Pass(Path root, boolean last, Owners owners, LongConsumer progress) {}
+  public record Pass(Path root, boolean isFinal, IdMapping owners, LongConsumer progress) {}
 
-  private final Path scratch;
+  private final Path scratchDir;
   private final InstantSource clock;
   private @Nullable Index index;
-  private @Nullable Scratch pieces;
-  private long lastPass;
+  private @Nullable ScratchFile chunkLists;
+  private long previousPassId;
 
   /**
    * Creates a sender that knows nothing about the receiver yet.
    *
-   * @param scratch a directory on disk, which needs about 200 bytes per file plus a thousandth of
-   *     the tree's size
+   * @param scratchDir a directory on disk, which needs about 200 bytes per file plus a thousandth
+   *     of the tree's size
    * @param clock the clock that the kernel uses for file timestamps
    */
-  public TreeSender(Path scratch, InstantSource clock) {
-    this.scratch = scratch;
+  public TreeSender(Path scratchDir, InstantSource clock) {
+    this.scratchDir = scratchDir;
     this.clock = clock;
   }
 
@@ -48,51 +49,54 @@ public final class TreeSender implements Closeable {
   public void send(Pass pass, InputStream from, OutputStream to) throws IOException {
     DataInputStream in = new DataInputStream(from);
     DataOutputStream out = new DataOutputStream(to);
-    long known = lastPass;
-    long next = ThreadLocalRandom.current().nextLong() | 1;
-    lastPass = 0;
+    long previousId = previousPassId;
+    long passId = ThreadLocalRandom.current().nextLong() | 1;
+    previousPassId = 0;
     try (Kernel kernel = new Kernel();
         Directory root = Directory.open(kernel, pass.root())) {
-      out.writeLong(known);
-      out.writeLong(next);
-      out.writeBoolean(pass.last());
+      out.writeLong(previousId);
+      out.writeLong(passId);
+      out.writeBoolean(pass.isFinal());
       out.flush();
-      Stamps stamps = new Stamps(root.inode(), clock, pass.last());
-      if (known == 0 && !pass.last()) {
+      Stamps stamps = new Stamps(root.inode(), clock, pass.isFinal());
+      if (previousId == 0 && !pass.isFinal()) {
         root.inode().syncFileSystem(); // Much faster than writing back each new file separately.
       }
-      if (!in.readBoolean() || index == null || pieces == null) {
+      if (!in.readBoolean() || index == null || chunkLists == null) {
         close();
-        index = new Index(scratch);
-        pieces = new Scratch(scratch);
-        Description.read(in, index, pieces);
+        index = new Index(scratchDir);
+        chunkLists = new ScratchFile(scratchDir);
+        TreeManifest.read(in, index, chunkLists);
       }
-      Scratch lists = pieces;
-      Index before = index;
-      Index after = new Index(scratch);
-      index = after;
-      try (before;
-          DiskMap claimed = new DiskMap(scratch);
+      ScratchFile lists = chunkLists;
+      Index previousIndex = index;
+      Index newIndex = new Index(scratchDir);
+      index = newIndex;
+      try (previousIndex;
+          DiskMap claimedPoolIds = new DiskMap(scratchDir);
           ContentSender content = new ContentSender(pass, stamps, lists, out)) {
-        FileSender files = new FileSender(before, after, claimed, content, out);
-        Walk.sorted(root, scratch, new Comparison(pass, stamps, before.read(), after, files, out));
+        FileSender files = new FileSender(previousIndex, newIndex, claimedPoolIds, content, out);
+        TreeWalk.sorted(
+            root,
+            scratchDir,
+            new TreeDiff(pass, stamps, previousIndex.cursor(), newIndex, files, out));
       }
       out.flush();
-      if (in.readLong() != next) {
+      if (in.readLong() != passId) {
         throw Wire.unexpected("a wrong confirmation");
       }
-      lastPass = next;
+      previousPassId = passId;
     }
   }
 
   /** Forgets the previous pass, and frees the temporary files. */
   @Override
   public void close() throws IOException {
-    lastPass = 0;
+    previousPassId = 0;
     try (Index _ = index;
-        Scratch _ = pieces) {
+        ScratchFile _ = chunkLists) {
       index = null;
-      pieces = null;
+      chunkLists = null;
     }
   }
 }

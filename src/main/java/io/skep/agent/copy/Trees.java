@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Measures and deletes directory trees of any depth and with any names, such as volumes. */
 public final class Trees {
   /** Beyond this many hard-linked files, each link is counted, which overestimates the size. */
-  private static final int MOST_LINKED = 100_000;
+  private static final int MAX_TRACKED_HARD_LINKS = 100_000;
 
   /** The disk usage of a tree, including its root. */
   public record Size(long bytes, long files) {}
@@ -21,30 +21,30 @@ public final class Trees {
   /** Measures a tree as {@code du} does. Fails if the tree contains a mount point. */
   public static Size measure(Path root) throws IOException {
     var counter =
-        new Walk.Visitor() {
-          private final Set<Long> linked = new HashSet<>();
+        new TreeWalk.Visitor() {
+          private final Set<Long> seenInodes = new HashSet<>();
           private long bytes;
           private long files;
 
           @Override
-          public void file(Directory parent, String name, Status status) {
-            if (status.links() == 1 || !linked.contains(status.inode())) {
+          public void file(Directory parent, String name, FileStatus status) {
+            if (status.links() == 1 || !seenInodes.contains(status.inode())) {
               enter(parent, name, status);
             }
-            if (status.links() > 1 && linked.size() < MOST_LINKED) {
-              linked.add(status.inode());
+            if (status.links() > 1 && seenInodes.size() < MAX_TRACKED_HARD_LINKS) {
+              seenInodes.add(status.inode());
             }
           }
 
           @Override
-          public void enter(Directory directory, String name, Status status) {
+          public void enter(Directory directory, String name, FileStatus status) {
             bytes += status.allocated();
             files++;
           }
         };
     try (Kernel kernel = new Kernel();
         Directory directory = Directory.open(kernel, root)) {
-      Walk.unsorted(directory, counter);
+      TreeWalk.unsorted(directory, counter);
     }
     return new Size(counter.bytes, counter.files);
   }
@@ -57,20 +57,20 @@ public final class Trees {
   }
 
   /** Whether a directory is on the same mount as an ancestor, so that renames between them work. */
-  public static boolean isOnMountOf(Path directory, Path above) throws IOException {
+  public static boolean isOnMountOf(Path directory, Path ancestor) throws IOException {
     try (Kernel kernel = new Kernel();
         Directory inner = Directory.open(kernel, directory);
-        Directory outer = Directory.open(kernel, above)) {
-      Status status = inner.inode().status();
+        Directory outer = Directory.open(kernel, ancestor)) {
+      FileStatus status = inner.inode().status();
       return !status.isMount() && status.fileSystem() == outer.inode().status().fileSystem();
     }
   }
 
   /** Returns the space that a copy may use on the directory's file system. */
-  public static Room room(Path directory) throws IOException {
+  public static FreeSpace freeSpace(Path directory) throws IOException {
     try (Kernel kernel = new Kernel();
         Directory opened = Directory.open(kernel, directory)) {
-      return Room.at(opened.inode());
+      return FreeSpace.of(opened.inode());
     }
   }
 
@@ -79,18 +79,18 @@ public final class Trees {
     if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       try (Kernel kernel = new Kernel();
           Directory directory = Directory.open(kernel, root)) {
-        clear(directory);
+        deleteContents(directory);
       }
       Files.delete(root);
     }
   }
 
-  static void clear(Directory root) throws IOException {
-    Walk.unsorted(
+  static void deleteContents(Directory root) throws IOException {
+    TreeWalk.unsorted(
         root,
-        new Walk.Visitor() {
+        new TreeWalk.Visitor() {
           @Override
-          public void file(Directory parent, String name, Status status) throws IOException {
+          public void file(Directory parent, String name, FileStatus status) throws IOException {
             parent.removeFile(name);
           }
 

@@ -10,12 +10,12 @@ import java.time.Instant;
  * The wire format of one pass of an incremental tree copy.
  *
  * <p>The sender starts with the ID of its previous pass. If the receiver does not remember that
- * pass, it responds with a {@link Description} of its copy. Then come the {@link Step}s, in tree
+ * pass, it responds with a {@link TreeManifest} of its copy. Then come the {@link Step}s, in tree
  * order, and the receiver confirms the pass once everything is on its disk.
  */
 final class Wire {
-  private static final int LONGEST_NAME = 255;
-  private static final int LONGEST_TEXT = 4095;
+  private static final int NAME_MAX = 255;
+  private static final int MAX_TEXT_BYTES = 4095;
 
   /**
    * An instruction for the receiver; each comment lists the fields that follow the code. Names are
@@ -35,7 +35,7 @@ final class Wire {
     POOL('p'),
     /** Name, and whether to create that regular file; then its changes, up to {@link #CLOSE}. */
     OPEN('o'),
-    /** A {@link Piece}, and its bytes. */
+    /** A {@link FileChunk}, and its bytes. */
     WRITE('w'),
     /** Offset and length of a hole. */
     PUNCH('h'),
@@ -86,9 +86,9 @@ final class Wire {
   static String readText(DataInputStream in) throws IOException {
     String text =
         new String(
-            readBytes(in, in.readUnsignedShort(), LONGEST_TEXT), StandardCharsets.ISO_8859_1);
+            readBytes(in, in.readUnsignedShort(), MAX_TEXT_BYTES), StandardCharsets.ISO_8859_1);
     if (text.indexOf(0) >= 0) {
-      throw unexpected("the text " + FileException.shown(text));
+      throw unexpected("the text " + FileException.displayName(text));
     }
     return text;
   }
@@ -97,17 +97,17 @@ final class Wire {
   static String readName(DataInputStream in) throws IOException {
     String name = readText(in);
     if (name.isEmpty()
-        || name.length() > LONGEST_NAME
+        || name.length() > NAME_MAX
         || name.indexOf('/') >= 0
         || name.equals(".")
         || name.equals("..")) {
-      throw unexpected("the name \"" + FileException.shown(name) + "\"");
+      throw unexpected("the name \"" + FileException.displayName(name) + "\"");
     }
     return name;
   }
 
-  static byte[] readBytes(DataInputStream in, int length, int most) throws IOException {
-    if (length < 0 || length > most) {
+  static byte[] readBytes(DataInputStream in, int length, int maxLength) throws IOException {
+    if (length < 0 || length > maxLength) {
       throw unexpected("a length of " + length);
     }
     byte[] bytes = new byte[length];

@@ -18,47 +18,48 @@ import javax.crypto.spec.SecretKeySpec;
  * detected. Not thread-safe.
  */
 public abstract sealed class AesGcm implements AutoCloseable {
-  public static final int KEY = 32;
+  public static final int KEY_BYTES = 32;
 
-  public static final int TAG = 16;
+  public static final int TAG_BYTES = 16;
 
-  public static final int LARGEST = Libcrypto.LARGEST;
+  public static final int MAX_MESSAGE_BYTES = Libcrypto.MAX_BYTES_PER_CALL;
 
   private final ByteBuffer nonce = ByteBuffer.allocate(12);
-  private long messages;
+  private long sequenceNumber;
 
   /** Returns an implementation that uses OpenSSL if the host has it, and otherwise the JDK. */
   public static AesGcm create(byte[] key) {
-    if (key.length != KEY) {
-      throw new IllegalArgumentException("key: " + key.length + " bytes (expected: " + KEY + ")");
+    if (key.length != KEY_BYTES) {
+      throw new IllegalArgumentException(
+          "key: " + key.length + " bytes (expected: " + KEY_BYTES + ")");
     }
-    return Libcrypto.isPresent() ? new Native(key) : new OfJdk(key);
+    return Libcrypto.isPresent() ? new OpenSslCipher(key) : new JdkCipher(key);
   }
 
   /** Encrypts the next message, and writes its authentication tag after it. */
   public void seal(byte[] bytes, int offset, int length) {
-    var _ = apply(true, next(), bytes, offset, length);
+    var _ = apply(true, nextNonce(), bytes, offset, length);
   }
 
   /** Decrypts the next message, which is followed by its tag; false if authentication fails. */
   public boolean open(byte[] bytes, int offset, int length) {
-    return apply(false, next(), bytes, offset, length);
+    return apply(false, nextNonce(), bytes, offset, length);
   }
 
-  private byte[] next() {
-    return nonce.putLong(4, messages++).array();
+  private byte[] nextNonce() {
+    return nonce.putLong(4, sequenceNumber++).array();
   }
 
-  abstract boolean apply(boolean seals, byte[] iv, byte[] bytes, int offset, int length);
+  abstract boolean apply(boolean encrypt, byte[] iv, byte[] bytes, int offset, int length);
 
   @Override
   public void close() {}
 
-  static final class OfJdk extends AesGcm {
+  static final class JdkCipher extends AesGcm {
     private final SecretKeySpec key;
     private final Cipher cipher;
 
-    OfJdk(byte[] key) {
+    JdkCipher(byte[] key) {
       this.key = new SecretKeySpec(key, "AES");
       try {
         this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
@@ -68,13 +69,13 @@ public abstract sealed class AesGcm implements AutoCloseable {
     }
 
     @Override
-    boolean apply(boolean seals, byte[] iv, byte[] bytes, int offset, int length) {
+    boolean apply(boolean encrypt, byte[] iv, byte[] bytes, int offset, int length) {
       try {
         cipher.init(
-            seals ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
+            encrypt ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
             key,
-            new GCMParameterSpec(TAG * Byte.SIZE, iv));
-        cipher.doFinal(bytes, offset, seals ? length : length + TAG, bytes, offset);
+            new GCMParameterSpec(TAG_BYTES * Byte.SIZE, iv));
+        cipher.doFinal(bytes, offset, encrypt ? length : length + TAG_BYTES, bytes, offset);
         return true;
       } catch (AEADBadTagException forged) {
         return false;
@@ -84,14 +85,14 @@ public abstract sealed class AesGcm implements AutoCloseable {
     }
   }
 
-  static final class Native extends AesGcm {
-    private static final int GET_TAG = 0x10;
-    private static final int SET_TAG = 0x11;
+  static final class OpenSslCipher extends AesGcm {
+    private static final int EVP_CTRL_GCM_GET_TAG = 0x10;
+    private static final int EVP_CTRL_GCM_SET_TAG = 0x11;
 
-    private final MemorySegment written = MemorySegment.ofArray(new int[1]);
+    private final MemorySegment outLength = MemorySegment.ofArray(new int[1]);
     private MemorySegment context;
 
-    Native(byte[] key) {
+    OpenSslCipher(byte[] key) {
       MemorySegment none = MemorySegment.NULL;
       try {
         context = (MemorySegment) Evp.CIPHER_NEW.invokeExact();
@@ -105,24 +106,26 @@ public abstract sealed class AesGcm implements AutoCloseable {
     }
 
     @Override
-    boolean apply(boolean seals, byte[] iv, byte[] bytes, int offset, int length) {
+    boolean apply(boolean encrypt, byte[] iv, byte[] bytes, int offset, int length) {
       check(context.address() == 0 ? 0 : 1);
       MemorySegment none = MemorySegment.NULL;
       MemorySegment text = slice(bytes, offset, length);
-      MemorySegment tag = slice(bytes, offset + length, TAG);
+      MemorySegment tag = slice(bytes, offset + length, TAG_BYTES);
       MemorySegment nonce = MemorySegment.ofArray(iv);
       try {
-        check((int) Evp.CIPHER_INIT.invokeExact(context, none, none, none, nonce, seals ? 1 : 0));
-        check((int) Evp.CIPHER_UPDATE.invokeExact(context, text, written, text, length));
-        if (!seals) {
-          check((int) Evp.CIPHER_CONTROL.invokeExact(context, SET_TAG, TAG, tag));
+        check((int) Evp.CIPHER_INIT.invokeExact(context, none, none, none, nonce, encrypt ? 1 : 0));
+        check((int) Evp.CIPHER_UPDATE.invokeExact(context, text, outLength, text, length));
+        if (!encrypt) {
+          check(
+              (int) Evp.CIPHER_CONTROL.invokeExact(context, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, tag));
         }
-        int matches = (int) Evp.CIPHER_FINAL.invokeExact(context, tag, written);
-        if (seals) {
-          check(matches);
-          check((int) Evp.CIPHER_CONTROL.invokeExact(context, GET_TAG, TAG, tag));
+        int finalResult = (int) Evp.CIPHER_FINAL.invokeExact(context, tag, outLength);
+        if (encrypt) {
+          check(finalResult);
+          check(
+              (int) Evp.CIPHER_CONTROL.invokeExact(context, EVP_CTRL_GCM_GET_TAG, TAG_BYTES, tag));
         }
-        return matches == 1;
+        return finalResult == 1;
       } catch (Throwable e) {
         throw Libcrypto.unchecked(e);
       }

@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  * its optimizing compiler (C2), which the daemon turns off on small hosts.
  *
  * <p>The functions access Java arrays in place and block the garbage collector while they run, so
- * callers pass at most {@link #LARGEST} bytes at a time.
+ * callers pass at most {@link #MAX_BYTES_PER_CALL} bytes at a time.
  */
 final class Libcrypto {
-  static final int LARGEST = 256 << 10;
+  static final int MAX_BYTES_PER_CALL = 256 << 10;
 
   private static final Optional<SymbolLookup> LIBRARY = load();
 
@@ -59,7 +59,9 @@ final class Libcrypto {
   }
 
   static RuntimeException unchecked(Throwable failure) {
-    return failure instanceof RuntimeException same ? same : new IllegalStateException(failure);
+    return failure instanceof RuntimeException runtime
+        ? runtime
+        : new IllegalStateException(failure);
   }
 
   static MemorySegment slice(byte[] bytes, int offset, int length) {

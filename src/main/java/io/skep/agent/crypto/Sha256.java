@@ -9,11 +9,11 @@ import java.security.NoSuchAlgorithmException;
 
 /** Computes SHA-256 hashes; reusable for one input after another. Not thread-safe. */
 public sealed interface Sha256 extends AutoCloseable {
-  int LENGTH = 32;
+  int HASH_BYTES = 32;
 
   /** Returns an implementation that uses OpenSSL if the host has it, and otherwise the JDK. */
   static Sha256 create() {
-    return Libcrypto.isPresent() ? new Native() : new OfJdk();
+    return Libcrypto.isPresent() ? new OpenSslDigest() : new JdkDigest();
   }
 
   void update(byte[] bytes, int offset, int length);
@@ -24,10 +24,10 @@ public sealed interface Sha256 extends AutoCloseable {
   @Override
   void close();
 
-  final class OfJdk implements Sha256 {
+  final class JdkDigest implements Sha256 {
     private final MessageDigest digest;
 
-    OfJdk() {
+    JdkDigest() {
       try {
         digest = MessageDigest.getInstance("SHA-256");
       } catch (NoSuchAlgorithmException e) {
@@ -49,20 +49,20 @@ public sealed interface Sha256 extends AutoCloseable {
     public void close() {}
   }
 
-  final class Native implements Sha256 {
+  final class OpenSslDigest implements Sha256 {
     private MemorySegment context;
 
-    Native() {
+    OpenSslDigest() {
       try {
         context = (MemorySegment) Evp.DIGEST_NEW.invokeExact();
         MemorySegment type = (MemorySegment) Evp.SHA_256.invokeExact();
-        check((int) Evp.DIGEST_INIT.invokeExact(open(), type, MemorySegment.NULL));
+        check((int) Evp.DIGEST_INIT.invokeExact(requireContext(), type, MemorySegment.NULL));
       } catch (Throwable e) {
         throw Libcrypto.unchecked(e);
       }
     }
 
-    private MemorySegment open() {
+    private MemorySegment requireContext() {
       check(context.address() == 0 ? 0 : 1);
       return context;
     }
@@ -70,10 +70,10 @@ public sealed interface Sha256 extends AutoCloseable {
     @Override
     public void update(byte[] bytes, int offset, int length) {
       try {
-        for (int done = 0; done < length; done += Libcrypto.LARGEST) {
-          int part = Math.min(length - done, Libcrypto.LARGEST);
+        for (int done = 0; done < length; done += Libcrypto.MAX_BYTES_PER_CALL) {
+          int part = Math.min(length - done, Libcrypto.MAX_BYTES_PER_CALL);
           MemorySegment input = Libcrypto.slice(bytes, offset + done, part);
-          check((int) Evp.DIGEST_UPDATE.invokeExact(open(), input, (long) part));
+          check((int) Evp.DIGEST_UPDATE.invokeExact(requireContext(), input, (long) part));
         }
       } catch (Throwable e) {
         throw Libcrypto.unchecked(e);
@@ -82,11 +82,13 @@ public sealed interface Sha256 extends AutoCloseable {
 
     @Override
     public byte[] digest() {
-      byte[] hash = new byte[LENGTH];
+      byte[] hash = new byte[HASH_BYTES];
       MemorySegment none = MemorySegment.NULL;
       try {
-        check((int) Evp.DIGEST_FINAL.invokeExact(open(), MemorySegment.ofArray(hash), none));
-        check((int) Evp.DIGEST_INIT.invokeExact(open(), none, none));
+        check(
+            (int)
+                Evp.DIGEST_FINAL.invokeExact(requireContext(), MemorySegment.ofArray(hash), none));
+        check((int) Evp.DIGEST_INIT.invokeExact(requireContext(), none, none));
       } catch (Throwable e) {
         throw Libcrypto.unchecked(e);
       }

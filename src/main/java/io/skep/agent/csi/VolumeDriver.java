@@ -13,7 +13,7 @@ import java.util.Map;
 public interface VolumeDriver extends AutoCloseable {
 
   /** A new volume, and whether its driver can detach it from a node to revoke access. */
-  record Created(VolumeInfo info, boolean detaches) {}
+  record Created(VolumeInfo info, boolean canDetach) {}
 
   /** A mounted volume, with the path at which the Docker Engine finds it. */
   interface Mounted {
@@ -23,7 +23,7 @@ public interface VolumeDriver extends AutoCloseable {
     boolean isDevice();
 
     /** Whether the volume is known to be still mounted. The directory remains after an unmount. */
-    boolean isIntact();
+    boolean isStillMounted();
   }
 
   /** Returns the driver's information about this node. */
@@ -41,7 +41,7 @@ public interface VolumeDriver extends AutoCloseable {
   boolean detach(VolumeHandle volume, String node);
 
   /** Stages the volume on this node, and publishes it read-write or read-only. */
-  Mounted mount(VolumeHandle volume, boolean writes);
+  Mounted mount(VolumeHandle volume, boolean writable);
 
   /** Unpublishes the read-write mount, if read-only tasks have a separate mount. */
   void unmountWriter(VolumeHandle volume);

@@ -12,7 +12,7 @@ public interface VolumeDrivers {
         }
 
         @Override
-        public VolumeDriver open(String name, long deadline) {
+        public VolumeDriver open(String name, long nanoTimeDeadline) {
           throw new DriverException("driver " + name + " is not installed");
         }
       };
@@ -25,10 +25,10 @@ public interface VolumeDrivers {
    *
    * @throws DriverException if the Docker Engine cannot list its plugins
    */
-  default List<DriverPlace> pluginPlaces() {
+  default List<DriverPaths> pluginPaths() {
     return List.of();
   }
 
   /** Connects to a driver; throws if it is missing. No request is sent after the deadline. */
-  VolumeDriver open(String name, long deadline);
+  VolumeDriver open(String name, long nanoTimeDeadline);
 }

@@ -7,9 +7,9 @@ import java.util.Optional;
 /** Reads this host's local volumes and the ID file stored beside each one's data. Methods block. */
 public interface VolumeDisk {
   /** Drops the cached location of the volumes, which may change when the engine restarts. */
-  default void refresh() {}
+  default void invalidateCache() {}
 
-  FoundVolume look(String name) throws IOException;
+  FoundVolume inspect(String name) throws IOException;
 
   /**
    * Gives a volume an ID unless it has a valid one. Does nothing if the volume does not exist or

@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
  * distinguishes a removed volume from one whose disk is missing. Thread-safe.
  */
 public final class VolumeFiles implements VolumeDisk {
-  private static final String DISK_FILE = "skep-disk-id";
+  private static final String DISK_ID_FILE = "skep-disk-id";
 
   public static final String MARK_FILE = "skep-volume.json";
 
-  private static final String DATA = "_data";
-  private static final Duration FOLDER_CACHE_TIME = Duration.ofMinutes(1);
+  private static final String DATA_DIR = "_data";
+  private static final Duration DIRECTORY_CACHE_TTL = Duration.ofMinutes(1);
 
   /** PostgreSQL's lock file does not work between containers, and Redis has none. */
   private static final Set<String> DATABASE_FILES =
@@ -55,109 +55,116 @@ public final class VolumeFiles implements VolumeDisk {
    */
   record Mark(String id, long inode, boolean sealed) {}
 
-  private record Folder(Optional<Path> path, long foundAt) {}
+  private record CachedDirectory(Optional<Path> path, long foundAtNanos) {}
 
   private final Engine engine;
-  private final MovedAway movedAway;
-  private volatile @Nullable Folder folder;
+  private final MovedVolumes movedVolumes;
+  private volatile @Nullable CachedDirectory cachedDirectory;
 
   public VolumeFiles(Engine engine) {
     this.engine = engine;
-    this.movedAway = new MovedAway(engine);
+    this.movedVolumes = new MovedVolumes(engine);
   }
 
-  public MovedAway movedAway() {
-    return movedAway;
+  public MovedVolumes movedVolumes() {
+    return movedVolumes;
   }
 
   @Override
-  public void refresh() {
-    folder = null;
+  public void invalidateCache() {
+    cachedDirectory = null;
   }
 
   /** Returns the engine's volumes directory; empty if this process cannot access it. */
-  private Optional<Path> folder() {
-    Folder known = folder;
-    if (known == null
-        || System.nanoTime() - known.foundAt() > FOLDER_CACHE_TIME.toNanos()
-        || known.path().filter(Files::notExists).isPresent()) {
+  private Optional<Path> volumesDirectory() {
+    CachedDirectory cached = cachedDirectory;
+    if (cached == null
+        || System.nanoTime() - cached.foundAtNanos() > DIRECTORY_CACHE_TTL.toNanos()
+        || cached.path().filter(Files::notExists).isPresent()) {
       try {
         // A non-root daemon may find the directory but be unable to read it.
-        known =
-            new Folder(
-                Optional.of(engine.volumes().folder()).filter(Files::isReadable),
+        cached =
+            new CachedDirectory(
+                Optional.of(engine.volumes().directory()).filter(Files::isReadable),
                 System.nanoTime());
       } catch (EngineException e) {
         if (e.isTemporary()) {
           throw e;
         }
-        known = new Folder(Optional.empty(), System.nanoTime());
+        cached = new CachedDirectory(Optional.empty(), System.nanoTime());
       }
-      folder = known;
+      cachedDirectory = cached;
     }
-    return known.path();
+    return cached.path();
   }
 
   @Override
-  public FoundVolume look(String name) throws IOException {
-    Path volumes = folder().orElse(null);
-    String disk = volumes == null ? "" : read(volumes.resolve(DISK_FILE));
-    FoundVolume plain = volumes == null ? null : found(volumes, name, data(volumes, name), disk);
-    if (plain != null && plain.files() == CopyState.FILLED && plain.sameDirectory()) {
-      return plain; // The usual case needs no call to the engine.
+  public FoundVolume inspect(String name) throws IOException {
+    Path volumesDir = volumesDirectory().orElse(null);
+    String diskId = volumesDir == null ? "" : readOrEmpty(volumesDir.resolve(DISK_ID_FILE));
+    FoundVolume atDefaultPath =
+        volumesDir == null
+            ? null
+            : inspectDirectory(volumesDir, name, defaultDataDirectory(volumesDir, name), diskId);
+    if (atDefaultPath != null
+        && atDefaultPath.files() == CopyState.FILLED
+        && atDefaultPath.sameDirectory()) {
+      return atDefaultPath; // The usual case needs no call to the engine.
     }
     VolumeStore.Volume volume = engine.volumes().find(name).orElse(null);
     if (volume == null) {
-      boolean copiedIn = plain != null && plain.files() == CopyState.FILLED;
+      boolean copiedIn = atDefaultPath != null && atDefaultPath.files() == CopyState.FILLED;
       return copiedIn
-          ? Objects.requireNonNull(plain)
-          : FoundVolume.unmarked(false, CopyState.EMPTY, disk);
+          ? Objects.requireNonNull(atDefaultPath)
+          : FoundVolume.unmarked(false, CopyState.EMPTY, diskId);
     }
-    Optional<Path> data = Optional.ofNullable(volumes).flatMap(it -> directory(it, name, volume));
-    return volumes == null || data.isEmpty()
-        ? FoundVolume.unmarked(true, CopyState.UNKNOWN, disk)
-        : found(volumes, name, data.get(), disk);
+    Optional<Path> data =
+        Optional.ofNullable(volumesDir).flatMap(it -> dataDirectory(it, name, volume));
+    return volumesDir == null || data.isEmpty()
+        ? FoundVolume.unmarked(true, CopyState.UNKNOWN, diskId)
+        : inspectDirectory(volumesDir, name, data.get(), diskId);
   }
 
-  private static FoundVolume found(Path volumes, String name, Path data, String disk)
-      throws IOException {
+  private static FoundVolume inspectDirectory(
+      Path volumesDir, String name, Path data, String diskId) throws IOException {
     CopyState files;
     try {
       files = hasFiles(data) ? CopyState.FILLED : CopyState.EMPTY;
     } catch (AccessDeniedException e) {
-      return FoundVolume.unmarked(true, CopyState.UNKNOWN, disk);
+      return FoundVolume.unmarked(true, CopyState.UNKNOWN, diskId);
     }
-    Mark mark = readMark(volumes.resolve(name)).orElse(null);
+    Mark mark = readMark(volumesDir.resolve(name)).orElse(null);
     return mark == null
-        ? FoundVolume.unmarked(true, files, disk)
+        ? FoundVolume.unmarked(true, files, diskId)
         : new FoundVolume(
             true,
             files,
             mark.id(),
             Files.exists(data) && mark.inode() == inode(data),
             mark.sealed(),
-            disk);
+            diskId);
   }
 
   /** Returns a volume's data directory; empty if its files are visible only while mounted. */
-  private static Optional<Path> directory(Path volumes, String name, VolumeStore.Volume volume) {
+  private static Optional<Path> dataDirectory(
+      Path volumesDir, String name, VolumeStore.Volume volume) {
     String device = volume.options().getOrDefault("device", "");
     if (!volume.driver().equals("local")) {
       return Optional.empty();
     }
     if (device.isEmpty()) {
-      return Optional.of(data(volumes, name));
+      return Optional.of(defaultDataDirectory(volumesDir, name));
     }
     return volume.options().getOrDefault("o", "").contains("bind") && device.startsWith("/")
-        ? Optional.of(onEngineHost(volumes, Path.of(device)))
+        ? Optional.of(onEngineHost(volumesDir, Path.of(device)))
         : Optional.empty();
   }
 
-  private static Path data(Path volumes, String name) {
-    Path data = volumes.resolve(name).resolve(DATA);
+  private static Path defaultDataDirectory(Path volumesDir, String name) {
+    Path data = volumesDir.resolve(name).resolve(DATA_DIR);
     try {
       Path target = Files.isSymbolicLink(data) ? Files.readSymbolicLink(data) : null;
-      return target != null && target.isAbsolute() ? onEngineHost(volumes, target) : data;
+      return target != null && target.isAbsolute() ? onEngineHost(volumesDir, target) : data;
     } catch (IOException e) {
       return data;
     }
@@ -165,11 +172,11 @@ public final class VolumeFiles implements VolumeDisk {
 
   /**
    * Translates an absolute path on the engine's host for this process. If the two have different
-   * mount namespaces, {@code volumes} is below {@code /proc/PID/root}, and so is the result.
+   * mount namespaces, {@code volumesDir} is below {@code /proc/PID/root}, and so is the result.
    */
-  private static Path onEngineHost(Path volumes, Path absolute) {
-    return volumes.startsWith("/proc")
-        ? Path.of("/" + volumes.subpath(0, 3), absolute.toString())
+  private static Path onEngineHost(Path volumesDir, Path absolute) {
+    return volumesDir.startsWith("/proc")
+        ? Path.of("/" + volumesDir.subpath(0, 3), absolute.toString())
         : absolute;
   }
 
@@ -186,33 +193,35 @@ public final class VolumeFiles implements VolumeDisk {
 
   @Override
   public synchronized FoundVolume mark(String name, boolean sealed) throws IOException {
-    FoundVolume found = look(name);
-    Path volumes = folder().orElse(null);
-    if (volumes == null || !found.exists() || found.files() == CopyState.UNKNOWN) {
+    FoundVolume found = inspect(name);
+    Path volumesDir = volumesDirectory().orElse(null);
+    if (volumesDir == null || !found.exists() || found.files() == CopyState.UNKNOWN) {
       return found;
     }
-    movedAway.forget(volumes, name);
-    if (!found.validId().isEmpty() && found.sealed() == sealed) {
+    movedVolumes.forget(volumesDir, name);
+    if (!found.validId().isEmpty() && found.filledWhileIdle() == sealed) {
       return found;
     }
-    String disk = found.disk();
-    if (disk.isEmpty()) {
-      disk = randomId();
+    String diskId = found.diskId();
+    if (diskId.isEmpty()) {
+      diskId = randomId();
       AtomicFile.replace(
-          volumes.resolve(DISK_FILE), disk.getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
+          volumesDir.resolve(DISK_ID_FILE),
+          diskId.getBytes(StandardCharsets.UTF_8),
+          AtomicFile.PRIVATE);
     }
     Path data =
         engine
             .volumes()
             .find(name)
-            .flatMap(it -> directory(volumes, name, it))
-            .orElse(data(volumes, name));
-    String id = found.validId().isEmpty() ? disk + "-" + randomId() : found.id();
+            .flatMap(it -> dataDirectory(volumesDir, name, it))
+            .orElse(defaultDataDirectory(volumesDir, name));
+    String id = found.validId().isEmpty() ? diskId + "-" + randomId() : found.id();
     AtomicFile.replace(
-        volumes.resolve(name).resolve(MARK_FILE),
+        volumesDir.resolve(name).resolve(MARK_FILE),
         StoredJson.MAPPER.writeValueAsBytes(new Mark(id, inode(data), sealed)),
         AtomicFile.PRIVATE);
-    return new FoundVolume(true, found.files(), id, true, sealed, disk);
+    return new FoundVolume(true, found.files(), id, true, sealed, diskId);
   }
 
   private static String randomId() {
@@ -225,7 +234,7 @@ public final class VolumeFiles implements VolumeDisk {
 
   /** Reads a volume's mark. A corrupt mark counts as absent, so a volume with files is accepted. */
   private static Optional<Mark> readMark(Path volume) throws IOException {
-    String text = read(volume.resolve(MARK_FILE));
+    String text = readOrEmpty(volume.resolve(MARK_FILE));
     try {
       return text.isEmpty()
           ? Optional.empty()
@@ -236,7 +245,7 @@ public final class VolumeFiles implements VolumeDisk {
     }
   }
 
-  private static String read(Path file) throws IOException {
+  private static String readOrEmpty(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return new String(in.readNBytes(1024), StandardCharsets.UTF_8).strip();
     } catch (NoSuchFileException e) {
@@ -246,29 +255,31 @@ public final class VolumeFiles implements VolumeDisk {
 
   @Override
   public Optional<String> movedTo(String name) throws IOException {
-    Path volumes = folder().orElse(null);
-    return volumes == null ? Optional.empty() : movedAway.destination(volumes, name);
+    Path volumesDir = volumesDirectory().orElse(null);
+    return volumesDir == null ? Optional.empty() : movedVolumes.destination(volumesDir, name);
   }
 
   @Override
   public boolean holdsDatabase(String name) {
-    return folder()
-        .flatMap(volumes -> engine.volumes().find(name).flatMap(it -> directory(volumes, name, it)))
+    return volumesDirectory()
+        .flatMap(
+            volumesDir ->
+                engine.volumes().find(name).flatMap(it -> dataDirectory(volumesDir, name, it)))
         .filter(
             data -> holdsDatabase(data, MAX_SEARCH_DEPTH, new AtomicInteger(MAX_SEARCHED_ENTRIES)))
         .isPresent();
   }
 
-  private static boolean holdsDatabase(Path directory, int depth, AtomicInteger budget) {
+  private static boolean holdsDatabase(Path directory, int depth, AtomicInteger remainingEntries) {
     if (DATABASE_FILES.stream()
         .anyMatch(file -> Files.exists(directory.resolve(file), LinkOption.NOFOLLOW_LINKS))) {
       return true;
     }
     try (Stream<Path> entries = depth > 1 ? Files.list(directory) : Stream.empty()) {
       return entries
-          .takeWhile(_ -> budget.getAndDecrement() > 0)
+          .takeWhile(_ -> remainingEntries.getAndDecrement() > 0)
           .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
-          .anyMatch(entry -> holdsDatabase(entry, depth - 1, budget));
+          .anyMatch(entry -> holdsDatabase(entry, depth - 1, remainingEntries));
     } catch (IOException | UncheckedIOException e) {
       return false; // A directory that has just been deleted holds no database.
     }

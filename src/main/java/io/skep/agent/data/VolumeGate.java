@@ -42,7 +42,7 @@ public final class VolumeGate {
    */
   public record Request(
       VolumeWriter container, Map<String, Boolean> mounts, List<ExpectedVolume> expected) {
-    private List<ExpectedVolume> mounted() {
+    private List<ExpectedVolume> mountedVolumes() {
       return expected.stream().filter(each -> mounts.containsKey(each.name())).toList();
     }
 
@@ -58,16 +58,18 @@ public final class VolumeGate {
    * A volume has lost its files.
    *
    * @param recorded whether the leader already knows of the loss
-   * @param filler the container that is restoring the files; empty if there is none
+   * @param restoringContainer the container that is restoring the files; empty if there is none
    */
-  public record Lost(
-      String volume, CopyState state, String movedTo, boolean recorded, String filler)
+  public record LostVolume(
+      String volume, CopyState state, String movedTo, boolean recorded, String restoringContainer)
       implements Obstacle {
-    public String words() {
+    public String message() {
       return "volume %s %s"
           .formatted(
               volume,
-              filler.isEmpty() ? state.words(movedTo) : "is being filled by container " + filler);
+              restoringContainer.isEmpty()
+                  ? state.describe(movedTo)
+                  : "is being filled by container " + restoringContainer);
     }
   }
 
@@ -78,7 +80,7 @@ public final class VolumeGate {
   private final VolumeDisk disk;
 
   /** Held from a check until the request is in {@link #starting}, so two writers cannot pass. */
-  private final ReentrantLock admission = new ReentrantLock();
+  private final ReentrantLock admissionLock = new ReentrantLock();
 
   private final Set<Request> starting = ConcurrentHashMap.newKeySet();
 
@@ -91,22 +93,23 @@ public final class VolumeGate {
    * Returns the lost volume, if any, that forbids creating the container. Creating the container
    * would recreate the volume, and might fill it with files from the image.
    */
-  public Optional<Lost> beforeCreate(Request request) throws IOException {
+  public Optional<LostVolume> beforeCreate(Request request) throws IOException {
     List<ExpectedVolume> needed =
-        request.mounted().stream().filter(each -> !each.services().isEmpty()).toList();
+        request.mountedVolumes().stream().filter(each -> !each.services().isEmpty()).toList();
     if (needed.isEmpty() || !engine.hasVolumes()) {
       return Optional.empty();
     }
-    disk.refresh();
-    Map<String, List<User>> users = running(needed);
+    disk.invalidateCache();
+    Map<String, List<User>> users = runningUsers(needed);
     for (ExpectedVolume volume : needed) {
-      Optional<Lost> lost =
-          lost(volume, disk.look(volume.name()), users.getOrDefault(volume.name(), List.of()));
+      Optional<LostVolume> lost =
+          findLoss(
+              volume, disk.inspect(volume.name()), users.getOrDefault(volume.name(), List.of()));
       // A moved volume blocks even a possible restore job, as its data is on another host.
-      boolean hasLeft =
+      boolean wasMoved =
           lost.filter(it -> it.state() == CopyState.MOVED && !it.recorded()).isPresent()
-              && !request.container().shares();
-      if (hasLeft || (lost.isPresent() && isHeld(request, volume))) {
+              && !request.container().allowsSharing();
+      if (wasMoved || (lost.isPresent() && isBlockedByLoss(request, volume))) {
         return lost;
       }
     }
@@ -117,23 +120,23 @@ public final class VolumeGate {
    * Whether a lost volume blocks the container. A container that may write and runs a different
    * program than the volume's services is let through, because it may be restoring the data.
    */
-  private boolean isHeld(Request request, ExpectedVolume volume) {
+  private boolean isBlockedByLoss(Request request, ExpectedVolume volume) {
     VolumeWriter container = request.container();
-    return !container.shares()
+    return !container.allowsSharing()
         && (!request.writes(volume.name())
             || volume.services().stream()
                 .anyMatch(
                     service ->
                         service.name().equals(container.owner())
-                            || container.isComposeTwinOf(service.name())
-                            || resolved(container)
+                            || container.isComposeVersionOf(service.name())
+                            || withImageDefaults(container)
                                 .program()
                                 .sameAs(engine.volumes().withDefaults(service.program()))));
   }
 
   /**
    * Returns the reason, if any, why the container must not start. If there is none, the container
-   * counts as a writer until {@link #started} is called, which the caller must always do.
+   * counts as a writer until {@link #endStart} is called, which the caller must always do.
    */
   public Optional<Obstacle> beforeStart(Request request) throws IOException {
     if (request.mounts().isEmpty() || !engine.hasVolumes()) {
@@ -144,47 +147,47 @@ public final class VolumeGate {
       return obstacle;
     }
     try {
-      admission.lockInterruptibly();
+      admissionLock.lockInterruptibly();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("interrupted before a start", e);
     }
     try {
-      obstacle = secondWriter(request).map(Obstacle.class::cast);
+      obstacle = findSecondWriter(request).map(Obstacle.class::cast);
       if (obstacle.isEmpty()) {
         starting.add(request);
       }
     } finally {
-      admission.unlock();
+      admissionLock.unlock();
     }
     if (obstacle.isEmpty() && !request.container().service().isEmpty()) {
-      open(request);
+      markForTask(request);
     }
     return obstacle;
   }
 
   /** Ends a start that {@link #beforeStart} allowed, whether or not it succeeded. */
-  public void started(Request request) {
+  public void endStart(Request request) {
     starting.remove(request);
   }
 
   /** Returns a running or starting container whose writes conflict with the request's. */
-  public Optional<SecondWriter> secondWriter(Request request) {
+  public Optional<SecondWriter> findSecondWriter(Request request) {
     List<ExpectedVolume> written =
-        request.mounted().stream().filter(each -> request.writes(each.name())).toList();
+        request.mountedVolumes().stream().filter(each -> request.writes(each.name())).toList();
     // Copy before listing containers, so that one that starts in between is in either list.
     List<Request> others = List.copyOf(starting);
-    Map<String, List<User>> users = running(written);
+    Map<String, List<User>> users = runningUsers(written);
     for (ExpectedVolume volume : written) {
       Optional<VolumeWriter> other =
           Stream.concat(
                   writers(users.getOrDefault(volume.name(), List.of())).stream(),
                   others.stream()
                       .filter(each -> each.writes(volume.name()))
-                      .map(each -> resolved(each.container())))
+                      .map(each -> withImageDefaults(each.container())))
               .filter(each -> !each.container().equals(request.container().container()))
               .filter(_ -> volume.sharing() != ExpectedVolume.Sharing.WATCHED)
-              .filter(each -> conflict(resolved(request.container()), each, volume))
+              .filter(each -> conflicts(withImageDefaults(request.container()), each, volume))
               .findFirst();
       if (other.isPresent()) {
         return Optional.of(new SecondWriter(volume.name(), other.get()));
@@ -194,17 +197,17 @@ public final class VolumeGate {
   }
 
   /** Marks and unseals a task's writable volumes, except lost ones that a service needs. */
-  private void open(Request request) throws IOException {
+  private void markForTask(Request request) throws IOException {
     for (String name : new TreeSet<>(request.mounts().keySet())) {
       ExpectedVolume volume =
-          request.mounted().stream()
+          request.mountedVolumes().stream()
               .filter(each -> each.name().equals(name))
               .findFirst()
               .orElse(null);
       if (request.writes(name)
           && (volume == null
               || volume.services().isEmpty()
-              || lost(volume, disk.look(name), List.of()).isEmpty())) {
+              || findLoss(volume, disk.inspect(name), List.of()).isEmpty())) {
         mark(name, false);
       }
     }
@@ -212,7 +215,7 @@ public final class VolumeGate {
 
   /** Returns the state of each volume, and marks those that are neither lost nor being moved. */
   public List<VolumeFinding> check(List<ExpectedVolume> expected) {
-    Map<String, List<User>> running = running(expected);
+    Map<String, List<User>> running = runningUsers(expected);
     List<VolumeFinding> findings = new ArrayList<>();
     for (ExpectedVolume volume : expected) {
       try {
@@ -227,20 +230,20 @@ public final class VolumeGate {
   }
 
   private VolumeFinding check(ExpectedVolume volume, List<User> users) throws IOException {
-    FoundVolume found = disk.look(volume.name());
-    Optional<Lost> lost = lost(volume, found, users);
+    FoundVolume found = disk.inspect(volume.name());
+    Optional<LostVolume> lost = findLoss(volume, found, users);
     if (lost.isPresent() && lost.get().state() != volume.state()) {
-      disk.refresh(); // The engine's data root may have changed.
-      found = disk.look(volume.name());
-      lost = lost(volume, found, users);
+      disk.invalidateCache(); // The engine's data root may have changed.
+      found = disk.inspect(volume.name());
+      lost = findLoss(volume, found, users);
     }
     if (lost.isEmpty() && found.exists() && !volume.claimed()) {
-      boolean atRest =
+      boolean idle =
           users.isEmpty() && starting.stream().noneMatch(each -> each.writes(volume.name()));
       boolean sealed =
           volume.keepsFiles()
               && found.files() == CopyState.FILLED
-              && (atRest || (found.sealed() && !hasTask(users)));
+              && (idle || (found.filledWhileIdle() && !hasTask(users)));
       found = mark(volume.name(), sealed).orElse(found);
     }
     List<VolumeWriter> writers =
@@ -249,14 +252,14 @@ public final class VolumeGate {
         volume.name(),
         found.exists(),
         found.validId(),
-        lost.map(Lost::state).orElse(found.exists() ? found.files() : volume.state()),
-        lost.map(Lost::movedTo).orElse(""),
+        lost.map(LostVolume::state).orElse(found.exists() ? found.files() : volume.state()),
+        lost.map(LostVolume::movedTo).orElse(""),
         !users.isEmpty(),
         writers.stream()
             .filter(
                 one ->
                     writers.stream()
-                        .anyMatch(other -> !one.equals(other) && conflict(one, other, volume)))
+                        .anyMatch(other -> !one.equals(other) && conflicts(one, other, volume)))
             .map(VolumeWriter::container)
             .sorted()
             .limit(VolumeFinding.MAX_SECOND_WRITERS)
@@ -267,14 +270,14 @@ public final class VolumeGate {
    * Returns the volume's loss, if any. A lost volume stays lost while a container is restoring it,
    * so that no task starts on partial data.
    */
-  private Optional<Lost> lost(ExpectedVolume volume, FoundVolume found, List<User> users)
+  private Optional<LostVolume> findLoss(ExpectedVolume volume, FoundVolume found, List<User> users)
       throws IOException {
     Optional<String> movedTo =
         found.files() == CopyState.EMPTY ? disk.movedTo(volume.name()) : Optional.empty();
     CopyState state = volume.stateOf(found, movedTo.isPresent(), hasTask(users));
     if (state.isLost()) {
       return Optional.of(
-          new Lost(volume.name(), state, movedTo.orElse(""), volume.state().isLost(), ""));
+          new LostVolume(volume.name(), state, movedTo.orElse(""), volume.state().isLost(), ""));
     }
     if (!volume.state().isLost()
         || (volume.state() == CopyState.MISSING
@@ -288,8 +291,13 @@ public final class VolumeGate {
                 volume.services().stream().noneMatch(it -> it.name().equals(writer.service())))
         .findFirst()
         .map(
-            filler ->
-                new Lost(volume.name(), volume.state(), "another host", true, filler.container()));
+            restoringContainer ->
+                new LostVolume(
+                    volume.name(),
+                    volume.state(),
+                    "another host",
+                    true,
+                    restoringContainer.container()));
   }
 
   /** Marks a volume. Failures, such as a full disk, are only logged so that tasks still start. */
@@ -302,7 +310,7 @@ public final class VolumeGate {
     }
   }
 
-  private boolean conflict(VolumeWriter one, VolumeWriter other, ExpectedVolume volume) {
+  private boolean conflicts(VolumeWriter one, VolumeWriter other, ExpectedVolume volume) {
     return one.conflictsWith(other, volume.sharing(), () -> disk.holdsDatabase(volume.name()));
   }
 
@@ -310,7 +318,7 @@ public final class VolumeGate {
     return users.stream().anyMatch(user -> !user.task().isEmpty());
   }
 
-  private Map<String, List<User>> running(List<ExpectedVolume> volumes) {
+  private Map<String, List<User>> runningUsers(List<ExpectedVolume> volumes) {
     Map<String, List<User>> users =
         new HashMap<>(
             volumes.isEmpty()
@@ -324,11 +332,11 @@ public final class VolumeGate {
     return users.stream()
         .filter(User::writable)
         .flatMap(user -> engine.volumes().writer(user.container()).stream())
-        .map(this::resolved)
+        .map(this::withImageDefaults)
         .toList();
   }
 
-  private VolumeWriter resolved(VolumeWriter writer) {
+  private VolumeWriter withImageDefaults(VolumeWriter writer) {
     return new VolumeWriter(
         writer.container(), writer.labels(), engine.volumes().withDefaults(writer.program()));
   }

@@ -16,46 +16,47 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the subnet of a bridge network that this node creates without an explicit one, so that it
- * does not shadow the host's routes. Callers hold the lock of {@link MadeNetworks}.
+ * does not shadow the host's routes. Callers hold the lock of {@link ManagedNetworks}.
  */
 final class BridgeSubnets {
   private static final Logger LOG = LoggerFactory.getLogger(BridgeSubnets.class);
 
   /** The last subnet of each of the node's bridges by name, to reuse if the network is pruned. */
-  private final Map<String, String> earlier = new HashMap<>();
+  private final Map<String, String> previousSubnets = new HashMap<>();
 
   private final EngineNetworks networks;
-  private final Supplier<List<HostRoute>> reached;
+  private final Supplier<List<HostRoute>> hostRoutes;
 
-  BridgeSubnets(EngineNetworks networks, Supplier<List<HostRoute>> reached) {
+  BridgeSubnets(EngineNetworks networks, Supplier<List<HostRoute>> hostRoutes) {
     this.networks = networks;
-    this.reached = reached;
+    this.hostRoutes = hostRoutes;
   }
 
   /** Records the subnet of the gateway network or the routing mesh network. */
-  void note(JsonNode network) {
-    earlier.put(EngineNetworks.name(network), network.at("/IPAM/Config/0/Subnet").asText());
+  void recordSubnet(JsonNode network) {
+    previousSubnets.put(EngineNetworks.name(network), network.at("/IPAM/Config/0/Subnet").asText());
   }
 
   /** Adds a subnet to a create request that would leave the choice to the engine; returns it. */
-  ObjectNode chosenFor(ObjectNode body) {
+  ObjectNode withSubnet(ObjectNode body) {
     if (!body.path("Driver").asText().equals("bridge")
         || !body.path("EnableIPv4").asBoolean(true)
         || !Set.of("", "default").contains(body.at("/IPAM/Driver").asText())
         || !body.at("/IPAM/Config").isEmpty()) {
       return body;
     }
-    List<HostRoute> used = new ArrayList<>(reached.get());
+    List<HostRoute> used = new ArrayList<>(hostRoutes.get());
     networks.all().stream()
         .flatMap(each -> each.at("/IPAM/Config").valueStream())
-        .forEach(pool -> used.add(HostRoute.inEngine(pool.path("Subnet").asText())));
-    String before = earlier.getOrDefault(EngineNetworks.name(body), "");
-    BridgeSubnet.choose(networks.pools(), used, before).ifPresent(choice -> put(choice, body));
+        .forEach(pool -> used.add(HostRoute.forEngineNetwork(pool.path("Subnet").asText())));
+    String previousSubnet = previousSubnets.getOrDefault(EngineNetworks.name(body), "");
+    BridgeSubnet.choose(networks.defaultAddressPools(), used, previousSubnet)
+        .ifPresent(choice -> setSubnet(choice, body));
     return body;
   }
 
-  private static void put(Choice choice, ObjectNode body) {
-    if (choice.hides()) {
+  private static void setSubnet(Choice choice, ObjectNode body) {
+    if (choice.shadowsRoute()) {
       LOG.warn(
           "network {} gets {}, which this host also routes elsewhere: all of the engine's"
               + " default-address-pools are in use",

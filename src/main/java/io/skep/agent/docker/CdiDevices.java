@@ -47,7 +47,7 @@ final class CdiDevices {
   }
 
   /** Returns the declared resources, plus the discovered devices of kinds that are not declared. */
-  static List<GenericResource> besides(List<GenericResource> declared, JsonNode info) {
+  static List<GenericResource> mergeDiscovered(List<GenericResource> declared, JsonNode info) {
     Set<String> kinds = declared.stream().map(CdiDevices::kind).collect(Collectors.toSet());
     return Stream.concat(
             declared.stream(),
@@ -63,20 +63,21 @@ final class CdiDevices {
   }
 
   /** Adds the CDI devices among a task's assigned resources to its {@code HostConfig}. */
-  static void request(List<GenericResource> assigned, ObjectNode host) {
+  static void addDeviceRequest(List<GenericResource> assigned, ObjectNode hostConfig) {
     for (GenericResource resource : assigned) {
       NamedResource named = resource.namedResourceSpec();
       if (named != null && kind(resource).contains("/")) {
-        request(named.kind() + "=" + named.value(), host);
+        addDeviceRequest(named.kind() + "=" + named.value(), hostConfig);
       }
     }
   }
 
-  static void request(String name, ObjectNode host) {
-    host.withArrayProperty("DeviceRequests")
+  static void addDeviceRequest(String qualifiedName, ObjectNode hostConfig) {
+    hostConfig
+        .withArrayProperty("DeviceRequests")
         .addObject()
         .put("Driver", "cdi")
         .putArray("DeviceIDs")
-        .add(name);
+        .add(qualifiedName);
   }
 }

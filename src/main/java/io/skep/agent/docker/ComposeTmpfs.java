@@ -22,27 +22,31 @@ final class ComposeTmpfs {
 
   /** Rewrites the mounts in the body of {@code POST /containers/create}. */
   static void rewrite(ObjectNode body) {
-    ObjectNode host = body.withObjectProperty("HostConfig");
-    boolean isOfCompose = body.path("Labels").has(ComposeService.LABEL);
-    Predicate<JsonNode> isMoved =
-        mount -> isTmpfs(mount) && (isOfCompose || given(mount).anyMatch(TmpfsOptions::isFurther));
-    if (host.get("Mounts") instanceof ArrayNode mounts) {
+    ObjectNode hostConfig = body.withObjectProperty("HostConfig");
+    boolean isFromCompose = body.path("Labels").has(ComposeService.LABEL);
+    Predicate<JsonNode> shouldMove =
+        mount ->
+            isTmpfs(mount)
+                && (isFromCompose
+                    || requestedOptions(mount).anyMatch(TmpfsOptions::isExtendedOption));
+    if (hostConfig.get("Mounts") instanceof ArrayNode mounts) {
       if (body.path("Labels").has(TaskLabels.AS_COMPOSE)) {
         // Use ShmSize, because ipc: host and ipc: service:NAME do not share a /dev/shm mount.
         mounts
             .valueStream()
             .filter(ComposeTmpfs::isShmSize)
-            .forEach(mount -> host.put("ShmSize", size(mount)));
+            .forEach(mount -> hostConfig.put("ShmSize", size(mount)));
         mounts.removeIf(ComposeTmpfs::isShmSize);
       }
       mounts
           .valueStream()
-          .filter(isMoved)
+          .filter(shouldMove)
           .forEach(
               mount ->
-                  host.withObjectProperty("Tmpfs")
-                      .put(mount.path("Target").asText(), options(mount)));
-      mounts.removeIf(isMoved);
+                  hostConfig
+                      .withObjectProperty("Tmpfs")
+                      .put(mount.path("Target").asText(), optionString(mount)));
+      mounts.removeIf(shouldMove);
     }
   }
 
@@ -54,31 +58,31 @@ final class ComposeTmpfs {
   private static boolean isShmSize(JsonNode mount) {
     return isTmpfs(mount)
         && mount.path("Target").asText().equals("/dev/shm")
-        && options(mount).matches("rw,size=\\d+,mode=1777");
+        && optionString(mount).matches("rw,size=\\d+,mode=1777");
   }
 
   private static long size(JsonNode mount) {
     return mount.at("/TmpfsOptions/SizeBytes").asLong();
   }
 
-  private static String options(JsonNode mount) {
+  private static String optionString(JsonNode mount) {
     StringJoiner options = new StringJoiner(",");
     options.add(mount.path("ReadOnly").asBoolean() ? "ro" : "rw");
-    JsonNode given = mount.path("TmpfsOptions");
+    JsonNode tmpfsOptions = mount.path("TmpfsOptions");
     if (size(mount) > 0) {
       options.add("size=" + size(mount));
     }
-    if (given.path("Mode").asLong() > 0) {
-      options.add("mode=" + Long.toOctalString(given.path("Mode").asLong()));
+    if (tmpfsOptions.path("Mode").asLong() > 0) {
+      options.add("mode=" + Long.toOctalString(tmpfsOptions.path("Mode").asLong()));
     }
-    given(mount)
-        .filter(it -> it.equals("exec") || TmpfsOptions.isFurther(it))
+    requestedOptions(mount)
+        .filter(it -> it.equals("exec") || TmpfsOptions.isExtendedOption(it))
         .forEach(options::add);
     return options.toString();
   }
 
   /** Returns the options of a mount as {@code NAME} or {@code NAME=VALUE}. */
-  private static Stream<String> given(JsonNode mount) {
+  private static Stream<String> requestedOptions(JsonNode mount) {
     return mount
         .at("/TmpfsOptions/Options")
         .valueStream()

@@ -12,10 +12,10 @@ import java.util.List;
  */
 record ConfigNetwork(EngineNetworks networks, String name) {
   /** Returns the settings as fields of the request that creates the given network. */
-  ObjectNode settingsFor(NodeNetwork wanted) {
+  ObjectNode settingsFor(NodeNetwork network) {
     JsonNode config =
         networks
-            .named(name)
+            .findByName(name)
             .filter(found -> found.path("ConfigOnly").asBoolean())
             .orElseThrow(
                 () ->
@@ -27,8 +27,8 @@ record ConfigNetwork(EngineNetworks networks, String name) {
         body.set(field, config.path(field));
       }
     }
-    if (config.at("/IPAM/Config").isEmpty() && networks.isRecent()) {
-      body.set("IPAM", addressesOfSample(wanted));
+    if (config.at("/IPAM/Config").isEmpty() && networks.isDocker28OrLater()) {
+      body.set("IPAM", probeIpam(network));
     }
     return body;
   }
@@ -37,23 +37,26 @@ record ConfigNetwork(EngineNetworks networks, String name) {
    * Returns the IPAM settings of a temporary network created from the config-only network, because
    * Docker Engine 29 does not show the subnets of the config-only network itself.
    */
-  private JsonNode addressesOfSample(NodeNetwork wanted) {
-    String sample = "skep-sample-" + wanted.id();
+  private JsonNode probeIpam(NodeNetwork network) {
+    String probeName = "skep-sample-" + network.id();
     ObjectNode request =
         EngineApi.JSON
             .createObjectNode()
-            .put("Name", sample)
-            .put("Driver", wanted.spec().driver())
-            .put("Internal", wanted.spec().internal());
+            .put("Name", probeName)
+            .put("Driver", network.spec().driver())
+            .put("Internal", network.spec().internal());
     request.putObject("ConfigFrom").put("Network", name);
-    if (networks.named(sample).isEmpty()) { // A crash of the daemon may have left it behind.
+    if (networks
+        .findByName(probeName)
+        .isEmpty()) { // A crash of the daemon may have left it behind.
       networks.create(request);
     }
-    JsonNode made =
+    JsonNode created =
         networks
-            .named(sample)
-            .orElseThrow(() -> EngineException.unavailable("network " + sample + " was removed"));
-    networks.remove(made);
-    return made.path("IPAM");
+            .findByName(probeName)
+            .orElseThrow(
+                () -> EngineException.unavailable("network " + probeName + " was removed"));
+    networks.remove(created);
+    return created.path("IPAM");
   }
 }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Finds out whether an engine uses user namespaces or SELinux. */
 final class ConfinementReader {
   /** With userns-remap, the data root ends in {@code UID.GID}; the API shows them nowhere else. */
-  private static final Pattern REMAPPED = Pattern.compile(".*/(\\d{1,10})\\.(\\d{1,10})");
+  private static final Pattern REMAPPED_DATA_ROOT = Pattern.compile(".*/(\\d{1,10})\\.(\\d{1,10})");
 
   private ConfinementReader() {}
 
@@ -22,18 +22,20 @@ final class ConfinementReader {
     List<String> options =
         info.path("SecurityOptions").valueStream().map(JsonNode::asText).toList();
     boolean selinux = options.contains("name=selinux");
-    Matcher root = REMAPPED.matcher(info.path("DockerRootDir").asText());
+    Matcher root = REMAPPED_DATA_ROOT.matcher(info.path("DockerRootDir").asText());
     return options.contains("name=userns") && root.matches()
         ? new Confinement(
-            ids(root.group(1), "/etc/subuid"), ids(root.group(2), "/etc/subgid"), selinux)
-        : new Confinement(IdMap.SAME, IdMap.SAME, selinux);
+            readIdMap(root.group(1), "/etc/subuid"),
+            readIdMap(root.group(2), "/etc/subgid"),
+            selinux)
+        : new Confinement(IdMap.IDENTITY, IdMap.IDENTITY, selinux);
   }
 
-  private static IdMap ids(String root, String file) {
+  private static IdMap readIdMap(String rootId, String file) {
     try {
-      return IdMap.of(Long.parseLong(root), Files.readAllLines(Path.of(file)));
+      return IdMap.of(Long.parseLong(rootId), Files.readAllLines(Path.of(file)));
     } catch (IOException missing) {
-      return IdMap.of(Long.parseLong(root), List.of());
+      return IdMap.of(Long.parseLong(rootId), List.of());
     }
   }
 }

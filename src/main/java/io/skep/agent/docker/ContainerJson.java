@@ -35,12 +35,12 @@ final class ContainerJson {
   /** Returns the body without its network settings. */
   static ObjectNode of(ContainerRequest request, EngineApiVersion version) {
     ContainerJson json = new ContainerJson(request, version);
-    json.process(request.spec());
-    json.surroundings(request.spec());
+    json.addProcessSettings(request.spec());
+    json.addContainerSettings(request.spec());
     json.body.set("HostConfig", HostConfigJson.of(request));
     OptionsJson.addTo(json.body, request);
     if (request.labels().containsKey(OneOff.LABEL)) {
-      json.oneOff();
+      json.addOneOffSettings();
     }
     return json.body;
   }
@@ -49,24 +49,24 @@ final class ContainerJson {
    * Sets up a {@code skep run} container: stdin closes when the client's does, and the console gets
    * the client's size, which engines before API 1.42 ignore.
    */
-  private void oneOff() {
+  private void addOneOffSettings() {
     body.put("StdinOnce", request.spec().openStdin());
-    String size = request.labels().getOrDefault(OneOff.CONSOLE, "");
+    String size = request.labels().getOrDefault(OneOff.CONSOLE_LABEL, "");
     if (size.matches("\\d{1,5}x\\d{1,5}")) {
       ArrayNode console = body.withArray("/HostConfig/ConsoleSize");
       Stream.of(size.split("x")).map(Integer::valueOf).forEach(console::add);
     }
   }
 
-  private void process(ContainerSpec spec) {
+  private void addProcessSettings(ContainerSpec spec) {
     String image = spec.image();
-    text("Image", image == null ? null : ImageName.familiar(image));
-    list("Entrypoint", spec.command());
-    list("Cmd", spec.args());
-    list("Env", environment(spec));
-    text("WorkingDir", spec.dir());
-    text("User", spec.user());
-    text("StopSignal", spec.stopSignal());
+    putString("Image", image == null ? null : ImageName.familiar(image));
+    putList("Entrypoint", spec.command());
+    putList("Cmd", spec.args());
+    putList("Env", environment(spec));
+    putString("WorkingDir", spec.dir());
+    putString("User", spec.user());
+    putString("StopSignal", spec.stopSignal());
     Long grace = spec.stopGracePeriod();
     if (grace != null) {
       // Applies when the engine itself shuts down; the default is 10 s.
@@ -76,13 +76,13 @@ final class ContainerJson {
     body.put("OpenStdin", spec.openStdin());
   }
 
-  private void surroundings(ContainerSpec spec) {
-    text("Hostname", spec.hostname());
+  private void addContainerSettings(ContainerSpec spec) {
+    putString("Hostname", spec.hostname());
     ObjectNode labels = body.putObject("Labels");
     request.labels().forEach(labels::put);
     ObjectNode exposed = body.putObject("ExposedPorts");
     for (PortConfig port : request.hostPorts()) {
-      exposed.putObject(HostConfigJson.target(port));
+      exposed.putObject(HostConfigJson.portKey(port));
     }
     Healthcheck health = spec.healthcheck();
     if (health != null) {
@@ -95,33 +95,33 @@ final class ContainerJson {
   }
 
   private List<String> environment(ContainerSpec spec) {
-    List<String> own = spec.env();
-    List<String> all = new ArrayList<>(own == null ? List.of() : own);
+    List<String> specEnv = spec.env();
+    List<String> all = new ArrayList<>(specEnv == null ? List.of() : specEnv);
     Map<String, String> byKind = new TreeMap<>();
-    for (GenericResource resource : request.generic()) {
+    for (GenericResource resource : request.genericResources()) {
       NamedResource named = resource.namedResourceSpec();
       DiscreteResource counted = resource.discreteResourceSpec();
       if (named != null) {
-        byKind.merge(kind(named.kind()), String.valueOf(named.value()), (a, b) -> a + "," + b);
+        byKind.merge(envSuffix(named.kind()), String.valueOf(named.value()), (a, b) -> a + "," + b);
       } else if (counted != null) {
-        byKind.put(kind(counted.kind()), Long.toString(counted.value()));
+        byKind.put(envSuffix(counted.kind()), Long.toString(counted.value()));
       }
     }
     byKind.forEach((kind, value) -> all.add("DOCKER_RESOURCE_" + kind + "=" + value));
     return all;
   }
 
-  private static String kind(@Nullable String kind) {
+  private static String envSuffix(@Nullable String kind) {
     return String.valueOf(kind).toUpperCase(Locale.ROOT);
   }
 
-  private void text(String key, @Nullable String value) {
+  private void putString(String key, @Nullable String value) {
     if (value != null && !value.isEmpty()) {
       body.put(key, value);
     }
   }
 
-  private void list(String key, @Nullable List<String> values) {
+  private void putList(String key, @Nullable List<String> values) {
     if (values != null && !values.isEmpty()) {
       ArrayNode array = body.putArray(key);
       values.forEach(array::add);

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 /** Lists containers by label. One that a later task has reused matches that task's ID. */
 record ContainerLists(EngineApi api) {
   List<ContainerSummary> list(Map<String, @Nullable String> labels) {
-    String wanted =
+    String labelFilter =
         labels.entrySet().stream()
-            .map(label -> text(label.getKey(), label.getValue()))
+            .map(label -> labelJson(label.getKey(), label.getValue()))
             .collect(Collectors.joining(",", "{\"label\":[", "]}"));
     String task = labels.get(TaskLabels.TASK_ID);
     if (task == null) {
-      return list(wanted);
+      return list(labelFilter);
     }
     // A reused container keeps its first task's label, so fall back to searching by name.
-    return Stream.of(wanted, EngineNetworks.filter("name", "\\." + task + "$"))
+    return Stream.of(labelFilter, EngineNetworks.filter("name", "\\." + task + "$"))
         .map(
             filter ->
                 list(filter).stream()
@@ -34,11 +34,11 @@ record ContainerLists(EngineApi api) {
   private List<ContainerSummary> list(String filters) {
     return api.get("/containers/json", QueryString.of("all", 1).and("filters", filters))
         .valueStream()
-        .map(ContainerReader::listed)
+        .map(ContainerReader::parseSummary)
         .toList();
   }
 
-  private static String text(String key, @Nullable String value) {
+  private static String labelJson(String key, @Nullable String value) {
     return EngineApi.JSON
         .getNodeFactory()
         .textNode(value == null ? key : key + "=" + value)

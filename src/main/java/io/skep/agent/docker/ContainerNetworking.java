@@ -25,18 +25,19 @@ import org.jspecify.annotations.Nullable;
  * ({@code docker_gwbridge}).
  */
 final class ContainerNetworking {
-  private static final String DEFAULT = "default";
+  private static final String DEFAULT_MODE = "default";
 
   /** A network to join, with the container's {@code NetworkMode} and endpoint settings for it. */
-  record Joined(String name, String mode, ObjectNode endpoint) {}
+  record Attachment(String name, String networkMode, ObjectNode endpoint) {}
 
   private final EngineNetworks networks;
-  private final MadeNetworks made;
+  private final ManagedNetworks managedNetworks;
   private final GatewayEndpoints gateways;
 
-  ContainerNetworking(EngineNetworks networks, MadeNetworks made, GatewayEndpoints gateways) {
+  ContainerNetworking(
+      EngineNetworks networks, ManagedNetworks managedNetworks, GatewayEndpoints gateways) {
     this.networks = networks;
-    this.made = made;
+    this.managedNetworks = managedNetworks;
     this.gateways = gateways;
   }
 
@@ -45,73 +46,76 @@ final class ContainerNetworking {
    * the create request. Throws {@link EngineException} (refused) for a network that a container
    * cannot join.
    */
-  List<Joined> prepare(ContainerRequest request, ObjectNode body) {
-    String own = request.options().get(ContainerOption.NETWORK);
-    if (own != null) {
-      body.withObject("/HostConfig").put("NetworkMode", own);
+  List<Attachment> prepare(ContainerRequest request, ObjectNode body) {
+    String networkMode = request.options().get(ContainerOption.NETWORK);
+    if (networkMode != null) {
+      body.withObject("/HostConfig").put("NetworkMode", networkMode);
       return List.of();
     }
     // Create overlays first, so that the engine picks other subnets for its own bridges.
     List<EngineOverlay> overlays =
-        request.overlays().stream().map(each -> made.ensure(each.network())).toList();
-    List<Joined> joined = new ArrayList<>();
-    List<WayOut> ways = new ArrayList<>();
+        request.overlays().stream().map(each -> managedNetworks.ensure(each.network())).toList();
+    List<Attachment> attachments = new ArrayList<>();
+    List<DefaultRoute> routes = new ArrayList<>();
     for (NetworkAttachment attachment : request.networks()) {
       JsonNode network = find(Objects.requireNonNullElse(attachment.target(), ""));
       String name = EngineNetworks.name(network);
-      joined.add(new Joined(name, name, endpoint(attachment.aliases(), attachment.driverOpts())));
-      ways.add(new WayOut(OverlayJson.wayOut(network), 0));
+      attachments.add(
+          new Attachment(name, name, endpoint(attachment.aliases(), attachment.driverOpts())));
+      routes.add(new DefaultRoute(OverlayJson.routeKind(network), 0));
     }
     for (LocalNetwork local :
         LocalNetwork.parse(request.options().getOrDefault(ContainerOption.LOCAL_NETWORKS, ""))) {
       JsonNode network = find(local.name());
       String name = EngineNetworks.name(network);
-      joined.add(new Joined(name, name, endpoint(local, request)));
-      ways.add(new WayOut(OverlayJson.wayOut(network), 0));
+      attachments.add(new Attachment(name, name, endpoint(local, request)));
+      routes.add(new DefaultRoute(OverlayJson.routeKind(network), 0));
     }
-    for (NodeNetwork each : request.made()) {
-      ways.add(new WayOut(OverlayJson.wayOut(made.ensure(each)), 0));
-      joined.add(new Joined(each.name(), DEFAULT, endpoint(each.aliases(), each.driverOpts())));
+    for (NodeNetwork each : request.nodeNetworks()) {
+      routes.add(new DefaultRoute(OverlayJson.routeKind(managedNetworks.ensure(each)), 0));
+      attachments.add(
+          new Attachment(each.name(), DEFAULT_MODE, endpoint(each.aliases(), each.driverOpts())));
     }
     if (overlays.isEmpty()) {
       if (request.mesh()) {
-        joined.add(mesh());
+        attachments.add(meshAttachment());
       }
     } else {
-      NodeResolver.put(body, overlays, request.mesh() || !joined.isEmpty());
+      NodeResolver.addTo(body, overlays, request.mesh() || !attachments.isEmpty());
       for (int i = 0; i < overlays.size(); i++) {
         EngineOverlay overlay = overlays.get(i);
         ObjectNode endpoint = OverlayJson.endpoint(request.overlays().get(i));
-        joined.add(new Joined(overlay.name(), DEFAULT, endpoint));
-        ways.add(WayOut.of(overlay));
+        attachments.add(new Attachment(overlay.name(), DEFAULT_MODE, endpoint));
+        routes.add(DefaultRoute.of(overlay));
       }
-      if (request.mesh() || WayOut.gatewayPriority(ways).isPresent()) {
+      if (request.mesh() || DefaultRoute.gatewayPriority(routes).isPresent()) {
         ObjectNode endpoint =
             gateways.endpointOfTask(
                 request.name(),
                 body.path("Hostname").asText(""),
-                "eth" + joined.size(),
+                "eth" + attachments.size(),
                 request.mesh() ? 1 : 0);
-        joined.add(new Joined(gateways.ensureFor(request.name()), DEFAULT, endpoint));
+        attachments.add(
+            new Attachment(gateways.ensureNetworkFor(request.name()), DEFAULT_MODE, endpoint));
       }
     }
-    putFirst(joined, body);
-    return joined;
+    putFirstNetwork(attachments, body);
+    return attachments;
   }
 
-  private Joined mesh() {
-    made.ensureMesh();
+  private Attachment meshAttachment() {
+    managedNetworks.ensureMesh();
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
-    if (networks.isRecent()) {
+    if (networks.isDocker28OrLater()) {
       endpoint.put("GwPriority", 1);
     }
-    return new Joined(OverlayJson.MESH_NAME, DEFAULT, endpoint);
+    return new Attachment(OverlayJson.MESH_NAME, DEFAULT_MODE, endpoint);
   }
 
   private JsonNode find(String target) {
     JsonNode network =
         networks
-            .named(target)
+            .findByName(target)
             .orElseThrow(() -> EngineException.refused("network " + target + " not found"));
     if ("swarm".equals(network.path("Scope").asText())) {
       throw EngineException.refused(
@@ -143,17 +147,20 @@ final class ContainerNetworking {
     return endpoint;
   }
 
-  private static void putFirst(List<Joined> joined, ObjectNode body) {
-    String mode = joined.isEmpty() ? DEFAULT : joined.getFirst().mode();
+  private static void putFirstNetwork(List<Attachment> attachments, ObjectNode body) {
+    String mode = attachments.isEmpty() ? DEFAULT_MODE : attachments.getFirst().networkMode();
     body.withObject("/HostConfig").put("NetworkMode", mode);
-    if (!joined.isEmpty()
-        && !(mode.equals(joined.getFirst().name()) && joined.getFirst().endpoint().isEmpty())) {
-      Joined first = joined.getFirst();
+    if (!attachments.isEmpty()
+        && !(mode.equals(attachments.getFirst().name())
+            && attachments.getFirst().endpoint().isEmpty())) {
+      Attachment first = attachments.getFirst();
       body.withObject("/NetworkingConfig/EndpointsConfig").set(first.name(), first.endpoint());
     }
   }
 
-  void connectRest(List<Joined> joined, String container) {
-    joined.stream().skip(1).forEach(it -> networks.connect(it.name(), container, it.endpoint()));
+  void connectRemaining(List<Attachment> attachments, String container) {
+    attachments.stream()
+        .skip(1)
+        .forEach(it -> networks.connect(it.name(), container, it.endpoint()));
   }
 }

@@ -18,17 +18,17 @@ final class ContainerOutput {
     try (Response response = api.stream(Method.GET, path, query(request), Map.of())) {
       LogReader reader = new LogReader(sink);
       if (request.tty()) {
-        reader.raw(response.getBody());
+        reader.readRaw(response.getBody());
       } else {
-        reader.frames(response.getBody());
+        reader.readFrames(response.getBody());
       }
     } catch (EngineException e) {
       // Some log drivers cannot be read. Swarm shows an empty log for them, too.
-      if (!e.words().contains("does not support reading")) {
+      if (!e.message().contains("does not support reading")) {
         throw e;
       }
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailed(e);
     }
   }
 

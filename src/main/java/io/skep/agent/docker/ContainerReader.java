@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 
 /** Parses the engine's JSON descriptions of containers. */
 final class ContainerReader {
-  private static final String NEVER = "0001-01-01T00:00:00Z";
+  private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
   private ContainerReader() {}
 
   /** Parses a response of {@code /containers/{id}/json}. */
-  static ContainerView inspected(JsonNode json) {
+  static ContainerView parseInspection(JsonNode json) {
     JsonNode state = json.path("State");
     JsonNode config = json.path("Config");
     return new ContainerView(
@@ -33,8 +33,8 @@ final class ContainerReader {
         config.path("Image").asText(),
         TaskLabels.current(json.path("Name"), config.path("Labels")),
         phase(state.path("Status").asText()),
-        Optional.of(state.path("StartedAt").asText(NEVER))
-            .filter(time -> !time.equals(NEVER))
+        Optional.of(state.path("StartedAt").asText(ZERO_TIME))
+            .filter(time -> !time.equals(ZERO_TIME))
             .map(Instant::parse)
             .orElse(null),
         health(state.path("Health").path("Status").asText("none")),
@@ -44,7 +44,7 @@ final class ContainerReader {
         config.path("Tty").asBoolean(),
         ports(json.path("NetworkSettings").path("Ports")),
         json.at("/HostConfig/LogConfig/Type").asText(),
-        failedCheck(state.at("/Health/Log")),
+        failedCheckOutput(state.at("/Health/Log")),
         config.at("/Healthcheck/StartInterval").asLong() > 0);
   }
 
@@ -52,10 +52,10 @@ final class ContainerReader {
    * Returns the output of the failing health check; empty if the last check passed. If the last two
    * failed, uses the earlier, because the last may have failed only because the container exited.
    */
-  private static String failedCheck(JsonNode checks) {
+  private static String failedCheckOutput(JsonNode checks) {
     String output = "";
-    for (int back = 1; back <= 2; back++) {
-      JsonNode check = checks.path(checks.size() - back);
+    for (int fromEnd = 1; fromEnd <= 2; fromEnd++) {
+      JsonNode check = checks.path(checks.size() - fromEnd);
       if (check.path("ExitCode").asInt() == 0) {
         break;
       }
@@ -65,10 +65,10 @@ final class ContainerReader {
   }
 
   /** Parses one element of {@code /containers/json}. */
-  static ContainerSummary listed(JsonNode json) {
+  static ContainerSummary parseSummary(JsonNode json) {
     return new ContainerSummary(
         json.path("Id").asText(),
-        named(json).name(),
+        parseListed(json).name(),
         json.path("Image").asText(),
         labels(json),
         phase(json.path("State").asText()) == Phase.RUNNING,
@@ -80,7 +80,7 @@ final class ContainerReader {
   }
 
   /** Parses one element of {@code /containers/json}, skipping link names ({@code /a/b}). */
-  static NetworkEngine.Listed named(JsonNode json) {
+  static NetworkEngine.ListedContainer parseListed(JsonNode json) {
     String name =
         json.path("Names")
             .valueStream()
@@ -88,7 +88,7 @@ final class ContainerReader {
             .filter(each -> !each.contains("/"))
             .findFirst()
             .orElse("");
-    return new NetworkEngine.Listed(
+    return new NetworkEngine.ListedContainer(
         json.path("Id").asText(), name, phase(json.path("State").asText()) == Phase.RUNNING);
   }
 
@@ -111,7 +111,7 @@ final class ContainerReader {
 
   /** Returns a listed container's labels; if a later task has reused it, with that task's ID. */
   static Map<String, String> labels(JsonNode listed) {
-    return TaskLabels.current(TextNode.valueOf(named(listed).name()), listed.path("Labels"));
+    return TaskLabels.current(TextNode.valueOf(parseListed(listed).name()), listed.path("Labels"));
   }
 
   private static List<PortConfig> ports(JsonNode byTarget) {
@@ -121,12 +121,13 @@ final class ContainerReader {
         .forEach(
             target -> {
               String[] parts = target.getKey().split("/", 2);
-              long inside = Long.parseLong(parts[0]);
+              long containerPort = Long.parseLong(parts[0]);
               String protocol = parts.length < 2 ? "tcp" : parts[1];
               for (JsonNode binding : target.getValue()) {
-                long outside = binding.path("HostPort").asLong();
+                long hostPort = binding.path("HostPort").asLong();
                 ports.add(
-                    new PortConfig(null, protocol, inside, outside, PublishMode.HOST.toString()));
+                    new PortConfig(
+                        null, protocol, containerPort, hostPort, PublishMode.HOST.toString()));
               }
             });
     return ports;

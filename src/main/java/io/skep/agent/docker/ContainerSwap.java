@@ -21,21 +21,21 @@ record ContainerSwap(EngineApi api, Engine engine) {
   private static final String NETWORKS = "/NetworkSettings/Networks";
 
   /** Swaps the containers, or returns the {@linkplain #outdatedSetting setting} preventing it. */
-  Optional<String> swap(String earlierId, String name) {
-    JsonNode earlier = api.find(path(earlierId, "/json")).orElse(null);
-    if (earlier == null) {
+  Optional<String> swap(String previousId, String name) {
+    JsonNode previous = api.find(path(previousId, "/json")).orElse(null);
+    if (previous == null) {
       return Optional.empty();
     }
-    JsonNode fresh = api.find(path(name, "/json")).orElse(null);
-    if (fresh != null) {
-      Optional<String> outdated = outdatedSetting(earlier, fresh);
+    JsonNode created = api.find(path(name, "/json")).orElse(null);
+    if (created != null) {
+      Optional<String> outdated = outdatedSetting(previous, created);
       if (outdated.isPresent()) {
         return outdated;
       }
-      copyNetworks(fresh, earlier);
-      engine.remove(fresh.path("Id").asText());
+      copyNetworks(created, previous);
+      engine.remove(created.path("Id").asText());
     }
-    api.post(path(earlierId, "/rename"), QueryString.of("name", name), null);
+    api.post(path(previousId, "/rename"), QueryString.of("name", name), null);
     return Optional.empty();
   }
 
@@ -44,29 +44,29 @@ record ContainerSwap(EngineApi api, Engine engine) {
    * spec, so only values that the node fills in can differ. Engine defaults, such as log options,
    * are ignored, because under Compose a container also keeps those it was created with.
    */
-  static Optional<String> outdatedSetting(JsonNode earlier, JsonNode fresh) {
-    if (!joinedContainers(earlier).equals(joinedContainers(fresh))) {
+  static Optional<String> outdatedSetting(JsonNode previous, JsonNode created) {
+    if (!sharedNamespaces(previous).equals(sharedNamespaces(created))) {
       return Optional.of("shared namespace");
     }
-    if (differ(earlier, fresh, "PortBindings")) {
+    if (differ(previous, created, "PortBindings")) {
       return Optional.of("published ports");
     }
-    if (differ(earlier, fresh, "Dns")) {
+    if (differ(previous, created, "Dns")) {
       return Optional.of("name servers");
     }
-    if (!sources(fresh).containsAll(sources(earlier))) {
+    if (!mountSources(created).containsAll(mountSources(previous))) {
       return Optional.of("mounts");
     }
     // The /etc/hosts entry for the container's own service must still have its address.
-    List<String> addresses = fresh.at(NETWORKS).findValuesAsText("IPv4Address");
-    List<String> hosts = texts(fresh.at("/HostConfig/ExtraHosts")).toList();
-    return texts(earlier.at("/HostConfig/ExtraHosts"))
+    List<String> addresses = created.at(NETWORKS).findValuesAsText("IPv4Address");
+    List<String> hosts = texts(created.at("/HostConfig/ExtraHosts")).toList();
+    return texts(previous.at("/HostConfig/ExtraHosts"))
         .filter(it -> !hosts.contains(it) && !addresses.contains(it.replaceFirst("^[^:]*:", "")))
         .findAny()
         .map(_ -> "address");
   }
 
-  private static List<String> joinedContainers(JsonNode container) {
+  private static List<String> sharedNamespaces(JsonNode container) {
     return Stream.of("NetworkMode", "PidMode", "IpcMode")
         .map(mode -> container.path("HostConfig").path(mode).asText())
         .filter(mode -> mode.startsWith("container:"))
@@ -74,14 +74,14 @@ record ContainerSwap(EngineApi api, Engine engine) {
   }
 
   /** Compares a field. All empty values are equal, because their form varies by engine version. */
-  private static boolean differ(JsonNode earlier, JsonNode fresh, String field) {
-    JsonNode before = earlier.path("HostConfig").path(field);
-    JsonNode now = fresh.path("HostConfig").path(field);
-    return !before.equals(now) && !(before.isEmpty() && now.isEmpty());
+  private static boolean differ(JsonNode previous, JsonNode created, String field) {
+    JsonNode before = previous.path("HostConfig").path(field);
+    JsonNode after = created.path("HostConfig").path(field);
+    return !before.equals(after) && !(before.isEmpty() && after.isEmpty());
   }
 
   /** Returns the mount sources, minus the task ID that is in the path of the task's secrets. */
-  private static Set<String> sources(JsonNode container) {
+  private static Set<String> mountSources(JsonNode container) {
     String task = container.at("/Config/Labels").path(TaskLabels.TASK_ID).asText();
     return Stream.concat(
             container.at("/HostConfig/Mounts").findValuesAsText("Source").stream(),
@@ -95,24 +95,24 @@ record ContainerSwap(EngineApi api, Engine engine) {
    * Gives the previous container the new one's networks. Reconnects even to networks that both
    * have, because the engine may have recreated them with other IDs.
    */
-  private void copyNetworks(JsonNode fresh, JsonNode earlier) {
-    String id = earlier.path("Id").asText();
+  private void copyNetworks(JsonNode created, JsonNode previous) {
+    String id = previous.path("Id").asText();
     EngineNetworks networks = new EngineNetworks(api);
     // Leave the other networks, except those a user connected. An overlay's name on the engine
     // changes when a local network of the same name is created or removed.
-    earlier
+    previous
         .at(NETWORKS)
         .propertyStream()
         .map(Map.Entry::getKey)
-        .filter(name -> !fresh.at(NETWORKS).has(name))
+        .filter(name -> !created.at(NETWORKS).has(name))
         .filter(
             name ->
                 networks
-                    .named(name)
-                    .filter(it -> isOfUser(it, earlier.at(NETWORKS).path(name)))
+                    .findByName(name)
+                    .filter(it -> isUserNetwork(it, previous.at(NETWORKS).path(name)))
                     .isEmpty())
-        .forEach(name -> forget(name, id));
-    for (Map.Entry<String, JsonNode> network : fresh.at(NETWORKS).properties()) {
+        .forEach(name -> forceDisconnect(name, id));
+    for (Map.Entry<String, JsonNode> network : created.at(NETWORKS).properties()) {
       if (!network.getKey().matches("host|none")) {
         networks.disconnect(network.getKey(), id);
         networks.connect(
@@ -128,13 +128,13 @@ record ContainerSwap(EngineApi api, Engine engine) {
   }
 
   /** Whether the endpoint is in a still existing network that the swarm does not manage. */
-  private static boolean isOfUser(JsonNode network, JsonNode endpoint) {
+  private static boolean isUserNetwork(JsonNode network, JsonNode endpoint) {
     return EngineNetworks.swarmId(network).isEmpty()
         && network.path("Id").asText().startsWith(endpoint.path("NetworkID").asText());
   }
 
   /** Uses force, without which the engine cannot disconnect from a network that was removed. */
-  private void forget(String network, String container) {
+  private void forceDisconnect(String network, String container) {
     api.post(
         "/networks/" + UrlText.encode(network) + "/disconnect",
         QueryString.NONE,
@@ -145,7 +145,7 @@ record ContainerSwap(EngineApi api, Engine engine) {
     return array.valueStream().map(JsonNode::asText);
   }
 
-  private static String path(String container, String rest) {
-    return "/containers/" + UrlText.encode(container) + rest;
+  private static String path(String container, String suffix) {
+    return "/containers/" + UrlText.encode(container) + suffix;
   }
 }

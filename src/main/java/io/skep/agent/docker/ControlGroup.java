@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A container's cgroup directories, from which its CPU and memory usage are read. */
-record ControlGroup(Path cpu, Path memory, boolean unified) {
+record ControlGroup(Path cpu, Path memory, boolean cgroupV2) {
   /**
    * Finds the cgroup of a container's process; empty if the process is not the container's, as when
    * the engine and this daemon are in different PID namespaces.
@@ -18,38 +18,40 @@ record ControlGroup(Path cpu, Path memory, boolean unified) {
    */
   static Optional<ControlGroup> of(Path root, long pid, String container) throws IOException {
     Path mounts = root.resolve("sys/fs/cgroup");
-    Map<String, Path> folders = new HashMap<>();
+    Map<String, Path> directories = new HashMap<>();
     for (String line : Files.readAllLines(root.resolve("proc/" + pid + "/cgroup"))) {
       String[] parts = line.split(":", 3);
-      int named = parts.length < 3 ? -1 : parts[2].indexOf(container);
-      if (named > 0) {
+      int idIndex = parts.length < 3 ? -1 : parts[2].indexOf(container);
+      if (idIndex > 0) {
         // Cut the path after the container's ID, because its init may be in a child cgroup.
-        int end = parts[2].indexOf('/', named);
+        int end = parts[2].indexOf('/', idIndex);
         String group = parts[2].substring(1, end < 0 ? parts[2].length() : end);
         for (String controller : parts[1].split(",", -1)) {
-          folders.put(controller, mounts.resolve(controller).resolve(group));
+          directories.put(controller, mounts.resolve(controller).resolve(group));
         }
       }
     }
-    Path cpu = folders.get("cpuacct");
-    Path memory = folders.get("memory");
+    Path cpu = directories.get("cpuacct");
+    Path memory = directories.get("memory");
     return cpu != null && memory != null
         ? Optional.of(new ControlGroup(cpu, memory, false))
-        : Optional.ofNullable(folders.get("")).map(both -> new ControlGroup(both, both, true));
+        : Optional.ofNullable(directories.get("")).map(both -> new ControlGroup(both, both, true));
   }
 
   ContainerUsage read() throws IOException {
-    long nanos =
-        unified
-            ? 1000 * number(cpu.resolve("cpu.stat"), "usage_usec ")
-            : number(cpu.resolve("cpuacct.usage"), "");
-    long used = number(memory.resolve(unified ? "memory.current" : "memory.usage_in_bytes"), "");
+    long cpuNanos =
+        cgroupV2
+            ? 1000 * readNumber(cpu.resolve("cpu.stat"), "usage_usec ")
+            : readNumber(cpu.resolve("cpuacct.usage"), "");
+    long used =
+        readNumber(memory.resolve(cgroupV2 ? "memory.current" : "memory.usage_in_bytes"), "");
     long inactive =
-        number(memory.resolve("memory.stat"), unified ? "inactive_file " : "total_inactive_file ");
-    return new ContainerUsage(nanos, Math.max(0, used - inactive), false);
+        readNumber(
+            memory.resolve("memory.stat"), cgroupV2 ? "inactive_file " : "total_inactive_file ");
+    return new ContainerUsage(cpuNanos, Math.max(0, used - inactive), false);
   }
 
-  private static long number(Path file, String prefix) throws IOException {
+  private static long readNumber(Path file, String prefix) throws IOException {
     for (String line : Files.readAllLines(file)) {
       if (line.startsWith(prefix)) {
         try {

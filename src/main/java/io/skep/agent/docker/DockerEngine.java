@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A Docker Engine, reached over a unix socket or TCP. Thread-safe. */
 public final class DockerEngine implements Engine, NetworkEngine, Closeable {
-  private static final String EVENTS =
+  private static final String EVENT_FILTERS =
       "{\"type\":[\"container\"],\"label\":[\""
           + TaskLabels.TASK_ID
           + "\"],"
@@ -62,11 +62,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final VolumeStore volumes;
   private final boolean local;
   private final List<GenericResource> resources;
-  private final MadeNetworks made;
-  private final ContainerNetworking networks;
+  private final ManagedNetworks managedNetworks;
+  private final ContainerNetworking networking;
   private final GatewayEndpoints gateways;
-  private final NetworkedContainers networked;
-  private final Endings endings;
+  private final NetworkedContainers networkedContainers;
+  private final EndingDetector endingDetector;
   private final UsageReader usage;
   private final DockerExchange exchange;
   private final HostRoutes routes = new HostRoutes();
@@ -87,21 +87,22 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     volumes = new DockerVolumes(api, address);
     usage = new UsageReader(api, local);
     exchange = new DockerExchange(new EngineImageRoutes(api), local);
-    endings = new Endings(api);
-    EngineNetworks engines = new EngineNetworks(api);
-    made =
-        new MadeNetworks(
-            engines, new BridgeSubnets(engines, local ? HostRoutes::reached : List::of));
-    gateways = new GatewayEndpoints(api, engines, made);
-    networks = new ContainerNetworking(engines, made, gateways);
-    networked = new NetworkedContainers(api, engines);
+    endingDetector = new EndingDetector(api);
+    EngineNetworks engineNetworks = new EngineNetworks(api);
+    managedNetworks =
+        new ManagedNetworks(
+            engineNetworks,
+            new BridgeSubnets(engineNetworks, local ? HostRoutes::routesAndPeers : List::of));
+    gateways = new GatewayEndpoints(api, engineNetworks, managedNetworks);
+    networking = new ContainerNetworking(engineNetworks, managedNetworks, gateways);
+    networkedContainers = new NetworkedContainers(api, engineNetworks);
   }
 
   @Override
   public NodeDescription describe() {
     NodeDescription node =
-        NodeReader.read(api.get("/info", QueryString.NONE), listed("/plugins"), resources);
-    return local ? node.withRoutes(routes.read(() -> listed("/networks"))) : node;
+        NodeReader.read(api.get("/info", QueryString.NONE), getListOrEmpty("/plugins"), resources);
+    return local ? node.withRoutes(routes.read(() -> getListOrEmpty("/networks"))) : node;
   }
 
   @Override
@@ -124,7 +125,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     return api.get("/info", QueryString.NONE).path("DockerRootDir").asText();
   }
 
-  private JsonNode listed(String path) {
+  private JsonNode getListOrEmpty(String path) {
     try {
       return api.get(path, QueryString.NONE);
     } catch (EngineException e) {
@@ -138,17 +139,17 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public Confinement confinement() {
-    Confinement known = confinement;
-    if (known == null) {
-      known = ConfinementReader.read(api.get("/info", QueryString.NONE));
-      confinement = known;
+    Confinement cached = confinement;
+    if (cached == null) {
+      cached = ConfinementReader.read(api.get("/info", QueryString.NONE));
+      confinement = cached;
     }
-    return known;
+    return cached;
   }
 
   @Override
-  public void pull(String image, @Nullable String registryAuth, Runnable answered) {
-    new RegistryImages(api).pull(image, registryAuth, answered);
+  public void pull(String image, @Nullable String registryAuth, Runnable onResponse) {
+    new RegistryImages(api).pull(image, registryAuth, onResponse);
   }
 
   @Override
@@ -158,7 +159,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public List<String> imageVolumes(String image, List<String> volumesFrom) {
-    List<String> given =
+    List<String> inheritedMounts =
         volumesFrom.stream()
             .flatMap(container -> api.find(path(container, "/json")).stream())
             .flatMap(found -> found.path("Mounts").findValuesAsText("Destination").stream())
@@ -171,13 +172,13 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
         .stream()
         .flatMap(found -> found.at("/Config/Volumes").propertyStream())
         .map(Map.Entry::getKey)
-        .filter(target -> !given.contains(target.replaceFirst("/+$", "")))
+        .filter(target -> !inheritedMounts.contains(target.replaceFirst("/+$", "")))
         .toList();
   }
 
   @Override
-  public void stopInItsOwnTime(String container) {
-    unlessGone(() -> api.post(path(container, "/stop"), QueryString.NONE, null));
+  public void stopWithConfiguredGrace(String container) {
+    ignoreIfGone(() -> api.post(path(container, "/stop"), QueryString.NONE, null));
   }
 
   @Override
@@ -207,45 +208,48 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public Optional<String> askRegistry(String image, @Nullable String registryAuth) {
-    return new RegistryImages(api).ask(image, registryAuth);
+  public Optional<String> checkRegistryAccess(String image, @Nullable String registryAuth) {
+    return new RegistryImages(api).checkAccess(image, registryAuth);
   }
 
   @Override
-  public Optional<ImageExchange> exchange() {
+  public Optional<ImageExchange> imageExchange() {
     return Optional.of(exchange);
   }
 
   @Override
-  public String runnable(String image) {
+  public String runnableImage(String image) {
     return exchange.runnable(image);
   }
 
   @Override
   public boolean hasImage(String image) {
     return PinnedImage.of(image)
-        .map(exchange::isKept)
+        .map(exchange::hasPinnedTag)
         .orElseGet(() -> new RegistryImages(api).has(image));
   }
 
   @Override
   public String create(ContainerRequest request) {
     api.requireListening();
-    boolean plain = request.made().isEmpty() && request.overlays().isEmpty() && !request.mesh();
-    return plain ? createIn(request) : made.alone(() -> createIn(request));
+    boolean needsNoSwarmNetwork =
+        request.nodeNetworks().isEmpty() && request.overlays().isEmpty() && !request.mesh();
+    return needsNoSwarmNetwork
+        ? createWithNetworks(request)
+        : managedNetworks.withLock(() -> createWithNetworks(request));
   }
 
   @Override
-  public boolean keepNetworks(Set<String> wanted) {
-    return made.alone(() -> made.keep(wanted));
+  public boolean retainNetworks(Set<String> neededIds) {
+    return managedNetworks.withLock(() -> managedNetworks.retainOnly(neededIds));
   }
 
   @Override
   public boolean leaveNetworks() {
-    return made.alone(
+    return managedNetworks.withLock(
         () -> {
           gateways.disconnectAll();
-          return made.removeAll();
+          return managedNetworks.removeAll();
         });
   }
 
@@ -255,43 +259,43 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public List<NetworkedContainer> networked() {
-    return networked.running();
+  public List<NetworkedContainer> networkedContainers() {
+    return networkedContainers.running();
   }
 
   @Override
-  public EngineOverlay ensure(OverlayNetwork network) {
-    return made.alone(
+  public EngineOverlay ensureOverlay(OverlayNetwork network) {
+    return managedNetworks.withLock(
         () -> {
-          EngineOverlay overlay = made.ensure(network);
-          made.reserve(network.id());
+          EngineOverlay overlay = managedNetworks.ensure(network);
+          managedNetworks.reserve(network.id());
           return overlay;
         });
   }
 
   @Override
   public boolean forwardsForSwarm() {
-    return made.alone(made::forwardsForSwarm);
+    return managedNetworks.withLock(managedNetworks::forwardsForSwarm);
   }
 
   @Override
-  public void release(String network) {
-    made.alone(() -> made.release(network));
+  public void releaseNetwork(String network) {
+    managedNetworks.withLock(() -> managedNetworks.release(network));
   }
 
   @Override
-  public boolean alignGateway(String container) {
-    return made.alone(() -> gateways.align(container));
+  public boolean reconcileGateway(String container) {
+    return managedNetworks.withLock(() -> gateways.reconcile(container));
   }
 
   @Override
-  public void beforeStart(String container, Supplier<List<String>> coming) {
-    gateways.beforeStart(container, coming);
+  public void beforeStart(String container, Supplier<List<String>> pendingHostnames) {
+    gateways.beforeStart(container, pendingHostnames);
   }
 
   @Override
-  public Map<String, NetworkEngine.Listed> containers() {
-    return networked.all();
+  public Map<String, NetworkEngine.ListedContainer> containers() {
+    return networkedContainers.all();
   }
 
   @Override
@@ -300,23 +304,23 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public void watchNetworks(Runnable changed) {
-    networked.watch(changed);
+  public void watchNetworks(Runnable onChange) {
+    networkedContainers.watch(onChange);
   }
 
-  private String createIn(ContainerRequest request) {
+  private String createWithNetworks(ContainerRequest request) {
     ObjectNode body = ContainerJson.of(request, api.version());
     request
         .files()
         .forEach(
             file ->
                 HostConfigJson.addFile(body.withObjectProperty("HostConfig"), file, confinement()));
-    List<ContainerNetworking.Joined> joined = networks.prepare(request, body);
-    HostConfigJson.dropUnreadableNameServers(body.withObjectProperty("HostConfig"));
-    CreatedPaths.rewrite(body.withObjectProperty("HostConfig"), api.version());
+    List<ContainerNetworking.Attachment> attachments = networking.prepare(request, body);
+    HostConfigJson.dropInvalidNameServers(body.withObjectProperty("HostConfig"));
+    MountpointFallback.rewrite(body.withObjectProperty("HostConfig"), api.version());
     ComposeTmpfs.rewrite(body);
     String id = create(request, body);
-    networks.connectRest(joined, id);
+    networking.connectRemaining(attachments, id);
     return id;
   }
 
@@ -330,16 +334,17 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       }
       String task = request.labels().get(TaskLabels.TASK_ID);
       return inspect(request.name())
-          .filter(there -> task != null && task.equals(there.labels().get(TaskLabels.TASK_ID)))
+          .filter(
+              existing -> task != null && task.equals(existing.labels().get(TaskLabels.TASK_ID)))
           .map(ContainerView::id)
           .orElseThrow(() -> e);
     }
   }
 
   @Override
-  public Optional<String> reuse(String earlier, String name) {
+  public Optional<String> reuse(String previous, String name) {
     api.requireListening();
-    return made.alone(() -> new ContainerSwap(api, this).swap(earlier, name));
+    return managedNetworks.withLock(() -> new ContainerSwap(api, this).swap(previous, name));
   }
 
   @Override
@@ -350,7 +355,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public Optional<ContainerView> inspect(String container) {
-    return api.find(path(container, "/json")).map(ContainerReader::inspected);
+    return api.find(path(container, "/json")).map(ContainerReader::parseInspection);
   }
 
   @Override
@@ -365,13 +370,13 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
    * temporary. If it is up and fails both times, the error is permanent.
    */
   private Optional<Ending> endingOf(JsonNode container) {
-    for (boolean last = false; ; last = true) {
+    for (boolean lastAttempt = false; ; lastAttempt = true) {
       try {
-        return endings.of(container);
+        return endingDetector.detect(container);
       } catch (EngineException e) {
         api.requireListening();
-        if (last) {
-          throw EngineException.refused(e.words());
+        if (lastAttempt) {
+          throw EngineException.refused(e.message());
         }
       }
     }
@@ -385,12 +390,12 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   @Override
   public void stop(String container, Duration grace) {
     long seconds = grace.plusNanos(999_999_999).toSeconds();
-    unlessGone(() -> api.post(path(container, "/stop"), QueryString.of("t", seconds), null));
+    ignoreIfGone(() -> api.post(path(container, "/stop"), QueryString.of("t", seconds), null));
   }
 
   @Override
   public void kill(String container) {
-    unlessGone(() -> api.post(path(container, "/kill"), QueryString.NONE, null));
+    ignoreIfGone(() -> api.post(path(container, "/kill"), QueryString.NONE, null));
   }
 
   @Override
@@ -401,7 +406,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     } catch (EngineException e) {
       if (e.kind() == Kind.CONFLICT) {
         // Another client is removing the container, which still exists. Retry until it is gone.
-        throw EngineException.unavailable(e.words(), e);
+        throw EngineException.unavailable(e.message(), e);
       }
       if (e.kind() != Kind.NOT_FOUND) {
         throw e;
@@ -421,9 +426,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public void watch(EngineWatcher watcher) {
-    Thread routeChanges = HostRoutes.watch(local ? watcher::changed : () -> {});
+    Thread routeWatcher = HostRoutes.watch(local ? watcher::changed : () -> {});
     try (Response response =
-        api.stream(Method.GET, "/events", QueryString.of("filters", EVENTS), Map.of())) {
+        api.stream(Method.GET, "/events", QueryString.of("filters", EVENT_FILTERS), Map.of())) {
       watcher.connected(); // must come before readValues, which waits for data
       MappingIterator<JsonNode> events = EngineApi.values(response);
       while (events.hasNextValue()) {
@@ -439,16 +444,16 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     } catch (JsonProcessingException e) {
       throw EngineException.unavailable("engine: an event that is no JSON", e);
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailed(e);
     } finally {
       confinement = null;
-      exchange.forgetStore();
-      routeChanges.interrupt();
+      exchange.invalidateStore();
+      routeWatcher.interrupt();
     }
     throw EngineException.unavailable("engine: the events end");
   }
 
-  private static void unlessGone(Runnable call) {
+  private static void ignoreIfGone(Runnable call) {
     try {
       call.run();
     } catch (EngineException e) {
@@ -458,8 +463,8 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     }
   }
 
-  private static String path(String container, String rest) {
-    return "/containers/" + UrlText.encode(container) + rest;
+  private static String path(String container, String suffix) {
+    return "/containers/" + UrlText.encode(container) + suffix;
   }
 
   @Override

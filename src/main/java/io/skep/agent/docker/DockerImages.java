@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Implements {@link ImageStore} for a Docker Engine with the classic or containerd image store. */
 record DockerImages(EngineApi api, boolean local) implements ImageStore {
-  private static final String EVENTS =
+  private static final String EVENT_FILTERS =
       "{\"type\":[\"image\"],\"event\":[\"load\",\"tag\",\"delete\"]}";
 
   @Override
@@ -81,11 +81,11 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
     try {
       delete(image.id());
     } catch (EngineException e) {
-      if (!e.words().contains("multiple repositories") || inUse().contains(image.id())) {
+      if (!e.message().contains("multiple repositories") || inUse().contains(image.id())) {
         throw e;
       }
       for (String name : Stream.concat(image.tags().stream(), image.digests().stream()).toList()) {
-        if (find(name).filter(now -> now.id().equals(image.id())).isPresent()) {
+        if (find(name).filter(current -> current.id().equals(image.id())).isPresent()) {
           delete(name);
         }
       }
@@ -101,22 +101,22 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
 
   @Override
   public Optional<Path> directory() {
-    return local ? ImageDirectory.HERE.of(api.get("/info", QueryString.NONE)) : Optional.empty();
+    return local ? ImageDirectory.LOCAL.of(api.get("/info", QueryString.NONE)) : Optional.empty();
   }
 
   @Override
-  public void watch(BiConsumer<String, Instant> replaced) {
-    QueryString query = QueryString.of("filters", EVENTS).and("since", 1);
+  public void watch(BiConsumer<String, Instant> onChange) {
+    QueryString query = QueryString.of("filters", EVENT_FILTERS).and("since", 1);
     try (Response response = api.stream(Method.GET, "/events", query, Map.of())) {
       MappingIterator<JsonNode> events = EngineApi.values(response);
       while (events.hasNextValue()) {
         JsonNode event = events.nextValue();
-        replaced.accept(
+        onChange.accept(
             event.at("/Actor/ID").asText(),
             Instant.EPOCH.plusNanos(event.path("timeNano").asLong()));
       }
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailed(e);
     }
   }
 }

@@ -26,7 +26,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   private static final Logger LOG = LoggerFactory.getLogger(DockerVolumes.class);
 
   @Override
-  public Path folder() {
+  public Path directory() {
     if (!"unix".equals(address.getScheme())) {
       throw EngineException.refused("its engine is not reached over a unix socket");
     }
@@ -34,9 +34,9 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
     if (info.path("SecurityOptions").toString().contains("name=rootless")) {
       throw EngineException.refused("its engine is rootless");
     }
-    String folder = info.path("DockerRootDir").asText() + "/volumes";
-    return EngineFiles.find(address.getPath(), folder, "metadata.db")
-        .orElseThrow(() -> EngineException.refused("its daemon cannot reach " + folder));
+    String volumesDir = info.path("DockerRootDir").asText() + "/volumes";
+    return EngineFiles.find(address.getPath(), volumesDir, "metadata.db")
+        .orElseThrow(() -> EngineException.refused("its daemon cannot reach " + volumesDir));
   }
 
   @Override
@@ -46,11 +46,11 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
             volume ->
                 new Volume(
                     volume.path("Driver").asText(),
-                    texts(volume.path("Options")),
-                    texts(volume.path("Labels"))));
+                    stringMap(volume.path("Options")),
+                    stringMap(volume.path("Labels"))));
   }
 
-  private static Map<String, String> texts(JsonNode object) {
+  private static Map<String, String> stringMap(JsonNode object) {
     Map<String, String> texts = new TreeMap<>();
     object.properties().forEach(each -> texts.put(each.getKey(), each.getValue().asText()));
     return texts;
@@ -74,7 +74,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
       }
       if (e.kind() == EngineException.Kind.REFUSED) {
         // Engine 20.10 refuses to remove a volume if a symlink leads out of its data root.
-        LOG.warn("the empty volume {} stays: {}", name, e.words());
+        LOG.warn("the empty volume {} stays: {}", name, e.message());
       }
     }
   }
@@ -88,7 +88,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
             .valueStream()
             .flatMap(it -> it.path("Mounts").valueStream())
             .anyMatch(it -> !it.has("Name") && it.path("Source").asText().contains("/volumes/"));
-    String folder =
+    String volumesDir =
         (mayBind ? api.get("/info", QueryString.NONE).path("DockerRootDir").asText() : "-")
             + "/volumes/";
     Map<String, List<VolumeSurvey.User>> users = new TreeMap<>();
@@ -96,11 +96,15 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
       List<VolumeSurvey.User> found = new ArrayList<>();
       for (JsonNode container : containers) {
         List<JsonNode> mounts =
-            container.path("Mounts").valueStream().filter(it -> is(it, name, folder)).toList();
+            container
+                .path("Mounts")
+                .valueStream()
+                .filter(it -> usesVolume(it, name, volumesDir))
+                .toList();
         if (!mounts.isEmpty()) {
           found.add(
               new VolumeSurvey.User(
-                  ContainerReader.named(container).name(),
+                  ContainerReader.parseListed(container).name(),
                   ContainerReader.labels(container).getOrDefault(TaskLabels.TASK_ID, ""),
                   container.path("State").asText().matches("running|paused|restarting"),
                   mounts.stream().anyMatch(mount -> mount.path("RW").asBoolean())));
@@ -112,9 +116,9 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   }
 
   /** Whether the mount uses the volume, by name or as a bind mount of the volume's directory. */
-  private static boolean is(JsonNode mount, String name, String folder) {
+  private static boolean usesVolume(JsonNode mount, String name, String volumesDir) {
     return mount.path("Name").asText().equals(name)
-        || (mount.path("Source").asText() + "/").startsWith(folder + name + "/");
+        || (mount.path("Source").asText() + "/").startsWith(volumesDir + name + "/");
   }
 
   @Override

@@ -42,8 +42,8 @@ final class EngineApi implements Closeable {
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final int CONNECTIONS = 4096;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_CONNECTIONS = 4096;
   private static final Pattern REGISTRY_STATUS =
       Pattern.compile("unexpected status(?: from \\w+ request to \\S+)?: (\\d{3})\\b");
 
@@ -51,38 +51,38 @@ final class EngineApi implements Closeable {
   private final DockerHttpClient http;
   private volatile @Nullable EngineApiVersion version;
 
-  EngineApi(URI given) {
-    engine = toCall(given);
+  EngineApi(URI address) {
+    engine = dialAddress(address);
     http =
         new ApacheDockerHttpClient.Builder()
             .dockerHost(engine)
-            .maxConnections(CONNECTIONS)
-            .connectionTimeout(CONNECT)
+            .maxConnections(MAX_CONNECTIONS)
+            .connectionTimeout(CONNECT_TIMEOUT)
             .build();
   }
 
-  private static URI toCall(URI given) {
-    String host = Objects.requireNonNullElse(given.getHost(), "");
-    String called = AddressText.toCall(host);
-    String form = called.contains(":") ? "%s://[%s]:%d" : "%s://%s:%d";
-    return called.equals(host)
-        ? given
-        : URI.create(form.formatted(given.getScheme(), called, given.getPort()));
+  private static URI dialAddress(URI address) {
+    String host = Objects.requireNonNullElse(address.getHost(), "");
+    String dialHost = AddressText.connectableHost(host);
+    String format = dialHost.contains(":") ? "%s://[%s]:%d" : "%s://%s:%d";
+    return dialHost.equals(host)
+        ? address
+        : URI.create(format.formatted(address.getScheme(), dialHost, address.getPort()));
   }
 
   /** Returns the negotiated API version. Negotiates again after a connection failure. */
   EngineApiVersion version() {
-    EngineApiVersion known = version;
-    if (known == null) {
+    EngineApiVersion cached = version;
+    if (cached == null) {
       try (Response response = execute(request(Method.GET, "/version"))) {
         JsonNode engine = read(response);
-        known =
-            EngineApiVersion.spokenWith(
+        cached =
+            EngineApiVersion.negotiate(
                 engine.path("ApiVersion").asText(), engine.path("MinAPIVersion").asText("1.12"));
-        version = known;
+        version = cached;
       }
     }
-    return known;
+    return cached;
   }
 
   JsonNode get(String path, QueryString queryString) {
@@ -131,16 +131,16 @@ final class EngineApi implements Closeable {
       @Nullable JsonNode body,
       Map<String, String> headers) {
     Request.Builder request = request(method, "/v" + version() + path + queryString);
-    Map<String, String> all = new HashMap<>(headers);
+    Map<String, String> allHeaders = new HashMap<>(headers);
     if (body != null) {
-      all.put("Content-Type", "application/json");
+      allHeaders.put("Content-Type", "application/json");
       request.bodyBytes(bytes(body));
     }
-    Response response = execute(request.headers(all));
+    Response response = execute(request.headers(allHeaders));
     int status = response.getStatusCode();
     if (status >= 400) {
       try (response) {
-        throw refusal(status, withCode(status, message(response)));
+        throw toException(status, withRegistryErrorCode(status, errorMessage(response)));
       }
     }
     return response;
@@ -163,7 +163,7 @@ final class EngineApi implements Closeable {
       return http.execute(request.build());
     } catch (RuntimeException e) {
       // docker-java wraps the cause.
-      throw broken(Objects.requireNonNullElse(e.getCause(), e));
+      throw connectionFailed(Objects.requireNonNullElse(e.getCause(), e));
     }
   }
 
@@ -172,21 +172,21 @@ final class EngineApi implements Closeable {
       byte[] body = response.getBody().readAllBytes();
       return body.length == 0 ? JSON.nullNode() : JSON.readTree(body);
     } catch (IOException e) {
-      throw broken(e);
+      throw connectionFailed(e);
     }
   }
 
   /** Wraps a connection failure. Resets the API version, as the engine may return upgraded. */
-  EngineException broken(Throwable why) {
+  EngineException connectionFailed(Throwable cause) {
     version = null;
-    String words = Objects.requireNonNullElse(why.getMessage(), "the connection was closed");
+    String message = Objects.requireNonNullElse(cause.getMessage(), "the connection was closed");
     boolean isStopped =
-        words.endsWith("No such file or directory") || words.endsWith("Connection refused");
+        message.endsWith("No such file or directory") || message.endsWith("Connection refused");
     return EngineException.unavailable(
-        isStopped ? EngineException.NOT_RUNNING : "engine: " + words, why);
+        isStopped ? EngineException.NOT_RUNNING : "engine: " + message, cause);
   }
 
-  private static String message(Response response) {
+  private static String errorMessage(Response response) {
     try {
       String body = new String(response.getBody().readAllBytes(), StandardCharsets.UTF_8);
       String message = body.startsWith("{") ? JSON.readTree(body).path("message").asText() : body;
@@ -201,7 +201,7 @@ final class EngineApi implements Closeable {
    * connections, but fails all requests. Such a failure counts as unavailable, so that the call is
    * retried after the engine has restarted.
    */
-  private EngineException refusal(int status, String message) {
+  private EngineException toException(int status, String message) {
     return switch (status) {
       case 404 -> EngineException.notFound(message);
       case 409 -> EngineException.conflict(message);
@@ -220,13 +220,13 @@ final class EngineApi implements Closeable {
    *
    * @param status the HTTP status of the engine's response
    */
-  static String withCode(int status, String message) {
+  static String withRegistryErrorCode(int status, String message) {
     Matcher line = REGISTRY_STATUS.matcher(message);
-    int registrys =
+    int registryStatus =
         line.find()
             ? Integer.parseInt(line.group(1))
             : message.startsWith("error from registry: ") ? status : 0;
-    return switch (registrys) {
+    return switch (registryStatus) {
       case 401 -> "unauthorized: " + message.replaceFirst("^unknown: ", "");
       case 403 -> "denied: " + message.replaceFirst("^unknown: ", "");
       default -> message;
@@ -254,12 +254,12 @@ final class EngineApi implements Closeable {
 
   /** Pings the engine on a new connection. Connecting is no proof, as systemd holds the socket. */
   private boolean isListening() {
-    try (SocketChannel fresh = connect();
-        Selector answers = Selector.open()) {
-      fresh.write(StandardCharsets.US_ASCII.encode("GET /_ping HTTP/1.0\r\n\r\n"));
-      fresh.configureBlocking(false).register(answers, SelectionKey.OP_READ);
-      return answers.select(PING_TIMEOUT.toMillis()) > 0
-          && fresh.read(ByteBuffer.allocate(1024)) > 0;
+    try (SocketChannel channel = connect();
+        Selector selector = Selector.open()) {
+      channel.write(StandardCharsets.US_ASCII.encode("GET /_ping HTTP/1.0\r\n\r\n"));
+      channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+      return selector.select(PING_TIMEOUT.toMillis()) > 0
+          && channel.read(ByteBuffer.allocate(1024)) > 0;
     } catch (IOException e) {
       return false;
     }

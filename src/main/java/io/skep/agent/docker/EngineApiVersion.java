@@ -17,10 +17,10 @@ record EngineApiVersion(int major, int minor) implements Comparable<EngineApiVer
   static final EngineApiVersion GATEWAY_PRIORITY = new EngineApiVersion(1, 48);
 
   /** Returns the version to use with an engine that supports the given range of versions. */
-  static EngineApiVersion spokenWith(String most, String least) {
-    EngineApiVersion theirs = parse(most);
-    EngineApiVersion spoken = theirs.compareTo(HIGHEST) < 0 ? theirs : HIGHEST;
-    return parse(least).compareTo(spoken) > 0 ? parse(least) : spoken;
+  static EngineApiVersion negotiate(String engineMax, String engineMin) {
+    EngineApiVersion engineVersion = parse(engineMax);
+    EngineApiVersion common = engineVersion.compareTo(HIGHEST) < 0 ? engineVersion : HIGHEST;
+    return parse(engineMin).compareTo(common) > 0 ? parse(engineMin) : common;
   }
 
   private static EngineApiVersion parse(String text) {

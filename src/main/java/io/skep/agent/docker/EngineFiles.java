@@ -22,11 +22,11 @@ import java.util.stream.Stream;
  */
 final class EngineFiles {
   private static final int AF_UNIX = 1;
-  private static final int STREAM_NONBLOCK_CLOEXEC = 1 | 0x800 | 0x80000;
+  private static final int SOCK_STREAM_NONBLOCK_CLOEXEC = 1 | 0x800 | 0x80000;
   private static final int SOL_SOCKET = 1;
   private static final int SO_PEERCRED = 17;
-  private static final int SOCKADDR_UN = 110;
-  private static final int MOST_LINKS = 40;
+  private static final int SIZEOF_SOCKADDR_UN = 110;
+  private static final int MAXSYMLINKS = 40;
   private static final MethodHandle SOCKET =
       CLibrary.function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
   private static final MethodHandle CONNECT =
@@ -41,33 +41,33 @@ final class EngineFiles {
    * Returns the directory's path, free of symlinks, under the listener's root or else under this
    * process's root.
    *
-   * @param proof the name of a file that must exist in the directory
+   * @param expectedFile the name of a file that must exist in the directory
    */
-  static Optional<Path> find(String socket, String directory, String proof) {
-    return Stream.of(Path.of("/proc/" + listener(socket) + "/root"), Path.of("/"))
-        .flatMap(root -> below(root, Path.of(directory)).stream())
-        .filter(found -> Files.exists(found.resolve(proof)))
+  static Optional<Path> find(String socket, String directory, String expectedFile) {
+    return Stream.of(Path.of("/proc/" + listenerPid(socket) + "/root"), Path.of("/"))
+        .flatMap(root -> resolveInRoot(root, Path.of(directory)).stream())
+        .filter(found -> Files.exists(found.resolve(expectedFile)))
         .findFirst();
   }
 
   /** Resolves a path as if chrooted to {@code root}, so that absolute symlinks stay below it. */
-  static Optional<Path> below(Path root, Path absolute) {
+  static Optional<Path> resolveInRoot(Path root, Path absolute) {
     Path path = absolute;
     int links = 0;
     for (int length = 1; length <= path.getNameCount(); length++) {
-      Path start = Path.of("/").resolve(path.subpath(0, length)).normalize();
-      Path here = Path.of(root.toString(), start.toString());
-      if (start.getNameCount() > 0 && Files.isSymbolicLink(here)) {
+      Path prefix = Path.of("/").resolve(path.subpath(0, length)).normalize();
+      Path prefixInRoot = Path.of(root.toString(), prefix.toString());
+      if (prefix.getNameCount() > 0 && Files.isSymbolicLink(prefixInRoot)) {
         try {
           Path rest =
               length < path.getNameCount()
                   ? path.subpath(length, path.getNameCount())
                   : Path.of("");
-          path = start.resolveSibling(Files.readSymbolicLink(here)).resolve(rest);
+          path = prefix.resolveSibling(Files.readSymbolicLink(prefixInRoot)).resolve(rest);
         } catch (IOException e) {
           return Optional.empty();
         }
-        if (++links > MOST_LINKS) {
+        if (++links > MAXSYMLINKS) {
           return Optional.empty();
         }
         length = 0;
@@ -77,22 +77,21 @@ final class EngineFiles {
   }
 
   /** Returns the PID of the socket's listener; 0 if unknown or in another PID namespace. */
-  private static int listener(String socket) {
+  private static int listenerPid(String socket) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment address = arena.allocate(SOCKADDR_UN + 4L * socket.length(), Short.BYTES);
+      MemorySegment address =
+          arena.allocate(SIZEOF_SOCKADDR_UN + 4L * socket.length(), Short.BYTES);
       address.set(JAVA_SHORT, 0, (short) AF_UNIX);
       address.setString(Short.BYTES, socket);
-      MemorySegment credentials = arena.allocate(JAVA_INT, 3);
-      MemorySegment length = arena.allocateFrom(JAVA_INT, (int) credentials.byteSize());
-      int descriptor = (int) SOCKET.invokeExact(AF_UNIX, STREAM_NONBLOCK_CLOEXEC, 0);
+      MemorySegment ucred = arena.allocate(JAVA_INT, 3);
+      MemorySegment length = arena.allocateFrom(JAVA_INT, (int) ucred.byteSize());
+      int descriptor = (int) SOCKET.invokeExact(AF_UNIX, SOCK_STREAM_NONBLOCK_CLOEXEC, 0);
       boolean isKnown =
-          (int) CONNECT.invokeExact(descriptor, address, SOCKADDR_UN) == 0
-              && (int)
-                      GETSOCKOPT.invokeExact(
-                          descriptor, SOL_SOCKET, SO_PEERCRED, credentials, length)
+          (int) CONNECT.invokeExact(descriptor, address, SIZEOF_SOCKADDR_UN) == 0
+              && (int) GETSOCKOPT.invokeExact(descriptor, SOL_SOCKET, SO_PEERCRED, ucred, length)
                   == 0;
       var _ = (int) CLOSE.invokeExact(descriptor);
-      return isKnown ? credentials.get(JAVA_INT, 0) : 0;
+      return isKnown ? ucred.get(JAVA_INT, 0) : 0;
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the C library", e);
     }

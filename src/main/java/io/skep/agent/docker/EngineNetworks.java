@@ -15,7 +15,7 @@ import java.util.Set;
 
 /** A client for the engine's {@code /networks} API. Networks are passed as the engine's JSON. */
 final class EngineNetworks {
-  private static final Set<String> ENDED = Set.of("exited", "dead", "removing");
+  private static final Set<String> ENDED_STATES = Set.of("exited", "dead", "removing");
 
   private final EngineApi api;
 
@@ -33,12 +33,12 @@ final class EngineNetworks {
   }
 
   /** Whether the engine is Docker 28 or later, with gateway priorities and interface names. */
-  boolean isRecent() {
+  boolean isDocker28OrLater() {
     return api.version().isAtLeast(EngineApiVersion.GATEWAY_PRIORITY);
   }
 
   /** Returns the engine's {@code default-address-pools}; a missing node if it has the defaults. */
-  JsonNode pools() {
+  JsonNode defaultAddressPools() {
     return api.get("/info", QueryString.NONE).path("DefaultAddressPools");
   }
 
@@ -47,31 +47,31 @@ final class EngineNetworks {
   }
 
   /** Lists the networks that have a label, given as {@code KEY} or {@code KEY=VALUE}. */
-  List<JsonNode> labelled(String label) {
+  List<JsonNode> withLabel(String label) {
     return api.get("/networks", QueryString.of("filters", filter("label", label)))
         .valueStream()
         .toList();
   }
 
-  Optional<JsonNode> named(String name) {
+  Optional<JsonNode> findByName(String name) {
     return api.find("/networks/" + UrlText.encode(name));
   }
 
   void create(JsonNode body) {
     if (body.path("EnableIPv6").asBoolean()) {
-      HostIpv6.forward();
-      if (HostIpv6.wasNoRouter() && body.get("Labels") instanceof ObjectNode labels) {
+      HostIpv6.enableForwarding();
+      if (HostIpv6.wasForwardingOff() && body.get("Labels") instanceof ObjectNode labels) {
         labels.put(TaskLabels.NETWORK_NO_ROUTER, "true");
       }
     }
-    body.at("/IPAM/Config").forEach(EngineNetworks::mask);
+    body.at("/IPAM/Config").forEach(EngineNetworks::clearHostBits);
     api.post("/networks/create", QueryString.NONE, body);
   }
 
   /** Turns {@code 10.1.0.5/24}, which Swarm accepts but newer engines reject, into a subnet. */
-  private static void mask(JsonNode pool) {
+  private static void clearHostBits(JsonNode pool) {
     for (String field : List.of("Subnet", "IPRange")) {
-      String block = StrictAddresses.shownBlock(pool.path(field).asText());
+      String block = StrictAddresses.normalizeBlock(pool.path(field).asText());
       if (!block.isEmpty() && pool instanceof ObjectNode fields) {
         fields.put(field, IpBlock.text(IpBlock.first(block)) + block.substring(block.indexOf('/')));
       }
@@ -79,7 +79,7 @@ final class EngineNetworks {
   }
 
   /** Removes a network unless a container needs it; returns whether it is gone. */
-  boolean removeUnused(JsonNode network) {
+  boolean removeIfUnused(JsonNode network) {
     return !isNeeded(network) && remove(network);
   }
 
@@ -94,7 +94,7 @@ final class EngineNetworks {
   /** Whether a listed container belongs to a task and has ended. */
   static boolean isEndedTask(JsonNode container) {
     return container.path("Labels").has(TaskLabels.TASK_ID)
-        && ENDED.contains(container.path("State").asText());
+        && ENDED_STATES.contains(container.path("State").asText());
   }
 
   /** Lists the containers in a network, running or not. */
@@ -123,7 +123,7 @@ final class EngineNetworks {
     try {
       api.post("/networks/" + UrlText.encode(network) + "/connect", QueryString.NONE, body);
     } catch (EngineException e) {
-      if (!e.words().contains("already exists in network")) {
+      if (!e.message().contains("already exists in network")) {
         throw e;
       }
     }
@@ -135,25 +135,25 @@ final class EngineNetworks {
     try {
       api.post("/networks/" + UrlText.encode(network) + "/disconnect", QueryString.NONE, body);
     } catch (EngineException e) {
-      if (e.kind() != Kind.NOT_FOUND && !e.words().contains("is not connected")) {
+      if (e.kind() != Kind.NOT_FOUND && !e.message().contains("is not connected")) {
         throw e;
       }
     }
   }
 
   /** Disconnects the containers that belong to no task, running or not; returns their IDs. */
-  List<String> disconnectPlain(JsonNode network) {
-    List<String> plain =
+  List<String> disconnectStandalone(JsonNode network) {
+    List<String> standalone =
         members(network).stream()
             .filter(container -> !container.path("Labels").has(TaskLabels.TASK_ID))
             .map(container -> container.path("Id").asText())
             .toList();
-    plain.forEach(container -> disconnect(name(network), container));
-    return plain;
+    standalone.forEach(container -> disconnect(name(network), container));
+    return standalone;
   }
 
-  boolean isActive(JsonNode network) {
-    return named(network.path("Id").asText())
+  boolean hasRunningContainers(JsonNode network) {
+    return findByName(network.path("Id").asText())
         .filter(inspected -> !inspected.path("Containers").isEmpty())
         .isPresent();
   }

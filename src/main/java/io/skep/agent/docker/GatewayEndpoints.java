@@ -18,136 +18,137 @@ import java.util.function.Supplier;
 /**
  * Connects containers of overlay networks to the gateway network ({@code docker_gwbridge}), their
  * route to the outside, and disconnects them. Each endpoint carries {@link GatewayMasks}, dummy
- * links that hide gateway addresses from DNS. Callers hold the lock of {@link MadeNetworks}, except
- * for {@link #beforeStart}.
+ * links that hide gateway addresses from DNS. Callers hold the lock of {@link ManagedNetworks},
+ * except for {@link #beforeStart}.
  */
 final class GatewayEndpoints {
   /**
    * The engine mistakes a container with this name prefix for its own endpoint in {@code
    * docker_gwbridge} and disconnects it. Such a container uses the routing mesh's bridge instead.
    */
-  private static final String ENGINES_OWN = "gateway_";
+  private static final String RESERVED_NAME_PREFIX = "gateway_";
 
   /**
    * The interface name in a standalone container. With a name such as {@code eth1}, a restart could
    * fail after the container joins another network, which may get that name first.
    */
-  private static final String PLAIN_DEVICE = GatewayNetwork.DEVICES + "0";
+  private static final String STANDALONE_INTERFACE = GatewayNetwork.INTERFACE_PREFIX + "0";
 
   private final EngineApi api;
   private final EngineNetworks networks;
-  private final MadeNetworks made;
+  private final ManagedNetworks managedNetworks;
   private final GatewayMasks masks;
 
-  GatewayEndpoints(EngineApi api, EngineNetworks networks, MadeNetworks made) {
+  GatewayEndpoints(EngineApi api, EngineNetworks networks, ManagedNetworks managedNetworks) {
     this.api = api;
     this.networks = networks;
-    this.made = made;
+    this.managedNetworks = managedNetworks;
     this.masks = new GatewayMasks(api);
   }
 
   /** Ensures that the gateway network for the named container exists; returns its name. */
-  String ensureFor(String container) {
-    if (container.startsWith(ENGINES_OWN)) {
-      made.ensureMesh();
+  String ensureNetworkFor(String container) {
+    if (container.startsWith(RESERVED_NAME_PREFIX)) {
+      managedNetworks.ensureMesh();
       return OverlayJson.MESH_NAME;
     }
-    made.ensureGateway();
+    managedNetworks.ensureGateway();
     return OverlayNames.GATEWAY_BRIDGE;
   }
 
   /** Builds a task's gateway endpoint. Engines before Docker 28 choose the interface name. */
-  ObjectNode endpointOfTask(String name, String hostname, String device, int priority) {
-    masks.expect(name, hostname);
-    return endpoint(device, priority);
+  ObjectNode endpointOfTask(String name, String hostname, String interfaceName, int priority) {
+    masks.recordTask(name, hostname);
+    return endpoint(interfaceName, priority);
   }
 
-  private ObjectNode endpoint(String device, int priority) {
+  private ObjectNode endpoint(String interfaceName, int priority) {
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
-    masks.put(endpoint);
+    masks.addTo(endpoint);
     ObjectNode options = endpoint.putObject("DriverOpts").put(EndpointOptions.GATEWAY, "true");
-    if (networks.isRecent()) {
+    if (networks.isDocker28OrLater()) {
       endpoint.put("GwPriority", priority);
-      options.put("com.docker.network.endpoint.ifname", device);
+      options.put("com.docker.network.endpoint.ifname", interfaceName);
     }
     return endpoint;
   }
 
   /** Connects or disconnects a container as needed; returns whether it is or was in an overlay. */
-  boolean align(String container) {
+  boolean reconcile(String container) {
     return api.find("/containers/" + UrlText.encode(container) + "/json")
-        .map(this::align)
+        .map(this::reconcile)
         .orElse(false);
   }
 
-  private boolean align(JsonNode container) {
+  private boolean reconcile(JsonNode container) {
     String id = container.path("Id").asText();
     List<JsonNode> all = networks.all();
-    List<WayOut> ways = new ArrayList<>();
-    String gateway = "";
-    boolean ours = container.at("/Config/Labels").has(TaskLabels.RESOLVER);
+    List<DefaultRoute> routes = new ArrayList<>();
+    String gatewayName = "";
+    boolean usesOverlay = container.at("/Config/Labels").has(TaskLabels.RESOLVER);
     for (Map.Entry<String, JsonNode> each :
         container.at("/NetworkSettings/Networks").properties()) {
-      if (isOne(each.getValue())) {
-        gateway = each.getKey();
+      if (isGatewayEndpoint(each.getValue())) {
+        gatewayName = each.getKey();
       } else {
         int priority = each.getValue().path("GwPriority").asInt();
-        Optional<JsonNode> network = among(all, each.getKey());
-        network.ifPresent(it -> ways.add(new WayOut(OverlayJson.wayOut(it), priority)));
-        network.map(EngineNetworks::swarmId).ifPresent(made::joined);
-        ours |= network.filter(OverlayJson::isOverlay).isPresent();
+        Optional<JsonNode> network = findNetwork(all, each.getKey());
+        network.ifPresent(it -> routes.add(new DefaultRoute(OverlayJson.routeKind(it), priority)));
+        network.map(EngineNetworks::swarmId).ifPresent(managedNetworks::clearReservation);
+        usesOverlay |= network.filter(OverlayJson::isOverlay).isPresent();
       }
     }
-    OptionalInt priority = WayOut.gatewayPriority(ways);
+    OptionalInt priority = DefaultRoute.gatewayPriority(routes);
     // A task may need the gateway network for its published ports.
-    boolean task = container.at("/Config/Labels").has(TaskLabels.TASK_ID);
-    if (priority.isPresent() && gateway.isEmpty()) {
-      masks.note(container);
+    boolean isTask = container.at("/Config/Labels").has(TaskLabels.TASK_ID);
+    if (priority.isPresent() && gatewayName.isEmpty()) {
+      masks.recordContainer(container);
       networks.connect(
-          ensureFor(container.path("Name").asText().replaceFirst("^/", "")),
+          ensureNetworkFor(container.path("Name").asText().replaceFirst("^/", "")),
           id,
-          endpoint(PLAIN_DEVICE, WayOut.behindOverlays(priority.getAsInt(), ways)));
-    } else if (priority.isEmpty() && !gateway.isEmpty() && !task) {
-      networks.disconnect(gateway, id);
+          endpoint(
+              STANDALONE_INTERFACE, DefaultRoute.lowerIfHarmless(priority.getAsInt(), routes)));
+    } else if (priority.isEmpty() && !gatewayName.isEmpty() && !isTask) {
+      networks.disconnect(gatewayName, id);
     }
-    return ours || !gateway.isEmpty();
+    return usesOverlay || !gatewayName.isEmpty();
   }
 
-  static boolean isOne(JsonNode endpoint) {
+  static boolean isGatewayEndpoint(JsonNode endpoint) {
     return endpoint.path("DriverOpts").has(EndpointOptions.GATEWAY);
   }
 
   /** Updates the masks of a stopped container's gateway endpoint, if it has one. */
-  void beforeStart(String container, Supplier<List<String>> coming) {
+  void beforeStart(String container, Supplier<List<String>> pendingHostnames) {
     String path = "/containers/" + UrlText.encode(container) + "/json";
-    if (api.find(path).filter(GatewayEndpoints::waitsWithOne).isPresent()) {
-      made.alone(
+    if (api.find(path).filter(GatewayEndpoints::isStoppedWithGateway).isPresent()) {
+      managedNetworks.withLock(
           () ->
               api.find(path)
-                  .filter(GatewayEndpoints::waitsWithOne)
-                  .map(found -> renewMasks(found, coming.get())));
+                  .filter(GatewayEndpoints::isStoppedWithGateway)
+                  .map(found -> renewMasks(found, pendingHostnames.get())));
     }
   }
 
-  private static boolean waitsWithOne(JsonNode container) {
+  private static boolean isStoppedWithGateway(JsonNode container) {
     return !container.at("/State/Running").asBoolean()
         && container
             .at("/NetworkSettings/Networks")
             .valueStream()
-            .anyMatch(GatewayEndpoints::isOne);
+            .anyMatch(GatewayEndpoints::isGatewayEndpoint);
   }
 
   /** Recreates an endpoint with outdated masks, as links cannot be changed; true if it did. */
-  private boolean renewMasks(JsonNode container, List<String> coming) {
-    masks.note(container);
-    masks.await(coming);
+  private boolean renewMasks(JsonNode container, List<String> pendingHostnames) {
+    masks.recordContainer(container);
+    masks.setPendingHostnames(pendingHostnames);
     String id = container.path("Id").asText();
     for (Map.Entry<String, JsonNode> each :
         container.at("/NetworkSettings/Networks").properties()) {
-      if (isOne(each.getValue()) && masks.isOutdated(each.getValue())) {
+      if (isGatewayEndpoint(each.getValue()) && masks.isOutdated(each.getValue())) {
         ObjectNode endpoint =
             each.getValue().<ObjectNode>deepCopy().retain("DriverOpts", "GwPriority");
-        masks.put(endpoint);
+        masks.addTo(endpoint);
         networks.disconnect(each.getKey(), id);
         networks.connect(each.getKey(), id, endpoint);
         return true;
@@ -159,19 +160,21 @@ final class GatewayEndpoints {
   /** Disconnects standalone containers from all overlays and from the gateway network. */
   void disconnectAll() {
     Set<String> containers = new TreeSet<>();
-    for (JsonNode network : networks.labelled(TaskLabels.NETWORK_ID)) {
+    for (JsonNode network : networks.withLabel(TaskLabels.NETWORK_ID)) {
       if (OverlayJson.isOverlay(network)) {
-        containers.addAll(networks.disconnectPlain(network));
+        containers.addAll(networks.disconnectStandalone(network));
       }
     }
-    containers.forEach(this::align);
+    containers.forEach(this::reconcile);
   }
 
   /** Finds a network by name or ID prefix, as a created container may refer to it by either. */
-  private static Optional<JsonNode> among(List<JsonNode> all, String key) {
+  private static Optional<JsonNode> findNetwork(List<JsonNode> all, String nameOrId) {
     return all.stream()
-        .filter(network -> EngineNetworks.name(network).equals(key))
+        .filter(network -> EngineNetworks.name(network).equals(nameOrId))
         .findFirst()
-        .or(() -> all.stream().filter(it -> it.path("Id").asText().startsWith(key)).findFirst());
+        .or(
+            () ->
+                all.stream().filter(it -> it.path("Id").asText().startsWith(nameOrId)).findFirst());
   }
 }

@@ -24,33 +24,33 @@ import java.util.stream.Stream;
  * nonexistent container, for each such name. Masks matter only just after a container starts, until
  * its queries are redirected to this node's DNS server.
  *
- * <p>Callers hold the lock of {@link MadeNetworks}.
+ * <p>Callers hold the lock of {@link ManagedNetworks}.
  */
 final class GatewayMasks {
-  private static final String NOWHERE = "skep-masked:";
-  private static final Pattern NAME = Pattern.compile("[\\w.-]+");
+  private static final String MASK_LINK_PREFIX = "skep-masked:";
+  private static final Pattern VALID_NAME = Pattern.compile("[\\w.-]+");
 
   /** How long the container list is cached. Containers that this node connects are added to it. */
-  private static final Duration FRESH = Duration.ofSeconds(2);
+  private static final Duration CACHE_TTL = Duration.ofSeconds(2);
 
   /** Few programs look up generated names at startup, and each mask enlarges later containers. */
-  private static final int MOST_GENERATED = 200;
+  private static final int MAX_GENERATED_NAMES = 200;
 
-  private static final String MEMBERS =
+  private static final String MEMBER_FILTERS =
       "{\"network\":[\"" + OverlayNames.GATEWAY_BRIDGE + "\",\"" + OverlayJson.MESH_NAME + "\"]}";
 
   /** A container in the gateway network. The ID is empty until the container has been created. */
-  private record Member(String name, String id, String hostname, boolean task) {
+  private record Member(String name, String id, String hostname, boolean isTask) {
     String shortId() {
       return id.substring(0, Math.min(12, id.length()));
     }
 
-    Stream<String> chosen() {
-      return Stream.of(task ? "" : name, hostname.equals(shortId()) ? "" : hostname);
+    Stream<String> userChosenNames() {
+      return Stream.of(isTask ? "" : name, hostname.equals(shortId()) ? "" : hostname);
     }
 
-    Stream<String> generated() {
-      return Stream.of(task ? name : "", shortId());
+    Stream<String> generatedNames() {
+      return Stream.of(isTask ? name : "", shortId());
     }
   }
 
@@ -59,32 +59,32 @@ final class GatewayMasks {
   /** Keyed by container name, newest first. */
   private SequencedMap<String, Member> members = new LinkedHashMap<>();
 
-  private List<String> awaited = List.of();
-  private long listed = System.nanoTime() - FRESH.toNanos();
+  private List<String> pendingHostnames = List.of();
+  private long listedAtNanos = System.nanoTime() - CACHE_TTL.toNanos();
 
   GatewayMasks(EngineApi api) {
     this.api = api;
   }
 
   /** Records a task whose container is about to be created. */
-  void expect(String name, String hostname) {
+  void recordTask(String name, String hostname) {
     refresh();
     members.putFirst(name, new Member(name, "", hostname, true));
   }
 
   /** Sets the host names of all tasks assigned to this node, with or without a container. */
-  void await(List<String> hostnames) {
-    awaited = List.copyOf(hostnames);
+  void setPendingHostnames(List<String> hostnames) {
+    pendingHostnames = List.copyOf(hostnames);
   }
 
   /** Records a container, given the response of {@code /containers/ID/json}. */
-  void note(JsonNode container) {
+  void recordContainer(JsonNode container) {
     refresh();
-    Member member = inspected(container);
+    Member member = parseMember(container);
     members.putFirst(member.name(), member);
   }
 
-  private static Member inspected(JsonNode container) {
+  private static Member parseMember(JsonNode container) {
     return new Member(
         container.path("Name").asText().replaceFirst("^/", ""),
         container.path("Id").asText(),
@@ -93,52 +93,53 @@ final class GatewayMasks {
   }
 
   private void refresh() {
-    if (System.nanoTime() - listed < FRESH.toNanos()) {
+    if (System.nanoTime() - listedAtNanos < CACHE_TTL.toNanos()) {
       return;
     }
-    SequencedMap<String, Member> now = new LinkedHashMap<>();
+    SequencedMap<String, Member> current = new LinkedHashMap<>();
     for (JsonNode each :
-        api.get("/containers/json", QueryString.of("all", 1).and("filters", MEMBERS))) {
+        api.get("/containers/json", QueryString.of("all", 1).and("filters", MEMBER_FILTERS))) {
       if (!EngineNetworks.isEndedTask(each)) {
-        NetworkEngine.Listed container = ContainerReader.named(each);
+        NetworkEngine.ListedContainer container = ContainerReader.parseListed(each);
         Optional.ofNullable(members.get(container.name()))
             .filter(known -> known.id().equals(container.id()))
             .or(
                 () ->
                     api.find("/containers/" + container.id() + "/json")
-                        .map(GatewayMasks::inspected))
-            .ifPresent(member -> now.put(member.name(), member));
+                        .map(GatewayMasks::parseMember))
+            .ifPresent(member -> current.put(member.name(), member));
       }
     }
-    members = now;
-    listed = System.nanoTime();
+    members = current;
+    listedAtNanos = System.nanoTime();
   }
 
   /** Adds the masks for all known containers to an endpoint's settings. */
-  void put(ObjectNode endpoint) {
-    Stream<String> generated = members.values().stream().flatMap(Member::generated);
-    links(Stream.concat(chosen(), generated.limit(MOST_GENERATED)))
+  void addTo(ObjectNode endpoint) {
+    Stream<String> generated = members.values().stream().flatMap(Member::generatedNames);
+    links(Stream.concat(userChosenNames(), generated.limit(MAX_GENERATED_NAMES)))
         .forEach(endpoint.putArray("Links")::add);
   }
 
   /** Whether an endpoint is missing the mask for a name that a user has chosen. */
   boolean isOutdated(JsonNode endpoint) {
-    Set<String> has =
+    Set<String> existing =
         endpoint.path("Links").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
-    return !links(chosen()).allMatch(has::contains);
+    return !links(userChosenNames()).allMatch(existing::contains);
   }
 
   /** Returns user-chosen names in several cases, as links are case-sensitive and DNS is not. */
-  private Stream<String> chosen() {
-    return Stream.concat(members.values().stream().flatMap(Member::chosen), awaited.stream())
+  private Stream<String> userChosenNames() {
+    return Stream.concat(
+            members.values().stream().flatMap(Member::userChosenNames), pendingHostnames.stream())
         .flatMap(
             name -> Stream.of(name, name.toLowerCase(Locale.ROOT), name.toUpperCase(Locale.ROOT)));
   }
 
   private static Stream<String> links(Stream<String> names) {
     return names
-        .filter(name -> NAME.matcher(name).matches())
+        .filter(name -> VALID_NAME.matcher(name).matches())
         .distinct()
-        .map(name -> NOWHERE + name);
+        .map(name -> MASK_LINK_PREFIX + name);
   }
 }

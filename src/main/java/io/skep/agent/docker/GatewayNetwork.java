@@ -1,6 +1,6 @@
 package io.skep.agent.docker;
 
-import static io.skep.agent.engine.OverlayNames.BRIDGE;
+import static io.skep.agent.engine.OverlayNames.BRIDGE_NAME_OPTION;
 import static io.skep.agent.engine.OverlayNames.GATEWAY_BRIDGE;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -20,12 +20,12 @@ import java.util.Optional;
  */
 final class GatewayNetwork {
   /** The prefix of container interface names in this network, where it is not {@code eth}. */
-  static final String DEVICES = "ethgw";
+  static final String INTERFACE_PREFIX = "ethgw";
 
   /** Used to keep {@code eth0} for the overlay on engines that cannot name single interfaces. */
-  private static final String PREFIX = "com.docker.network.container_iface_prefix";
+  private static final String INTERFACE_PREFIX_OPTION = "com.docker.network.container_iface_prefix";
 
-  private static final List<String> SETTINGS =
+  private static final List<String> COPIED_FIELDS =
       List.of(
           "Name",
           "Driver",
@@ -47,41 +47,45 @@ final class GatewayNetwork {
 
   /** Creates or adopts the network. Throws {@link EngineException} if an existing one is unfit. */
   void ensure() {
-    Optional<JsonNode> found = networks.named(GATEWAY_BRIDGE);
+    Optional<JsonNode> found = networks.findByName(GATEWAY_BRIDGE);
     if (found.isEmpty()) {
-      ObjectNode body = subnets.chosenFor(completed(OverlayJson.gateway()));
+      ObjectNode body = subnets.withSubnet(withRequiredSettings(OverlayJson.gatewayNetwork()));
       networks.create(body);
-      subnets.note(body);
+      subnets.recordSubnet(body);
       return;
     }
-    JsonNode there = found.get();
-    subnets.note(there);
-    if (!there.path("Driver").asText().equals("bridge")
-        || there.path("Internal").asBoolean()
-        || !there.path("EnableIPv4").asBoolean(true)) {
-      throw unfit("is not a bridge with a way out over IPv4");
+    JsonNode existing = found.get();
+    subnets.recordSubnet(existing);
+    if (!existing.path("Driver").asText().equals("bridge")
+        || existing.path("Internal").asBoolean()
+        || !existing.path("EnableIPv4").asBoolean(true)) {
+      throw unusableError("is not a bridge with a way out over IPv4");
     }
-    boolean named = there.path("Options").path(BRIDGE).asText().equals(GATEWAY_BRIDGE);
-    if (named && (networks.isRecent() || there.path("Options").has(PREFIX))) {
+    boolean hasBridgeName =
+        existing.path("Options").path(BRIDGE_NAME_OPTION).asText().equals(GATEWAY_BRIDGE);
+    if (hasBridgeName
+        && (networks.isDocker28OrLater()
+            || existing.path("Options").has(INTERFACE_PREFIX_OPTION))) {
       return;
     }
-    if (networks.removeUnused(there)) {
-      replace(there);
-    } else if (!named) {
-      throw unfit("is in use and lacks the option " + BRIDGE + "=" + GATEWAY_BRIDGE);
+    if (networks.removeIfUnused(existing)) {
+      replace(existing);
+    } else if (!hasBridgeName) {
+      throw unusableError(
+          "is in use and lacks the option " + BRIDGE_NAME_OPTION + "=" + GATEWAY_BRIDGE);
     }
   }
 
-  private static EngineException unfit(String why) {
+  private static EngineException unusableError(String reason) {
     return EngineException.refused(
         ("overlay networks need the network %s, but the one on this node %s: disconnect its"
                 + " containers and remove it, and the node creates its own")
-            .formatted(GATEWAY_BRIDGE, why));
+            .formatted(GATEWAY_BRIDGE, reason));
   }
 
   private void replace(JsonNode removed) {
-    ObjectNode original = removed.<ObjectNode>deepCopy().retain(SETTINGS);
-    ObjectNode copy = completed(original.deepCopy());
+    ObjectNode original = removed.<ObjectNode>deepCopy().retain(COPIED_FIELDS);
+    ObjectNode copy = withRequiredSettings(original.deepCopy());
     if (EngineNetworks.swarmId(removed).isEmpty()) {
       copy.withObjectProperty("Labels").put(TaskLabels.NETWORK_ORIGINAL, original.toString());
     }
@@ -93,12 +97,12 @@ final class GatewayNetwork {
     }
   }
 
-  private ObjectNode completed(ObjectNode body) {
+  private ObjectNode withRequiredSettings(ObjectNode body) {
     body.put("CheckDuplicate", true);
     body.withObjectProperty("Labels").put(TaskLabels.NETWORK_ID, NetworkEngine.GATEWAY);
-    ObjectNode options = body.withObjectProperty("Options").put(BRIDGE, GATEWAY_BRIDGE);
-    if (!networks.isRecent() && !options.has(PREFIX)) {
-      options.put(PREFIX, DEVICES);
+    ObjectNode options = body.withObjectProperty("Options").put(BRIDGE_NAME_OPTION, GATEWAY_BRIDGE);
+    if (!networks.isDocker28OrLater() && !options.has(INTERFACE_PREFIX_OPTION)) {
+      options.put(INTERFACE_PREFIX_OPTION, INTERFACE_PREFIX);
     }
     return body;
   }
@@ -107,11 +111,11 @@ final class GatewayNetwork {
    * Removes the network that this node created, unless a container needs it, and restores the
    * original that it replaced, if any. Returns whether this node's network is gone.
    */
-  boolean removeUnused(JsonNode ours) {
-    String original = ours.path("Labels").path(TaskLabels.NETWORK_ORIGINAL).asText();
+  boolean removeIfUnused(JsonNode network) {
+    String original = network.path("Labels").path(TaskLabels.NETWORK_ORIGINAL).asText();
     try {
       JsonNode settings = EngineApi.JSON.readTree(original);
-      boolean gone = networks.removeUnused(ours);
+      boolean gone = networks.removeIfUnused(network);
       if (gone && settings.isObject()) {
         networks.create(settings);
       }

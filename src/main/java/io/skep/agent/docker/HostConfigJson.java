@@ -27,34 +27,34 @@ import org.jspecify.annotations.Nullable;
 /** Builds a container's {@code HostConfig}. Sets no restart policy, as Skep restarts tasks. */
 final class HostConfigJson {
   /** The engine rejects smaller memory reservations, so they are omitted. */
-  private static final long MIN_RESERVATION = 6L << 20;
+  private static final long MIN_RESERVATION_BYTES = 6L << 20;
 
   private final ObjectNode json = EngineApi.JSON.createObjectNode();
 
   private HostConfigJson() {}
 
   static ObjectNode of(ContainerRequest request) {
-    HostConfigJson host = new HostConfigJson();
-    host.system(request.spec());
-    host.names(request.spec());
-    host.limits(request.resources());
-    host.ports(request.hostPorts(), request.publishing());
-    host.logs(request.logDriver());
-    host.list("SecurityOpt", SecurityOptions.of(request.spec().privileges()));
-    CdiDevices.request(request.generic(), host.json);
-    host.devices(request.devices());
-    return host.json;
+    HostConfigJson hostConfig = new HostConfigJson();
+    hostConfig.addSystemSettings(request.spec());
+    hostConfig.addDnsSettings(request.spec());
+    hostConfig.addLimits(request.resources());
+    hostConfig.addPortBindings(request.hostPorts(), request.publishing());
+    hostConfig.addLogConfig(request.logDriver());
+    hostConfig.putStrings("SecurityOpt", SecurityOptions.of(request.spec().privileges()));
+    CdiDevices.addDeviceRequest(request.genericResources(), hostConfig.json);
+    hostConfig.addDevices(request.devices());
+    return hostConfig.json;
   }
 
   /**
    * Mounts a secret or config. With SELinux it uses {@code Binds}, the only way to have the engine
    * relabel the file, unless the target has a colon, which {@code Binds} cannot express.
    */
-  static void addFile(ObjectNode host, Mount file, Confinement confinement) {
+  static void addFile(ObjectNode hostConfig, Mount file, Confinement confinement) {
     if (confinement.selinux() && !String.valueOf(file.target()).contains(":")) {
-      host.withArrayProperty("Binds").add(file.source() + ":" + file.target() + ":ro,Z");
+      hostConfig.withArrayProperty("Binds").add(file.source() + ":" + file.target() + ":ro,Z");
     } else {
-      host.withArrayProperty("Mounts").add(EngineApi.JSON.<ObjectNode>valueToTree(file));
+      hostConfig.withArrayProperty("Mounts").add(EngineApi.JSON.<ObjectNode>valueToTree(file));
     }
   }
 
@@ -62,39 +62,39 @@ final class HostConfigJson {
    * Drops name servers that are not IP addresses, which an earlier release may have stored. No
    * engine uses them, and newer engines reject the container.
    */
-  static void dropUnreadableNameServers(ObjectNode host) {
-    if (host.get("Dns") instanceof ArrayNode servers) {
+  static void dropInvalidNameServers(ObjectNode hostConfig) {
+    if (hostConfig.get("Dns") instanceof ArrayNode servers) {
       servers.removeIf(server -> !StrictAddresses.isScopedAddress(server.asText()));
     }
   }
 
   /** Sets the soft memory limit, unless it is too small or exceeds the hard limit. */
-  static void reserveMemory(ObjectNode host, long bytes) {
-    long limit = host.path("Memory").asLong();
-    if (bytes >= MIN_RESERVATION && (limit == 0 || bytes <= limit)) {
-      host.put("MemoryReservation", bytes);
+  static void reserveMemory(ObjectNode hostConfig, long bytes) {
+    long limit = hostConfig.path("Memory").asLong();
+    if (bytes >= MIN_RESERVATION_BYTES && (limit == 0 || bytes <= limit)) {
+      hostConfig.put("MemoryReservation", bytes);
     }
   }
 
   /** Returns the container port in the engine's notation, such as {@code 80/tcp}. */
-  static String target(PortConfig port) {
+  static String portKey(PortConfig port) {
     return port.targetPort() + "/" + Objects.requireNonNullElse(port.protocol(), "tcp");
   }
 
-  private void system(ContainerSpec spec) {
-    list("GroupAdd", spec.groups());
+  private void addSystemSettings(ContainerSpec spec) {
+    putStrings("GroupAdd", spec.groups());
     json.put("ReadonlyRootfs", spec.readOnly());
     Boolean init = spec.init();
     if (init != null) {
       json.put("Init", init);
     }
-    array("Mounts", spec.mounts());
-    list("CapAdd", spec.capabilityAdd());
-    list("CapDrop", spec.capabilityDrop());
+    putObjects("Mounts", spec.mounts());
+    putStrings("CapAdd", spec.capabilityAdd());
+    putStrings("CapDrop", spec.capabilityDrop());
     // Swarm sends an empty list if there are none, where the engine's default is null.
     json.putArray("Ulimits");
-    array("Ulimits", spec.ulimits());
-    map("Sysctls", spec.sysctls());
+    putObjects("Ulimits", spec.ulimits());
+    putMap("Sysctls", spec.sysctls());
     String isolation = spec.isolation();
     if (isolation != null && !isolation.isEmpty()) {
       json.put("Isolation", isolation);
@@ -104,7 +104,7 @@ final class HostConfigJson {
     }
   }
 
-  private void devices(DeviceLabel devices) {
+  private void addDevices(DeviceLabel devices) {
     for (DeviceLabel.Mapping each : devices.mappings()) {
       json.withArrayProperty("Devices")
           .addObject()
@@ -112,38 +112,38 @@ final class HostConfigJson {
           .put("PathInContainer", each.container())
           .put("CgroupPermissions", each.permissions());
     }
-    devices.cdiNames().forEach(name -> CdiDevices.request(name, json));
+    devices.cdiNames().forEach(name -> CdiDevices.addDeviceRequest(name, json));
   }
 
-  private void names(ContainerSpec spec) {
+  private void addDnsSettings(ContainerSpec spec) {
     DnsConfig dns = spec.dnsConfig();
     if (dns != null) {
-      list("Dns", dns.nameservers());
-      list("DnsSearch", dns.search());
-      list("DnsOptions", dns.options());
+      putStrings("Dns", dns.nameservers());
+      putStrings("DnsSearch", dns.search());
+      putStrings("DnsOptions", dns.options());
     }
     List<String> hosts = spec.hosts();
     if (hosts != null) {
-      ArrayNode extra = json.putArray("ExtraHosts");
-      hosts.forEach(line -> addHost(line.strip().split("\\s+"), extra));
+      ArrayNode extraHosts = json.putArray("ExtraHosts");
+      hosts.forEach(line -> addHost(line.strip().split("\\s+"), extraHosts));
     }
   }
 
   /** Adds one {@code name:address} entry for each name in a hosts(5) line. */
-  private static void addHost(String[] words, ArrayNode extra) {
-    Arrays.stream(words).skip(1).forEach(name -> extra.add(name + ":" + words[0]));
+  private static void addHost(String[] fields, ArrayNode extraHosts) {
+    Arrays.stream(fields).skip(1).forEach(name -> extraHosts.add(name + ":" + fields[0]));
   }
 
-  private void limits(@Nullable ResourceRequirements resources) {
+  private void addLimits(@Nullable ResourceRequirements resources) {
     if (resources == null) {
       return;
     }
     ResourceLimits limits = resources.limits();
     long memory = limits == null ? 0 : limits.memoryBytes();
     if (limits != null) {
-      positive("NanoCpus", limits.nanoCpus());
-      positive("Memory", memory);
-      positive("PidsLimit", limits.pids());
+      putIfPositive("NanoCpus", limits.nanoCpus());
+      putIfPositive("Memory", memory);
+      putIfPositive("PidsLimit", limits.pids());
     }
     Resources reserved = resources.reservations();
     reserveMemory(json, reserved == null ? 0 : reserved.memoryBytes());
@@ -157,19 +157,19 @@ final class HostConfigJson {
     }
   }
 
-  private void positive(String key, long value) {
+  private void putIfPositive(String key, long value) {
     if (value > 0) {
       json.put(key, value);
     }
   }
 
-  private void ports(List<PortConfig> ports, PublishLabels publishing) {
+  private void addPortBindings(List<PortConfig> ports, PublishLabels publishing) {
     ObjectNode bindings = json.putObject("PortBindings");
     Map<PublishScope, List<String>> addresses = new HashMap<>();
     for (PortConfig port : ports) {
       long published = port.publishedPort();
       for (String ip : addresses.computeIfAbsent(publishing.scope(port), HostAddresses::bindings)) {
-        ObjectNode binding = bindings.withArrayProperty(target(port)).addObject();
+        ObjectNode binding = bindings.withArrayProperty(portKey(port)).addObject();
         binding.put("HostPort", published == 0 ? "" : Long.toString(published));
         if (!ip.isEmpty()) {
           binding.put("HostIp", ip);
@@ -178,7 +178,7 @@ final class HostConfigJson {
     }
   }
 
-  private void logs(@Nullable LogDriver driver) {
+  private void addLogConfig(@Nullable LogDriver driver) {
     String name = driver == null ? null : driver.name();
     if (driver != null && name != null && !name.isEmpty()) {
       ObjectNode config = json.putObject("LogConfig").put("Type", name).putObject("Config");
@@ -189,21 +189,21 @@ final class HostConfigJson {
     }
   }
 
-  private void list(String key, @Nullable List<String> values) {
+  private void putStrings(String key, @Nullable List<String> values) {
     if (values != null && !values.isEmpty()) {
       ArrayNode array = json.putArray(key);
       values.forEach(array::add);
     }
   }
 
-  private void array(String key, @Nullable List<?> values) {
+  private void putObjects(String key, @Nullable List<?> values) {
     if (values != null && !values.isEmpty()) {
       ArrayNode array = json.putArray(key);
       values.forEach(value -> array.add(EngineApi.JSON.<ObjectNode>valueToTree(value)));
     }
   }
 
-  private void map(String key, @Nullable Map<String, String> values) {
+  private void putMap(String key, @Nullable Map<String, String> values) {
     if (values != null && !values.isEmpty()) {
       ObjectNode object = json.putObject(key);
       values.forEach(object::put);

@@ -26,56 +26,59 @@ import java.util.Set;
  * @param local whether the engine runs on the daemon's host
  */
 record InventoryReader(EngineApi api, boolean local) {
-  private static final String COMPOSE = "com.docker.compose.";
-  private static final String NO_IMAGE = "sha256:" + "0".repeat(64);
+  private static final String COMPOSE_LABEL_PREFIX = "com.docker.compose.";
+  private static final String NONEXISTENT_IMAGE = "sha256:" + "0".repeat(64);
 
   Inventory read(InventoryQuery query, NodeId node) {
     List<FoundContainer> containers = new ArrayList<>();
-    Set<String> published = new HashSet<>();
+    Set<String> publishedPorts = new HashSet<>();
     List<JsonNode> all =
         api.get("/containers/json", QueryString.of("all", 1)).valueStream().toList();
     for (JsonNode listed : all) {
       FoundContainer container = container(listed, listed);
-      container.ports().forEach(port -> published.add(port.port()));
+      container.ports().forEach(port -> publishedPorts.add(port.port()));
       boolean isTask = listed.path("Labels").path(TaskLabels.NODE_ID).asText().equals(node.value());
       if ((isTask && container.project().isEmpty())
           ? query.services().contains(container.service())
-          : query.concerns(container)) {
-        if (containers.size() == Inventory.MOST_CONTAINERS) {
+          : query.matches(container)) {
+        if (containers.size() == Inventory.MAX_CONTAINERS) {
           throw EngineException.refused(
-              "more than " + Inventory.MOST_CONTAINERS + " of its containers are concerned");
+              "more than " + Inventory.MAX_CONTAINERS + " of its containers are concerned");
         }
         api.find("/containers/" + container.id() + "/json")
             .ifPresent(inspected -> containers.add(container(listed, inspected)));
       }
     }
     containers.sort(Comparator.comparing(FoundContainer::name));
-    List<FoundContainer> replaced =
+    List<FoundContainer> takenOver =
         containers.stream().filter(it -> query.takeOver() && query.isOfProject(it)).toList();
     return new Inventory(
         query.volumes().stream().flatMap(name -> volume(name).stream()).toList(),
-        query.paths().stream().filter(this::exists).toList(),
+        query.paths().stream().filter(this::hostPathExists).toList(),
         containers,
         (local && !query.ports().isEmpty() ? HostListeners.all() : List.<BoundPort>of())
             .stream()
-                .filter(it -> query.ports().contains(it.port()) && !published.contains(it.port()))
+                .filter(
+                    it -> query.ports().contains(it.port()) && !publishedPorts.contains(it.port()))
                 .toList(),
         query.networks().stream()
             .filter(
                 it ->
-                    it.contains("/") ? isInUse(it) : new EngineNetworks(api).named(it).isPresent())
+                    it.contains("/")
+                        ? isSubnetInUse(it)
+                        : new EngineNetworks(api).findByName(it).isPresent())
             .toList(),
-        new LinkReader(api, all).read(query.networks(), replaced),
-        new OwnFilesReader(api).read(replaced));
+        new LinkReader(api, all).read(query.networks(), takenOver),
+        new OwnFilesReader(api).read(takenOver));
   }
 
   /** Whether a user's network overlaps the subnet. The swarm's own are removed when in the way. */
-  private boolean isInUse(String subnet) {
+  private boolean isSubnetInUse(String subnet) {
     return api.get("/networks", QueryString.NONE)
         .valueStream()
         .filter(it -> !it.path("ConfigOnly").asBoolean() && EngineNetworks.swarmId(it).isEmpty())
         .flatMap(it -> it.at("/IPAM/Config").findValuesAsText("Subnet").stream())
-        .anyMatch(theirs -> IpBlock.overlap(subnet, theirs));
+        .anyMatch(existing -> IpBlock.overlap(subnet, existing));
   }
 
   private Optional<Inventory.Volume> volume(String name) {
@@ -91,7 +94,10 @@ record InventoryReader(EngineApi api, boolean local) {
                         // The volumes of a stack have Compose's labels too.
                         volume.path("Labels").has(ServiceSpec.STACK_LABEL)
                             ? ""
-                            : volume.path("Labels").path(COMPOSE + "project").asText()));
+                            : volume
+                                .path("Labels")
+                                .path(COMPOSE_LABEL_PREFIX + "project")
+                                .asText()));
   }
 
   /**
@@ -99,8 +105,8 @@ record InventoryReader(EngineApi api, boolean local) {
    * files, so this asks the engine to create a container with a bind mount and a nonexistent image.
    * The engine checks the mount first, and creates nothing.
    */
-  private boolean exists(String path) {
-    ObjectNode body = EngineApi.JSON.createObjectNode().put("Image", NO_IMAGE);
+  private boolean hostPathExists(String path) {
+    ObjectNode body = EngineApi.JSON.createObjectNode().put("Image", NONEXISTENT_IMAGE);
     body.withArray("/HostConfig/Mounts")
         .addObject()
         .put("Type", "bind")
@@ -113,31 +119,35 @@ record InventoryReader(EngineApi api, boolean local) {
       if (e.isTemporary()) {
         throw e;
       }
-      return !e.words().matches("(?s).*(source path does not exist|not a directory).*");
+      return !e.message().matches("(?s).*(source path does not exist|not a directory).*");
     }
   }
 
   /** Also takes the inspection, as a list has no restart policy and may show the image by ID. */
   private static FoundContainer container(JsonNode listed, JsonNode inspected) {
     JsonNode labels = listed.path("Labels");
-    String name = ContainerReader.named(listed).name();
+    String name = ContainerReader.parseListed(listed).name();
     // Check "oneoff", as an image built by Compose passes the project labels to any container.
-    boolean isOfProject =
-        labels.path(COMPOSE + "oneoff").asText().equals("False")
+    boolean isComposeContainer =
+        labels.path(COMPOSE_LABEL_PREFIX + "oneoff").asText().equals("False")
             && !name.equals(ContainerReader.labels(listed).get(TaskLabels.TASK_NAME));
     String slot =
-        isOfProject
-            ? labels.path(COMPOSE + "container-number").asText()
+        isComposeContainer
+            ? labels.path(COMPOSE_LABEL_PREFIX + "container-number").asText()
             : name.replaceFirst(".*\\.(\\d+)\\.\\w+$", "$1");
     return new FoundContainer(
         listed.path("Id").asText(),
         name,
         inspected.at("/Config/Image").asText(),
-        ContainerReader.named(listed).running(),
-        restart(inspected),
-        isOfProject ? labels.path(COMPOSE + "project").asText() : "",
-        isOfProject ? labels.path(COMPOSE + "project.working_dir").asText() : "",
-        labels.path(isOfProject ? COMPOSE + "service" : TaskLabels.SERVICE_ID).asText(),
+        ContainerReader.parseListed(listed).running(),
+        restartPolicy(inspected),
+        isComposeContainer ? labels.path(COMPOSE_LABEL_PREFIX + "project").asText() : "",
+        isComposeContainer
+            ? labels.path(COMPOSE_LABEL_PREFIX + "project.working_dir").asText()
+            : "",
+        labels
+            .path(isComposeContainer ? COMPOSE_LABEL_PREFIX + "service" : TaskLabels.SERVICE_ID)
+            .asText(),
         slot.matches("\\d{1,9}") ? Long.parseLong(slot) : 0,
         mounts(listed),
         listed
@@ -153,14 +163,14 @@ record InventoryReader(EngineApi api, boolean local) {
             .toList());
   }
 
-  private static String restart(JsonNode inspected) {
+  private static String restartPolicy(JsonNode inspected) {
     String policy = inspected.at("/HostConfig/RestartPolicy/Name").asText();
     long retries = inspected.at("/HostConfig/RestartPolicy/MaximumRetryCount").asLong();
-    boolean isDone =
+    boolean hasSucceeded =
         policy.equals("on-failure")
             && !inspected.at("/State/Running").asBoolean()
             && inspected.at("/State/ExitCode").asLong() == 0;
-    return policy.isEmpty() || isDone ? "no" : policy + (retries > 0 ? ":" + retries : "");
+    return policy.isEmpty() || hasSucceeded ? "no" : policy + (retries > 0 ? ":" + retries : "");
   }
 
   /** Returns the volumes and host paths of a listed container. */

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
  * @param containers the response of {@code /containers/json?all=1}
  */
 record LinkReader(EngineApi api, List<JsonNode> containers) {
-  private static final String CONTAINER = "container:";
+  private static final String CONTAINER_MODE_PREFIX = "container:";
 
   /** Returns the dependencies on the given networks, on the owners, and on the owners' networks. */
-  List<Link> read(List<String> asked, List<FoundContainer> owners) {
-    Set<String> networks = new HashSet<>(asked);
+  List<Link> read(List<String> requestedNetworks, List<FoundContainer> owners) {
+    Set<String> networks = new HashSet<>(requestedNetworks);
     containers.stream()
         .filter(
             listed -> owners.stream().anyMatch(it -> it.id().equals(listed.path("Id").asText())))
@@ -32,23 +32,24 @@ record LinkReader(EngineApi api, List<JsonNode> containers) {
     if (networks.isEmpty() && owners.isEmpty()) {
       return List.of();
     }
-    networks.retainAll(ownNetworks());
+    networks.retainAll(userNetworks());
     List<Link> links = new ArrayList<>();
     for (JsonNode listed : containers) {
       if (!EngineNetworks.isEndedTask(listed)) {
-        String name = ContainerReader.named(listed).name();
+        String name = ContainerReader.parseListed(listed).name();
         String service = listed.path("Labels").path(TaskLabels.SERVICE_NAME).asText();
         networksOf(listed)
             .filter(networks::contains)
             .forEach(network -> links.add(new Link(name, service, network, "")));
-        ownersOf(listed, owners).forEach(it -> links.add(new Link(name, service, "", it.id())));
+        namespaceOwners(listed, owners)
+            .forEach(it -> links.add(new Link(name, service, "", it.id())));
       }
     }
-    return links.stream().limit(Inventory.MOST_CONTAINERS).toList();
+    return links.stream().limit(Inventory.MAX_CONTAINERS).toList();
   }
 
   /** Returns the names of the networks that users have created directly on the engine. */
-  private List<String> ownNetworks() {
+  private List<String> userNetworks() {
     return new EngineNetworks(api)
         .all().stream()
             .filter(network -> EngineNetworks.swarmId(network).isEmpty())
@@ -62,23 +63,23 @@ record LinkReader(EngineApi api, List<JsonNode> containers) {
   }
 
   /** Returns the owners whose network, PID or IPC namespace a running container shares. */
-  private Stream<FoundContainer> ownersOf(JsonNode listed, List<FoundContainer> owners) {
-    if (owners.isEmpty() || !ContainerReader.named(listed).running()) {
+  private Stream<FoundContainer> namespaceOwners(JsonNode listed, List<FoundContainer> owners) {
+    if (owners.isEmpty() || !ContainerReader.parseListed(listed).running()) {
       return Stream.empty();
     }
-    List<String> named =
+    List<String> references =
         api.find("/containers/" + listed.path("Id").asText() + "/json").stream()
             .flatMap(
                 found ->
                     Stream.of("NetworkMode", "PidMode", "IpcMode")
                         .map(mode -> found.path("HostConfig").path(mode).asText()))
-            .filter(mode -> mode.startsWith(CONTAINER))
-            .map(mode -> mode.substring(CONTAINER.length()))
+            .filter(mode -> mode.startsWith(CONTAINER_MODE_PREFIX))
+            .map(mode -> mode.substring(CONTAINER_MODE_PREFIX.length()))
             .toList();
     return owners.stream()
         .filter(
             owner ->
-                named.stream()
+                references.stream()
                     .anyMatch(it -> it.equals(owner.name()) || owner.id().startsWith(it)));
   }
 }

@@ -21,98 +21,108 @@ import java.util.Optional;
  * (stream, three zeros, length), or plain lines if the container has a TTY.
  */
 final class LogReader {
-  private static final int BUFFER = 1 << 16;
-  private static final int LARGEST_FRAME = 1 << 24;
-  private static final int SHORTEST_TIME = "2026-01-31T10:00:00Z".length();
-  private static final int NANOS = 9;
-  private static final int STDERR = 2;
-  private static final int ENGINE_ERROR = 3;
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int MAX_FRAME_BYTES = 1 << 24;
+  private static final int MIN_TIMESTAMP_LENGTH = "2026-01-31T10:00:00Z".length();
+  private static final int NANO_DIGITS = 9;
+  private static final int STREAM_STDERR = 2;
+  private static final int STREAM_SYSTEM_ERROR = 3;
 
   private final LogSink sink;
-  private Instant last = Instant.EPOCH;
+  private Instant lastTime = Instant.EPOCH;
 
   /** The last parsed timestamp, up to and including the decimal point. */
-  private String second = "";
+  private String lastSecondPrefix = "";
 
   LogReader(LogSink sink) {
     this.sink = sink;
   }
 
-  void frames(InputStream body) throws IOException {
-    try (DataInputStream in = new DataInputStream(new BufferedInputStream(body, BUFFER))) {
+  void readFrames(InputStream body) throws IOException {
+    try (DataInputStream in = new DataInputStream(new BufferedInputStream(body, BUFFER_BYTES))) {
       int stream = in.read();
       while (stream >= 0) {
         in.skipNBytes(3);
         int length = in.readInt();
-        if (length < 0 || length > LARGEST_FRAME) {
+        if (length < 0 || length > MAX_FRAME_BYTES) {
           throw new IOException("a log frame of " + length + " bytes");
         }
         byte[] payload = in.readNBytes(length);
         if (payload.length < length) {
           throw new EOFException("the log ends inside a frame");
         }
-        if (stream == ENGINE_ERROR) {
+        if (stream == STREAM_SYSTEM_ERROR) {
           throw EngineException.refused(new String(payload, StandardCharsets.UTF_8).strip());
         }
-        piece(stream == STDERR, payload);
+        emit(stream == STREAM_STDERR, payload);
         stream = in.read();
       }
     }
   }
 
-  void raw(InputStream body) throws IOException {
-    try (InputStream in = new BufferedInputStream(body, BUFFER)) {
+  void readRaw(InputStream body) throws IOException {
+    try (InputStream in = new BufferedInputStream(body, BUFFER_BYTES)) {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       int next = in.read();
       while (next >= 0) {
         line.write(next);
-        if (next == '\n' || line.size() >= BUFFER) {
-          piece(false, line.toByteArray());
+        if (next == '\n' || line.size() >= BUFFER_BYTES) {
+          emit(false, line.toByteArray());
           line.reset();
         }
         next = in.read();
       }
       if (line.size() > 0) {
-        piece(false, line.toByteArray());
+        emit(false, line.toByteArray());
       }
     }
   }
 
-  private void piece(boolean stderr, byte[] stamped) {
+  private void emit(boolean stderr, byte[] timestampedLine) {
     int space = 0;
-    while (space < stamped.length && space < 40 && stamped[space] != ' ') {
+    while (space < timestampedLine.length && space < 40 && timestampedLine[space] != ' ') {
       space++;
     }
-    Optional<Instant> time = next(new String(stamped, 0, space, StandardCharsets.US_ASCII));
+    Optional<Instant> time =
+        parseTimestampCached(new String(timestampedLine, 0, space, StandardCharsets.US_ASCII));
     if (time.isEmpty()) {
       // The engine splits long lines at its buffer size; only the first part has a timestamp.
-      sink.piece(stderr, last, stamped);
+      sink.accept(stderr, lastTime, timestampedLine);
       return;
     }
-    last = time.get();
-    sink.piece(
+    lastTime = time.get();
+    sink.accept(
         stderr,
-        last,
-        Arrays.copyOfRange(stamped, Math.min(space + 1, stamped.length), stamped.length));
+        lastTime,
+        Arrays.copyOfRange(
+            timestampedLine, Math.min(space + 1, timestampedLine.length), timestampedLine.length));
   }
 
   /** Parses a timestamp. Full parsing dominates the cost of a line, so it is done once a second. */
-  private Optional<Instant> next(String text) {
-    int point = text.length() - NANOS - 1;
-    boolean isUsual = point == SHORTEST_TIME && text.charAt(point - 1) == '.' && text.endsWith("Z");
-    if (isUsual && point == second.length() && text.startsWith(second) && isNumber(text, point)) {
+  private Optional<Instant> parseTimestampCached(String text) {
+    int fractionStart = text.length() - NANO_DIGITS - 1;
+    boolean hasNineDigits =
+        fractionStart == MIN_TIMESTAMP_LENGTH
+            && text.charAt(fractionStart - 1) == '.'
+            && text.endsWith("Z");
+    if (hasNineDigits
+        && fractionStart == lastSecondPrefix.length()
+        && text.startsWith(lastSecondPrefix)
+        && isAllDigits(text, fractionStart)) {
       return Optional.of(
-          last.with(ChronoField.NANO_OF_SECOND, Integer.parseInt(text, point, point + NANOS, 10)));
+          lastTime.with(
+              ChronoField.NANO_OF_SECOND,
+              Integer.parseInt(text, fractionStart, fractionStart + NANO_DIGITS, 10)));
     }
-    Optional<Instant> time = time(text);
+    Optional<Instant> time = parseTimestamp(text);
     if (time.isPresent()) {
-      second = isUsual ? text.substring(0, point) : "";
+      lastSecondPrefix = hasNineDigits ? text.substring(0, fractionStart) : "";
     }
     return time;
   }
 
-  private static boolean isNumber(String text, int from) {
-    for (int at = from; at < from + NANOS; at++) {
+  private static boolean isAllDigits(String text, int from) {
+    for (int at = from; at < from + NANO_DIGITS; at++) {
       if (text.charAt(at) < '0' || text.charAt(at) > '9') {
         return false;
       }
@@ -121,12 +131,13 @@ final class LogReader {
   }
 
   /** Parses a timestamp; empty if invalid, as later parts of a split line start with any text. */
-  private static Optional<Instant> time(String text) {
-    if (text.length() < SHORTEST_TIME) {
+  private static Optional<Instant> parseTimestamp(String text) {
+    if (text.length() < MIN_TIMESTAMP_LENGTH) {
       return Optional.empty();
     }
     try {
-      return Optional.of(Instant.parse(text)).filter(time -> LogLine.isTime(time.getEpochSecond()));
+      return Optional.of(Instant.parse(text))
+          .filter(time -> LogLine.isValidTime(time.getEpochSecond()));
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }

@@ -19,14 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Lists and watches the engine's containers for the node's networking. Thread-safe. */
 final class NetworkedContainers {
-  private static final String EVENTS =
+  private static final String EVENT_FILTERS =
       "{\"event\":[\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}";
 
   private final EngineApi api;
   private final EngineNetworks networks;
 
   /** Inspection results by container ID, cached until the container's next event. */
-  private final Map<String, Details> details = new ConcurrentHashMap<>();
+  private final Map<String, Details> detailsCache = new ConcurrentHashMap<>();
 
   NetworkedContainers(EngineApi api, EngineNetworks networks) {
     this.api = api;
@@ -43,7 +43,7 @@ final class NetworkedContainers {
             : QueryString.NONE;
     List<NetworkedContainer> found = new ArrayList<>();
     for (JsonNode each : api.get("/containers/json", query)) {
-      if (reader.mayBeOurs(each)) {
+      if (reader.needsInspection(each)) {
         reader.read(each, details(each.path("Id").asText())).ifPresent(found::add);
       }
     }
@@ -51,10 +51,10 @@ final class NetworkedContainers {
   }
 
   /** Lists all containers, keyed both by ID and by their {@link TaskLabels#CONTAINER} label. */
-  Map<String, NetworkEngine.Listed> all() {
-    Map<String, NetworkEngine.Listed> found = new HashMap<>();
+  Map<String, NetworkEngine.ListedContainer> all() {
+    Map<String, NetworkEngine.ListedContainer> found = new HashMap<>();
     for (JsonNode each : api.get("/containers/json", QueryString.of("all", 1))) {
-      NetworkEngine.Listed container = ContainerReader.named(each);
+      NetworkEngine.ListedContainer container = ContainerReader.parseListed(each);
       found.put(container.id(), container);
       // A committed image passes the label on. The oldest container is listed last and wins.
       found.put(each.path("Labels").path(TaskLabels.CONTAINER).asText(""), container);
@@ -64,32 +64,33 @@ final class NetworkedContainers {
 
   /** Returns a container's details; the PID is 0 if it is no longer running. */
   private Details details(String container) {
-    Details known = details.getOrDefault(container, Details.GONE);
-    if (known.pid() == 0) {
-      known =
+    Details cached = detailsCache.getOrDefault(container, Details.GONE);
+    if (cached.pid() == 0) {
+      cached =
           api.find("/containers/" + container + "/json")
-              .map(NetworkedReader::details)
+              .map(NetworkedReader::parseDetails)
               .orElse(Details.GONE);
-      details.put(container, known);
+      detailsCache.put(container, cached);
     }
-    return known;
+    return cached;
   }
 
   /** Runs the callback whenever a container starts, ends, or changes its name or networks. */
-  void watch(Runnable changed) {
+  void watch(Runnable onChange) {
     try (Response response =
-        api.stream(Method.GET, "/events", QueryString.of("filters", EVENTS), Map.of())) {
-      details.clear();
-      changed.run();
+        api.stream(Method.GET, "/events", QueryString.of("filters", EVENT_FILTERS), Map.of())) {
+      detailsCache.clear();
+      onChange.run();
       MappingIterator<JsonNode> events = EngineApi.values(response);
       while (events.hasNextValue()) {
         JsonNode event = events.nextValue();
-        details.remove(event.at("/Actor/ID").asText());
-        details.remove(event.at("/Actor/Attributes/container").asText()); // set in network events
-        changed.run();
+        detailsCache.remove(event.at("/Actor/ID").asText());
+        detailsCache.remove(
+            event.at("/Actor/Attributes/container").asText()); // set in network events
+        onChange.run();
       }
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailed(e);
     }
     throw EngineException.unavailable("engine: the events end");
   }

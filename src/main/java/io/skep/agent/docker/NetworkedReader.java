@@ -24,30 +24,30 @@ final class NetworkedReader {
   private static final String NETWORKS = "/NetworkSettings/Networks";
 
   /** Maps a network's name on the engine to its ID in the swarm. */
-  private final Map<String, String> ids = new HashMap<>();
+  private final Map<String, String> swarmIds = new HashMap<>();
 
-  private final Set<String> closed = new HashSet<>();
+  private final Set<String> localInternalNetworks = new HashSet<>();
 
   private final Set<String> overlays = new HashSet<>();
 
   /** Gateway addresses at which containers in overlays from Skep 0.2.0 reach this node's DNS. */
-  private final Set<String> gateways = new HashSet<>();
+  private final Set<String> legacyResolvers = new HashSet<>();
 
-  private final boolean ipv6;
+  private final boolean hostHasIpv6;
 
-  NetworkedReader(List<JsonNode> networks, boolean ipv6) {
-    this.ipv6 = ipv6;
+  NetworkedReader(List<JsonNode> networks, boolean hostHasIpv6) {
+    this.hostHasIpv6 = hostHasIpv6;
     for (JsonNode network : networks) {
       String id = EngineNetworks.swarmId(network);
       if (!id.isEmpty() && !id.equals(NetworkEngine.GATEWAY)) {
-        ids.put(EngineNetworks.name(network), id);
+        swarmIds.put(EngineNetworks.name(network), id);
       } else if (network.path("Internal").asBoolean()) {
-        closed.add(EngineNetworks.name(network));
+        localInternalNetworks.add(EngineNetworks.name(network));
       }
       if (OverlayJson.isOverlay(network)) {
         overlays.add(EngineNetworks.name(network));
       }
-      gateways.addAll(NodeResolver.oldAddresses(network));
+      legacyResolvers.addAll(NodeResolver.legacyAddresses(network));
     }
   }
 
@@ -63,11 +63,11 @@ final class NetworkedReader {
   }
 
   /** Parses the response of {@code /containers/ID/json}. */
-  static Details details(JsonNode json) {
+  static Details parseDetails(JsonNode json) {
     Map<String, String> links = new TreeMap<>();
     String gateway = "";
     for (Map.Entry<String, JsonNode> network : json.at(NETWORKS).properties()) {
-      if (GatewayEndpoints.isOne(network.getValue())) {
+      if (GatewayEndpoints.isGatewayEndpoint(network.getValue())) {
         gateway = network.getKey();
         continue; // These links are the dummies of GatewayMasks.
       }
@@ -90,14 +90,16 @@ final class NetworkedReader {
   }
 
   /** Whether an element of {@code /containers/json} may concern the swarm, and needs inspecting. */
-  boolean mayBeOurs(JsonNode json) {
-    return isMember(json)
+  boolean needsInspection(JsonNode json) {
+    return isInSwarmNetwork(json)
         || json.path("Labels").has(TaskLabels.CONTAINER)
         || json.path("Labels").has(TaskLabels.RESOLVER);
   }
 
-  private boolean isMember(JsonNode json) {
-    return json.at(NETWORKS).propertyStream().anyMatch(joined -> ids.containsKey(joined.getKey()));
+  private boolean isInSwarmNetwork(JsonNode json) {
+    return json.at(NETWORKS)
+        .propertyStream()
+        .anyMatch(joined -> swarmIds.containsKey(joined.getKey()));
   }
 
   /**
@@ -106,28 +108,28 @@ final class NetworkedReader {
    */
   Optional<NetworkedContainer> read(JsonNode json, Details details) {
     JsonNode labels = json.path("Labels");
-    String resolver = NodeResolver.of(labels, details.dns(), gateways);
+    String resolver = NodeResolver.addressOf(labels, details.dns(), legacyResolvers);
     // A restarting container is listed without addresses, but may already have a new PID.
     boolean restarting = json.path("State").asText().equals("restarting");
-    if (details.pid() == 0 || restarting || (resolver.isEmpty() && !isMember(json))) {
+    if (details.pid() == 0 || restarting || (resolver.isEmpty() && !isInSwarmNetwork(json))) {
       return Optional.empty();
     }
     Map<String, String> addresses = new TreeMap<>();
     Map<String, String> addresses6 = new TreeMap<>();
     Map<String, String> macs = new TreeMap<>();
-    Set<String> all = new TreeSet<>();
+    Set<String> allAddresses = new TreeSet<>();
     boolean inMesh = json.at(NETWORKS).has(OverlayJson.MESH_NAME);
     for (Map.Entry<String, JsonNode> joined : json.at(NETWORKS).properties()) {
-      boolean gateway = !inMesh && joined.getKey().equals(OverlayNames.GATEWAY_BRIDGE);
-      String id = gateway ? MESH : ids.get(joined.getKey());
+      boolean isGateway = !inMesh && joined.getKey().equals(OverlayNames.GATEWAY_BRIDGE);
+      String id = isGateway ? MESH : swarmIds.get(joined.getKey());
       String address = joined.getValue().path("IPAddress").asText("");
       String address6 = joined.getValue().path("GlobalIPv6Address").asText("");
-      if (MESH.equals(id) && ipv6 && address6.isEmpty() && !address.isEmpty()) {
-        String subnet = gateway ? OverlayNames.GATEWAY_SUBNET6 : OverlayNames.MESH_SUBNET6;
+      if (MESH.equals(id) && hostHasIpv6 && address6.isEmpty() && !address.isEmpty()) {
+        String subnet = isGateway ? OverlayNames.GATEWAY_SUBNET6 : OverlayNames.MESH_SUBNET6;
         address6 = OverlayNames.meshAddress6(subnet, address);
       }
-      if (!closed.contains(joined.getKey())) {
-        Stream.of(address, address6).filter(each -> !each.isEmpty()).forEach(all::add);
+      if (!localInternalNetworks.contains(joined.getKey())) {
+        Stream.of(address, address6).filter(each -> !each.isEmpty()).forEach(allAddresses::add);
       }
       if (id != null && !address.isEmpty()) {
         addresses.put(id, address);
@@ -146,9 +148,9 @@ final class NetworkedReader {
             addresses,
             addresses6,
             macs,
-            all,
+            allAddresses,
             labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER),
-            NodeResolver.usersServers(labels),
+            NodeResolver.userServers(labels),
             details.links(),
             resolver,
             details.gateway().isEmpty() ? List.of() : gatewayNames(json, details),
@@ -156,7 +158,7 @@ final class NetworkedReader {
   }
 
   private static List<String> gatewayNames(JsonNode json, Details details) {
-    NetworkEngine.Listed container = ContainerReader.named(json);
+    NetworkEngine.ListedContainer container = ContainerReader.parseListed(json);
     return Stream.of(
             container.name(), container.id().replaceFirst("(.{12}).*", "$1"), details.hostname())
         .distinct()

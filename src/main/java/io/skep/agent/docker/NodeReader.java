@@ -19,39 +19,40 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a node's description from the engine's {@code /info}, in the order that Swarm uses. */
 final class NodeReader {
-  private static final long NANOS = 1_000_000_000L;
+  private static final long NANO_CPUS_PER_CPU = 1_000_000_000L;
   private static final Comparator<PluginDescription> BY_TYPE_AND_NAME =
       Comparator.comparing((PluginDescription plugin) -> plugin.type() + "\0" + plugin.name());
 
   /** Matches a plugin's interface type, such as {@code docker.volumedriver/1.0}. */
-  private static final Pattern INTERFACE = Pattern.compile("docker\\.([^./]+)/.*");
+  private static final Pattern INTERFACE_TYPE = Pattern.compile("docker\\.([^./]+)/.*");
 
-  private static final Map<String, String> TYPES =
+  private static final Map<String, String> PLUGIN_TYPES =
       Map.of("volumedriver", "Volume", "networkdriver", "Network", "logdriver", "Log");
 
   private NodeReader() {}
 
   /** Describes a node. Also takes {@code /plugins}, because {@code /info} omits most plugins. */
-  static NodeDescription read(JsonNode info, JsonNode installed, List<GenericResource> declared) {
+  static NodeDescription read(
+      JsonNode info, JsonNode installedPlugins, List<GenericResource> declared) {
     return new NodeDescription(
         info.path("Name").asText(),
         new Platform(info.path("Architecture").asText(), info.path("OSType").asText()),
         new Resources(
-            info.path("NCPU").asLong() * NANOS,
+            info.path("NCPU").asLong() * NANO_CPUS_PER_CPU,
             info.path("MemTotal").asLong(),
-            generic(info, declared)),
+            genericResources(info, declared)),
         new EngineDescription(
             info.path("ServerVersion").asText(),
             labels(info.path("Labels")),
-            plugins(info.path("Plugins"), installed)),
+            plugins(info.path("Plugins"), installedPlugins)),
         null);
   }
 
   /** Returns the generic resources. Those declared to the daemon replace the engine's own. */
-  private static @Nullable List<GenericResource> generic(
+  private static @Nullable List<GenericResource> genericResources(
       JsonNode info, List<GenericResource> declared) {
     List<GenericResource> resources =
-        CdiDevices.besides(
+        CdiDevices.mergeDiscovered(
             declared.isEmpty()
                 ? info.path("GenericResources")
                     .valueStream()
@@ -74,7 +75,7 @@ final class NodeReader {
     return labels.isEmpty() ? null : labels;
   }
 
-  private static List<PluginDescription> plugins(JsonNode byType, JsonNode installed) {
+  private static List<PluginDescription> plugins(JsonNode byType, JsonNode installedPlugins) {
     Set<PluginDescription> plugins = new TreeSet<>(BY_TYPE_AND_NAME);
     byType
         .properties()
@@ -83,11 +84,11 @@ final class NodeReader {
                 type.getValue()
                     .forEach(
                         name -> plugins.add(new PluginDescription(type.getKey(), name.asText()))));
-    for (JsonNode plugin : installed) {
+    for (JsonNode plugin : installedPlugins) {
       for (JsonNode each : plugin.at("/Config/Interface/Types")) {
-        Matcher offered = INTERFACE.matcher(each.asText());
-        if (plugin.path("Enabled").asBoolean() && offered.matches()) {
-          String type = TYPES.getOrDefault(offered.group(1), offered.group(1));
+        Matcher matcher = INTERFACE_TYPE.matcher(each.asText());
+        if (plugin.path("Enabled").asBoolean() && matcher.matches()) {
+          String type = PLUGIN_TYPES.getOrDefault(matcher.group(1), matcher.group(1));
           plugins.add(new PluginDescription(type, plugin.path("Name").asText()));
         }
       }

@@ -16,26 +16,26 @@ import org.slf4j.LoggerFactory;
  */
 final class OomRecords {
   private static final Logger LOG = LoggerFactory.getLogger(OomRecords.class);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
   /** Matches the message "A process of this unit has been killed by the OOM killer". */
-  private static final String KILLED = "MESSAGE_ID=fe6faa94e7774663a0da52717891d8ef";
+  private static final String OOM_KILL_MESSAGE = "MESSAGE_ID=fe6faa94e7774663a0da52717891d8ef";
 
   private OomRecords() {}
 
   /** Whether the journal has an OOM kill for the container; false on a host without systemd. */
-  static boolean has(String container) {
+  static boolean wasKilled(String container) {
     if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
       return false;
     }
     String unit = "UNIT=docker-" + container + ".scope";
     List<String> query =
-        List.of("journalctl", "-q", "-n", "1", "-o", "cat", "_PID=1", KILLED, unit);
+        List.of("journalctl", "-q", "-n", "1", "-o", "cat", "_PID=1", OOM_KILL_MESSAGE, unit);
     try {
       Process reader =
           new ProcessBuilder(query).redirectError(ProcessBuilder.Redirect.DISCARD).start();
       try {
-        return reader.waitFor(LIMIT) && reader.getInputStream().read() >= 0;
+        return reader.waitFor(QUERY_TIMEOUT) && reader.getInputStream().read() >= 0;
       } finally {
         reader.destroyForcibly();
       }

@@ -15,51 +15,52 @@ import java.util.stream.Stream;
  * labels, to the body of {@code POST /containers/create}.
  */
 final class OptionsJson {
-  private static final String CONTAINER = "container:";
+  private static final String CONTAINER_MODE_PREFIX = "container:";
 
   private OptionsJson() {}
 
   static void addTo(ObjectNode body, ContainerRequest request) {
     request.options().forEach((option, value) -> add(body, option, value));
-    List<String> joined =
+    List<String> namespaceOwners =
         Stream.of(ContainerOption.NETWORK, ContainerOption.PID, ContainerOption.IPC)
             .map(option -> request.options().getOrDefault(option, ""))
-            .filter(value -> value.startsWith(CONTAINER))
-            .map(value -> value.substring(CONTAINER.length()))
+            .filter(value -> value.startsWith(CONTAINER_MODE_PREFIX))
+            .map(value -> value.substring(CONTAINER_MODE_PREFIX.length()))
             .distinct()
             .toList();
-    if (!joined.isEmpty()) {
-      body.withObjectProperty("Labels").put(TaskLabels.NAMESPACES, String.join(",", joined));
+    if (!namespaceOwners.isEmpty()) {
+      body.withObjectProperty("Labels")
+          .put(TaskLabels.NAMESPACES, String.join(",", namespaceOwners));
     }
-    ownName(body, request);
+    addOwnHostEntry(body, request);
   }
 
   private static void add(ObjectNode body, ContainerOption option, String value) {
-    ObjectNode host = body.withObjectProperty("HostConfig");
+    ObjectNode hostConfig = body.withObjectProperty("HostConfig");
     List<String> items = List.of(value.split(",", -1));
     switch (option) {
-      case PRIVILEGED -> host.put("Privileged", true);
-      case PID -> host.put("PidMode", value);
-      case IPC -> host.put("IpcMode", value);
-      case UTS -> host.put("UTSMode", value);
-      case USERNS -> host.put("UsernsMode", value);
-      case CGROUPNS -> host.put("CgroupnsMode", value);
-      case CGROUP_PARENT -> host.put("CgroupParent", value);
-      case RUNTIME -> host.put("Runtime", value);
-      case APPARMOR -> host.withArrayProperty("SecurityOpt").add("apparmor=" + value);
+      case PRIVILEGED -> hostConfig.put("Privileged", true);
+      case PID -> hostConfig.put("PidMode", value);
+      case IPC -> hostConfig.put("IpcMode", value);
+      case UTS -> hostConfig.put("UTSMode", value);
+      case USERNS -> hostConfig.put("UsernsMode", value);
+      case CGROUPNS -> hostConfig.put("CgroupnsMode", value);
+      case CGROUP_PARENT -> hostConfig.put("CgroupParent", value);
+      case RUNTIME -> hostConfig.put("Runtime", value);
+      case APPARMOR -> hostConfig.withArrayProperty("SecurityOpt").add("apparmor=" + value);
       case SYSTEMPATHS -> {
-        host.putArray("MaskedPaths");
-        host.putArray("ReadonlyPaths");
+        hostConfig.putArray("MaskedPaths");
+        hostConfig.putArray("ReadonlyPaths");
       }
-      case DEVICE_CGROUP_RULE -> items.forEach(host.putArray("DeviceCgroupRules")::add);
-      case OOM_KILL_DISABLE -> host.put("OomKillDisable", true);
+      case DEVICE_CGROUP_RULE -> items.forEach(hostConfig.putArray("DeviceCgroupRules")::add);
+      case OOM_KILL_DISABLE -> hostConfig.put("OomKillDisable", true);
       case VOLUMES_FROM ->
           items.stream()
-              .map(item -> item.substring(CONTAINER.length()))
-              .forEach(host.putArray("VolumesFrom")::add);
-      case CPU_SHARES -> host.put("CpuShares", Long.parseLong(value));
-      case CPUSET_CPUS -> host.put("CpusetCpus", value);
-      case MEMORY_RESERVATION -> HostConfigJson.reserveMemory(host, Long.parseLong(value));
+              .map(item -> item.substring(CONTAINER_MODE_PREFIX.length()))
+              .forEach(hostConfig.putArray("VolumesFrom")::add);
+      case CPU_SHARES -> hostConfig.put("CpuShares", Long.parseLong(value));
+      case CPUSET_CPUS -> hostConfig.put("CpusetCpus", value);
+      case MEMORY_RESERVATION -> HostConfigJson.reserveMemory(hostConfig, Long.parseLong(value));
       case DOMAINNAME -> body.put("Domainname", value);
       case EXPOSE -> items.forEach(body.withObjectProperty("ExposedPorts")::putObject);
       case ENTRYPOINT -> {
@@ -78,16 +79,16 @@ final class OptionsJson {
    * programs bind to that name and cannot bind to a virtual IP. Skipped for {@code skep run} tasks,
    * which use the name to reach the service.
    */
-  private static void ownName(ObjectNode body, ContainerRequest request) {
-    String name = ComposeService.name(request.spec().labels());
-    boolean named =
+  private static void addOwnHostEntry(ObjectNode body, ContainerRequest request) {
+    String name = ComposeService.labelledName(request.spec().labels());
+    boolean alreadyMapped =
         name.equals(request.spec().hostname())
             || body.at("/HostConfig/ExtraHosts")
                 .valueStream()
                 .anyMatch(host -> host.asText().startsWith(name + ":"));
     if (!name.isEmpty()
         && !request.labels().containsKey(TaskLabels.OWN_ADDRESS)
-        && !named
+        && !alreadyMapped
         && !request.overlays().isEmpty()
         && !request.labels().containsKey(OneOff.LABEL)) {
       body.withArray("/HostConfig/ExtraHosts")

@@ -30,9 +30,9 @@ final class OverlayJson {
    * Builds an overlay's bridge, which has no address on the host and no route to the outside.
    *
    * @param name the network's name on the engine
-   * @param recent whether the engine can also keep IPv6 addresses off the host
+   * @param supportsIsolatedIpv6 whether the engine can also keep IPv6 addresses off the host
    */
-  static ObjectNode of(OverlayNetwork network, String name, boolean recent) {
+  static ObjectNode of(OverlayNetwork network, String name, boolean supportsIsolatedIpv6) {
     ObjectNode body = bridge(name, OverlayNames.bridge(network.vxlan()), network.id());
     body.put("Internal", true);
     ObjectNode labels = body.withObject("/Labels");
@@ -40,12 +40,13 @@ final class OverlayJson {
     if (!name.equals(network.name())) {
       labels.put(TaskLabels.NETWORK_NAME, network.name());
     }
-    boolean ipv6 = network.pools().stream().anyMatch(pool -> !pool.ofIpv4());
+    boolean ipv6 = network.pools().stream().anyMatch(pool -> !pool.hasIpv4Subnet());
     ObjectNode options = body.withObject("/Options");
     // If the hosts' MTU changes later, the node corrects the MTU in each container.
-    options.put(NetworkMtu.OPTION, "" + new PacketSizes(network.hostMtu(), false).inside(network));
+    options.put(
+        NetworkMtu.OPTION, "" + new PacketSizes(network.hostMtu(), false).containerMtu(network));
     options.put("com.docker.network.bridge.inhibit_ipv4", "true");
-    if (ipv6 && recent) {
+    if (ipv6 && supportsIsolatedIpv6) {
       options.put("com.docker.network.bridge.gateway_mode_ipv6", "isolated");
     }
     ArrayNode config = body.withObject("/IPAM").put("Driver", "default").putArray("Config");
@@ -57,7 +58,7 @@ final class OverlayJson {
           .addObject()
           .put("Subnet", pool.subnet())
           .put("Gateway", gateway)
-          .put("IPRange", gateway + (pool.ofIpv4() ? "/32" : "/128"));
+          .put("IPRange", gateway + (pool.hasIpv4Subnet() ? "/32" : "/128"));
     }
     return body.put("EnableIPv6", ipv6);
   }
@@ -65,29 +66,32 @@ final class OverlayJson {
   /** Whether an engine network implements an overlay of the swarm. */
   static boolean isOverlay(JsonNode network) {
     return !EngineNetworks.swarmId(network).isEmpty()
-        && OverlayNames.isOverlay(network.path("Options").path(OverlayNames.BRIDGE).asText());
+        && OverlayNames.isOverlay(
+            network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText());
   }
 
   /** Whether an overlay has its gateway address on the host, as Skep 0.2.0 created it. */
-  static boolean isOnHost(JsonNode overlay) {
+  static boolean hasGatewayOnHost(JsonNode overlay) {
     return !overlay.path("Labels").has(TaskLabels.NETWORK_INTERNAL);
   }
 
   /** Returns the kind of default route that an engine network gives its containers. */
-  static WayOut.Kind wayOut(JsonNode network) {
+  static DefaultRoute.Kind routeKind(JsonNode network) {
     if (network.path("Labels").path(TaskLabels.NETWORK_INTERNAL).asText().equals("false")) {
-      return WayOut.Kind.GATEWAY;
+      return DefaultRoute.Kind.GATEWAY_NETWORK;
     }
-    return network.path("Internal").asBoolean() ? WayOut.Kind.CLOSED : WayOut.Kind.OWN;
+    return network.path("Internal").asBoolean()
+        ? DefaultRoute.Kind.NONE
+        : DefaultRoute.Kind.OWN_GATEWAY;
   }
 
-  static ObjectNode mesh() {
-    return toOutside(MESH_NAME, OverlayNames.MESH_BRIDGE, NetworkEngine.MESH);
+  static ObjectNode meshNetwork() {
+    return natBridge(MESH_NAME, OverlayNames.MESH_BRIDGE, NetworkEngine.MESH);
   }
 
   /** Builds the network through which containers of overlays reach the outside. */
-  static ObjectNode gateway() {
-    return toOutside(
+  static ObjectNode gatewayNetwork() {
+    return natBridge(
         OverlayNames.GATEWAY_BRIDGE, OverlayNames.GATEWAY_BRIDGE, NetworkEngine.GATEWAY);
   }
 
@@ -95,7 +99,7 @@ final class OverlayJson {
    * Builds a bridge with NAT. IPv6 is off, because the engine would turn on forwarding, which makes
    * the host drop the routes it learned from router advertisements.
    */
-  private static ObjectNode toOutside(String name, String device, String id) {
+  private static ObjectNode natBridge(String name, String device, String id) {
     ObjectNode body = bridge(name, device, id).put("EnableIPv6", false);
     body.withObject("/Options")
         .put("com.docker.network.bridge.enable_icc", "false")
@@ -106,7 +110,7 @@ final class OverlayJson {
   private static ObjectNode bridge(String name, String device, String id) {
     ObjectNode body = EngineApi.JSON.createObjectNode();
     body.put("Name", name).put("Driver", "bridge").put("CheckDuplicate", true);
-    body.putObject("Options").put(OverlayNames.BRIDGE, device);
+    body.putObject("Options").put(OverlayNames.BRIDGE_NAME_OPTION, device);
     body.putObject("Labels").put(TaskLabels.NETWORK_ID, id);
     return body;
   }

@@ -21,15 +21,15 @@ record OwnFilesReader(EngineApi api) {
   /** A diff may scan a whole image, and the manager waits only 15 seconds for an inventory. */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  private static final int MAX_CONCURRENT = 4;
+  private static final int MAX_CONCURRENT_CALLS = 4;
 
   /** Returns an entry for each container that has such files; the count is -1 if unknown. */
   List<OwnFiles> read(List<FoundContainer> containers) {
     ExecutorService threads =
         Executors.newFixedThreadPool(
-            MAX_CONCURRENT, Thread.ofVirtual().name("engine-call").factory());
+            MAX_CONCURRENT_CALLS, Thread.ofVirtual().name("engine-call").factory());
     try {
-      List<Future<OwnFiles>> answers =
+      List<Future<OwnFiles>> results =
           threads.invokeAll(
               containers.stream().<Callable<OwnFiles>>map(it -> () -> read(it.id())).toList(),
               TIMEOUT.toMillis(),
@@ -37,8 +37,8 @@ record OwnFilesReader(EngineApi api) {
       return IntStream.range(0, containers.size())
           .mapToObj(
               i ->
-                  answers.get(i).state() == Future.State.SUCCESS
-                      ? answers.get(i).resultNow()
+                  results.get(i).state() == Future.State.SUCCESS
+                      ? results.get(i).resultNow()
                       : new OwnFiles(containers.get(i).id(), List.of(), -1))
           .filter(files -> files.count() != 0)
           .toList();

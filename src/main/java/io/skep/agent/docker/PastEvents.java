@@ -24,52 +24,52 @@ import java.util.concurrent.TimeUnit;
  */
 final class PastEvents {
   /** The size of the engine's event buffer. */
-  static final int KEPT = 256;
+  static final int MAX_EVENTS = 256;
 
-  private static final Duration COMPLETE_AFTER = Duration.ofSeconds(2);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
   /** Asks for all past events; to the engine, {@code since=0} means none. */
-  private static final QueryString FROM_THE_FIRST = QueryString.of("since", 1);
+  private static final QueryString SINCE_BEGINNING = QueryString.of("since", 1);
 
   private final EngineApi api;
 
-  private sealed interface Part {}
+  private sealed interface StreamItem {}
 
-  private record Event(JsonNode json) implements Part {}
+  private record Event(JsonNode json) implements StreamItem {}
 
-  private record End() implements Part {}
+  private record End() implements StreamItem {}
 
-  private record Failure(IOException why) implements Part {}
+  private record Failure(IOException cause) implements StreamItem {}
 
   PastEvents(EngineApi api) {
     this.api = api;
   }
 
   /** Returns the events about a container's start and end, up to the given time. */
-  List<JsonNode> of(String container, Instant until) {
+  List<JsonNode> forContainer(String container, Instant until) {
     String filters =
         "{\"container\":[\"%s\"],\"event\":[\"start\",\"kill\",\"die\",\"stop\",\"oom\"]}"
             .formatted(container);
-    return read(FROM_THE_FIRST.and("until", until).and("filters", filters));
+    return read(SINCE_BEGINNING.and("until", until).and("filters", filters));
   }
 
   /** Returns all events, even future-dated ones. Ends early only if the buffer is full. */
   List<JsonNode> all() {
-    return read(FROM_THE_FIRST);
+    return read(SINCE_BEGINNING);
   }
 
   private List<JsonNode> read(QueryString query) {
     try (Response response = api.stream(Method.GET, "/events", query, Map.of())) {
-      BlockingQueue<Part> parts = new LinkedBlockingQueue<>();
-      Thread.startVirtualThread(() -> receive(response, parts));
-      long deadline = System.nanoTime() + COMPLETE_AFTER.toNanos();
+      BlockingQueue<StreamItem> items = new LinkedBlockingQueue<>();
+      Thread.startVirtualThread(() -> receive(response, items));
+      long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
       List<JsonNode> events = new ArrayList<>();
       while (true) {
-        switch (parts.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        switch (items.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           case Event event -> events.add(event.json());
-          case Failure(JsonProcessingException why) ->
-              throw EngineException.unavailable("engine: an event that is no JSON", why);
-          case Failure failure -> throw api.broken(failure.why());
+          case Failure(JsonProcessingException cause) ->
+              throw EngineException.unavailable("engine: an event that is no JSON", cause);
+          case Failure failure -> throw api.connectionFailed(failure.cause());
           case End _ -> {
             return events;
           }
@@ -84,15 +84,15 @@ final class PastEvents {
     }
   }
 
-  private static void receive(Response response, BlockingQueue<Part> parts) {
+  private static void receive(Response response, BlockingQueue<StreamItem> items) {
     try {
       MappingIterator<JsonNode> events = EngineApi.values(response);
-      for (int count = 0; count < KEPT && events.hasNextValue(); count++) {
-        parts.add(new Event(events.nextValue()));
+      for (int count = 0; count < MAX_EVENTS && events.hasNextValue(); count++) {
+        items.add(new Event(events.nextValue()));
       }
-      parts.add(new End());
+      items.add(new End());
     } catch (IOException e) {
-      parts.add(new Failure(e));
+      items.add(new Failure(e));
     }
   }
 }

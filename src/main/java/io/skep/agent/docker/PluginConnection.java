@@ -12,7 +12,7 @@ import java.util.Map;
 /** An HTTP client for the methods of a Docker plugin. Calls block, and may be interrupted. */
 final class PluginConnection implements AutoCloseable {
   /** Large enough for the largest secret in base64. */
-  static final int LARGEST = 1 << 20;
+  static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   private static final String MEDIA_TYPE = "application/vnd.docker.plugins.v1.2+json";
 
@@ -43,10 +43,10 @@ final class PluginConnection implements AutoCloseable {
             .bodyBytes(json)
             .build();
     try (Response response = http.execute(request)) {
-      byte[] body = response.getBody().readNBytes(LARGEST + 1);
-      if (body.length > LARGEST) {
+      byte[] body = response.getBody().readNBytes(MAX_RESPONSE_BYTES + 1);
+      if (body.length > MAX_RESPONSE_BYTES) {
         throw new PluginException(
-            "sent too long an answer (expected: at most " + LARGEST + " bytes)");
+            "sent too long an answer (expected: at most " + MAX_RESPONSE_BYTES + " bytes)");
       }
       return new Reply(response.getStatusCode(), body);
     } catch (IOException | RuntimeException e) {
@@ -56,9 +56,9 @@ final class PluginConnection implements AutoCloseable {
 
   /** Passes on only socket error messages, because the HTTP parser's might quote a secret. */
   private PluginException failure(Exception thrown) {
-    for (Throwable why = thrown; why != null; why = why.getCause()) {
-      if (why instanceof SocketException) {
-        return new PluginException("cannot be reached at " + address + ": " + why.getMessage());
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SocketException) {
+        return new PluginException("cannot be reached at " + address + ": " + cause.getMessage());
       }
     }
     return new PluginException("at " + address + " sent no complete HTTP response");

@@ -5,11 +5,11 @@ final class PluginException extends Exception {
   private static final long serialVersionUID = 1L;
 
   /** The message continues a sentence about the plugin, as in {@code is disabled}. */
-  PluginException(String words) {
-    super(words);
+  PluginException(String message) {
+    super(message);
   }
 
-  String words() {
+  String message() {
     return String.valueOf(getMessage());
   }
 }

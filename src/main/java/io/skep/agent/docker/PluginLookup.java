@@ -21,77 +21,81 @@ import java.util.regex.Pattern;
  * @param root the root of the host's file system
  */
 record PluginLookup(Supplier<List<EnginePlugin>> installed, Path root) {
-  private static final String PROVIDER = "docker.secretprovider/1.0";
-  private static final String SOCKETS = "run/docker/plugins";
-  private static final List<String> SPECS = List.of("etc/docker/plugins", "usr/lib/docker/plugins");
+  private static final String SECRET_PROVIDER_TYPE = "docker.secretprovider/1.0";
+  private static final String SOCKET_DIR = "run/docker/plugins";
+  private static final List<String> SPEC_DIRS =
+      List.of("etc/docker/plugins", "usr/lib/docker/plugins");
 
   /** Matches names that cannot escape the plugin directories. */
-  private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]{0,200}");
+  private static final Pattern SAFE_NAME = Pattern.compile("\\w[\\w.-]{0,200}");
 
   /** A plugin's address. A legacy plugin is unmanaged, so it must be asked what it implements. */
-  record Found(URI address, boolean legacy) {}
+  record PluginAddress(URI address, boolean legacy) {}
 
-  Found secretProvider(String name) throws PluginException {
-    EnginePlugin managed = managed(name).orElse(null);
+  PluginAddress secretProvider(String name) throws PluginException {
+    EnginePlugin managed = findManaged(name).orElse(null);
     if (managed == null) {
-      return new Found(legacy(name), true);
+      return new PluginAddress(findLegacy(name), true);
     }
-    if (!managed.types().contains(PROVIDER)) {
-      throw new PluginException("is no secret provider (expected: the type " + PROVIDER + ")");
+    if (!managed.types().contains(SECRET_PROVIDER_TYPE)) {
+      throw new PluginException(
+          "is no secret provider (expected: the type " + SECRET_PROVIDER_TYPE + ")");
     }
     if (!managed.enabled()) {
-      throw new PluginException(Failure.DISABLED.words());
+      throw new PluginException(Failure.DISABLED.reason());
     }
-    return new Found(unix(root.resolve(managed.socket().toString().substring(1))), false);
+    return new PluginAddress(
+        unixUri(root.resolve(managed.socket().toString().substring(1))), false);
   }
 
-  private Optional<EnginePlugin> managed(String name) throws PluginException {
+  private Optional<EnginePlugin> findManaged(String name) throws PluginException {
     try {
       return installed.get().stream()
           .filter(each -> each.isNamed(name) || each.id().equals(name))
           .findFirst();
     } catch (EngineException e) {
-      throw new PluginException("cannot be looked up on the leader: " + e.words());
+      throw new PluginException("cannot be looked up on the leader: " + e.message());
     }
   }
 
-  private URI legacy(String name) throws PluginException {
-    if (FILE_NAME.matcher(name).matches()) {
-      Optional<Path> socket = file(SOCKETS, name, ".sock");
+  private URI findLegacy(String name) throws PluginException {
+    if (SAFE_NAME.matcher(name).matches()) {
+      Optional<Path> socket = findFile(SOCKET_DIR, name, ".sock");
       if (socket.isPresent()) {
-        return unix(socket.get());
+        return unixUri(socket.get());
       }
-      for (String folder : SPECS) {
-        Optional<Path> spec = file(folder, name, ".spec").or(() -> file(folder, name, ".json"));
+      for (String directory : SPEC_DIRS) {
+        Optional<Path> spec =
+            findFile(directory, name, ".spec").or(() -> findFile(directory, name, ".json"));
         if (spec.isPresent()) {
           return addressIn(spec.get());
         }
       }
     }
-    throw new PluginException(Failure.MISSING.words());
+    throw new PluginException(Failure.MISSING.reason());
   }
 
-  private Optional<Path> file(String folder, String name, String ending) {
-    Path place = root.resolve(folder);
-    return Optional.of(place.resolve(name + ending))
+  private Optional<Path> findFile(String directory, String name, String extension) {
+    Path base = root.resolve(directory);
+    return Optional.of(base.resolve(name + extension))
         .filter(Files::exists)
-        .or(() -> Optional.of(place.resolve(name).resolve(name + ending)).filter(Files::exists));
+        .or(() -> Optional.of(base.resolve(name).resolve(name + extension)).filter(Files::exists));
   }
 
   private static URI addressIn(Path spec) throws PluginException {
     try {
       String text = Files.readString(spec).strip();
-      boolean secured = false;
+      boolean usesTls = false;
       if (spec.toString().endsWith(".json")) {
         JsonNode json = EngineApi.JSON.readTree(text);
         text = json.path("Addr").asText();
-        secured = json.hasNonNull("TLSConfig");
+        usesTls = json.hasNonNull("TLSConfig");
       }
       URI address = new URI(text.replaceFirst("^http://", "tcp://"));
       if ("unix".equals(address.getScheme()) && address.getPath() != null) {
         return address;
       }
-      if ("tcp".equals(address.getScheme()) && address.getPort() > 0 && !secured) {
+      if ("tcp".equals(address.getScheme()) && address.getPort() > 0 && !usesTls) {
         return address;
       }
     } catch (IOException | URISyntaxException e) {
@@ -102,7 +106,7 @@ record PluginLookup(Supplier<List<EnginePlugin>> installed, Path root) {
             .formatted(spec));
   }
 
-  private static URI unix(Path socket) {
+  private static URI unixUri(Path socket) {
     return URI.create("unix://" + socket.toUri().getRawPath());
   }
 }

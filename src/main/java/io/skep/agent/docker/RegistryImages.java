@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Pulls images through a Docker Engine, and checks whether they are present or can be pulled. */
 record RegistryImages(EngineApi api) {
-  void pull(String image, @Nullable String registryAuth, Runnable answered) {
+  void pull(String image, @Nullable String registryAuth, Runnable onResponse) {
     QueryString queryString = QueryString.of("fromImage", image);
     if (!ImageName.isTagged(image)) {
       queryString = queryString.and("tag", "latest");
@@ -24,21 +24,22 @@ record RegistryImages(EngineApi api) {
         MappingIterator<JsonNode> progress = EngineApi.values(response)) {
       while (progress.hasNextValue()) {
         JsonNode step = progress.nextValue();
-        answered.run(); // the first output means that the registry has sent the manifest
+        onResponse.run(); // the first output means that the registry has sent the manifest
         if (step.hasNonNull("errorDetail") || step.hasNonNull("error")) {
-          String words =
+          String message =
               step.at("/errorDetail/message")
                   .asText(step.path("error").asText("the pull failed: " + step));
-          throw EngineException.refused(EngineApi.withCode(response.getStatusCode(), words));
+          throw EngineException.refused(
+              EngineApi.withRegistryErrorCode(response.getStatusCode(), message));
         }
       }
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailed(e);
     }
   }
 
   /** Returns why the image cannot be pulled, without pulling it; empty if it can. */
-  Optional<String> ask(String image, @Nullable String registryAuth) {
+  Optional<String> checkAccess(String image, @Nullable String registryAuth) {
     Map<String, String> headers =
         registryAuth == null ? Map.of() : Map.of("X-Registry-Auth", registryAuth);
     try {
@@ -48,7 +49,7 @@ record RegistryImages(EngineApi api) {
       if (e.isTemporary()) {
         throw e;
       }
-      return Optional.of(e.words());
+      return Optional.of(e.message());
     }
   }
 

@@ -20,21 +20,21 @@ import java.util.function.Supplier;
 /** Calls secret provider plugins, each call with its own thread and connection. Thread-safe. */
 public final class SecretPlugins implements SecretDrivers {
   /** The limit is per secret, so that a secret on which the plugin hangs blocks no others. */
-  static final int CALLS_AT_ONCE = 16;
+  static final int MAX_CALLS_PER_SECRET = 16;
 
   private final PluginLookup lookup;
   private final Duration timeout;
-  private final Map<String, Turns> turns = new HashMap<>();
+  private final Map<String, CallLimiter> limiters = new HashMap<>();
 
   /** Limits the concurrent calls for one secret; removed when no call holds or awaits a permit. */
-  private static final class Turns {
-    final Semaphore free = new Semaphore(CALLS_AT_ONCE, true);
-    int users;
+  private static final class CallLimiter {
+    final Semaphore permits = new Semaphore(MAX_CALLS_PER_SECRET, true);
+    int refCount;
   }
 
   /** The timeout applies to each call, and separately to its wait for a permit. */
-  public SecretPlugins(Supplier<List<EnginePlugin>> installed, Duration timeout) {
-    this(new PluginLookup(installed, Path.of("/")), timeout);
+  public SecretPlugins(Supplier<List<EnginePlugin>> managedPlugins, Duration timeout) {
+    this(new PluginLookup(managedPlugins, Path.of("/")), timeout);
   }
 
   SecretPlugins(PluginLookup lookup, Duration timeout) {
@@ -43,31 +43,32 @@ public final class SecretPlugins implements SecretDrivers {
   }
 
   @Override
-  public CompletableFuture<Optional<Failure>> lookUp(String driver) {
-    return SecretPlugins.<Optional<Failure>>onOwnThread(found -> found.complete(absence(driver)))
+  public CompletableFuture<Optional<Failure>> checkEnabled(String driver) {
+    return SecretPlugins.<Optional<Failure>>runOnNewThread(
+            found -> found.complete(lookupFailure(driver)))
         .completeOnTimeout(
             Optional.of(
-                new Failure("cannot be looked up: the engine did not answer in " + limit())),
+                new Failure("cannot be looked up: the engine did not answer in " + timeoutText())),
             timeout.toMillis(),
             TimeUnit.MILLISECONDS);
   }
 
-  private Optional<Failure> absence(String driver) {
+  private Optional<Failure> lookupFailure(String driver) {
     try {
       var _ = lookup.secretProvider(driver);
       return Optional.empty();
     } catch (PluginException e) {
-      return Optional.of(new Failure(e.words()));
+      return Optional.of(new Failure(e.message()));
     }
   }
 
   @Override
-  public CompletableFuture<SecretAnswer> ask(String driver, SecretRequest request) {
-    return onOwnThread(answer -> inTurn(driver, request, answer));
+  public CompletableFuture<SecretAnswer> getSecret(String driver, SecretRequest request) {
+    return runOnNewThread(result -> callWithPermit(driver, request, result));
   }
 
   @SuppressWarnings("Interruption") // The interrupt closes the connection of an aborted call.
-  private static <T> CompletableFuture<T> onOwnThread(Consumer<CompletableFuture<T>> work) {
+  private static <T> CompletableFuture<T> runOnNewThread(Consumer<CompletableFuture<T>> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread thread = Thread.ofVirtual().name("secret-driver").start(() -> work.accept(result));
     var _ =
@@ -81,64 +82,64 @@ public final class SecretPlugins implements SecretDrivers {
     return result;
   }
 
-  private void inTurn(
-      String driver, SecretRequest request, CompletableFuture<SecretAnswer> answer) {
+  private void callWithPermit(
+      String driver, SecretRequest request, CompletableFuture<SecretAnswer> result) {
     String key = driver + " " + request.secretName();
-    Semaphore free = join(key);
+    Semaphore permits = retainLimiter(key);
     try {
-      if (!free.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        answer.complete(new Failure("is still busy with other tasks after " + limit()));
+      if (!permits.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        result.complete(new Failure("is still busy with other tasks after " + timeoutText()));
         return;
       }
       try {
         var _ =
-            answer.completeOnTimeout(
-                new Failure("did not answer in " + limit()),
+            result.completeOnTimeout(
+                new Failure("did not answer in " + timeoutText()),
                 timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
-        answer.complete(call(driver, request));
+        result.complete(call(driver, request));
       } finally {
-        free.release();
+        permits.release();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      leave(key);
+      releaseLimiter(key);
       // no effect unless an exception was thrown
-      answer.complete(new Failure("could not be called"));
+      result.complete(new Failure("could not be called"));
     }
   }
 
   private SecretAnswer call(String driver, SecretRequest request) {
     try {
-      PluginLookup.Found plugin = lookup.secretProvider(driver);
+      PluginLookup.PluginAddress plugin = lookup.secretProvider(driver);
       try (PluginConnection connection = new PluginConnection(plugin.address())) {
         if (plugin.legacy()) {
-          SecretAnswers.requireProvider(connection.post("/Plugin.Activate", new byte[0]));
+          SecretProviderJson.requireProvider(connection.post("/Plugin.Activate", new byte[0]));
         }
-        return SecretAnswers.value(
-            connection.post("/SecretProvider.GetSecret", SecretAnswers.json(request)));
+        return SecretProviderJson.parseValue(
+            connection.post("/SecretProvider.GetSecret", SecretProviderJson.encode(request)));
       }
     } catch (PluginException e) {
-      return new Failure(e.words());
+      return new Failure(e.message());
     }
   }
 
-  private String limit() {
+  private String timeoutText() {
     long millis = timeout.toMillis();
     return millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
   }
 
-  private synchronized Semaphore join(String key) {
-    Turns own = turns.computeIfAbsent(key, _ -> new Turns());
-    own.users++;
-    return own.free;
+  private synchronized Semaphore retainLimiter(String key) {
+    CallLimiter limiter = limiters.computeIfAbsent(key, _ -> new CallLimiter());
+    limiter.refCount++;
+    return limiter.permits;
   }
 
-  private synchronized void leave(String key) {
-    Turns own = turns.get(key);
-    if (own != null && --own.users == 0) {
-      turns.remove(key);
+  private synchronized void releaseLimiter(String key) {
+    CallLimiter limiter = limiters.get(key);
+    if (limiter != null && --limiter.refCount == 0) {
+      limiters.remove(key);
     }
   }
 }

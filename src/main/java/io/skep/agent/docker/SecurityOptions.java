@@ -15,62 +15,62 @@ final class SecurityOptions {
   private SecurityOptions() {}
 
   static List<String> of(@Nullable Privileges privileges) {
-    List<String> words = new ArrayList<>();
+    List<String> options = new ArrayList<>();
     if (privileges != null) {
       if (privileges.noNewPrivileges()) {
-        words.add("no-new-privileges=true");
+        options.add("no-new-privileges=true");
       }
-      credentials(privileges.credentialSpec(), words);
-      selinux(privileges.selinuxContext(), words);
-      seccomp(privileges.seccomp(), words);
+      addCredentialSpec(privileges.credentialSpec(), options);
+      addSelinux(privileges.selinuxContext(), options);
+      addSeccomp(privileges.seccomp(), options);
       AppArmorOptions apparmor = privileges.appArmor();
       if (apparmor != null && "disabled".equals(apparmor.mode())) {
-        words.add("apparmor=unconfined");
+        options.add("apparmor=unconfined");
       }
     }
-    return words;
+    return options;
   }
 
-  private static void credentials(@Nullable CredentialSpec spec, List<String> words) {
-    if (spec != null && isGiven(spec.file())) {
-      words.add("credentialspec=file://" + spec.file());
-    } else if (spec != null && isGiven(spec.registry())) {
-      words.add("credentialspec=registry://" + spec.registry());
+  private static void addCredentialSpec(@Nullable CredentialSpec spec, List<String> options) {
+    if (spec != null && isSet(spec.file())) {
+      options.add("credentialspec=file://" + spec.file());
+    } else if (spec != null && isSet(spec.registry())) {
+      options.add("credentialspec=registry://" + spec.registry());
     }
   }
 
-  private static boolean isGiven(@Nullable String value) {
+  private static boolean isSet(@Nullable String value) {
     return value != null && !value.isEmpty();
   }
 
-  private static void selinux(@Nullable SelinuxContext context, List<String> words) {
+  private static void addSelinux(@Nullable SelinuxContext context, List<String> options) {
     if (context == null) {
       return;
     }
     if (context.disable()) {
-      words.add("label=disable");
+      options.add("label=disable");
     }
-    label("user", context.user(), words);
-    label("role", context.role(), words);
-    label("type", context.type(), words);
-    label("level", context.level(), words);
+    addLabel("user", context.user(), options);
+    addLabel("role", context.role(), options);
+    addLabel("type", context.type(), options);
+    addLabel("level", context.level(), options);
   }
 
-  private static void label(String kind, @Nullable String value, List<String> words) {
-    if (isGiven(value)) {
-      words.add("label=" + kind + ":" + value);
+  private static void addLabel(String kind, @Nullable String value, List<String> options) {
+    if (isSet(value)) {
+      options.add("label=" + kind + ":" + value);
     }
   }
 
-  private static void seccomp(@Nullable SeccompOptions seccomp, List<String> words) {
+  private static void addSeccomp(@Nullable SeccompOptions seccomp, List<String> options) {
     if (seccomp == null) {
       return;
     }
     if ("unconfined".equals(seccomp.mode())) {
-      words.add("seccomp=unconfined");
+      options.add("seccomp=unconfined");
     } else if ("custom".equals(seccomp.mode()) && seccomp.profile() != null) {
       byte[] json = seccomp.decodedProfile();
-      words.add("seccomp=" + new String(json, StandardCharsets.UTF_8));
+      options.add("seccomp=" + new String(json, StandardCharsets.UTF_8));
     }
   }
 }

@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Reads containers' CPU and memory usage from cgroup files, or else the engine. Thread-safe. */
 final class UsageReader {
   /** The cache size above which entries of removed containers are evicted. */
-  private static final int TIDY_ABOVE = 64;
+  private static final int MIN_EVICTION_THRESHOLD = 64;
 
   private final EngineApi api;
   private final boolean local;
-  private final Map<String, ControlGroup> groups = new ConcurrentHashMap<>();
-  private volatile int tidyAbove = TIDY_ABOVE;
+  private final Map<String, ControlGroup> cgroups = new ConcurrentHashMap<>();
+  private volatile int evictionThreshold = MIN_EVICTION_THRESHOLD;
 
   UsageReader(EngineApi api, boolean local) {
     this.api = api;
@@ -26,45 +26,47 @@ final class UsageReader {
 
   Optional<ContainerUsage> read(String container) {
     try {
-      ControlGroup known = groups.get(container);
-      if (known != null) {
-        return Optional.of(known.read());
+      ControlGroup cached = cgroups.get(container);
+      if (cached != null) {
+        return Optional.of(cached.read());
       }
-      Optional<ControlGroup> found = local ? find(container) : Optional.empty();
+      Optional<ControlGroup> found = local ? findCgroup(container) : Optional.empty();
       if (found.isPresent()) {
         ContainerUsage usage = found.get().read();
-        remember(container, found.get());
+        cache(container, found.get());
         return Optional.of(usage);
       }
     } catch (IOException unreadable) {
-      groups.remove(container);
+      cgroups.remove(container);
     }
     JsonNode stats =
         api.get("/containers/" + container + "/stats?stream=false&one-shot=true", QueryString.NONE);
-    return ofEngine(stats);
+    return parseStats(stats);
   }
 
-  private Optional<ControlGroup> find(String container) throws IOException {
+  private Optional<ControlGroup> findCgroup(String container) throws IOException {
     JsonNode inspected = api.get("/containers/" + container + "/json", QueryString.NONE);
     return ControlGroup.of(
         Path.of("/"), inspected.at("/State/Pid").asLong(), inspected.path("Id").asText(container));
   }
 
-  private void remember(String container, ControlGroup group) {
-    groups.put(container, group);
-    if (groups.size() > tidyAbove) {
-      groups.values().removeIf(each -> Files.notExists(each.memory()));
-      tidyAbove = TIDY_ABOVE + 2 * groups.size();
+  private void cache(String container, ControlGroup group) {
+    cgroups.put(container, group);
+    if (cgroups.size() > evictionThreshold) {
+      cgroups.values().removeIf(each -> Files.notExists(each.memory()));
+      evictionThreshold = MIN_EVICTION_THRESHOLD + 2 * cgroups.size();
     }
   }
 
   /** Parses the engine's stats response; empty for a stopped container, which has no CPU time. */
-  static Optional<ContainerUsage> ofEngine(JsonNode stats) {
-    long nanos = stats.at("/cpu_stats/cpu_usage/total_usage").asLong();
+  static Optional<ContainerUsage> parseStats(JsonNode stats) {
+    long cpuNanos = stats.at("/cpu_stats/cpu_usage/total_usage").asLong();
     JsonNode details = stats.at("/memory_stats/stats");
     long inactive =
         details.path("total_inactive_file").asLong(details.path("inactive_file").asLong());
     long bytes = Math.max(0, stats.at("/memory_stats/usage").asLong() - inactive);
-    return nanos == 0 ? Optional.empty() : Optional.of(new ContainerUsage(nanos, bytes, true));
+    return cpuNanos == 0
+        ? Optional.empty()
+        : Optional.of(new ContainerUsage(cpuNanos, bytes, true));
   }
 }

@@ -14,20 +14,20 @@ final class VolumeReader {
   private VolumeReader() {}
 
   /** Whether the volume's data is not on this node's disk, as with a bind of an NFS directory. */
-  static boolean isRemote(JsonNode volume, Supplier<String> mountTable) {
+  static boolean isRemote(JsonNode volume, Supplier<String> hostMountTable) {
     Map<String, String> options = Map.of("type", volume.at("/Options/type").asText());
     if (!LocalVolumes.isLocal(volume.path("Driver").asText(), options)) {
       return true;
     }
     String directory = volume.at("/Options/device").asText() + "/";
     return volume.at("/Options/o").asText().contains("bind")
-        && mountTable
+        && hostMountTable
             .get()
             .lines()
             .map(line -> line.split(" "))
             .filter(mount -> directory.startsWith(mount[1].replace("\\040", " ") + "/"))
             .reduce((outer, later) -> later[1].length() >= outer[1].length() ? later : outer)
-            .filter(mount -> LocalVolumes.isShared(mount[2]))
+            .filter(mount -> LocalVolumes.isSharedFileSystem(mount[2]))
             .isPresent();
   }
 

@@ -7,5 +7,5 @@ package io.skep.agent.engine;
  */
 public record Confinement(IdMap users, IdMap groups, boolean selinux) {
   /** An engine with default settings: no ID remapping and no SELinux. */
-  public static final Confinement NONE = new Confinement(IdMap.SAME, IdMap.SAME, false);
+  public static final Confinement NONE = new Confinement(IdMap.IDENTITY, IdMap.IDENTITY, false);
 }

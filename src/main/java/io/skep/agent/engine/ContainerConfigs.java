@@ -26,12 +26,12 @@ public final class ContainerConfigs {
     return new Program(
         config.path("Image").asText(),
         imageId,
-        words(config.path("Entrypoint")),
-        words(config.path("Cmd")));
+        stringList(config.path("Entrypoint")),
+        stringList(config.path("Cmd")));
   }
 
   /** Reads a list of strings, for which the API also accepts a single string. */
-  private static List<String> words(JsonNode value) {
+  private static List<String> stringList(JsonNode value) {
     return value.isTextual()
         ? List.of(value.asText())
         : value.valueStream().map(JsonNode::asText).toList();

@@ -28,16 +28,16 @@ public final class ContainerLogs implements TaskLogs {
 
   @Override
   public AutoCloseable open(TaskId task, LogOptions options, Sink sink) {
-    CompletableFuture<Void> reading =
-        calls.free(
+    CompletableFuture<Void> reader =
+        calls.runUnbounded(
             () -> {
               sink.end(tryToRead(task, options, sink));
               return null;
             });
-    if (reading.isCancelled()) {
+    if (reader.isCancelled()) {
       sink.end("the daemon stops");
     }
-    return () -> reading.cancel(false);
+    return () -> reader.cancel(false);
   }
 
   /** Copies the log to the sink; returns an error message, or null on success. */
@@ -45,7 +45,7 @@ public final class ContainerLogs implements TaskLogs {
     try {
       return read(task, options, sink);
     } catch (EngineException e) {
-      return e.words();
+      return e.message();
     }
   }
 

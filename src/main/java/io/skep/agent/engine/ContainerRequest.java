@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * container joins the default bridge.
  *
  * @param name the container's name, unique on its engine
- * @param generic generic resources that the scheduler assigned to the task
+ * @param genericResources generic resources that the scheduler assigned to the task
  * @param logDriver null for the engine's default
  * @param hostPorts ports to publish on the node itself; with 0 the engine chooses the port
  * @param networks networks that already exist on the engine, such as {@code host}
- * @param made node-local networks of the swarm, which are created on demand
+ * @param nodeNetworks node-local networks of the swarm, which are created on demand
  * @param mesh whether the container publishes ports in the routing mesh
  * @param files the mounts of the task's secrets and configs
  * @param publishing the node addresses on which ports are published
@@ -40,11 +40,11 @@ public record ContainerRequest(
     Map<String, String> labels,
     ContainerSpec spec,
     @Nullable ResourceRequirements resources,
-    List<GenericResource> generic,
+    List<GenericResource> genericResources,
     @Nullable LogDriver logDriver,
     List<PortConfig> hostPorts,
     List<NetworkAttachment> networks,
-    List<NodeNetwork> made,
+    List<NodeNetwork> nodeNetworks,
     List<OverlayAttachment> overlays,
     boolean mesh,
     List<Mount> files,
@@ -53,10 +53,10 @@ public record ContainerRequest(
     Map<ContainerOption, String> options) {
   public ContainerRequest {
     labels = Immutable.sortedOrEmpty(labels);
-    generic = List.copyOf(generic);
+    genericResources = List.copyOf(genericResources);
     hostPorts = List.copyOf(hostPorts);
     networks = List.copyOf(networks);
-    made = List.copyOf(made);
+    nodeNetworks = List.copyOf(nodeNetworks);
     overlays = List.copyOf(overlays);
     files = List.copyOf(files);
     options = Map.copyOf(options);
@@ -67,11 +67,11 @@ public record ContainerRequest(
       Map<String, String> labels,
       ContainerSpec spec,
       @Nullable ResourceRequirements resources,
-      List<GenericResource> generic,
+      List<GenericResource> genericResources,
       @Nullable LogDriver logDriver,
       List<PortConfig> hostPorts,
       List<NetworkAttachment> networks,
-      List<NodeNetwork> made,
+      List<NodeNetwork> nodeNetworks,
       List<OverlayAttachment> overlays,
       boolean mesh,
       List<Mount> files,
@@ -82,11 +82,11 @@ public record ContainerRequest(
         labels,
         spec,
         resources,
-        generic,
+        genericResources,
         logDriver,
         hostPorts,
         networks,
-        made,
+        nodeNetworks,
         overlays,
         mesh,
         files,
@@ -106,64 +106,66 @@ public record ContainerRequest(
         task.spec().logDriver(),
         ports(task.endpoint()).stream().filter(port -> !isIngress(port)).toList(),
         orEmpty(task.spec().networks()),
-        task.met().networks(),
-        task.met().overlays(),
+        task.dependencies().networks(),
+        task.dependencies().overlays(),
         !ingressPorts(task).isEmpty(),
         files,
         PublishLabels.of(task.serviceLabels()),
-        task.met().devices() ? DeviceLabel.parse(DeviceLabel.text(task.spec())) : DeviceLabel.NONE);
+        task.dependencies().devices()
+            ? DeviceLabel.parse(DeviceLabel.labelValue(task.spec()))
+            : DeviceLabel.NONE);
   }
 
-  public ContainerRequest with(ContainerSpec other, DeviceLabel others) {
+  public ContainerRequest withSpecAndDevices(ContainerSpec newSpec, DeviceLabel replacement) {
     return new ContainerRequest(
         name,
         labels,
-        other,
+        newSpec,
         resources,
-        generic,
+        genericResources,
         logDriver,
         hostPorts,
         networks,
-        made,
+        nodeNetworks,
         overlays,
         mesh,
         files,
         publishing,
-        others,
+        replacement,
         options);
   }
 
-  public ContainerRequest with(Map<ContainerOption, String> others) {
+  public ContainerRequest withOptions(Map<ContainerOption, String> replacement) {
     return new ContainerRequest(
         name,
         labels,
         spec,
         resources,
-        generic,
+        genericResources,
         logDriver,
         hostPorts,
         networks,
-        made,
+        nodeNetworks,
         overlays,
         mesh,
         files,
         publishing,
         devices,
-        others);
+        replacement);
   }
 
   /** Returns a copy without overlay networks and without the routing mesh. */
-  public ContainerRequest alone() {
+  public ContainerRequest withoutOverlays() {
     return new ContainerRequest(
         name,
         labels,
         spec,
         resources,
-        generic,
+        genericResources,
         logDriver,
         hostPorts,
         networks,
-        made,
+        nodeNetworks,
         List.of(),
         false,
         files,

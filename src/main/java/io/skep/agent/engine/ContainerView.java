@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param tty whether it has a TTY, so that its output is a single raw stream
  * @param hostPorts published ports, one entry for each address that a port is bound to
  * @param logDriver the name of its log driver; empty if unknown
- * @param failedCheck the output of its health check if the last check failed; else empty
+ * @param failedCheckOutput the output of its health check if the last check failed; else empty
  * @param hasStartInterval whether its health check has a start interval on the engine
  */
 public record ContainerView(
@@ -35,7 +35,7 @@ public record ContainerView(
     boolean tty,
     List<PortConfig> hostPorts,
     String logDriver,
-    String failedCheck,
+    String failedCheckOutput,
     boolean hasStartInterval) {
   public ContainerView {
     labels = Immutable.sortedOrEmpty(labels);
@@ -64,7 +64,7 @@ public record ContainerView(
    * be started again. A container reused from an earlier task counts only while it is running,
    * because its start time may belong to that task.
    */
-  public boolean started() {
+  public boolean wasStarted() {
     return labels.containsKey(TaskLabels.FIRST_TASK_ID)
         ? phase == Phase.RUNNING
         : startedAt != null;

@@ -37,9 +37,9 @@ public interface Engine {
    * Pulls an image; returns when the pull is complete.
    *
    * @param registryAuth the value of an {@code X-Registry-Auth} header, a secret
-   * @param answered runs when the registry has responded; may run more than once
+   * @param onResponse runs when the registry has responded; may run more than once
    */
-  void pull(String image, @Nullable String registryAuth, Runnable answered);
+  void pull(String image, @Nullable String registryAuth, Runnable onResponse);
 
   /** Whether the image is on this node. A name with a digest matches only that digest. */
   boolean hasImage(String image);
@@ -59,7 +59,7 @@ public interface Engine {
    *
    * @return the name of that setting, such as "name servers"; empty on success
    */
-  Optional<String> reuse(String earlier, String name);
+  Optional<String> reuse(String previous, String name);
 
   /** Starts a container; does nothing if it is running. */
   void start(String container);
@@ -95,14 +95,14 @@ public interface Engine {
    * Removes the networks that were created for tasks, except the given ones and those used by any
    * container other than an ended task's.
    *
-   * @param wanted the swarm IDs of the networks to keep
+   * @param neededIds the swarm IDs of the networks to keep
    * @return whether all other networks have been removed
    */
-  boolean keepNetworks(Set<String> wanted);
+  boolean retainNetworks(Set<String> neededIds);
 
   /** Disconnects standalone containers and removes the swarm's networks; true if all are gone. */
   default boolean leaveNetworks() {
-    return keepNetworks(Set.of());
+    return retainNetworks(Set.of());
   }
 
   /** Passes a container's output to the sink, and returns when the output ends. */
@@ -127,17 +127,17 @@ public interface Engine {
   }
 
   /** Returns why an image could not be pulled, without pulling it; empty if it could. */
-  default Optional<String> askRegistry(String image, @Nullable String registryAuth) {
+  default Optional<String> checkRegistryAccess(String image, @Nullable String registryAuth) {
     throw EngineException.refused("its engine asks no registries");
   }
 
   /** Returns the API for copying images between nodes; empty if there are no images on disk. */
-  default Optional<ImageExchange> exchange() {
+  default Optional<ImageExchange> imageExchange() {
     return Optional.empty();
   }
 
   /** Returns the reference to run for a spec's image; throws if that name must not be used. */
-  default String runnable(String image) {
+  default String runnableImage(String image) {
     return image;
   }
 
@@ -159,7 +159,7 @@ public interface Engine {
   }
 
   /** Like {@link #stop}, with the grace period that the container was created with. */
-  default void stopInItsOwnTime(String container) {
+  default void stopWithConfiguredGrace(String container) {
     stop(container, Duration.ofSeconds(10));
   }
 

@@ -16,20 +16,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * limits the number of concurrent calls. Closing interrupts all running calls.
  */
 public final class EngineCalls implements AutoCloseable {
-  private final Semaphore turns;
-  private final Semaphore longTurns;
-  private final ScheduledThreadPoolExecutor alarms;
+  private final Semaphore permits;
+  private final Semaphore longPermits;
+  private final ScheduledThreadPoolExecutor timeoutScheduler;
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /** Sets separate concurrency limits for short and long calls. */
-  public EngineCalls(int calls, int longCalls) {
-    turns = new Semaphore(calls, true);
-    longTurns = new Semaphore(longCalls, true);
-    alarms =
+  public EngineCalls(int maxCalls, int maxLongCalls) {
+    permits = new Semaphore(maxCalls, true);
+    longPermits = new Semaphore(maxLongCalls, true);
+    timeoutScheduler =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("engine-deadlines").factory());
-    alarms.setRemoveOnCancelPolicy(true);
+    timeoutScheduler.setRemoveOnCancelPolicy(true);
   }
 
   /**
@@ -37,17 +37,17 @@ public final class EngineCalls implements AutoCloseable {
    * Cancelling the future interrupts the call; on timeout, the future fails with {@link
    * EngineException} (unavailable).
    */
-  public <T> CompletableFuture<T> run(Duration deadline, Callable<T> call) {
-    return free(() -> inTurn(turns, deadline, call));
+  public <T> CompletableFuture<T> run(Duration timeout, Callable<T> call) {
+    return runUnbounded(() -> callWithPermit(permits, timeout, call));
   }
 
   /** Runs a call that may take long but costs the engine little, such as a pull or a stop. */
-  public <T> CompletableFuture<T> runLong(Duration deadline, Callable<T> call) {
-    return free(() -> inTurn(longTurns, deadline, call));
+  public <T> CompletableFuture<T> runLong(Duration timeout, Callable<T> call) {
+    return runUnbounded(() -> callWithPermit(longPermits, timeout, call));
   }
 
   /** Runs work, such as a stream, with no permit or timeout. Cancelling interrupts it. */
-  public <T> CompletableFuture<T> free(Callable<T> work) {
+  public <T> CompletableFuture<T> runUnbounded(Callable<T> work) {
     Call<T> call = new Call<>(work);
     if (closed) {
       call.cancel(false);
@@ -57,29 +57,30 @@ public final class EngineCalls implements AutoCloseable {
     return call;
   }
 
-  private <T> T inTurn(Semaphore gate, Duration deadline, Callable<T> call) throws Exception {
-    gate.acquire();
-    Thread self = Thread.currentThread();
+  private <T> T callWithPermit(Semaphore semaphore, Duration timeout, Callable<T> call)
+      throws Exception {
+    semaphore.acquire();
+    Thread caller = Thread.currentThread();
     // Set before the interrupt; alarm.isDone() would be true only some time after it.
-    AtomicBoolean late = new AtomicBoolean();
+    AtomicBoolean timedOut = new AtomicBoolean();
     ScheduledFuture<?> alarm =
-        alarms.schedule(
+        timeoutScheduler.schedule(
             () -> {
-              late.set(true);
-              self.interrupt();
+              timedOut.set(true);
+              caller.interrupt();
             },
-            deadline.toMillis(),
+            timeout.toMillis(),
             TimeUnit.MILLISECONDS);
     try {
       return call.call();
     } catch (EngineException e) {
-      if (late.get()) {
-        throw EngineException.unavailable("no answer from the engine in " + deadline, e);
+      if (timedOut.get()) {
+        throw EngineException.unavailable("no answer from the engine in " + timeout, e);
       }
       throw e;
     } finally {
       alarm.cancel(false);
-      gate.release();
+      semaphore.release();
     }
   }
 
@@ -88,18 +89,18 @@ public final class EngineCalls implements AutoCloseable {
   public void close() {
     closed = true;
     running.forEach(Thread::interrupt);
-    alarms.shutdownNow();
+    timeoutScheduler.shutdownNow();
   }
 
   private final class Call<T> extends CompletableFuture<T> {
     private final Thread thread;
 
     Call(Callable<T> work) {
-      thread = Thread.ofVirtual().name("engine-call").unstarted(() -> work(work));
+      thread = Thread.ofVirtual().name("engine-call").unstarted(() -> execute(work));
     }
 
     @SuppressWarnings("Interruption")
-    private void work(Callable<T> work) {
+    private void execute(Callable<T> work) {
       running.add(thread);
       try {
         if (closed) {

@@ -60,7 +60,7 @@ public final class EngineException extends RuntimeException {
     return kind == Kind.UNAVAILABLE;
   }
 
-  public String words() {
+  public String message() {
     String message = getMessage();
     return message == null ? kind.toString() : message;
   }

@@ -16,18 +16,19 @@ public record EngineOverlay(OverlayNetwork network, String name, boolean onHost)
    * server. If all overlays are {@code onHost}, it is the only one, and forwards to the user's.
    *
    * @param overlays must not be empty
-   * @param others whether the container is also in other networks
+   * @param hasOtherNetworks whether the container is also in other networks
    */
   public static List<String> nameServers(
-      List<EngineOverlay> overlays, boolean others, List<String> users) {
+      List<EngineOverlay> overlays, boolean hasOtherNetworks, List<String> userServers) {
     for (EngineOverlay overlay : overlays) {
       if (!overlay.onHost()) {
-        List<String> servers = new ArrayList<>(users);
+        List<String> servers = new ArrayList<>(userServers);
         servers.addFirst(OverlayNames.gateway(overlay.network()));
         return List.copyOf(servers);
       }
     }
     return List.of(
-        OverlayNames.nameServer(overlays.stream().map(EngineOverlay::network).toList(), others));
+        OverlayNames.nameServer(
+            overlays.stream().map(EngineOverlay::network).toList(), hasOtherNetworks));
   }
 }

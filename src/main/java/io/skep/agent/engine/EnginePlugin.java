@@ -18,7 +18,7 @@ public record EnginePlugin(
     List<String> types,
     String socketName,
     @Nullable String propagatedMount) {
-  private static final String SOCKETS = "/run/docker/plugins";
+  private static final String SOCKET_DIR = "/run/docker/plugins";
 
   public EnginePlugin {
     types = List.copyOf(types);
@@ -26,16 +26,16 @@ public record EnginePlugin(
 
   /** Returns the path of the plugin's socket on the engine's host; it exists only while enabled. */
   public Path socket() {
-    return Path.of(SOCKETS, id, socketName);
+    return Path.of(SOCKET_DIR, id, socketName);
   }
 
   /** Whether the name refers to this plugin; a missing tag means {@code latest}. */
   public boolean isNamed(String other) {
-    return tagged(name).equals(tagged(other));
+    return withTag(name).equals(withTag(other));
   }
 
   /** Adds {@code :latest} if there is no tag. A colon before the last slash starts a port. */
-  private static String tagged(String name) {
+  private static String withTag(String name) {
     return name.lastIndexOf(':') > name.lastIndexOf('/') ? name : name + ":latest";
   }
 }

@@ -16,10 +16,10 @@ public final class HostAddresses {
   private HostAddresses() {}
 
   /** Returns the addresses of the interfaces whose names match, except link-local IPv6 ones. */
-  public static List<InetAddress> of(Predicate<String> device) {
+  public static List<InetAddress> of(Predicate<String> interfaceFilter) {
     try {
       return NetworkInterface.networkInterfaces()
-          .filter(each -> device.test(each.getName()))
+          .filter(each -> interfaceFilter.test(each.getName()))
           .flatMap(NetworkInterface::inetAddresses)
           .filter(each -> !(each instanceof Inet6Address && each.isLinkLocalAddress()))
           .toList();
@@ -45,18 +45,18 @@ public final class HostAddresses {
   }
 
   /** Returns the addresses to bind in order to listen on all host addresses in a scope. */
-  public static List<String> within(PublishScope scope, List<InetAddress> own) {
+  public static List<String> within(PublishScope scope, List<InetAddress> hostAddresses) {
     List<String> found = new ArrayList<>();
     for (String block : scope.blocks()) {
-      Optional<String> single = PublishScope.single(block);
+      Optional<String> single = PublishScope.singleAddress(block);
       if (block.endsWith("/0")) {
-        if (block.equals(PublishScope.ALL) || OverlayNames.hasIpv6()) {
+        if (block.equals(PublishScope.ALL_IPV4) || OverlayNames.hasIpv6()) {
           found.add(block.substring(0, block.indexOf('/')));
         }
       } else if (single.isPresent() && block.startsWith("127.")) {
         found.add(single.get()); // Every 127.x address is local, though only one is listed.
       } else {
-        own.stream()
+        hostAddresses.stream()
             .filter(new PublishScope(List.of(block))::contains)
             .map(address -> IpBlock.text(address.getAddress()))
             .distinct()

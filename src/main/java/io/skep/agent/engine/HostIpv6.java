@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
 public final class HostIpv6 {
   private static final Logger LOG = LoggerFactory.getLogger(HostIpv6.class);
 
-  private static final String DEVICES = "/proc/sys/net/ipv6/conf/";
+  private static final String CONF_DIR = "/proc/sys/net/ipv6/conf/";
   private static final String FORWARDING = "forwarding";
 
   /** Matches non-uplinks. On bridges with other names, the engine itself turns accept_ra off. */
-  private static final Pattern INNER =
+  private static final Pattern NON_UPLINKS =
       Pattern.compile("all|default|lo|docker.*|br-[0-9a-f]{12}|veth.*|(ov|vx)[0-9]+|vxm|skep.*");
 
   /** The node's link-local address on the routing mesh's bridges. */
@@ -41,22 +41,22 @@ public final class HostIpv6 {
    * Makes the uplinks keep accepting router advertisements. Must be called before forwarding is
    * turned on. Leaves a host unchanged if its administrator has configured it as a router.
    */
-  public static synchronized void keepRouters() {
+  public static synchronized void keepAcceptingRa() {
     if (!OverlayNames.hasIpv6()) {
       return;
     }
     try {
-      if (!wasNoRouter() && !forwards()) {
-        HostParameters.remember(parameter("all", FORWARDING));
+      if (!wasForwardingOff() && !isForwarding()) {
+        HostParameters.saveOriginal(sysctlPath("all", FORWARDING));
         for (String device : uplinks()) {
-          HostParameters.remember(parameter(device, FORWARDING));
+          HostParameters.saveOriginal(sysctlPath(device, FORWARDING));
         }
       }
-      if (wasNoRouter() || forwardsForMeshBridge()) {
+      if (wasForwardingOff() || forwardsForMeshBridge()) {
         for (String device : uplinks()) {
-          listen(parameter(device, "accept_ra"));
+          forceAcceptRa(sysctlPath(device, "accept_ra"));
         }
-        listen(parameter("default", "accept_ra")); // For the uplinks that appear later.
+        forceAcceptRa(sysctlPath("default", "accept_ra")); // For the uplinks that appear later.
       }
     } catch (IOException e) {
       if (!warned) {
@@ -71,12 +71,12 @@ public final class HostIpv6 {
    * turned forwarding on itself, it would permanently set the firewall's forward policy to DROP, or
    * with its nftables backend refuse the network.
    */
-  public static synchronized void forward() {
-    keepRouters();
+  public static synchronized void enableForwarding() {
+    keepAcceptingRa();
     try {
-      for (String device : wasNoRouter() ? List.of("all", "default") : List.<String>of()) {
-        if (HostParameters.value(parameter(device, FORWARDING)).equals("0")) {
-          HostParameters.write(parameter(device, FORWARDING), "1");
+      for (String device : wasForwardingOff() ? List.of("all", "default") : List.<String>of()) {
+        if (HostParameters.value(sysctlPath(device, FORWARDING)).equals("0")) {
+          HostParameters.write(sysctlPath(device, FORWARDING), "1");
         }
       }
     } catch (IOException e) {
@@ -85,73 +85,76 @@ public final class HostIpv6 {
   }
 
   /**
-   * Like {@link #keepRouters}, for use after a reboot at which the engine turned forwarding on for
-   * the swarm before this daemon started. Returns the uplinks that lost their advertised routes.
+   * Like {@link #keepAcceptingRa}, for use after a reboot at which the engine turned forwarding on
+   * for the swarm before this daemon started. Returns the uplinks that lost their advertised
+   * routes.
    */
-  public static synchronized List<String> regainRouters() throws IOException {
-    if (!OverlayNames.hasIpv6() || wasNoRouter() || !forwards()) {
+  public static synchronized List<String> restoreAcceptRa() throws IOException {
+    if (!OverlayNames.hasIpv6() || wasForwardingOff() || !isForwarding()) {
       return List.of();
     }
-    List<String> deaf =
+    List<String> affected =
         uplinks().stream()
-            .filter(device -> HostParameters.value(parameter(device, "accept_ra")).equals("1"))
+            .filter(device -> HostParameters.value(sysctlPath(device, "accept_ra")).equals("1"))
             .toList();
-    HostParameters.remember(parameter("all", FORWARDING), "0");
+    HostParameters.saveOriginal(sysctlPath("all", FORWARDING), "0");
     for (String device : uplinks()) {
-      HostParameters.remember(parameter(device, FORWARDING), "0");
+      HostParameters.saveOriginal(sysctlPath(device, FORWARDING), "0");
     }
-    keepRouters();
-    return deaf;
+    keepAcceptingRa();
+    return affected;
   }
 
   /** Whether the engine gave the mesh bridge IPv6, and so turns forwarding on at startup. */
   private static boolean forwardsForMeshBridge() {
-    String first = IpBlock.text(IpBlock.plus(IpBlock.first(OverlayNames.MESH_SUBNET6), 1));
-    return has(OverlayNames.MESH_BRIDGE, first) && !has(OverlayNames.MESH_BRIDGE, LINK_LOCAL);
+    String gatewayAddress = IpBlock.text(IpBlock.plus(IpBlock.first(OverlayNames.MESH_SUBNET6), 1));
+    return hasAddress(OverlayNames.MESH_BRIDGE, gatewayAddress)
+        && !hasAddress(OverlayNames.MESH_BRIDGE, LINK_LOCAL);
   }
 
-  private static void listen(String file) throws IOException {
+  private static void forceAcceptRa(String file) throws IOException {
     if (HostParameters.value(file).equals("1")) {
-      HostParameters.remember(file);
+      HostParameters.saveOriginal(file);
       Files.writeString(Path.of(file), "2", StandardOpenOption.WRITE);
     }
   }
 
   /** Returns the path of an interface's IPv6 sysctl. */
-  public static String parameter(String device, String name) {
-    return DEVICES + device + "/" + name;
+  public static String sysctlPath(String device, String name) {
+    return CONF_DIR + device + "/" + name;
   }
 
-  public static boolean forwards() {
-    return HostParameters.value(parameter("all", FORWARDING)).equals("1");
+  public static boolean isForwarding() {
+    return HostParameters.value(sysctlPath("all", FORWARDING)).equals("1");
   }
 
   /** Whether IPv6 forwarding was off before the swarm needed it. */
-  public static boolean wasNoRouter() {
-    return HostParameters.remembered().contains(parameter("all", FORWARDING) + " 0");
+  public static boolean wasForwardingOff() {
+    return HostParameters.savedLines().contains(sysctlPath("all", FORWARDING) + " 0");
   }
 
-  public static boolean has(String device, String address) {
+  public static boolean hasAddress(String device, String address) {
     String digits = HexFormat.of().formatHex(InetAddress.ofLiteral(address).getAddress());
     return HostParameters.lines(Path.of("/proc/thread-self/net/if_inet6")).stream()
         .anyMatch(line -> line.startsWith(digits) && line.endsWith(" " + device));
   }
 
   /** Returns the uplinks that the host had before forwarding was turned on. */
-  public static List<String> firstUplinks() {
-    return wasNoRouter()
-        ? outer(
-            HostParameters.remembered().stream()
-                .filter(line -> line.startsWith(DEVICES) && line.contains("/" + FORWARDING + " "))
-                .map(line -> line.substring(DEVICES.length(), line.lastIndexOf('/'))))
+  public static List<String> originalUplinks() {
+    return wasForwardingOff()
+        ? filterUplinks(
+            HostParameters.savedLines().stream()
+                .filter(line -> line.startsWith(CONF_DIR) && line.contains("/" + FORWARDING + " "))
+                .map(line -> line.substring(CONF_DIR.length(), line.lastIndexOf('/'))))
         : uplinks();
   }
 
   private static List<String> uplinks() {
-    return outer(Stream.of(Objects.requireNonNullElse(new File(DEVICES).list(), new String[0])));
+    return filterUplinks(
+        Stream.of(Objects.requireNonNullElse(new File(CONF_DIR).list(), new String[0])));
   }
 
-  private static List<String> outer(Stream<String> devices) {
-    return devices.filter(device -> !INNER.matcher(device).matches()).sorted().toList();
+  private static List<String> filterUplinks(Stream<String> devices) {
+    return devices.filter(device -> !NON_UPLINKS.matcher(device).matches()).sorted().toList();
   }
 }

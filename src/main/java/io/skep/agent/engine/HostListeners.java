@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /** Reads from {@code /proc/net} the ports on which this host's programs listen. */
 public final class HostListeners {
-  private static final String LISTENS = "0A";
-  private static final String UNCONNECTED = "07";
+  private static final String TCP_LISTEN = "0A";
+  private static final String TCP_CLOSE = "07";
 
   private HostListeners() {}
 
@@ -36,18 +36,18 @@ public final class HostListeners {
 
   /** Reads a line such as {@code 0: 0100007F:0050 00000000:0000 0A ...}. */
   static Optional<BoundPort> parse(String line, String protocol) throws UnknownHostException {
-    String[] words = line.strip().split("[\\s:]+", -1);
-    if (words.length < 6 || !words[5].equals(protocol.equals("tcp") ? LISTENS : UNCONNECTED)) {
+    String[] fields = line.strip().split("[\\s:]+", -1);
+    if (fields.length < 6 || !fields[5].equals(protocol.equals("tcp") ? TCP_LISTEN : TCP_CLOSE)) {
       return Optional.empty();
     }
-    ByteBuffer bytes = ByteBuffer.allocate(words[1].length() / 2).order(ByteOrder.nativeOrder());
-    for (int at = 0; at < words[1].length(); at += 8) {
-      bytes.putInt(Integer.parseUnsignedInt(words[1].substring(at, at + 8), 16));
+    ByteBuffer bytes = ByteBuffer.allocate(fields[1].length() / 2).order(ByteOrder.nativeOrder());
+    for (int at = 0; at < fields[1].length(); at += 8) {
+      bytes.putInt(Integer.parseUnsignedInt(fields[1].substring(at, at + 8), 16));
     }
     InetAddress address = InetAddress.getByAddress(bytes.array());
     return Optional.of(
         new BoundPort(
-            Integer.parseInt(words[2], 16) + "/" + protocol,
+            Integer.parseInt(fields[2], 16) + "/" + protocol,
             address.isAnyLocalAddress() ? "" : address.getHostAddress()));
   }
 }

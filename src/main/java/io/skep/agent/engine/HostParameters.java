@@ -18,7 +18,7 @@ public final class HostParameters {
    * Returns the file of saved values, with one {@code PATH VALUE} line per sysctl. Each network
    * namespace has its own file, because it has its own sysctls.
    */
-  public static Path record() {
+  public static Path savedValuesFile() {
     try {
       Object namespace = Files.getAttribute(Path.of("/proc/thread-self/ns/net"), "unix:ino");
       return Path.of("/run/skep-parameters." + namespace);
@@ -44,30 +44,31 @@ public final class HostParameters {
   }
 
   /** Restores the sysctls whose paths match the filter, and discards all saved values. */
-  public static void restore(Predicate<String> chosen) throws IOException {
-    for (String line : remembered()) {
-      String[] words = line.split(" ", 2);
-      if (words.length == 2 && !words[1].isEmpty() && chosen.test(words[0])) {
-        write(words[0], words[1]);
+  public static void restore(Predicate<String> filter) throws IOException {
+    for (String line : savedLines()) {
+      String[] fields = line.split(" ", 2);
+      if (fields.length == 2 && !fields[1].isEmpty() && filter.test(fields[0])) {
+        write(fields[0], fields[1]);
       }
     }
-    Files.deleteIfExists(record());
+    Files.deleteIfExists(savedValuesFile());
   }
 
-  static List<String> remembered() {
-    return lines(record());
+  static List<String> savedLines() {
+    return lines(savedValuesFile());
   }
 
   /** Saves a sysctl's current value, unless one is already saved. */
-  public static void remember(String file) throws IOException {
-    remember(file, value(file));
+  public static void saveOriginal(String file) throws IOException {
+    saveOriginal(file, value(file));
   }
 
   /** Saves the given value as a sysctl's original one, unless one is already saved. */
-  static void remember(String file, String value) throws IOException {
-    if (remembered().stream().noneMatch(line -> line.startsWith(file + " "))) {
+  static void saveOriginal(String file, String value) throws IOException {
+    if (savedLines().stream().noneMatch(line -> line.startsWith(file + " "))) {
       String line = file + " " + value + "\n";
-      Files.writeString(record(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      Files.writeString(
+          savedValuesFile(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
   }
 

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 
 /** Maps the user or group IDs of containers to those of the host (Docker's userns-remap). */
 public record IdMap(List<Range> ranges) {
-  private static final long ALL = 1L << Integer.SIZE;
+  private static final long ID_COUNT = 1L << Integer.SIZE;
 
   /** The identity mapping, for an engine without user namespaces. */
-  public static final IdMap SAME = new IdMap(List.of(new Range(0, ALL)));
+  public static final IdMap IDENTITY = new IdMap(List.of(new Range(0, ID_COUNT)));
 
   /** A range of host IDs. Container IDs, starting at 0, fill the ranges in order. */
   public record Range(long first, long count) {}
@@ -37,28 +37,31 @@ public record IdMap(List<Range> ranges) {
     return new IdMap(
         byOwner.values().stream()
             .flatMap(
-                own ->
+                ownerRanges ->
                     Stream.of(
-                        own, own.stream().sorted(Comparator.comparingLong(Range::first)).toList()))
-            .filter(own -> own.getFirst().first() == root)
+                        ownerRanges,
+                        ownerRanges.stream()
+                            .sorted(Comparator.comparingLong(Range::first))
+                            .toList()))
+            .filter(ownerRanges -> ownerRanges.getFirst().first() == root)
             .findFirst()
-            .orElse(List.of(new Range(root, ALL - root))));
+            .orElse(List.of(new Range(root, ID_COUNT - root))));
   }
 
   /** Returns the unsigned host ID; throws {@link EngineException} if the ID is not mapped. */
-  public int onHost(int id) {
-    long before = 0;
+  public int toHostId(int id) {
+    long offset = 0;
     for (Range range : ranges) {
-      if (id < before + range.count()) {
-        return (int) (range.first() + id - before);
+      if (id < offset + range.count()) {
+        return (int) (range.first() + id - offset);
       }
-      before += range.count();
+      offset += range.count();
     }
     throw EngineException.refused(
         "owner of a secret or config: "
             + id
             + " (expected: < "
-            + before
+            + offset
             + ", by the engine's userns-remap)");
   }
 }

@@ -14,20 +14,21 @@ import java.util.regex.Pattern;
  * containerd store, the default since Docker Engine 29, that is containerd's root directory, which
  * the engine's API does not report.
  *
- * @param host the root of the host's file system
+ * @param hostRoot the root of the host's file system
  */
-public record ImageDirectory(Path host) {
-  public static final ImageDirectory HERE = new ImageDirectory(Path.of("/"));
+public record ImageDirectory(Path hostRoot) {
+  public static final ImageDirectory LOCAL = new ImageDirectory(Path.of("/"));
 
-  private static final String SOCKET = "/run/containerd/containerd.sock";
-  private static final String CONFIG = "/etc/containerd/config.toml";
+  private static final String CONTAINERD_SOCKET = "/run/containerd/containerd.sock";
+  private static final String CONTAINERD_CONFIG = "/etc/containerd/config.toml";
   private static final String DEFAULT_ROOT = "/var/lib/containerd";
 
   /** Containerd creates this subdirectory of its root at startup. */
-  private static final String CONTENT = "io.containerd.content.v1.content";
+  private static final String CONTENT_DIR = "io.containerd.content.v1.content";
 
-  private static final Pattern TABLE = Pattern.compile("\\s*\\[+\\s*(\\w[^\\]]*?)\\s*].*");
-  private static final Pattern TEXT = Pattern.compile("\\s*(\\w+)\\s*=\\s*([\"'])(.+?)\\2.*");
+  private static final Pattern TOML_TABLE = Pattern.compile("\\s*\\[+\\s*(\\w[^\\]]*?)\\s*].*");
+  private static final Pattern TOML_STRING_ENTRY =
+      Pattern.compile("\\s*(\\w+)\\s*=\\s*([\"'])(.+?)\\2.*");
 
   /** Returns the directory, given the engine's {@code /info}; empty if it is not found. Blocks. */
   public Optional<Path> of(JsonNode info) {
@@ -37,15 +38,15 @@ public record ImageDirectory(Path host) {
     }
     List<String> config = config();
     String root =
-        isSystems(info.at("/Containerd/Address").asText(), config)
-            ? setting(config, "", "root").orElse(DEFAULT_ROOT)
+        usesSystemContainerd(info.at("/Containerd/Address").asText(), config)
+            ? tomlString(config, "", "root").orElse(DEFAULT_ROOT)
             : dataRoot + "/containerd/daemon";
-    return onHost(root).filter(folder -> Files.isDirectory(folder.resolve(CONTENT)));
+    return onHost(root).filter(folder -> Files.isDirectory(folder.resolve(CONTENT_DIR)));
   }
 
   /** Returns the directory with containerd's blobs, given what {@link #of} has found. */
   public static Path blobs(Path directory) {
-    return directory.resolve(CONTENT).resolve("blobs/sha256");
+    return directory.resolve(CONTENT_DIR).resolve("blobs/sha256");
   }
 
   /** Whether an engine with this {@code /info} has containerd's image store. */
@@ -59,37 +60,40 @@ public record ImageDirectory(Path host) {
    * Whether the engine uses the system's containerd rather than one that it started itself. Before
    * API 1.46 the engine does not report the socket, and uses the system's if that exists.
    */
-  private boolean isSystems(String address, List<String> config) {
+  private boolean usesSystemContainerd(String address, List<String> config) {
     String socket = address.replaceFirst("^unix://", "").replaceFirst("^/var/run/", "/run/");
     return socket.isEmpty()
-        ? onHost(SOCKET).filter(Files::exists).isPresent()
-        : socket.equals(SOCKET) || setting(config, "grpc", "address").equals(Optional.of(socket));
+        ? onHost(CONTAINERD_SOCKET).filter(Files::exists).isPresent()
+        : socket.equals(CONTAINERD_SOCKET)
+            || tomlString(config, "grpc", "address").equals(Optional.of(socket));
   }
 
   private List<String> config() {
     try {
-      return Files.readAllLines(onHost(CONFIG).orElseThrow());
+      return Files.readAllLines(onHost(CONTAINERD_CONFIG).orElseThrow());
     } catch (IOException missing) {
       return List.of();
     }
   }
 
   /** Reads a string value from TOML lines; the top-level table has the empty name. */
-  private static Optional<String> setting(List<String> lines, String table, String key) {
+  private static Optional<String> tomlString(List<String> lines, String table, String key) {
     String current = "";
     for (String line : lines) {
-      Matcher header = TABLE.matcher(line);
-      Matcher text = TEXT.matcher(line);
+      Matcher header = TOML_TABLE.matcher(line);
+      Matcher entry = TOML_STRING_ENTRY.matcher(line);
       if (header.matches()) {
         current = header.group(1);
-      } else if (current.equals(table) && text.matches() && text.group(1).equals(key)) {
-        return Optional.of(text.group(3));
+      } else if (current.equals(table) && entry.matches() && entry.group(1).equals(key)) {
+        return Optional.of(entry.group(3));
       }
     }
     return Optional.empty();
   }
 
   private Optional<Path> onHost(String path) {
-    return path.startsWith("/") ? Optional.of(Path.of(host.toString(), path)) : Optional.empty();
+    return path.startsWith("/")
+        ? Optional.of(Path.of(hostRoot.toString(), path))
+        : Optional.empty();
   }
 }

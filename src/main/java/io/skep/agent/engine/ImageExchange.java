@@ -16,7 +16,7 @@ import java.util.Set;
  */
 public interface ImageExchange {
   /** A layer as a node stores it, possibly compressed. The digest is that of the stored bytes. */
-  record Layer(String digest, String type, long size) {}
+  record Layer(String digest, String mediaType, long size) {}
 
   /** Receives layers, in any order. */
   interface Sink {
@@ -33,7 +33,7 @@ public interface ImageExchange {
     List<Layer> layers();
 
     /** Writes each of the given layers once. */
-    void write(Set<Layer> wanted, Sink sink) throws IOException;
+    void write(Set<Layer> requested, Sink sink) throws IOException;
   }
 
   /** An image that is being loaded. Closing it before {@link #finish} leaves no image behind. */
@@ -49,11 +49,14 @@ public interface ImageExchange {
   Optional<FoundImage> find(String name);
 
   /** Sets the pinned tag if the engine has the image by name; returns whether the tag exists. */
-  boolean keep(PinnedImage image);
+  boolean pin(PinnedImage image);
 
   /** Opens a pinned image. Reads the store's files, which is faster, unless export is forced. */
-  Source open(PinnedImage image, boolean exported) throws IOException;
+  Source open(PinnedImage image, boolean forceExport) throws IOException;
 
-  /** Starts a load. Fails for another platform, or with {@link NoRoomException} on a full disk. */
+  /**
+   * Starts a load. Fails for another platform, or with {@link InsufficientSpaceException} on a full
+   * disk.
+   */
   Load load(PinnedImage image, byte[] config, List<Layer> layers) throws IOException;
 }

@@ -35,5 +35,5 @@ public interface ImageStore {
    * Reports the ID and time of each image that is loaded, tagged or deleted, until the connection
    * ends. Starts with the past events that the engine has buffered.
    */
-  void watch(BiConsumer<String, Instant> replaced);
+  void watch(BiConsumer<String, Instant> onChange);
 }

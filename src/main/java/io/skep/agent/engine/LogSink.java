@@ -6,5 +6,5 @@ import java.time.Instant;
 @FunctionalInterface
 public interface LogSink {
   /** Receives a line, or a part of a line that the engine has split. */
-  void piece(boolean stderr, Instant time, byte[] data);
+  void accept(boolean stderr, Instant time, byte[] data);
 }

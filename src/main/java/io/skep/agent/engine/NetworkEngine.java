@@ -22,16 +22,16 @@ public interface NetworkEngine {
   boolean isLocal();
 
   /** Lists the running containers that use the swarm's networks or this node's DNS server. */
-  List<NetworkedContainer> networked();
+  List<NetworkedContainer> networkedContainers();
 
   /** Creates this node's bridge for an overlay, if missing, for a standalone container to join. */
-  EngineOverlay ensure(OverlayNetwork network);
+  EngineOverlay ensureOverlay(OverlayNetwork network);
 
   /** Whether the engine enables IPv6 forwarding at each start only because of a swarm network. */
   boolean forwardsForSwarm();
 
   /** Removes this node's bridge for a network that the swarm has removed, unless it is in use. */
-  void release(String network);
+  void releaseNetwork(String network);
 
   /**
    * Connects a container to the gateway network or disconnects it, as its other networks require.
@@ -39,24 +39,24 @@ public interface NetworkEngine {
    *
    * @return whether the container is or was in an overlay network
    */
-  boolean alignGateway(String container);
+  boolean reconcileGateway(String container);
 
   /**
    * Updates a stopped container's gateway endpoint, so that the engine's DNS does not resolve newer
    * containers to their gateway addresses. Does nothing if there is no such endpoint.
    *
-   * @param coming the host names of tasks that may start at the same time
+   * @param pendingHostnames the host names of tasks that may start at the same time
    */
-  void beforeStart(String container, Supplier<List<String>> coming);
+  void beforeStart(String container, Supplier<List<String>> pendingHostnames);
 
-  record Listed(String id, String name, boolean running) {}
+  record ListedContainer(String id, String name, boolean running) {}
 
   /** Lists all containers, keyed both by ID and by their {@link TaskLabels#CONTAINER} label. */
-  Map<String, Listed> containers();
+  Map<String, ListedContainer> containers();
 
   /** Returns the host name of a container; empty if the container is gone. */
   Optional<String> hostname(String container);
 
   /** Runs a callback whenever a container starts, ends or changes its name or its networks. */
-  void watchNetworks(Runnable changed);
+  void watchNetworks(Runnable onChange);
 }

@@ -47,7 +47,7 @@ public record NetworkedContainer(
     localNetworks = List.copyOf(localNetworks);
   }
 
-  public NetworkedContainer withResolver(String other) {
+  public NetworkedContainer withResolver(String newResolver) {
     return new NetworkedContainer(
         id,
         name,
@@ -60,7 +60,7 @@ public record NetworkedContainer(
         resolved,
         nameservers,
         links,
-        other,
+        newResolver,
         gatewayNames,
         localNetworks);
   }

@@ -17,28 +17,30 @@ public final class NodeResolver {
    * DNS server first. Labels record that address and the servers that the user requested.
    *
    * @param overlays must not be empty
-   * @param others whether the container is also in other networks
+   * @param hasOtherNetworks whether the container is also in other networks
    */
-  public static void put(ObjectNode container, List<EngineOverlay> overlays, boolean others) {
+  public static void addTo(
+      ObjectNode container, List<EngineOverlay> overlays, boolean hasOtherNetworks) {
     ObjectNode labels = container.withObjectProperty("Labels");
-    ObjectNode host = container.withObjectProperty("HostConfig");
-    List<String> users = host.path("Dns").valueStream().map(JsonNode::asText).toList();
-    if (!of(labels, users, Set.of()).isEmpty()) {
-      users = usersServers(labels); // The settings were copied from another container.
+    ObjectNode hostConfig = container.withObjectProperty("HostConfig");
+    List<String> requestedServers =
+        hostConfig.path("Dns").valueStream().map(JsonNode::asText).toList();
+    if (!addressOf(labels, requestedServers, Set.of()).isEmpty()) {
+      requestedServers = userServers(labels); // The settings were copied from another container.
     }
-    List<String> servers = EngineOverlay.nameServers(overlays, others, users);
-    servers.forEach(host.putArray("Dns")::add);
-    boolean staysClosed =
-        !others
+    List<String> servers = EngineOverlay.nameServers(overlays, hasOtherNetworks, requestedServers);
+    servers.forEach(hostConfig.putArray("Dns")::add);
+    boolean staysInternal =
+        !hasOtherNetworks
             && overlays.stream().allMatch(each -> each.network().internal())
-            && (labels.has(TaskLabels.TASK_ID) || host.path("AutoRemove").asBoolean());
-    if (staysClosed) {
-      pastTheEngine(servers.getFirst()).ifPresent(host.withArrayProperty("Dns")::add);
+            && (labels.has(TaskLabels.TASK_ID) || hostConfig.path("AutoRemove").asBoolean());
+    if (staysInternal) {
+      ipv4MappedAddress(servers.getFirst()).ifPresent(hostConfig.withArrayProperty("Dns")::add);
     }
     labels.put(TaskLabels.RESOLVER, servers.getFirst());
     // Even an empty value is set, to override a label inherited from a committed image.
-    if (!users.isEmpty() || !labels.has(TaskLabels.TASK_ID)) {
-      labels.put(TaskLabels.NAME_SERVERS, String.join(",", users));
+    if (!requestedServers.isEmpty() || !labels.has(TaskLabels.TASK_ID)) {
+      labels.put(TaskLabels.NAME_SERVERS, String.join(",", requestedServers));
     }
   }
 
@@ -49,7 +51,7 @@ public final class NodeResolver {
    * has installed its DNS redirect rules. Not for a container that may join a local network later:
    * musl queries all servers in parallel, and this one does not know that network's names.
    */
-  private static Optional<String> pastTheEngine(String server) {
+  private static Optional<String> ipv4MappedAddress(String server) {
     return Ipv4Block.address(server)
         .map(bits -> "::ffff:%x:%x".formatted(bits >> 16, bits & 0xffff));
   }
@@ -58,24 +60,25 @@ public final class NodeResolver {
    * Returns the address of this node's DNS server in a container's settings; empty for none.
    *
    * @param dns the container's name servers on the engine
-   * @param oldAddresses see {@link #oldAddresses}
+   * @param legacyAddresses see {@link #legacyAddresses}
    */
-  public static String of(JsonNode labels, List<String> dns, Set<String> oldAddresses) {
+  public static String addressOf(JsonNode labels, List<String> dns, Set<String> legacyAddresses) {
     String first = dns.isEmpty() ? "" : dns.getFirst();
-    boolean old =
+    boolean isLegacy =
         dns.size() == 1
-            && (first.equals(OverlayNames.NAME_SERVER) || oldAddresses.contains(first))
+            && (first.equals(OverlayNames.NAME_SERVER) || legacyAddresses.contains(first))
             && (labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER));
-    return old || first.equals(labels.path(TaskLabels.RESOLVER).asText()) ? first : "";
+    return isLegacy || first.equals(labels.path(TaskLabels.RESOLVER).asText()) ? first : "";
   }
 
   /**
    * Returns the gateway addresses of an internal overlay created by Skep 0.2.0, whose containers
    * use them for DNS without a label that says so. Empty for any other network.
    */
-  public static List<String> oldAddresses(JsonNode network) {
+  public static List<String> legacyAddresses(JsonNode network) {
     List<String> gateways = new ArrayList<>();
-    if (OverlayNames.isOverlay(network.path("Options").path(OverlayNames.BRIDGE).asText())
+    if (OverlayNames.isOverlay(
+            network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText())
         && network.path("Internal").asBoolean()
         && !network.path("Labels").has(TaskLabels.NETWORK_INTERNAL)) {
       network.at("/IPAM/Config").forEach(pool -> gateways.add(pool.path("Gateway").asText()));
@@ -84,7 +87,7 @@ public final class NodeResolver {
   }
 
   /** Returns the name servers that the user requested, from a container's labels. */
-  public static List<String> usersServers(JsonNode labels) {
+  public static List<String> userServers(JsonNode labels) {
     String servers = labels.path(TaskLabels.NAME_SERVERS).asText("");
     return servers.isEmpty() ? List.of() : List.of(servers.split(","));
   }

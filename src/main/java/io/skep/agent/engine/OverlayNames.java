@@ -16,7 +16,7 @@ import java.util.List;
 /** The names and addresses of overlay networks on which the engine and the kernel must agree. */
 public final class OverlayNames {
 
-  public static final String BRIDGE = "com.docker.network.bridge.name";
+  public static final String BRIDGE_NAME_OPTION = "com.docker.network.bridge.name";
 
   /** The bridge for tasks that publish routing mesh ports and are not on the gateway bridge. */
   public static final String MESH_BRIDGE = "skepmesh";
@@ -36,7 +36,7 @@ public final class OverlayNames {
   /** The node's DNS address for containers whose overlay has its gateway address on the host. */
   public static final String NAME_SERVER = "169.254.53.53";
 
-  private static final List<Path> IPV6_OFF =
+  private static final List<Path> DISABLE_IPV6_SYSCTLS =
       List.of(
           Path.of("/proc/sys/net/ipv6/conf/all/disable_ipv6"),
           Path.of("/proc/sys/net/ipv6/conf/default/disable_ipv6"));
@@ -46,7 +46,7 @@ public final class OverlayNames {
   /** Whether this host's kernel has IPv6, and it is not switched off. */
   public static boolean hasIpv6() {
     try {
-      for (Path file : IPV6_OFF) {
+      for (Path file : DISABLE_IPV6_SYSCTLS) {
         if (!Files.readString(file).strip().equals("0")) {
           return false;
         }
@@ -72,12 +72,12 @@ public final class OverlayNames {
   }
 
   /** Returns the name of an overlay's bridge device, given its VXLAN ID. */
-  public static String bridge(long vxlan) {
-    return "ov" + vxlan;
+  public static String bridge(long vxlanId) {
+    return "ov" + vxlanId;
   }
 
   /** Returns an overlay's name on an engine where a local network already has its usual name. */
-  public static String besideLocal(String name, String id) {
+  public static String disambiguatedName(String name, String id) {
     return name + "-" + id;
   }
 
@@ -87,8 +87,8 @@ public final class OverlayNames {
   }
 
   /** Returns the name of an overlay's VXLAN device, given its VXLAN ID. */
-  public static String device(long vxlan) {
-    return "vx" + vxlan;
+  public static String vxlanDevice(long vxlanId) {
+    return "vx" + vxlanId;
   }
 
   /** Derives a container's MAC address from its IPv4 address, so that no node has to look it up. */
@@ -109,10 +109,10 @@ public final class OverlayNames {
    * Returns the address of the node's DNS server for a container in these networks. A container
    * with only internal networks can reach the node only at their gateway address.
    *
-   * @param others whether the container is also in other networks
+   * @param hasOtherNetworks whether the container is also in other networks
    */
-  public static String nameServer(Collection<OverlayNetwork> networks, boolean others) {
-    return others || !networks.stream().allMatch(OverlayNetwork::internal)
+  public static String nameServer(Collection<OverlayNetwork> networks, boolean hasOtherNetworks) {
+    return hasOtherNetworks || !networks.stream().allMatch(OverlayNetwork::internal)
         ? NAME_SERVER
         : networks.stream().map(OverlayNames::gateway).findFirst().orElse(NAME_SERVER);
   }
@@ -120,7 +120,7 @@ public final class OverlayNames {
   /** Returns this node's IPv4 gateway address in a network. */
   public static String gateway(OverlayNetwork network) {
     return network.pools().stream()
-        .filter(IpamPool::ofIpv4)
+        .filter(IpamPool::hasIpv4Subnet)
         .map(pool -> String.valueOf(pool.gateway()))
         .findFirst()
         .orElse(NAME_SERVER);

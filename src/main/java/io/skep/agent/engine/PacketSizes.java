@@ -12,19 +12,19 @@ import java.util.OptionalInt;
  * Derives the MTUs of overlay networks. As in Docker, a network's MTU option is the MTU between the
  * hosts, and containers get that minus the encapsulation overhead.
  *
- * @param hosts the smallest MTU of the nodes' interfaces; 0 while the swarm still uses the data
+ * @param hostMtu the smallest MTU of the nodes' interfaces; 0 while the swarm still uses the data
  *     format of a release that did not record it
  * @param ipv6 whether the nodes reach each other over IPv6
  */
-public record PacketSizes(int hosts, boolean ipv6) {
-  public static final int LEAST_FOR_IPV6 = 1280;
+public record PacketSizes(int hostMtu, boolean ipv6) {
+  public static final int IPV6_MIN_MTU = 1280;
 
   /** The bytes that WireGuard adds to a packet; enough for IPv6 too. */
-  public static final int WIREGUARD = 80;
+  public static final int WIREGUARD_OVERHEAD = 80;
 
-  private static final int VXLAN = 50;
-  private static final int VXLAN6 = 70;
-  private static final int MOST_NAMED = 10;
+  private static final int VXLAN_OVERHEAD = 50;
+  private static final int VXLAN_IPV6_OVERHEAD = 70;
+  private static final int MAX_LISTED_NETWORKS = 10;
 
   /** Returns the sizes for these nodes, whose addresses all have the same IP version. */
   public static PacketSizes of(Collection<Peer> nodes) {
@@ -33,88 +33,94 @@ public record PacketSizes(int hosts, boolean ipv6) {
         nodes.stream().anyMatch(node -> node.address().contains(":")));
   }
 
-  public int overhead() {
-    return ipv6 ? VXLAN6 : VXLAN;
+  public int vxlanOverhead() {
+    return ipv6 ? VXLAN_IPV6_OVERHEAD : VXLAN_OVERHEAD;
   }
 
   /** Returns the MTU between the hosts, for a network without the MTU option. */
-  public int between() {
-    return hosts == 0 ? NetworkMtu.USUAL : hosts;
+  public int underlayMtu() {
+    return hostMtu == 0 ? NetworkMtu.DEFAULT_MTU : hostMtu;
   }
 
   /** Returns the MTU between the hosts for the given network. */
-  public int between(OverlayNetwork network) {
-    return ofContainers(network).isPresent()
-        ? between()
-        : NetworkMtu.of(network.options()).orElse(between());
+  public int underlayMtu(OverlayNetwork network) {
+    return legacyContainerMtu(network).isPresent()
+        ? underlayMtu()
+        : NetworkMtu.of(network.options()).orElse(underlayMtu());
   }
 
   /** Returns the MTU of the containers in a network; for ingress, that of the routing mesh. */
-  public int inside(OverlayNetwork network) {
+  public int containerMtu(OverlayNetwork network) {
     // Nodes of earlier releases subtract 50 bytes for overlays, even over IPv6.
-    int plain = hosts == 0 && !network.ingress() ? VXLAN : overhead();
-    int left = between(network) - (network.isEncrypted() ? VXLAN + WIREGUARD : plain);
-    return ofContainers(network).orElse(hasIpv6(network) ? Math.max(left, LEAST_FOR_IPV6) : left);
+    int unencryptedOverhead = hostMtu == 0 && !network.ingress() ? VXLAN_OVERHEAD : vxlanOverhead();
+    int available =
+        underlayMtu(network)
+            - (network.isEncrypted() ? VXLAN_OVERHEAD + WIREGUARD_OVERHEAD : unencryptedOverhead);
+    return legacyContainerMtu(network)
+        .orElse(hasIpv6(network) ? Math.max(available, IPV6_MIN_MTU) : available);
   }
 
   /** Returns the packet size that the path between the hosts must carry for a network. */
-  public int needed(OverlayNetwork network) {
-    int inside = ofContainers(network).orElse(0);
-    if (inside == 0) {
-      return Math.max(between(network), least(network));
+  public int requiredPathMtu(OverlayNetwork network) {
+    int legacyMtu = legacyContainerMtu(network).orElse(0);
+    if (legacyMtu == 0) {
+      return Math.max(underlayMtu(network), minPathMtu(network));
     }
     return network.isEncrypted()
-        ? Math.min(inside + VXLAN + WIREGUARD, between())
-        : inside + overhead();
+        ? Math.min(legacyMtu + VXLAN_OVERHEAD + WIREGUARD_OVERHEAD, underlayMtu())
+        : legacyMtu + vxlanOverhead();
   }
 
   private static boolean hasIpv6(OverlayNetwork network) {
-    return !network.ingress() && !network.pools().stream().allMatch(IpamPool::ofIpv4);
+    return !network.ingress() && !network.pools().stream().allMatch(IpamPool::hasIpv4Subnet);
   }
 
   /** Returns the path MTU needed whatever the MTU option; 0 if encrypted, as tunnels fragment. */
-  private int least(OverlayNetwork network) {
-    return hasIpv6(network) && !network.isEncrypted() ? LEAST_FOR_IPV6 + overhead() : 0;
+  private int minPathMtu(OverlayNetwork network) {
+    return hasIpv6(network) && !network.isEncrypted() ? IPV6_MIN_MTU + vxlanOverhead() : 0;
   }
 
   /** Returns advice for the user on how to fit the networks to a measured path MTU. */
-  public String remedy(Collection<OverlayNetwork> networks, int largest) {
+  public String remedy(Collection<OverlayNetwork> networks, int pathMtu) {
     // An interface may pass a few bytes more than its MTU.
-    int fitting = between() < NetworkMtu.USUAL ? Math.min(largest, between()) : largest;
+    int suggestedMtu =
+        underlayMtu() < NetworkMtu.DEFAULT_MTU ? Math.min(pathMtu, underlayMtu()) : pathMtu;
     List<String> names =
         networks.stream()
-            .filter(network -> needed(network) > largest)
+            .filter(network -> requiredPathMtu(network) > pathMtu)
             .map(OverlayNetwork::name)
             .sorted()
             .toList();
-    String ofHosts =
-        hosts > largest
-            ? "set the MTU of each host's network device to " + largest
+    String hostAdvice =
+        hostMtu > pathMtu
+            ? "set the MTU of each host's network device to " + pathMtu
             : "raise the MTU between the hosts";
-    int least = networks.stream().mapToInt(this::least).max().orElse(0);
-    if (least > largest) {
+    int minMtu = networks.stream().mapToInt(this::minPathMtu).max().orElse(0);
+    if (minMtu > pathMtu) {
       return ("set the MTU of each host's network device to %d and let fragments pass, as no option"
               + " brings a network with IPv6 below %d")
-          .formatted(fitting, least);
+          .formatted(suggestedMtu, minMtu);
     }
     return "%s, or create %s anew with --opt %s=%d"
         .formatted(
-            ofHosts,
-            names.isEmpty() || names.size() > MOST_NAMED
+            hostAdvice,
+            names.isEmpty() || names.size() > MAX_LISTED_NETWORKS
                 ? "all networks"
                 : String.join(", ", names),
             NetworkMtu.OPTION,
-            hosts == 0 ? fitting - overhead() : fitting); // Legacy option: the container MTU.
+            hostMtu == 0
+                ? suggestedMtu - vxlanOverhead()
+                : suggestedMtu); // Legacy option: the container MTU.
   }
 
   /**
    * Returns the MTU option of a network created before data format 4, when the option meant the
    * containers' MTU. Empty for other networks.
    */
-  private static OptionalInt ofContainers(OverlayNetwork network) {
-    String asked = network.options().getOrDefault(NetworkMtu.OPTION, "");
-    return network.hostMtu() == 0 && !network.ingress() && asked.matches("[0-9]{3,5}")
-        ? OptionalInt.of(Integer.parseInt(asked))
+  private static OptionalInt legacyContainerMtu(OverlayNetwork network) {
+    String option = network.options().getOrDefault(NetworkMtu.OPTION, "");
+    return network.hostMtu() == 0 && !network.ingress() && option.matches("[0-9]{3,5}")
+        ? OptionalInt.of(Integer.parseInt(option))
         : OptionalInt.empty();
   }
 }

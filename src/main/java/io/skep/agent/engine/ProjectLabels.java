@@ -25,7 +25,7 @@ public final class ProjectLabels {
     String project = project(task).orElse(null);
     String key =
         ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(null);
-    if (project == null || key == null || OneOff.is(task.serviceId())) {
+    if (project == null || key == null || OneOff.isOneOff(task.serviceId())) {
       return Map.of();
     }
     return Map.of(

@@ -86,17 +86,17 @@ public final class TaskLabels {
   public static Map<String, String> current(String container, Map<String, String> labels) {
     Map<String, String> current = new TreeMap<>(labels);
     current.remove(FIRST_TASK_ID); // Used in a host path, so no spec or image may set it.
-    String first = labels.getOrDefault(TASK_NAME, "");
-    String slot = first.substring(0, first.lastIndexOf('.') + 1);
-    if (slot.isEmpty()
-        || container.equals(first)
+    String firstTaskName = labels.getOrDefault(TASK_NAME, "");
+    String slotPrefix = firstTaskName.substring(0, firstTaskName.lastIndexOf('.') + 1);
+    if (slotPrefix.isEmpty()
+        || container.equals(firstTaskName)
         || !labels.containsKey(ComposeService.LABEL)
-        || !container.startsWith(slot)
-        || !container.substring(slot.length()).matches("[a-z0-9]+")) {
+        || !container.startsWith(slotPrefix)
+        || !container.substring(slotPrefix.length()).matches("[a-z0-9]+")) {
       return current;
     }
-    current.put(FIRST_TASK_ID, first.substring(slot.length()));
-    current.put(TASK_ID, container.substring(slot.length()));
+    current.put(FIRST_TASK_ID, firstTaskName.substring(slotPrefix.length()));
+    current.put(TASK_ID, container.substring(slotPrefix.length()));
     current.put(TASK_NAME, container);
     return current;
   }
@@ -116,18 +116,18 @@ public final class TaskLabels {
   /** Returns the labels of a task's container: those of the spec, overridden by Swarm's. */
   public static Map<String, String> of(AssignedTask task, ContainerSpec spec) {
     Map<String, String> labels = new TreeMap<>(ProjectLabels.ofContainer(task));
-    Map<String, String> own = spec.labels();
-    if (own != null) {
-      labels.putAll(own);
+    Map<String, String> specLabels = spec.labels();
+    if (specLabels != null) {
+      labels.putAll(specLabels);
     }
     labels.remove(VOLUMES);
-    task.met()
+    task.dependencies()
         .volumes()
         .forEach(it -> labels.merge(VOLUMES, it.id().value(), (a, b) -> a + "," + b));
-    if (task.met().asCompose()) {
+    if (task.dependencies().asCompose()) {
       labels.put(AS_COMPOSE, "");
     }
-    if (task.met().ownAddress()) {
+    if (task.dependencies().ownAddress()) {
       labels.put(OWN_ADDRESS, "");
     }
     labels.put(NODE_ID, task.nodeId().value());

@@ -13,7 +13,7 @@ public interface VolumeStore {
   record Volume(String driver, Map<String, String> options, Map<String, String> labels) {}
 
   /** Returns a writable path to the directory that has each local volume's {@code NAME/_data}. */
-  Path folder();
+  Path directory();
 
   Optional<Volume> find(String name);
 

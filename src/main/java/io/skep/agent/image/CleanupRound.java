@@ -38,10 +38,11 @@ record CleanupRound(
     Set<String> inUse = updateLedger(now);
     try {
       return settings.rule().isFull(disk.get())
-          ? ifFull("no image may be removed " + clean(inUse, 0))
+          ? warningIfFull("no image may be removed " + removeImages(inUse, 0))
           : Optional.empty();
     } catch (IOException e) {
-      return ifFull("no image is removed without an answer from the leader: " + e.getMessage());
+      return warningIfFull(
+          "no image is removed without an answer from the leader: " + e.getMessage());
     } finally {
       images.ledger().save();
     }
@@ -51,11 +52,11 @@ record CleanupRound(
    * Removes images until {@code bytes} are available, regardless of the usage threshold. Returns
    * the message to show if there is still not enough space.
    */
-  String makeRoom(long bytes, Instant now) throws InterruptedException {
+  String freeSpace(long bytes, Instant now) throws InterruptedException {
     Set<String> inUse = updateLedger(now);
     try {
       return "the image cleanup has removed what it may, and keeps the other images "
-          + clean(inUse, bytes);
+          + removeImages(inUse, bytes);
     } catch (IOException e) {
       return "the image cleanup removes nothing without an answer from the leader: "
           + e.getMessage();
@@ -69,33 +70,35 @@ record CleanupRound(
     Set<String> inUse = store.inUse();
     store.pinned().stream()
         .filter(image -> image.isOnlyPinned() && images.ledger().get(image.id()).isEmpty())
-        .forEach(image -> images.ledger().pulled(image, image.tags().getFirst(), true, now));
-    images.ledger().seenInUse(inUse, now);
+        .forEach(image -> images.ledger().recordPull(image, image.tags().getFirst(), true, now));
+    images.ledger().recordInUse(inUse, now);
     return inUse;
   }
 
-  private Optional<String> ifFull(String why) {
+  private Optional<String> warningIfFull(String reason) {
     return Optional.of(disk.get())
         .filter(settings.rule()::isFull)
-        .map(use -> "The engine's disk is %d%% full, and %s.".formatted(use.percent(), why));
+        .map(use -> "The engine's disk is %d%% full, and %s.".formatted(use.percent(), reason));
   }
 
   /** Removes images as the rule demands, and returns a summary of why the others remain. */
-  private String clean(Set<String> inUse, long room) throws IOException, InterruptedException {
+  private String removeImages(Set<String> inUse, long requiredBytes)
+      throws IOException, InterruptedException {
     Map<String, String> parents = store.parents();
-    List<Candidate> left = candidates(Set.copyOf(parents.values()), inUse);
-    int unknown = Math.max(0, parents.size() - left.size());
+    List<Candidate> remaining = candidates(Set.copyOf(parents.values()), inUse);
+    int untrackedCount = Math.max(0, parents.size() - remaining.size());
     Set<String> needed =
         new HashSet<>(
-            swarm.needed(
-                left.stream()
+            swarm.neededImageIds(
+                remaining.stream()
                     .filter(each -> each.verdict(Set.of()) == Verdict.REMOVABLE)
                     .map(Candidate::image)
                     .toList(),
                 settings.keep()));
     String refusal = "";
     Candidate next;
-    while ((next = settings.rule().next(disk.get(), room, left, needed).orElse(null)) != null) {
+    while ((next = settings.rule().next(disk.get(), requiredBytes, remaining, needed).orElse(null))
+        != null) {
       try {
         if (!remove(next)) {
           needed.add(next.image().id());
@@ -105,21 +108,21 @@ record CleanupRound(
         if (e.isTemporary()) {
           throw e;
         }
-        refusal = ". The engine refuses a removal: " + e.words();
+        refusal = ". The engine refuses a removal: " + e.message();
       }
-      left.remove(next);
+      remaining.remove(next);
     }
-    List<Verdict> verdicts = left.stream().map(each -> each.verdict(needed)).toList();
+    List<Verdict> verdicts = remaining.stream().map(each -> each.verdict(needed)).toList();
     return ("(used by containers: %d, needed by services: %d, not Skep's: %d)."
             + " See \"docker system df\" and docs/nodes.md%s")
         .formatted(
             Collections.frequency(verdicts, Verdict.IN_USE),
             Collections.frequency(verdicts, Verdict.NEEDED),
-            Collections.frequency(verdicts, Verdict.FOREIGN) + unknown,
+            Collections.frequency(verdicts, Verdict.FOREIGN) + untrackedCount,
             refusal);
   }
 
-  private List<Candidate> candidates(Set<String> builtUpon, Set<String> inUse) {
+  private List<Candidate> candidates(Set<String> parentIds, Set<String> inUse) {
     List<Candidate> all = new ArrayList<>();
     for (PulledImage pull : images.ledger().all()) {
       store
@@ -128,7 +131,7 @@ record CleanupRound(
               image ->
                   all.add(
                       new Candidate(
-                          pull, image, builtUpon.contains(pull.id()), inUse.contains(pull.id()))),
+                          pull, image, parentIds.contains(pull.id()), inUse.contains(pull.id()))),
               () -> images.ledger().forget(pull.id(), pull.pulled()));
     }
     return all;
@@ -137,20 +140,20 @@ record CleanupRound(
   /** Removes an image; returns false if something has started to need it since it was chosen. */
   private boolean remove(Candidate chosen) throws IOException, InterruptedException {
     LocalImage image = chosen.image();
-    images.gate().open(image);
+    images.gate().beginRemoval(image);
     try {
-      if (!swarm.needed(List.of(image), settings.keep()).isEmpty()
+      if (!swarm.neededImageIds(List.of(image), settings.keep()).isEmpty()
           || !images.gate().claim()
           || !store.find(image.id()).equals(Optional.of(image))
           || images.ledger().get(image.id()).isEmpty()) {
         return false;
       }
-      swarm.record(chosen.pull(), disk.get(), () -> store.remove(image));
+      swarm.removeAndRecord(chosen.pull(), disk.get(), () -> store.remove(image));
       images.ledger().forget(image.id(), Instant.MAX);
       LOG.info("removed the unused image {}", String.join(", ", chosen.pull().references()));
       return true;
     } finally {
-      images.gate().close();
+      images.gate().endRemoval();
     }
   }
 }

@@ -17,34 +17,34 @@ public record CleanupSettings(
   private static final String SECTION = "skep.image-cleanup";
 
   /** Reads the settings; throws {@link IllegalArgumentException} for an invalid value. */
-  public static CleanupSettings of(Config all) {
-    Config own = all.getConfig(SECTION);
-    int high = count(own, "high-percent", 99, "");
-    int low = count(own, "low-percent", high, ", which is high-percent");
-    String path = own.getString("path");
-    require(path.isEmpty() || path.startsWith("/"), own, "path", "an absolute path");
+  public static CleanupSettings of(Config config) {
+    Config section = config.getConfig(SECTION);
+    int high = readPositiveInt(section, "high-percent", 99, "");
+    int low = readPositiveInt(section, "low-percent", high, ", which is high-percent");
+    String path = section.getString("path");
+    require(path.isEmpty() || path.startsWith("/"), section, "path", "an absolute path");
     return new CleanupSettings(
-        own.getBoolean("enabled"),
+        section.getBoolean("enabled"),
         new CleanupRule(high, low),
-        count(own, "keep", CleanupRule.MOST_KEPT, ""),
-        own.getDuration("interval"),
+        readPositiveInt(section, "keep", CleanupRule.MAX_KEPT_IMAGES, ""),
+        section.getDuration("interval"),
         path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path)));
   }
 
-  private static int count(Config own, String key, int most, String remark) {
-    double value = own.getDouble(key);
+  private static int readPositiveInt(Config section, String key, int max, String remark) {
+    double value = section.getDouble(key);
     require(
-        value >= 1 && value <= most && value == Math.rint(value),
-        own,
+        value >= 1 && value <= max && value == Math.rint(value),
+        section,
         key,
-        "a whole number from 1 to " + most + remark);
+        "a whole number from 1 to " + max + remark);
     return (int) value;
   }
 
-  private static void require(boolean holds, Config own, String key, String expected) {
-    if (!holds) {
+  private static void require(boolean condition, Config section, String key, String expected) {
+    if (!condition) {
       throw new IllegalArgumentException(
-          "%s.%s: %s (expected: %s)".formatted(SECTION, key, own.getString(key), expected));
+          "%s.%s: %s (expected: %s)".formatted(SECTION, key, section.getString(key), expected));
     }
   }
 }

@@ -18,8 +18,9 @@ public interface CleanupSwarm {
    * @param keep how many distinct images of each service count as needed
    * @throws IOException if no leader responds
    */
-  Set<String> needed(List<LocalImage> images, int keep) throws IOException, InterruptedException;
+  Set<String> neededImageIds(List<LocalImage> images, int keep)
+      throws IOException, InterruptedException;
 
   /** Runs the removal of an image, and records it in the swarm's log unless the engine refuses. */
-  void record(PulledImage image, DiskUse disk, Runnable removal);
+  void removeAndRecord(PulledImage image, DiskUse disk, Runnable removal);
 }

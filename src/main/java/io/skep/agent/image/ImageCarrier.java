@@ -4,7 +4,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.ImageExchange;
 import io.skep.agent.engine.ImageExchange.Layer;
 import io.skep.agent.engine.ImageExchange.Source;
-import io.skep.agent.engine.NoRoomException;
+import io.skep.agent.engine.InsufficientSpaceException;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.Link;
 import io.skep.model.image.DiskUse;
@@ -31,19 +31,19 @@ import java.util.concurrent.ConcurrentHashMap;
  * layers against the config. Layers are not buffered in memory or on disk.
  */
 public final class ImageCarrier implements Carrier<ImageCargo> {
-  private static final int LARGEST_CONFIG = 4 << 20;
-  private static final int MAX_DOUBTFUL = 1000;
-  private static final int MOST_LAYERS = 500;
-  private static final long LARGEST_LAYER = 1L << 40;
+  private static final int MAX_CONFIG_BYTES = 4 << 20;
+  private static final int MAX_FAILED_IMAGES = 1000;
+  private static final int MAX_LAYERS = 500;
+  private static final long MAX_LAYER_BYTES = 1L << 40;
 
   /** How long an engine may take to start, or to accept more bytes. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration ENGINE_TIMEOUT = Duration.ofMinutes(1);
 
   /** An engine is silent while it exports or unpacks, so timeouts grow with size at this rate. */
-  private static final long SLOWEST = 1 << 20;
+  private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
   /** The timeout for an export whose size is not yet known. */
-  private static final Duration LONGEST_EXPORT = Duration.ofMinutes(10);
+  private static final Duration EXPORT_TIMEOUT = Duration.ofMinutes(10);
 
   private final Engine engine;
   private final NodeImages images;
@@ -52,7 +52,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
    * Images whose last transfer failed midway. They are next read through {@code docker save}, in
    * case reading the store's files directly was the cause.
    */
-  private final Set<PinnedImage> doubtful = ConcurrentHashMap.newKeySet();
+  private final Set<PinnedImage> failedImages = ConcurrentHashMap.newKeySet();
 
   public ImageCarrier(Engine engine, NodeImages images) {
     this.engine = engine;
@@ -65,60 +65,60 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   }
 
   private ImageExchange exchange() throws IOException {
-    return engine.exchange().orElseThrow(() -> new IOException("its engine keeps no images"));
+    return engine.imageExchange().orElseThrow(() -> new IOException("its engine keeps no images"));
   }
 
   @Override
   public void send(ImageCargo cargo, Link link) throws IOException {
-    try (Stall stall = new Stall(LONGEST_EXPORT)) {
-      stall.guard(() -> send(cargo.image(), link, stall));
+    try (StallWatchdog watchdog = new StallWatchdog(EXPORT_TIMEOUT)) {
+      watchdog.guard(() -> send(cargo.image(), link, watchdog));
     }
   }
 
-  private void send(PinnedImage image, Link link, Stall stall) throws IOException {
+  private void send(PinnedImage image, Link link, StallWatchdog watchdog) throws IOException {
     DataOutputStream out = new DataOutputStream(link.out());
     DataInputStream in = new DataInputStream(link.in());
-    boolean exported = doubtful.contains(image);
-    Source source = exchange().open(image, exported);
+    boolean forceExport = failedImages.contains(image);
+    Source source = exchange().open(image, forceExport);
     List<Layer> layers = source.layers();
-    offer(source.config(), layers, out);
-    Set<Layer> wanted = new LinkedHashSet<>();
+    writeOffer(source.config(), layers, out);
+    Set<Layer> requested = new LinkedHashSet<>();
     for (Layer layer : layers) {
       if (in.readBoolean()) {
-        wanted.add(layer);
+        requested.add(layer);
       }
     }
-    Duration work = time(layers);
-    stall.allow(work);
-    OutputStream watched = new Watched(out, () -> stall.allow(work));
+    Duration timeout = timeoutFor(layers);
+    watchdog.resetTimeout(timeout);
+    OutputStream monitored = new NotifyingOutputStream(out, () -> watchdog.resetTimeout(timeout));
     try {
       source.write(
-          wanted,
+          requested,
           layer -> {
             out.writeInt(layers.indexOf(layer));
-            return watched;
+            return monitored;
           });
       out.flush();
-      stall.suspend(); // The receiver times out its own engine.
+      watchdog.suspend(); // The receiver times out its own engine.
       in.readBoolean();
-      doubtful.remove(image);
+      failedImages.remove(image);
     } catch (IOException e) {
-      if (doubtful.size() >= MAX_DOUBTFUL) {
-        doubtful.clear();
+      if (failedImages.size() >= MAX_FAILED_IMAGES) {
+        failedImages.clear();
       }
-      doubtful.add(image);
+      failedImages.add(image);
       throw e;
     }
   }
 
-  private static void offer(byte[] config, List<Layer> layers, DataOutputStream out)
+  private static void writeOffer(byte[] config, List<Layer> layers, DataOutputStream out)
       throws IOException {
     out.writeInt(config.length);
     out.write(config);
     out.writeInt(layers.size());
     for (Layer layer : layers) {
       out.writeUTF(layer.digest());
-      out.writeUTF(layer.type());
+      out.writeUTF(layer.mediaType());
       out.writeLong(layer.size());
     }
     out.flush();
@@ -128,31 +128,35 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   public void receive(ImageCargo cargo, Link link) throws IOException {
     DataOutputStream out = new DataOutputStream(link.out());
     DataInputStream in = new DataInputStream(link.in());
-    byte[] config = in.readNBytes((int) within(in.readInt(), LARGEST_CONFIG, "configuration"));
+    byte[] config =
+        in.readNBytes((int) checkRange(in.readInt(), MAX_CONFIG_BYTES, "configuration"));
     List<Layer> layers = new ArrayList<>();
-    for (long left = within(in.readInt(), MOST_LAYERS, "layers"); left > 0; left--) {
+    for (long remaining = checkRange(in.readInt(), MAX_LAYERS, "layers");
+        remaining > 0;
+        remaining--) {
       layers.add(
-          new Layer(in.readUTF(), in.readUTF(), within(in.readLong(), LARGEST_LAYER, "layer")));
+          new Layer(
+              in.readUTF(), in.readUTF(), checkRange(in.readLong(), MAX_LAYER_BYTES, "layer")));
     }
-    try (Stall stall = new Stall(PATIENCE)) {
-      stall.guard(
+    try (StallWatchdog watchdog = new StallWatchdog(ENGINE_TIMEOUT)) {
+      watchdog.guard(
           () -> {
-            try (ImageExchange.Load load = beginLoad(cargo.image(), config, layers, stall)) {
+            try (ImageExchange.Load load = beginLoad(cargo.image(), config, layers, watchdog)) {
               for (Layer layer : layers) {
                 out.writeBoolean(load.missing().contains(layer));
               }
               out.flush();
-              take(layers, load, in, link, stall);
-              stall.allow(time(load.missing()));
+              receiveLayers(layers, load, in, link, watchdog);
+              watchdog.resetTimeout(timeoutFor(load.missing()));
               load.finish();
             }
           });
-    } catch (NoRoomException e) {
+    } catch (InsufficientSpaceException e) {
       throw e; // The cleanup has already run, and the message says so.
     } catch (IOException e) {
       // Layers can unpack to more than expected. Free space for the next attempt.
       throw DiskUse.isOutOfSpace(String.valueOf(e.getMessage()))
-          ? new IOException(e.getMessage() + "; " + images.makeRoom(NodeImages.UNKNOWN_SIZE), e)
+          ? new IOException(e.getMessage() + "; " + images.freeSpace(NodeImages.UNKNOWN_SIZE), e)
           : e;
     }
     out.writeBoolean(true);
@@ -163,47 +167,54 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
    * remove layers that the image shares, so it runs again whenever the required space has grown.
    */
   private ImageExchange.Load beginLoad(
-      PinnedImage image, byte[] config, List<Layer> layers, Stall stall) throws IOException {
-    long requested = 0;
-    String cleanup = "";
+      PinnedImage image, byte[] config, List<Layer> layers, StallWatchdog watchdog)
+      throws IOException {
+    long requestedBytes = 0;
+    String cleanupMessage = "";
     while (true) {
       try {
         return exchange().load(image, config, layers);
-      } catch (NoRoomException e) {
-        if (e.bytes() <= requested) {
-          throw new NoRoomException(e.getMessage() + "; " + cleanup, e.bytes());
+      } catch (InsufficientSpaceException e) {
+        if (e.requiredBytes() <= requestedBytes) {
+          throw new InsufficientSpaceException(
+              e.getMessage() + "; " + cleanupMessage, e.requiredBytes());
         }
-        requested = e.bytes();
-        stall.suspend(); // The cleanup has its own deadline.
-        cleanup = images.makeRoom(requested);
-        stall.allow(PATIENCE);
+        requestedBytes = e.requiredBytes();
+        watchdog.suspend(); // The cleanup has its own deadline.
+        cleanupMessage = images.freeSpace(requestedBytes);
+        watchdog.resetTimeout(ENGINE_TIMEOUT);
       }
     }
   }
 
-  private static void take(
-      List<Layer> layers, ImageExchange.Load load, DataInputStream in, Link link, Stall stall)
+  private static void receiveLayers(
+      List<Layer> layers,
+      ImageExchange.Load load,
+      DataInputStream in,
+      Link link,
+      StallWatchdog watchdog)
       throws IOException {
-    Set<Layer> left = new HashSet<>(load.missing());
-    long total = size(left);
+    Set<Layer> remaining = new HashSet<>(load.missing());
+    long total = size(remaining);
     long done = 0;
     byte[] buffer = new byte[128 * 1024];
     link.progress(0, total);
-    while (!left.isEmpty()) {
-      stall.suspend();
-      Layer layer = layers.get((int) within(in.readInt(), layers.size() - 1L, "number of a layer"));
-      if (!left.remove(layer)) {
+    while (!remaining.isEmpty()) {
+      watchdog.suspend();
+      Layer layer =
+          layers.get((int) checkRange(in.readInt(), layers.size() - 1L, "number of a layer"));
+      if (!remaining.remove(layer)) {
         throw new IOException("a layer was sent that was not asked for");
       }
-      stall.allow(PATIENCE);
+      watchdog.resetTimeout(ENGINE_TIMEOUT);
       OutputStream out = load.layer(layer);
-      for (long rest = layer.size(); rest > 0; ) {
-        int length = (int) Math.min(rest, buffer.length);
-        stall.suspend(); // The sender times out its own engine.
+      for (long bytesLeft = layer.size(); bytesLeft > 0; ) {
+        int length = (int) Math.min(bytesLeft, buffer.length);
+        watchdog.suspend(); // The sender times out its own engine.
         in.readFully(buffer, 0, length);
-        stall.allow(PATIENCE);
+        watchdog.resetTimeout(ENGINE_TIMEOUT);
         out.write(buffer, 0, length);
-        rest -= length;
+        bytesLeft -= length;
         done += length;
         link.progress(done, total);
       }
@@ -214,29 +225,29 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
     return layers.stream().mapToLong(Layer::size).sum();
   }
 
-  private static Duration time(Collection<Layer> layers) {
-    return PATIENCE.plusSeconds(size(layers) / SLOWEST);
+  private static Duration timeoutFor(Collection<Layer> layers) {
+    return ENGINE_TIMEOUT.plusSeconds(size(layers) / MIN_BYTES_PER_SECOND);
   }
 
-  private static long within(long value, long most, String what) throws IOException {
-    if (value < 0 || value > most) {
-      throw new IOException("%s of the image: %d (expected: 0 to %d)".formatted(what, value, most));
+  private static long checkRange(long value, long max, String what) throws IOException {
+    if (value < 0 || value > max) {
+      throw new IOException("%s of the image: %d (expected: 0 to %d)".formatted(what, value, max));
     }
     return value;
   }
 
-  private static final class Watched extends FilterOutputStream {
-    private final Runnable written;
+  private static final class NotifyingOutputStream extends FilterOutputStream {
+    private final Runnable onWrite;
 
-    Watched(OutputStream out, Runnable written) {
+    NotifyingOutputStream(OutputStream out, Runnable onWrite) {
       super(out);
-      this.written = written;
+      this.onWrite = onWrite;
     }
 
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
       out.write(bytes, from, length);
-      written.run();
+      onWrite.run();
     }
   }
 }

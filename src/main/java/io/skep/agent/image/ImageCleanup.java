@@ -25,9 +25,9 @@ public final class ImageCleanup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ImageCleanup.class);
 
   /** Aborts a round if the engine hangs, because tasks may be waiting for a removal to finish. */
-  private static final Duration ROUND = Duration.ofMinutes(5);
+  private static final Duration ROUND_TIMEOUT = Duration.ofMinutes(5);
 
-  private static final Duration RECONNECT = Duration.ofSeconds(5);
+  private static final Duration RECONNECT_DELAY = Duration.ofSeconds(5);
 
   private final CleanupSettings settings;
   private final NodeImages images;
@@ -35,8 +35,8 @@ public final class ImageCleanup implements AutoCloseable {
   private final CleanupSwarm swarm;
   private final InstantSource clock;
   private final EngineCalls calls = new EngineCalls(1, 1);
-  private final Semaphore due = new Semaphore(0);
-  private volatile Optional<String> trouble = Optional.empty();
+  private final Semaphore wakeUp = new Semaphore(0);
+  private volatile Optional<String> problem = Optional.empty();
   private volatile boolean closed;
 
   private interface RoundWork {
@@ -55,62 +55,65 @@ public final class ImageCleanup implements AutoCloseable {
     this.store = store;
     this.swarm = swarm;
     this.clock = clock;
-    images.onGrowth(due::release);
-    images.onLackOfRoom(this::makeRoom);
-    var _ = calls.free(this::watch);
-    var _ = calls.free(this::rounds);
+    images.setImageAddedListener(wakeUp::release);
+    images.setReclaimer(this::freeSpace);
+    var _ = calls.runUnbounded(this::watchImageEvents);
+    var _ = calls.runUnbounded(this::runRounds);
   }
 
   /** Returns why the last round failed or left the disk full, for {@code skep health}. */
-  public Optional<String> trouble() {
-    return trouble;
+  public Optional<String> problem() {
+    return problem;
   }
 
-  private @Nullable Void rounds() throws InterruptedException {
+  private @Nullable Void runRounds() throws InterruptedException {
     while (!closed) {
-      var _ = due.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS);
-      due.drainPermits();
-      Optional<String> found =
-          swarm.isMember() ? inTurn(round -> round.run(clock.instant())) : Optional.empty();
-      if (trouble.isEmpty() && !closed) {
-        found.ifPresent(words -> LOG.warn("{}", words));
+      var _ = wakeUp.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS);
+      wakeUp.drainPermits();
+      Optional<String> currentProblem =
+          swarm.isMember() ? runExclusively(round -> round.run(clock.instant())) : Optional.empty();
+      if (problem.isEmpty() && !closed) {
+        currentProblem.ifPresent(message -> LOG.warn("{}", message));
       }
-      trouble = found;
+      problem = currentProblem;
     }
     return null;
   }
 
-  private String makeRoom(long bytes) throws InterruptedException {
-    return inTurn(round -> Optional.of(round.makeRoom(bytes, clock.instant()))).orElseThrow();
+  private String freeSpace(long bytes) throws InterruptedException {
+    return runExclusively(round -> Optional.of(round.freeSpace(bytes, clock.instant())))
+        .orElseThrow();
   }
 
   /** Runs a round after any running one. Returns its message, or why it could not be run. */
-  private Optional<String> inTurn(RoundWork work) throws InterruptedException {
+  private Optional<String> runExclusively(RoundWork work) throws InterruptedException {
     try {
-      return calls.run(ROUND, () -> onDisk(work)).get();
+      return calls.run(ROUND_TIMEOUT, () -> runRound(work)).get();
     } catch (ExecutionException e) {
-      Throwable why = e.getCause();
+      Throwable cause = e.getCause();
       return Optional.of(
           "Old images are not removed: "
-              + (why instanceof EngineException known ? known.words() : why));
+              + (cause instanceof EngineException engineError ? engineError.message() : cause));
     }
   }
 
-  private Optional<String> onDisk(RoundWork work) throws InterruptedException {
-    File folder = settings.path().or(store::directory).map(Path::toFile).orElse(null);
-    if (folder == null || folder.getTotalSpace() == 0) {
+  private Optional<String> runRound(RoundWork work) throws InterruptedException {
+    File directory = settings.path().or(store::directory).map(Path::toFile).orElse(null);
+    if (directory == null || directory.getTotalSpace() == 0) {
       return Optional.of(
           ("Old images are not removed, as the daemon cannot see %s: set"
                   + " skep.image-cleanup.path to a directory on the disk with the images.")
-              .formatted(folder == null ? "where the engine keeps its images" : folder));
+              .formatted(directory == null ? "where the engine keeps its images" : directory));
     }
     Supplier<DiskUse> disk =
-        () -> new DiskUse(folder.getTotalSpace() - folder.getFreeSpace(), folder.getUsableSpace());
+        () ->
+            new DiskUse(
+                directory.getTotalSpace() - directory.getFreeSpace(), directory.getUsableSpace());
     return work.run(new CleanupRound(settings, images, store, swarm, disk));
   }
 
   /** Stops tracking images that a user loads or tags, which may show only as an engine event. */
-  private @Nullable Void watch() throws InterruptedException {
+  private @Nullable Void watchImageEvents() throws InterruptedException {
     while (!closed) {
       try {
         store.watch(
@@ -119,9 +122,9 @@ public final class ImageCleanup implements AutoCloseable {
               images.ledger().save();
             });
       } catch (EngineException e) {
-        LOG.debug("the events of images have ended: {}", e.words());
+        LOG.debug("the events of images have ended: {}", e.message());
       }
-      Thread.sleep(RECONNECT);
+      Thread.sleep(RECONNECT_DELAY);
     }
     return null;
   }

@@ -17,35 +17,42 @@ public final class LoggedInPull {
 
   /** Behaves like {@link Engine#pull}. */
   public static void run(
-      Engine engine, NodeLogins logins, String image, @Nullable String stored, Runnable answered) {
-    NodeLogins.Tried<Optional<String>> tried;
+      Engine engine,
+      NodeLogins logins,
+      String image,
+      @Nullable String serviceLogin,
+      Runnable onResponse) {
+    NodeLogins.Outcome<Optional<String>> outcome;
     try {
-      tried =
-          logins.trying(
+      outcome =
+          logins.tryLogins(
               image,
-              Objects.requireNonNullElse(stored, ""),
-              login -> refusal(engine, image, login, answered),
+              Objects.requireNonNullElse(serviceLogin, ""),
+              login -> tryPull(engine, image, login, onResponse),
               Optional::isPresent);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("given up while a credential helper runs", e);
     }
-    if (tried.result().isPresent()) {
-      throw EngineException.refused(tried.result().get() + tried.remark());
+    if (outcome.result().isPresent()) {
+      throw EngineException.refused(outcome.result().get() + outcome.refusalHint());
     }
   }
 
-  /** Behaves like {@link Engine#askRegistry}, with the logins that a pull would try. */
-  public static Optional<String> ask(
-      Engine engine, NodeLogins logins, String image, @Nullable String stored) {
+  /** Behaves like {@link Engine#checkRegistryAccess}, with the logins that a pull would try. */
+  public static Optional<String> checkAccess(
+      Engine engine, NodeLogins logins, String image, @Nullable String serviceLogin) {
     try {
-      NodeLogins.Tried<Optional<String>> tried =
-          logins.trying(
+      NodeLogins.Outcome<Optional<String>> outcome =
+          logins.tryLogins(
               image,
-              Objects.requireNonNullElse(stored, ""),
-              login -> engine.askRegistry(image, login.isEmpty() ? null : login),
-              error -> error.filter(words -> PullFailure.ofAnswer(words).mayBeLogin()).isPresent());
-      return tried.result().map(words -> words + tried.remark());
+              Objects.requireNonNullElse(serviceLogin, ""),
+              login -> engine.checkRegistryAccess(image, login.isEmpty() ? null : login),
+              error ->
+                  error
+                      .filter(message -> PullFailure.ofEngineError(message).mayBeLogin())
+                      .isPresent());
+      return outcome.result().map(message -> message + outcome.refusalHint());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("given up while a credential helper runs", e);
@@ -53,16 +60,16 @@ public final class LoggedInPull {
   }
 
   /** Pulls, and returns the registry's message if it rejects the login. Throws other failures. */
-  private static Optional<String> refusal(
-      Engine engine, String image, String login, Runnable answered) {
+  private static Optional<String> tryPull(
+      Engine engine, String image, String login, Runnable onResponse) {
     try {
-      engine.pull(image, login.isEmpty() ? null : login, answered);
+      engine.pull(image, login.isEmpty() ? null : login, onResponse);
       return Optional.empty();
     } catch (EngineException e) {
-      if (e.isTemporary() || !PullFailure.ofAnswer(e.words()).mayBeLogin()) {
+      if (e.isTemporary() || !PullFailure.ofEngineError(e.message()).mayBeLogin()) {
         throw e;
       }
-      return Optional.of(e.words());
+      return Optional.of(e.message());
     }
   }
 }

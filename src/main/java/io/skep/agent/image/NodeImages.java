@@ -24,7 +24,7 @@ public final class NodeImages {
   /** Requests space for an image of unknown size, so the cleanup removes all that it may. */
   static final long UNKNOWN_SIZE = Long.MAX_VALUE;
 
-  private static final String CLEANUP_OFF =
+  private static final String CLEANUP_OFF_MESSAGE =
       "the image cleanup is off: set skep.image-cleanup.enabled = on on that node to have old"
           + " images removed";
 
@@ -32,11 +32,11 @@ public final class NodeImages {
   private final PullLedger ledger;
   private final InstantSource clock;
   private final RemovalGate gate = new RemovalGate();
-  private volatile Runnable grown = () -> {};
-  private volatile RoomMaker roomMaker = _ -> CLEANUP_OFF;
+  private volatile Runnable onImageAdded = () -> {};
+  private volatile SpaceReclaimer reclaimer = _ -> CLEANUP_OFF_MESSAGE;
 
-  interface RoomMaker {
-    String makeRoom(long bytes) throws InterruptedException;
+  interface SpaceReclaimer {
+    String freeSpace(long bytes) throws InterruptedException;
   }
 
   /** Loads the record of earlier pulls from the daemon's data directory. */
@@ -48,8 +48,8 @@ public final class NodeImages {
 
   /** Must be called before the agent looks for an image, or creates a container from it. */
   public void beforeUse(String reference) {
-    gate.want(reference);
-    ledger.used(reference, clock.instant());
+    gate.requestUse(reference);
+    ledger.recordUse(reference, clock.instant());
   }
 
   /**
@@ -59,46 +59,46 @@ public final class NodeImages {
    * removal may have freed space, or the pulled name may have resolved to the removed image.
    */
   public void pull(String reference, Runnable pull) {
-    gate.want(reference);
+    gate.requestUse(reference);
     if (store.isEmpty()) {
       pull.run();
       return;
     }
-    long removals = gate.settled();
+    long removals = gate.awaitRemovalCount();
     try {
-      if (attempt(store.get(), reference, pull) || gate.settled() == removals) {
+      if (pullOrCleanUp(store.get(), reference, pull) || gate.awaitRemovalCount() == removals) {
         return;
       }
     } catch (EngineException e) {
-      if (e.isTemporary() || gate.settled() == removals) {
+      if (e.isTemporary() || gate.awaitRemovalCount() == removals) {
         throw e;
       }
     }
-    attempt(store.get(), reference, pull);
+    pullOrCleanUp(store.get(), reference, pull);
   }
 
   /** Pulls and records. If the disk is full, runs the cleanup and adds its outcome to the error. */
-  private boolean attempt(ImageStore images, String reference, Runnable pull) {
+  private boolean pullOrCleanUp(ImageStore images, String reference, Runnable pull) {
     try {
-      return noted(images, reference, pull);
+      return pullAndRecord(images, reference, pull);
     } catch (EngineException e) {
-      throw DiskUse.isOutOfSpace(e.words())
-          ? EngineException.refused(e.words() + "; " + makeRoom(UNKNOWN_SIZE))
+      throw DiskUse.isOutOfSpace(e.message())
+          ? EngineException.refused(e.message() + "; " + freeSpace(UNKNOWN_SIZE))
           : e;
     }
   }
 
   /** Pulls and updates the ledger. Returns whether the image is present afterwards. */
-  private boolean noted(ImageStore images, String reference, Runnable pull) {
-    Optional<Set<String>> before = unlessRefused(() -> Optional.of(survey(images, reference)));
+  private boolean pullAndRecord(ImageStore images, String reference, Runnable pull) {
+    Optional<Set<String>> before = emptyIfRefused(() -> Optional.of(syncLedger(images, reference)));
     pull.run();
-    gate.settled();
-    Optional<LocalImage> after = unlessRefused(() -> images.find(reference));
+    gate.awaitRemovalCount();
+    Optional<LocalImage> after = emptyIfRefused(() -> images.find(reference));
     if (before.isPresent() && after.isPresent()) {
       boolean isNew = !before.get().contains(after.get().id());
-      ledger.pulled(after.get(), reference, isNew, clock.instant());
+      ledger.recordPull(after.get(), reference, isNew, clock.instant());
       if (isNew) {
-        grown.run();
+        onImageAdded.run();
       }
     }
     ledger.save();
@@ -109,13 +109,13 @@ public final class NodeImages {
    * Returns the IDs of all images. Drops ledger entries for images that are gone, or that a user
    * has changed, because the coming pull would hide that change.
    */
-  private Set<String> survey(ImageStore images, String reference) {
-    List<PulledImage> known = ledger.all();
+  private Set<String> syncLedger(ImageStore images, String reference) {
+    List<PulledImage> recorded = ledger.all();
     Set<String> ids = images.parents().keySet();
-    Optional<LocalImage> named = known.isEmpty() ? Optional.empty() : images.find(reference);
-    for (PulledImage each : known) {
+    Optional<LocalImage> named = recorded.isEmpty() ? Optional.empty() : images.find(reference);
+    for (PulledImage each : recorded) {
       if (!ids.contains(each.id())
-          || named.filter(it -> it.id().equals(each.id()) && !each.explains(it)).isPresent()) {
+          || named.filter(it -> it.id().equals(each.id()) && !each.accountsFor(it)).isPresent()) {
         ledger.forget(each.id(), each.pulled());
       }
     }
@@ -123,14 +123,14 @@ public final class NodeImages {
   }
 
   /** Returns empty if a proxy or the engine refuses the query, so that tasks still start. */
-  private static <T> Optional<T> unlessRefused(Supplier<Optional<T>> question) {
+  private static <T> Optional<T> emptyIfRefused(Supplier<Optional<T>> query) {
     try {
-      return question.get();
+      return query.get();
     } catch (EngineException e) {
       if (e.isTemporary()) {
         throw e;
       }
-      LOG.debug("a pull is not remembered: {}", e.words());
+      LOG.debug("a pull is not remembered: {}", e.message());
       return Optional.empty();
     }
   }
@@ -139,22 +139,22 @@ public final class NodeImages {
    * Has the cleanup, if enabled, remove images until {@code bytes} are available, and waits for it.
    * Returns the text to append to the error if there is still not enough space.
    */
-  String makeRoom(long bytes) {
+  String freeSpace(long bytes) {
     try {
-      return roomMaker.makeRoom(bytes);
+      return reclaimer.freeSpace(bytes);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("interrupted while old images are removed", e);
     }
   }
 
-  void onLackOfRoom(RoomMaker cleanup) {
-    roomMaker = cleanup;
+  void setReclaimer(SpaceReclaimer cleanup) {
+    reclaimer = cleanup;
   }
 
   /** Sets the callback that runs after a pull has added an image. */
-  void onGrowth(Runnable listener) {
-    grown = listener;
+  void setImageAddedListener(Runnable listener) {
+    onImageAdded = listener;
   }
 
   PullLedger ledger() {

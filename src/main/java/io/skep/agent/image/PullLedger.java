@@ -30,7 +30,7 @@ final class PullLedger {
   private final Path file;
   private final Map<String, PulledImage> images = new TreeMap<>();
   private Set<String> inUse = Set.of();
-  private boolean unsaved;
+  private boolean dirty;
 
   PullLedger(Path file) {
     this.file = file;
@@ -56,20 +56,20 @@ final class PullLedger {
   }
 
   /** Records a pull. An image that existed before the pull is recorded only if already listed. */
-  synchronized void pulled(LocalImage image, String reference, boolean isNew, Instant now) {
-    PulledImage known = images.get(image.id());
-    if (known != null || isNew) {
+  synchronized void recordPull(LocalImage image, String reference, boolean isNew, Instant now) {
+    PulledImage existing = images.get(image.id());
+    if (existing != null || isNew) {
       PulledImage next =
-          known == null
+          existing == null
               ? PulledImage.of(image, reference, now)
-              : known.pulledAgain(image, reference, now);
+              : existing.pulledAgain(image, reference, now);
       images.put(image.id(), next);
-      unsaved |= known == null || !known.usedAt(now).equals(next);
+      dirty |= existing == null || !existing.usedAt(now).equals(next);
     }
   }
 
-  /** Records a use by a container, which may be gone before the next {@link #seenInUse}. */
-  synchronized void used(String reference, Instant now) {
+  /** Records a use by a container, which may be gone before the next {@link #recordInUse}. */
+  synchronized void recordUse(String reference, Instant now) {
     String name = ImageName.familiar(reference);
     images.values().stream()
         .filter(each -> each.references().contains(name))
@@ -78,29 +78,29 @@ final class PullLedger {
   }
 
   /** Records the images of all containers. The times are saved only when that set changes. */
-  synchronized void seenInUse(Set<String> ids, Instant now) {
-    ids.forEach(id -> images.computeIfPresent(id, (_, known) -> known.usedAt(now)));
-    unsaved |= !ids.equals(inUse);
+  synchronized void recordInUse(Set<String> ids, Instant now) {
+    ids.forEach(id -> images.computeIfPresent(id, (_, existing) -> existing.usedAt(now)));
+    dirty |= !ids.equals(inUse);
     inUse = Set.copyOf(ids);
   }
 
   /** Drops an image's entry, unless the image was pulled after {@code asOf}. */
   synchronized void forget(String id, Instant asOf) {
-    if (get(id).filter(known -> !known.pulled().isAfter(asOf)).isPresent()) {
+    if (get(id).filter(existing -> !existing.pulled().isAfter(asOf)).isPresent()) {
       images.remove(id);
-      unsaved = true;
+      dirty = true;
     }
   }
 
   /** Writes unsaved changes. If the disk is full, the next call tries again. */
   synchronized void save() {
-    if (!unsaved) {
+    if (!dirty) {
       return;
     }
     boolean interrupted = Thread.interrupted(); // An interrupted thread cannot sync a file.
     try {
       AtomicFile.replace(file, StoredJson.MAPPER.writeValueAsBytes(all()), AtomicFile.PUBLIC);
-      unsaved = false;
+      dirty = false;
     } catch (IOException e) {
       LOG.warn("cannot write {}: {}", file, e.toString());
     }

@@ -7,58 +7,61 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prevents a race between removing an image and starting a task that uses it.
  *
- * <p>A removal calls {@link #open}, asks the leader whether the image is needed, and then calls
- * {@link #claim}. A task that arrived before the first step is known to the leader. A task that
- * arrives before the claim makes the claim fail. A later task waits for the removal, and then pulls
- * the image again. Thread-safe, for one removal at a time.
+ * <p>A removal calls {@link #beginRemoval}, asks the leader whether the image is needed, and then
+ * calls {@link #claim}. A task that arrived before the first step is known to the leader. A task
+ * that arrives before the claim makes the claim fail. A later task waits for the removal, and then
+ * pulls the image again. Thread-safe, for one removal at a time.
  */
 final class RemovalGate {
-  private @Nullable LocalImage image;
-  private boolean wanted;
+  private @Nullable LocalImage candidate;
+  private boolean useRequested;
   private boolean claimed;
-  private long claims;
+  private long claimCount;
 
-  synchronized void open(LocalImage next) {
-    image = next;
-    wanted = false;
+  synchronized void beginRemoval(LocalImage next) {
+    candidate = next;
+    useRequested = false;
   }
 
-  /** Claims the image for removal; returns false if a task has requested it since {@link #open}. */
+  /**
+   * Claims the image for removal; returns false if a task has requested it since {@link
+   * #beginRemoval}.
+   */
   synchronized boolean claim() {
-    claimed = !wanted;
-    claims += claimed ? 1 : 0;
+    claimed = !useRequested;
+    claimCount += claimed ? 1 : 0;
     return claimed;
   }
 
-  synchronized void close() {
-    image = null;
+  synchronized void endRemoval() {
+    candidate = null;
     claimed = false;
     notifyAll();
   }
 
   /** Announces that a task is about to use an image; waits if that image is being removed. */
-  synchronized void want(String reference) {
-    while (claimed && concerns(reference)) {
-      pause();
+  synchronized void requestUse(String reference) {
+    while (claimed && isCandidate(reference)) {
+      awaitChange();
     }
-    wanted |= concerns(reference);
+    useRequested |= isCandidate(reference);
   }
 
   /** Waits for any running removal, and returns the number of removals so far. */
-  synchronized long settled() {
-    long seen = claims;
-    while (claimed && claims == seen) {
-      pause();
+  synchronized long awaitRemovalCount() {
+    long seen = claimCount;
+    while (claimed && claimCount == seen) {
+      awaitChange();
     }
     return seen;
   }
 
-  private boolean concerns(String reference) {
-    return image != null && image.answersTo(reference);
+  private boolean isCandidate(String reference) {
+    return candidate != null && candidate.matchesReference(reference);
   }
 
   @SuppressWarnings("WaitNotInLoop") // The callers loop.
-  private void pause() {
+  private void awaitChange() {
     try {
       wait();
     } catch (InterruptedException e) {

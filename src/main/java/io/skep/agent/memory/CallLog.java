@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records the calls to an in-memory engine, and queues the faults to inject into later calls. */
 final class CallLog {
-  private static final int KEPT = 10_000;
+  private static final int MAX_CALLS = 10_000;
 
   private final Map<Operation, Deque<Fault>> faults = new EnumMap<>(Operation.class);
   private final Deque<Call> calls = new ArrayDeque<>();
@@ -21,13 +21,13 @@ final class CallLog {
   }
 
   /** Records a call; returns the fault to inject, or null. */
-  @Nullable Fault note(Operation operation, String on) {
-    calls.add(new Call(operation, on));
-    if (calls.size() > KEPT) {
+  @Nullable Fault recordCall(Operation operation, String target) {
+    calls.add(new Call(operation, target));
+    if (calls.size() > MAX_CALLS) {
       calls.removeFirst();
     }
-    Deque<Fault> due = faults.get(operation);
-    return due == null ? null : due.poll();
+    Deque<Fault> pending = faults.get(operation);
+    return pending == null ? null : pending.poll();
   }
 
   List<Call> calls() {

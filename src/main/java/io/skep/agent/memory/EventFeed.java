@@ -13,15 +13,15 @@ final class EventFeed {
   private final Set<LinkedBlockingQueue<Optional<EngineEvent>>> watchers =
       new CopyOnWriteArraySet<>();
 
-  void tell(EngineEvent event) {
+  void publish(EngineEvent event) {
     watchers.forEach(queue -> queue.add(Optional.of(event)));
   }
 
-  void end() {
+  void disconnectAll() {
     watchers.forEach(queue -> queue.add(Optional.empty()));
   }
 
-  LinkedBlockingQueue<Optional<EngineEvent>> open() {
+  LinkedBlockingQueue<Optional<EngineEvent>> subscribe() {
     LinkedBlockingQueue<Optional<EngineEvent>> events = new LinkedBlockingQueue<>();
     watchers.add(events);
     return events;

@@ -43,10 +43,10 @@ public final class InMemoryEngine implements Engine {
   private final MemoryNetworks networks = new MemoryNetworks();
   private final CallLog log = new CallLog();
   private final EventFeed feed = new EventFeed();
-  private final Map<String, String> stuck = new HashMap<>();
+  private final Map<String, String> stopErrors = new HashMap<>();
   private @Nullable VolumeStore volumes;
-  private boolean away;
-  private long made;
+  private boolean unreachable;
+  private long containerCount;
 
   public InMemoryEngine(InstantSource clock) {
     this.clock = clock;
@@ -59,8 +59,8 @@ public final class InMemoryEngine implements Engine {
   }
 
   /** Enables volumes, whose files are stored in the given directory. */
-  public InMemoryEngine withVolumes(Path folder) {
-    return withVolumes(new MemoryVolumes(folder, this));
+  public InMemoryEngine withVolumes(Path directory) {
+    return withVolumes(new MemoryVolumes(directory, this));
   }
 
   /** Enables volumes with the given store; containers create their writable volumes in it. */
@@ -102,24 +102,24 @@ public final class InMemoryEngine implements Engine {
   }
 
   /** Makes the engine unreachable, and optionally kills its running containers. */
-  public synchronized void goAway(boolean killing) {
-    away = true;
-    if (killing) {
+  public synchronized void disconnect(boolean killContainers) {
+    unreachable = true;
+    if (killContainers) {
       containers.values().stream()
           .filter(each -> each.phase == Phase.RUNNING)
-          .forEach(each -> each.interrupt(137));
+          .forEach(each -> each.endWithEngine(137));
     }
-    feed.end();
+    feed.disconnectAll();
   }
 
-  public synchronized void comeBack() {
-    away = false;
+  public synchronized void reconnect() {
+    unreachable = false;
   }
 
   /** Applies the health changes and exits that are due at the clock's current time. */
   public synchronized void tick() {
     for (MemoryContainer container : containers.values()) {
-      container.tick(clock.instant()).forEach(action -> tell(container, action));
+      container.tick(clock.instant()).forEach(action -> publish(container, action));
     }
   }
 
@@ -130,15 +130,15 @@ public final class InMemoryEngine implements Engine {
 
   /** Makes stopping or killing a container fail with this error; null allows both again. */
   public synchronized void refuseToStop(String name, @Nullable String error) {
-    stuck.compute(name, (_, _) -> error);
+    stopErrors.compute(name, (_, _) -> error);
   }
 
-  public synchronized void health(String name, Health health) {
+  public synchronized void setHealth(String name, Health health) {
     find(name)
         .ifPresent(
             container -> {
               container.health = health;
-              tell(container, "health_status: " + health);
+              publish(container, "health_status: " + health);
             });
   }
 
@@ -168,7 +168,7 @@ public final class InMemoryEngine implements Engine {
   }
 
   @Override
-  public void pull(String image, @Nullable String registryAuth, Runnable answered) {
+  public void pull(String image, @Nullable String registryAuth, Runnable onResponse) {
     run(
         Operation.PULL,
         image,
@@ -186,44 +186,44 @@ public final class InMemoryEngine implements Engine {
 
   @Override
   public String create(ContainerRequest request) {
-    return call(Operation.CREATE, request.name(), () -> make(request));
+    return call(Operation.CREATE, request.name(), () -> createContainer(request));
   }
 
-  private String make(ContainerRequest request) {
-    MemoryContainer there = containers.get(request.name());
-    if (there != null) {
+  private String createContainer(ContainerRequest request) {
+    MemoryContainer existing = containers.get(request.name());
+    if (existing != null) {
       String task = request.labels().getOrDefault(TaskLabels.TASK_ID, "");
-      if (!task.equals(there.labels().get(TaskLabels.TASK_ID))) {
+      if (!task.equals(existing.labels().get(TaskLabels.TASK_ID))) {
         throw EngineException.conflict("the name " + request.name() + " is in use");
       }
-      return there.id;
+      return existing.id;
     }
     String image = String.valueOf(request.spec().image());
     Program program = images.get(image);
     if (program == null) {
       throw EngineException.notFound("No such image: " + image);
     }
-    made++;
-    MemoryContainer fresh = new MemoryContainer("c" + made, request, program);
-    containers.put(request.name(), fresh);
-    networks.make(request.made());
+    containerCount++;
+    MemoryContainer created = new MemoryContainer("c" + containerCount, request, program);
+    containers.put(request.name(), created);
+    networks.create(request.nodeNetworks());
     Optional.ofNullable(volumes)
         .ifPresent(
             store ->
-                fresh
+                created
                     .summary()
                     .writableVolumes()
                     .forEach(name -> store.create(name, Map.of(), Map.of())));
-    return fresh.id;
+    return created.id;
   }
 
   @Override
-  public Optional<String> reuse(String earlier, String name) {
+  public Optional<String> reuse(String previous, String name) {
     run(
         Operation.CREATE,
         name,
         () ->
-            find(earlier)
+            find(previous)
                 .ifPresent(
                     container -> {
                       containers.remove(container.name);
@@ -244,8 +244,8 @@ public final class InMemoryEngine implements Engine {
           found
               .start(clock.instant())
               .ifPresent(
-                  why -> {
-                    throw EngineException.refused(why);
+                  error -> {
+                    throw EngineException.refused(error);
                   });
         });
   }
@@ -274,13 +274,13 @@ public final class InMemoryEngine implements Engine {
   }
 
   private void end(MemoryContainer container, long code) {
-    String error = stuck.get(container.name);
+    String error = stopErrors.get(container.name);
     if (error != null) {
       throw EngineException.refused(error);
     }
     if (container.phase == Phase.RUNNING) {
       container.end(code);
-      tell(container, "die");
+      publish(container, "die");
     }
   }
 
@@ -294,7 +294,7 @@ public final class InMemoryEngine implements Engine {
                 .ifPresent(
                     each -> {
                       containers.remove(each.name);
-                      tell(each, "destroy");
+                      publish(each, "destroy");
                     }));
   }
 
@@ -305,7 +305,7 @@ public final class InMemoryEngine implements Engine {
         "",
         () ->
             containers.values().stream()
-                .filter(each -> each.has(labels))
+                .filter(each -> each.hasLabels(labels))
                 .map(MemoryContainer::summary)
                 .toList());
   }
@@ -316,7 +316,7 @@ public final class InMemoryEngine implements Engine {
         .orElse(List.of())
         .forEach(
             line ->
-                sink.piece(
+                sink.accept(
                     line.stderr(),
                     clock.instant(),
                     request.details() ? line.detailed() : line.data()));
@@ -324,12 +324,13 @@ public final class InMemoryEngine implements Engine {
 
   @Override
   public void watch(EngineWatcher watcher) {
-    feed.follow(call(Operation.LIST, "", feed::open), watcher);
+    feed.follow(call(Operation.LIST, "", feed::subscribe), watcher);
   }
 
   @Override
-  public boolean keepNetworks(Set<String> wanted) {
-    return call(Operation.REMOVE, "networks", () -> networks.keep(wanted, containers.values()));
+  public boolean retainNetworks(Set<String> neededIds) {
+    return call(
+        Operation.REMOVE, "networks", () -> networks.retainOnly(neededIds, containers.values()));
   }
 
   /** Returns the IDs of the swarm's networks that exist on this engine. */
@@ -343,16 +344,16 @@ public final class InMemoryEngine implements Engine {
         .findFirst();
   }
 
-  private void tell(MemoryContainer container, String action) {
+  private void publish(MemoryContainer container, String action) {
     String task = container.labels().getOrDefault(TaskLabels.TASK_ID, "");
-    feed.tell(new EngineEvent(container.id, task, action));
+    feed.publish(new EngineEvent(container.id, task, action));
   }
 
-  private void run(Operation operation, String on, Runnable work) {
+  private void run(Operation operation, String target, Runnable work) {
     Boolean done =
         call(
             operation,
-            on,
+            target,
             () -> {
               work.run();
               return true;
@@ -360,15 +361,15 @@ public final class InMemoryEngine implements Engine {
     assert done;
   }
 
-  private <T> T call(Operation operation, String on, Supplier<T> work) {
+  private <T> T call(Operation operation, String target, Supplier<T> work) {
     Fault fault;
     synchronized (this) {
-      Fault scripted = log.note(operation, on);
-      fault = away ? Fault.NOT_HEARD : scripted;
+      Fault scripted = log.recordCall(operation, target);
+      fault = unreachable ? Fault.NOT_HEARD : scripted;
       if (fault == null || fault == Fault.ANSWER_LOST) {
-        T done = work.get();
+        T result = work.get();
         if (fault == null) {
-          return done;
+          return result;
         }
       }
     }

@@ -59,11 +59,11 @@ final class MemoryContainer {
 
   /** Starts the container; returns the error message if that fails. */
   Optional<String> start(Instant now) {
-    String why = program.startError();
-    if (why != null) {
+    String startError = program.startError();
+    if (startError != null) {
       exitCode = program.exitCode();
-      error = why;
-      return Optional.of(why);
+      error = startError;
+      return Optional.of(startError);
     }
     if (phase != Phase.RUNNING) {
       phase = Phase.RUNNING;
@@ -81,7 +81,7 @@ final class MemoryContainer {
   }
 
   /** Ends the container as an engine shutdown would. */
-  void interrupt(long code) {
+  void endWithEngine(long code) {
     end(code);
     ending = Ending.of(Ending.Kind.ENGINE_STOPPED);
   }
@@ -92,18 +92,18 @@ final class MemoryContainer {
     if (phase != Phase.RUNNING) {
       return events;
     }
-    if (health == Health.STARTING && isOver(program.healthAfter(), now)) {
+    if (health == Health.STARTING && hasElapsed(program.healthAfter(), now)) {
       health = program.healthy() ? Health.HEALTHY : Health.UNHEALTHY;
       events.add(program.healthy() ? "health_status: healthy" : "health_status: unhealthy");
     }
-    if (isOver(program.runs(), now)) {
+    if (hasElapsed(program.runTime(), now)) {
       end(program.exitCode());
       events.add("die");
     }
     return events;
   }
 
-  private boolean isOver(@Nullable Duration after, Instant now) {
+  private boolean hasElapsed(@Nullable Duration after, Instant now) {
     Instant start = startedAt;
     return after != null && start != null && !now.isBefore(start.plus(after));
   }
@@ -120,7 +120,7 @@ final class MemoryContainer {
     return TaskLabels.current(name, request.labels());
   }
 
-  boolean has(Map<String, @Nullable String> labels) {
+  boolean hasLabels(Map<String, @Nullable String> labels) {
     return labels.entrySet().stream()
         .allMatch(
             label -> {
@@ -167,13 +167,15 @@ final class MemoryContainer {
         exitCode,
         error,
         request.spec().tty(),
-        running ? request.hostPorts().stream().map(MemoryContainer::bound).toList() : List.of(),
+        running
+            ? request.hostPorts().stream().map(MemoryContainer::withHostPort).toList()
+            : List.of(),
         "",
         "",
         false);
   }
 
-  private static PortConfig bound(PortConfig port) {
+  private static PortConfig withHostPort(PortConfig port) {
     return new PortConfig(
         null,
         port.protocol(),

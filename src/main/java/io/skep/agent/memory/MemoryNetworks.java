@@ -10,19 +10,20 @@ import java.util.Set;
 final class MemoryNetworks {
   private final Set<String> ids = new HashSet<>();
 
-  void make(Collection<NodeNetwork> wanted) {
-    wanted.forEach(each -> ids.add(each.id()));
+  void create(Collection<NodeNetwork> networks) {
+    networks.forEach(each -> ids.add(each.id()));
   }
 
   /** Removes the unneeded networks that are not in use; returns whether all unneeded are gone. */
-  boolean keep(Set<String> wanted, Collection<MemoryContainer> containers) {
-    ids.removeIf(id -> !wanted.contains(id) && containers.stream().noneMatch(it -> isIn(it, id)));
-    return wanted.containsAll(ids);
+  boolean retainOnly(Set<String> neededIds, Collection<MemoryContainer> containers) {
+    ids.removeIf(
+        id -> !neededIds.contains(id) && containers.stream().noneMatch(it -> usesNetwork(it, id)));
+    return neededIds.containsAll(ids);
   }
 
-  private static boolean isIn(MemoryContainer container, String network) {
+  private static boolean usesNetwork(MemoryContainer container, String network) {
     return container.phase != Phase.ENDED
-        && container.request.made().stream().anyMatch(each -> each.id().equals(network));
+        && container.request.nodeNetworks().stream().anyMatch(each -> each.id().equals(network));
   }
 
   Set<String> ids() {

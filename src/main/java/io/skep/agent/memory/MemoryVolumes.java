@@ -16,18 +16,18 @@ import java.util.Optional;
 
 /** The volumes of an in-memory engine. Their files are stored in a real directory. */
 final class MemoryVolumes implements VolumeStore {
-  private final Path folder;
+  private final Path directory;
   private final InMemoryEngine engine;
   private final Map<String, Volume> volumes = new HashMap<>();
 
-  MemoryVolumes(Path folder, InMemoryEngine engine) {
-    this.folder = folder;
+  MemoryVolumes(Path directory, InMemoryEngine engine) {
+    this.directory = directory;
     this.engine = engine;
   }
 
   @Override
-  public Path folder() {
-    return folder;
+  public Path directory() {
+    return directory;
   }
 
   @Override
@@ -40,7 +40,7 @@ final class MemoryVolumes implements VolumeStore {
       String name, Map<String, String> options, Map<String, String> labels) {
     try {
       if (volumes.putIfAbsent(name, new Volume("local", options, labels)) == null) {
-        Files.createDirectories(folder.resolve(name).resolve("_data"));
+        Files.createDirectories(directory.resolve(name).resolve("_data"));
       }
     } catch (IOException e) {
       throw EngineException.refused(e.toString());
@@ -57,7 +57,7 @@ final class MemoryVolumes implements VolumeStore {
   private synchronized void remove(String name) {
     try {
       if (volumes.remove(name) != null) {
-        Directories.delete(folder.resolve(name));
+        Directories.delete(directory.resolve(name));
       }
     } catch (IOException e) {
       throw EngineException.refused(e.toString());

@@ -17,11 +17,11 @@ import java.util.Optional;
  */
 record AdoptedVolumes(HostVolumes host) {
   private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
-  private static final String KIND = "kept";
-  private static final String TOKEN = "adopted";
+  private static final String PARKED_KIND = "kept";
+  private static final String PARKED_TOKEN = "adopted";
 
   /** Returns the volumes with engine-generated names, except those that a move will change. */
-  static List<String> among(List<ExpectedVolume> expected) {
+  static List<String> anonymousNames(List<ExpectedVolume> expected) {
     return expected.stream()
         .filter(it -> !it.claimed())
         .map(ExpectedVolume::name)
@@ -30,19 +30,19 @@ record AdoptedVolumes(HostVolumes host) {
   }
 
   /** Makes a volume a named one, or finishes that after a crash. Returns whether it is named. */
-  boolean rename(String name) throws IOException {
-    Path mark = host.folder().resolve(name).resolve(VolumeFiles.MARK_FILE);
+  boolean convertToNamed(String name) throws IOException {
+    Path idFile = host.volumesRoot().resolve(name).resolve(VolumeFiles.MARK_FILE);
     byte[] id = null;
     if (host.find(name).filter(it -> it.labels().containsKey(ANONYMOUS_LABEL)).isPresent()
         && host.users(List.of(name)).getOrDefault(name, List.of()).isEmpty()) {
-      id = Files.exists(mark) ? Files.readAllBytes(mark) : null;
-      host.setAside(name, KIND, TOKEN);
+      id = Files.exists(idFile) ? Files.readAllBytes(idFile) : null;
+      host.setAside(name, PARKED_KIND, PARKED_TOKEN);
     }
-    Optional<String> waiting = host.lastAside(name, KIND, TOKEN);
-    if (waiting.isPresent() && host.isEmpty(name)) {
-      host.restore(waiting.get(), name, TOKEN);
+    Optional<String> parked = host.latestBackup(name, PARKED_KIND, PARKED_TOKEN);
+    if (parked.isPresent() && host.isEmpty(name)) {
+      host.restore(parked.get(), name, PARKED_TOKEN);
       if (id != null) {
-        AtomicFile.replace(mark, id, AtomicFile.PRIVATE);
+        AtomicFile.replace(idFile, id, AtomicFile.PRIVATE);
       }
     }
     return !host.isEmpty(name)

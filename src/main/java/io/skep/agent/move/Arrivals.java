@@ -2,7 +2,7 @@ package io.skep.agent.move;
 
 import io.skep.agent.copy.TreeReceiver;
 import io.skep.agent.copy.Trees;
-import io.skep.agent.data.MovedAway;
+import io.skep.agent.data.MovedVolumes;
 import io.skep.agent.move.MoveLedger.Arrival;
 import io.skep.agent.move.MoveLedger.End;
 import io.skep.agent.move.MoveLedger.Outcome;
@@ -29,15 +29,15 @@ import java.util.concurrent.ConcurrentHashMap;
  * of the event that caused it. Blocks; the caller allows one call at a time for each move.
  */
 final class Arrivals {
-  private static final String NO_COPY = "the node has no complete copy from this move";
+  private static final String NO_COPY_MESSAGE = "the node has no complete copy from this move";
 
   private final MoveLedger ledger;
-  private final MovedAway movedAway;
+  private final MovedVolumes movedAway;
 
   /** By move ID, then by the staged copy's path, which changes when the engine restarts. */
   private final Map<String, Map<Path, TreeReceiver>> receivers = new ConcurrentHashMap<>();
 
-  Arrivals(MoveLedger ledger, MovedAway movedAway) {
+  Arrivals(MoveLedger ledger, MovedVolumes movedAway) {
     this.movedAway = movedAway;
     this.ledger = ledger;
   }
@@ -46,46 +46,47 @@ final class Arrivals {
    * Receives one pass. The leader may already rely on a complete copy, so only a pass with a higher
    * version may change that copy; a repetition of the final pass only compares the files.
    */
-  void receive(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
-    Staging staging = new Staging(host, cargo.move());
+  void receive(HostVolumes host, VolumeCargo pass, Link link) throws IOException {
+    Staging staging = new Staging(host, pass.move());
     Staging.State state = staging.state().orElse(Staging.State.NONE);
-    boolean compares = state.complete() && state.version() == cargo.version();
-    if (ledger.end(cargo.move()).isPresent()) {
-      throw new Refusal("the move has ended");
+    boolean compareOnly = state.complete() && state.version() == pass.version();
+    if (ledger.result(pass.move()).isPresent()) {
+      throw new StepRefusedException("the move has ended");
     }
-    if (cargo.version() < state.version() || (compares && !cargo.last())) {
-      throw new Refusal("a later pass has taken its place");
+    if (pass.version() < state.version() || (compareOnly && !pass.last())) {
+      throw new StepRefusedException("a later pass has taken its place");
     }
-    for (String name : cargo.volumes()) {
+    for (String name : pass.volumes()) {
       host.findMovable(name);
-      if (state.complete() && Files.notExists(staging.copy(name))) {
-        throw new Refusal("the copies are getting their names already");
+      if (state.complete() && Files.notExists(staging.copyDirectory(name))) {
+        throw new StepRefusedException("the copies are getting their names already");
       }
     }
-    if (cargo.version() > state.version()) {
+    if (pass.version() > state.version()) {
       staging.create();
-      state = new Staging.State(cargo.version(), false, Map.of(), state.copied(), state.orphaned());
+      state = new Staging.State(pass.version(), false, Map.of(), state.copied(), state.orphaned());
       staging.write(state);
     }
     PassMessages.write(link, host.confinement());
     PassMessages.Offer offer = PassMessages.read(link, PassMessages.Offer.class);
     Map<String, Map<String, String>> labels = offer.labels();
     requireSameVolumes(staging, state, offer);
-    if (compares && !labels.equals(state.labels())) {
-      throw new Refusal("a volume was removed or made since the last pass");
+    if (compareOnly && !labels.equals(state.labels())) {
+      throw new StepRefusedException("a volume was removed or made since the last pass");
     }
-    for (String name : new TreeSet<>(cargo.volumes())) {
+    for (String name : new TreeSet<>(pass.volumes())) {
       try {
         if (labels.containsKey(name)) {
-          receiveTree(staging, name, link, compares);
-        } else if (!compares) {
+          receiveTree(staging, name, link, compareOnly);
+        } else if (!compareOnly) {
           // An empty directory stands for a volume that the sender does not have.
           Trees.delete(staging.pool(name));
-          Trees.delete(staging.copy(name));
-          Directories.sync(Directories.parent(Files.createDirectories(staging.copy(name))));
+          Trees.delete(staging.copyDirectory(name));
+          Directories.sync(
+              Directories.parent(Files.createDirectories(staging.copyDirectory(name))));
         }
       } catch (IOException e) {
-        throw PassMessages.about(name, e);
+        throw PassMessages.withVolumeName(name, e);
       }
     }
     PassMessages.read(link, Boolean.class);
@@ -93,9 +94,9 @@ final class Arrivals {
     labels.keySet().forEach(name -> copied.put(name, offer.ids().getOrDefault(name, "")));
     staging.write(
         new Staging.State(
-            cargo.version(), cargo.last(), cargo.last() ? labels : Map.of(), copied, false));
-    if (cargo.last()) {
-      ledger.passed(cargo.volumes(), cargo.version());
+            pass.version(), pass.last(), pass.last() ? labels : Map.of(), copied, false));
+    if (pass.last()) {
+      ledger.dropArrivalsAfter(pass.volumes(), pass.version());
     }
     PassMessages.write(link, true);
   }
@@ -115,21 +116,22 @@ final class Arrivals {
         staging.write(
             new Staging.State(
                 state.version(), state.complete(), state.labels(), state.copied(), true));
-        throw new Refusal(
+        throw new StepRefusedException(
             "volume " + name + " was removed from the old node; the copy here is kept");
       }
     }
   }
 
-  private void receiveTree(Staging staging, String name, Link link, boolean compares)
+  private void receiveTree(Staging staging, String name, Link link, boolean compareOnly)
       throws IOException {
     Path scratch = ledger.folder();
     TreeReceiver receiver =
         receivers
             .computeIfAbsent(staging.move(), _ -> new HashMap<>())
             .computeIfAbsent(
-                staging.copy(name), copy -> new TreeReceiver(copy, staging.pool(name), scratch));
-    if (compares) {
+                staging.copyDirectory(name),
+                copy -> new TreeReceiver(copy, staging.pool(name), scratch));
+    if (compareOnly) {
       receiver.compare(link.in(), link.out());
     } else {
       receiver.receive(link.in(), link.out());
@@ -144,54 +146,58 @@ final class Arrivals {
   Map<String, String> adopt(HostVolumes host, AdoptVolumes order) throws IOException {
     Staging staging = new Staging(host, order.move());
     receivers.remove(order.move());
-    End end = ledger.end(order.move()).orElse(null);
-    if (end == null) {
+    End result = ledger.result(order.move()).orElse(null);
+    if (result == null) {
       Staging.State state =
-          staging.state().filter(Staging.State::complete).orElseThrow(() -> new Refusal(NO_COPY));
+          staging
+              .state()
+              .filter(Staging.State::complete)
+              .orElseThrow(() -> new StepRefusedException(NO_COPY_MESSAGE));
       if (order.version() < state.version()) {
-        throw new Refusal("a later pass has taken the place of this order");
+        throw new StepRefusedException("a later pass has taken the place of this order");
       }
-      Map<String, String> names = new TreeMap<>();
+      Map<String, String> backups = new TreeMap<>();
       for (String name : order.volumes()) {
-        adopt(staging, state, name, order).ifPresent(aside -> names.put(name, aside));
+        adopt(staging, state, name, order).ifPresent(backup -> backups.put(name, backup));
       }
-      end = new End(Outcome.ADOPTED, names);
-      ledger.ended(order.move(), end);
+      result = new End(Outcome.ADOPTED, backups);
+      ledger.recordResult(order.move(), result);
     }
-    if (end.outcome() != Outcome.ADOPTED) {
-      throw new Refusal("the move has ended without a copy on this node");
+    if (result.outcome() != Outcome.ADOPTED) {
+      throw new StepRefusedException("the move has ended without a copy on this node");
     }
     staging.delete();
-    return end.setAside();
+    return result.setAside();
   }
 
   /** Adopts one copy. Moving its directory comes last, so a retry can tell that it is done. */
   private Optional<String> adopt(
       Staging staging, Staging.State state, String name, AdoptVolumes order) throws IOException {
     HostVolumes host = staging.host();
-    if (Files.notExists(staging.copy(name))) {
+    if (Files.notExists(staging.copyDirectory(name))) {
       Arrival arrival = ledger.arrivals().get(name);
       if (arrival == null || !arrival.move().equals(order.move())) {
-        throw new Refusal(NO_COPY + " of the volume " + name);
+        throw new StepRefusedException(NO_COPY_MESSAGE + " of the volume " + name);
       }
-      return host.lastAside(name, "replaced", order.move());
+      return host.latestBackup(name, "replaced", order.move());
     }
     if (ledger.hasArrivedAfter(name, order.version())) {
-      throw new Refusal("a later move has brought the volume " + name + " to this node");
+      throw new StepRefusedException(
+          "a later move has brought the volume " + name + " to this node");
     }
     host.requireNoRunning(List.of(name), _ -> true);
     Trees.delete(staging.pool(name));
-    Optional<String> aside = host.setAside(name, "replaced", order.move());
-    ledger.arrived(name, new Arrival(order.move(), order.version()));
-    movedAway.forget(host.folder(), name);
+    Optional<String> backup = host.setAside(name, "replaced", order.move());
+    ledger.recordArrival(name, new Arrival(order.move(), order.version()));
+    movedAway.forget(host.volumesRoot(), name);
     Map<String, String> labels = state.labels().get(name);
     if (labels == null) {
-      Files.delete(staging.copy(name));
+      Files.delete(staging.copyDirectory(name));
     } else {
       host.create(name, Map.of(), labels);
-      host.fill(name, staging.copy(name));
+      host.fill(name, staging.copyDirectory(name));
     }
-    return aside;
+    return backup;
   }
 
   /**
@@ -203,30 +209,32 @@ final class Arrivals {
    */
   Map<String, String> abandon(HostVolumes host, DiscardVolumes order) throws IOException {
     receivers.remove(order.move());
-    Optional<End> end = ledger.end(order.move());
-    if (end.isPresent() && end.get().outcome() != Outcome.ADOPTED) {
-      return end.get().setAside();
+    Optional<End> result = ledger.result(order.move());
+    if (result.isPresent() && result.get().outcome() != Outcome.ADOPTED) {
+      return result.get().setAside();
     }
-    Map<String, String> names = new TreeMap<>();
+    Map<String, String> backups = new TreeMap<>();
     for (Map.Entry<String, Arrival> each : ledger.arrivals().entrySet()) {
       String name = each.getKey();
       if (each.getValue().move().equals(order.move())) {
         if (each.getValue().version() > order.version()) {
-          throw new Refusal("a later event has given the copies their names");
+          throw new StepRefusedException("a later event has given the copies their names");
         }
         host.requireNoRunning(List.of(name), _ -> true);
-        host.setAside(name, "abandoned", order.move()).ifPresent(aside -> names.put(name, aside));
+        host.setAside(name, "abandoned", order.move())
+            .ifPresent(backup -> backups.put(name, backup));
       }
     }
     Staging staging = new Staging(host, order.move());
     Staging.State state = staging.state().orElse(Staging.State.NONE);
     for (String name : state.copied().keySet()) {
       if ((state.orphaned() || order.keep().contains(name)) && staging.hasFiles(name)) {
-        host.keep(name, "abandoned", order.move(), staging.copy(name));
+        host.createBackup(name, "abandoned", order.move(), staging.copyDirectory(name));
       }
-      host.lastAside(name, "abandoned", order.move()).ifPresent(aside -> names.put(name, aside));
+      host.latestBackup(name, "abandoned", order.move())
+          .ifPresent(backup -> backups.put(name, backup));
     }
-    ledger.ended(order.move(), new End(Outcome.DISCARDED, names));
-    return names;
+    ledger.recordResult(order.move(), new End(Outcome.DISCARDED, backups));
+    return backups;
   }
 }

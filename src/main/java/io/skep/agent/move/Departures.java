@@ -1,6 +1,6 @@
 package io.skep.agent.move;
 
-import io.skep.agent.copy.Owners;
+import io.skep.agent.copy.IdMapping;
 import io.skep.agent.copy.TreeSender;
 import io.skep.agent.copy.Trees;
 import io.skep.agent.data.VolumeFiles;
@@ -31,10 +31,10 @@ final class Departures {
   private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
 
   /** A sender is not told that a move was aborted, so it drops the state of an idle move. */
-  private static final long KEPT_MINUTES = 60;
+  private static final long IDLE_EXPIRY_MINUTES = 60;
 
   /** The file lists and the byte count of a move's previous pass, which the next one reuses. */
-  private static final class Memory {
+  private static final class PassState {
     final Map<String, TreeSender> senders = new HashMap<>();
     long bytes;
   }
@@ -43,7 +43,7 @@ final class Departures {
   private final VolumeFiles files;
 
   /** By move ID. A running pass removes its entry, so a concurrent pass starts from scratch. */
-  private final Map<String, Memory> resting = new ConcurrentHashMap<>();
+  private final Map<String, PassState> idleMoves = new ConcurrentHashMap<>();
 
   Departures(MoveLedger ledger, VolumeFiles files) {
     this.files = files;
@@ -51,33 +51,34 @@ final class Departures {
   }
 
   void send(HostVolumes host, VolumeCargo cargo, Link link) throws IOException {
-    Memory memory = new Memory(); // A new object, so that an earlier timer does not free it.
-    Memory earlier = resting.remove(cargo.move());
-    if (earlier != null) {
-      memory.senders.putAll(earlier.senders);
-      memory.bytes = earlier.bytes;
+    PassState state = new PassState(); // A new object, so that an earlier timer does not free it.
+    PassState previous = idleMoves.remove(cargo.move());
+    if (previous != null) {
+      state.senders.putAll(previous.senders);
+      state.bytes = previous.bytes;
     }
     try {
-      requireAtRest(host, cargo);
+      requireNoWriterInFinalPass(host, cargo);
       Map<String, String> ids = ids(host, cargo);
-      sendTrees(host, cargo, link, memory, ids);
-      requireAtRest(host, cargo);
+      sendTrees(host, cargo, link, state, ids);
+      requireNoWriterInFinalPass(host, cargo);
       if (!ids.equals(ids(host, cargo))) {
         throw new IOException("a volume was removed or made during the copy");
       }
       PassMessages.write(link, true);
       PassMessages.read(link, Boolean.class);
       if (cargo.last()) {
-        ledger.passed(cargo.volumes(), cargo.version());
+        ledger.dropArrivalsAfter(cargo.volumes(), cargo.version());
       }
     } finally {
-      free(resting.put(cargo.move(), memory));
-      CompletableFuture.delayedExecutor(KEPT_MINUTES, TimeUnit.MINUTES)
-          .execute(() -> free(resting.remove(cargo.move(), memory) ? memory : null));
+      free(idleMoves.put(cargo.move(), state));
+      CompletableFuture.delayedExecutor(IDLE_EXPIRY_MINUTES, TimeUnit.MINUTES)
+          .execute(() -> free(idleMoves.remove(cargo.move(), state) ? state : null));
     }
   }
 
-  private static void requireAtRest(HostVolumes host, VolumeCargo cargo) throws IOException {
+  private static void requireNoWriterInFinalPass(HostVolumes host, VolumeCargo cargo)
+      throws IOException {
     if (cargo.last()) {
       host.requireNoRunning(cargo.volumes(), VolumeSurvey.User::writable);
     }
@@ -88,14 +89,14 @@ final class Departures {
     Map<String, String> ids = new TreeMap<>();
     for (String name : cargo.volumes()) {
       if (host.find(name).isPresent()) {
-        ids.put(name, files.look(name).validId());
+        ids.put(name, files.inspect(name).validId());
       }
     }
     return ids;
   }
 
   private void sendTrees(
-      HostVolumes host, VolumeCargo cargo, Link link, Memory memory, Map<String, String> ids)
+      HostVolumes host, VolumeCargo cargo, Link link, PassState state, Map<String, String> ids)
       throws IOException {
     Map<String, Map<String, String>> labels = new TreeMap<>();
     for (String name : cargo.volumes()) {
@@ -103,40 +104,40 @@ final class Departures {
           .filter(_ -> host.hasDirectory(name))
           .ifPresent(volume -> labels.put(name, volume.labels()));
     }
-    Owners owners =
+    IdMapping owners =
         OwnerShift.between(host.confinement(), PassMessages.read(link, Confinement.class));
     PassMessages.write(link, new PassMessages.Offer(labels, ids));
-    long total = memory.bytes > 0 ? memory.bytes : measure(host, List.copyOf(labels.keySet()));
-    long[] done = {0};
+    long total = state.bytes > 0 ? state.bytes : measure(host, List.copyOf(labels.keySet()));
+    long[] sentBytes = {0};
     for (String name : labels.keySet()) {
       // File times come from the host's clock, even if the daemon was given another clock.
-      TreeSender fresh = new TreeSender(ledger.folder(), InstantSource.system());
+      TreeSender newSender = new TreeSender(ledger.folder(), InstantSource.system());
       TreeSender.Pass pass =
           new TreeSender.Pass(
-              host.data(name),
+              host.dataDirectory(name),
               cargo.last(),
               owners,
               bytes -> {
-                done[0] += bytes;
-                link.progress(done[0], Math.max(done[0], total));
+                sentBytes[0] += bytes;
+                link.progress(sentBytes[0], Math.max(sentBytes[0], total));
               });
       try {
-        memory.senders.computeIfAbsent(name, _ -> fresh).send(pass, link.in(), link.out());
+        state.senders.computeIfAbsent(name, _ -> newSender).send(pass, link.in(), link.out());
       } catch (IOException e) {
-        throw PassMessages.about(name, e);
+        throw PassMessages.withVolumeName(name, e);
       }
     }
-    memory.bytes = done[0];
-    link.progress(done[0], done[0]);
+    state.bytes = sentBytes[0];
+    link.progress(sentBytes[0], sentBytes[0]);
   }
 
   private static long measure(HostVolumes host, List<String> names) throws IOException {
     long bytes = 0;
     for (String name : names) {
       try {
-        bytes += Trees.measure(host.data(name)).bytes();
+        bytes += Trees.measure(host.dataDirectory(name)).bytes();
       } catch (IOException e) {
-        throw PassMessages.about(name, e);
+        throw PassMessages.withVolumeName(name, e);
       }
     }
     return bytes;
@@ -147,14 +148,14 @@ final class Departures {
    * the lock for renames.
    */
   Map<String, String> setAside(HostVolumes host, SetVolumesAside order) throws IOException {
-    free(resting.remove(order.move()));
-    Optional<MoveLedger.End> end = ledger.end(order.move());
-    if (end.isPresent()) {
-      if (end.get().outcome() == MoveLedger.Outcome.ADOPTED) {
-        throw new Refusal("the move has brought the volumes to this node");
+    free(idleMoves.remove(order.move()));
+    Optional<MoveLedger.End> result = ledger.result(order.move());
+    if (result.isPresent()) {
+      if (result.get().outcome() == MoveLedger.Outcome.ADOPTED) {
+        throw new StepRefusedException("the move has brought the volumes to this node");
       }
-      if (end.get().outcome() == MoveLedger.Outcome.SET_ASIDE) {
-        return end.get().setAside();
+      if (result.get().outcome() == MoveLedger.Outcome.SET_ASIDE) {
+        return result.get().setAside();
       }
     }
     Map<String, String> names = new TreeMap<>();
@@ -162,17 +163,17 @@ final class Departures {
       if (!ledger.hasArrivedAfter(name, order.version())) {
         host.requireNoRunning(List.of(name), VolumeSurvey.User::writable);
         if (!host.isEmpty(name)) {
-          files.movedAway().note(host.folder(), name, order.to());
+          files.movedVolumes().recordMove(host.volumesRoot(), name, order.to());
         }
-        host.setAside(name, "moved", order.move()).ifPresent(aside -> names.put(name, aside));
+        host.setAside(name, "moved", order.move()).ifPresent(backup -> names.put(name, backup));
       }
     }
-    ledger.ended(order.move(), new MoveLedger.End(MoveLedger.Outcome.SET_ASIDE, names));
+    ledger.recordResult(order.move(), new MoveLedger.End(MoveLedger.Outcome.SET_ASIDE, names));
     return names;
   }
 
-  private static void free(@Nullable Memory memory) {
-    for (TreeSender sender : memory == null ? List.<TreeSender>of() : memory.senders.values()) {
+  private static void free(@Nullable PassState state) {
+    for (TreeSender sender : state == null ? List.<TreeSender>of() : state.senders.values()) {
       try {
         sender.close();
       } catch (IOException e) {

@@ -31,66 +31,67 @@ import java.util.function.Predicate;
  */
 final class HostVolumes {
   /** Label of a volume that a move created: the ID of the move. */
-  static final String MOVE = "io.skep.move";
+  static final String MOVE_LABEL = "io.skep.move";
 
   /** Label that says what such a volume holds, such as "moved", "replaced" or "incoming". */
-  static final String KIND = "io.skep.move.kind";
+  static final String KIND_LABEL = "io.skep.move.kind";
 
   /** Label of a backup volume: the name of the original volume. */
-  static final String ORIGINAL = "io.skep.move.volume";
+  static final String ORIGINAL_LABEL = "io.skep.move.volume";
 
-  private static final String DATA = "_data";
+  private static final String DATA_DIRECTORY = "_data";
 
-  private static final int MOST_VOLUMES = 1_000;
-  private static final Duration DEADLINE = Duration.ofMinutes(1);
+  private static final int MAX_VOLUMES = 1_000;
+  private static final Duration ENGINE_TIMEOUT = Duration.ofMinutes(1);
 
   private final Engine engine;
   private final EngineCalls calls;
-  private final Path folder;
+  private final Path volumesRoot;
 
   /** Throws with the reason if this node cannot move volumes. */
   HostVolumes(Engine engine, EngineCalls calls) throws IOException {
     this.engine = engine;
     this.calls = calls;
-    this.folder = call(() -> engine.volumes().folder());
+    this.volumesRoot = call(() -> engine.volumes().directory());
   }
 
   /** Rejects a move ID or volume names that could escape the engine's volume directory. */
-  static void requireValid(String move, List<String> names) throws Refusal {
+  static void requireValid(String move, List<String> names) throws StepRefusedException {
     if (!move.matches("[a-zA-Z0-9]{1,64}")) {
-      throw new Refusal(
+      throw new StepRefusedException(
           "move: " + PlainText.quoted(move) + " (expected: 1 to 64 letters and digits)");
     }
-    if (names.size() > MOST_VOLUMES) {
-      throw new Refusal("volumes: " + names.size() + " (expected: <= " + MOST_VOLUMES + ")");
+    if (names.size() > MAX_VOLUMES) {
+      throw new StepRefusedException(
+          "volumes: " + names.size() + " (expected: <= " + MAX_VOLUMES + ")");
     }
     for (String name : names) {
-      if (!LocalVolumes.isName(name)) {
-        throw new Refusal(
+      if (!LocalVolumes.isVolumeName(name)) {
+        throw new StepRefusedException(
             "volume: " + PlainText.quoted(name) + " (expected: the name of a local volume)");
       }
     }
   }
 
-  Path folder() {
-    return folder;
+  Path volumesRoot() {
+    return volumesRoot;
   }
 
-  Path data(String name) {
-    return data(folder, name);
+  Path dataDirectory(String name) {
+    return dataDirectory(volumesRoot, name);
   }
 
-  static Path data(Path folder, String name) {
-    return folder.resolve(name).resolve(DATA);
+  static Path dataDirectory(Path volumesRoot, String name) {
+    return volumesRoot.resolve(name).resolve(DATA_DIRECTORY);
   }
 
   /** Whether the volume's data directory exists; a crash in {@link #setAside} can lose it. */
   boolean hasDirectory(String name) {
-    return !Files.notExists(data(name), LinkOption.NOFOLLOW_LINKS);
+    return !Files.notExists(dataDirectory(name), LinkOption.NOFOLLOW_LINKS);
   }
 
   boolean isEmpty(String name) throws IOException {
-    return !hasDirectory(name) || Trees.isEmpty(data(name));
+    return !hasDirectory(name) || Trees.isEmpty(dataDirectory(name));
   }
 
   Confinement confinement() throws IOException {
@@ -123,10 +124,11 @@ final class HostVolumes {
   }
 
   /** Throws if a running container that matches the filter uses one of the volumes. */
-  void requireNoRunning(List<String> names, Predicate<VolumeSurvey.User> such) throws IOException {
+  void requireNoRunning(List<String> names, Predicate<VolumeSurvey.User> filter)
+      throws IOException {
     for (Map.Entry<String, List<VolumeSurvey.User>> volume : users(names).entrySet()) {
       for (VolumeSurvey.User user : volume.getValue()) {
-        if (user.running() && such.test(user)) {
+        if (user.running() && filter.test(user)) {
           throw new IOException(
               "the container " + user.container() + " runs with the volume " + volume.getKey());
         }
@@ -144,12 +146,13 @@ final class HostVolumes {
       String keys = String.join(", ", volume.options().keySet().stream().sorted().toList());
       return "it has driver options (" + PlainText.line(keys) + ")";
     }
-    Path directory = folder.resolve(name);
+    Path directory = volumesRoot.resolve(name);
     if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       return "its directory is missing";
     }
-    for (Path each : hasDirectory(name) ? List.of(directory, data(name)) : List.of(directory)) {
-      if (Files.isSymbolicLink(each) || !Trees.isOnMountOf(each, folder)) {
+    for (Path each :
+        hasDirectory(name) ? List.of(directory, dataDirectory(name)) : List.of(directory)) {
+      if (Files.isSymbolicLink(each) || !Trees.isOnMountOf(each, volumesRoot)) {
         return "its directory is a link to another place, a mount or a subvolume";
       }
     }
@@ -177,35 +180,35 @@ final class HostVolumes {
   Optional<String> setAside(String name, String kind, String move) throws IOException {
     if (findMovable(name).isPresent()) {
       if (!isEmpty(name)) {
-        keep(name, kind, move, data(name));
+        createBackup(name, kind, move, dataDirectory(name));
       }
-      restoreDirectory(name);
+      ensureDataDirectory(name);
       removeIfUnused(name);
     }
-    return lastAside(name, kind, move);
+    return latestBackup(name, kind, move);
   }
 
   /** Moves a directory into a new backup volume for {@code name}; returns the backup's name. */
-  String keep(String name, String kind, String move, Path directory) throws IOException {
-    String aside = asideName(name, kind, move, countAside(name, kind, move) + 1);
-    create(aside, Map.of(), Map.of(MOVE, move, KIND, kind, ORIGINAL, name));
-    findMovable(aside);
-    fill(aside, directory);
-    return aside;
+  String createBackup(String name, String kind, String move, Path directory) throws IOException {
+    String backup = backupName(name, kind, move, countBackups(name, kind, move) + 1);
+    create(backup, Map.of(), Map.of(MOVE_LABEL, move, KIND_LABEL, kind, ORIGINAL_LABEL, name));
+    findMovable(backup);
+    fill(backup, directory);
+    return backup;
   }
 
   /** Moves a backup's files back into a volume; returns the backup of what they replace. */
-  Optional<String> restore(String copy, String name, String token) throws IOException {
-    if (findMovable(copy).isEmpty() || isEmpty(copy)) {
-      throw new Refusal("volume " + copy + " is missing or empty");
+  Optional<String> restore(String source, String name, String token) throws IOException {
+    if (findMovable(source).isEmpty() || isEmpty(source)) {
+      throw new StepRefusedException("volume " + source + " is missing or empty");
     }
-    requireNoRunning(List.of(copy, name), _ -> true);
-    Optional<String> aside = setAside(name, "replaced", token);
+    requireNoRunning(List.of(source, name), _ -> true);
+    Optional<String> backup = setAside(name, "replaced", token);
     create(name, Map.of(), Map.of());
-    fill(name, data(copy));
-    restoreDirectory(copy);
-    removeIfUnused(copy);
-    return aside;
+    fill(name, dataDirectory(source));
+    ensureDataDirectory(source);
+    removeIfUnused(source);
+    return backup;
   }
 
   /** Removes a volume with its files, and the stopped task containers that still refer to it. */
@@ -213,7 +216,8 @@ final class HostVolumes {
     List<VolumeSurvey.User> users = users(List.of(name)).getOrDefault(name, List.of());
     for (VolumeSurvey.User user : users) {
       if (user.running() || user.task().isEmpty()) {
-        throw new Refusal("volume " + name + " is in use by the container " + user.container());
+        throw new StepRefusedException(
+            "volume " + name + " is in use by the container " + user.container());
       }
     }
     call(
@@ -223,26 +227,26 @@ final class HostVolumes {
         });
     removeIfUnused(name);
     if (find(name).isPresent()) {
-      throw new Refusal("the engine has not removed volume " + name);
+      throw new StepRefusedException("the engine has not removed volume " + name);
     }
   }
 
   /** Returns the name of this move's latest backup of the volume, without changing anything. */
-  Optional<String> lastAside(String name, String kind, String move) throws IOException {
-    int count = countAside(name, kind, move);
-    return count == 0 ? Optional.empty() : Optional.of(asideName(name, kind, move, count));
+  Optional<String> latestBackup(String name, String kind, String move) throws IOException {
+    int count = countBackups(name, kind, move);
+    return count == 0 ? Optional.empty() : Optional.of(backupName(name, kind, move, count));
   }
 
   /** Counts the backups. There are several if the volume got new files before a retry. */
-  private int countAside(String name, String kind, String move) throws IOException {
+  private int countBackups(String name, String kind, String move) throws IOException {
     int count = 0;
-    while (!isEmpty(asideName(name, kind, move, count + 1))) {
+    while (!isEmpty(backupName(name, kind, move, count + 1))) {
       count++;
     }
     return count;
   }
 
-  private static String asideName(String name, String kind, String move, int number) {
+  private static String backupName(String name, String kind, String move, int number) {
     String suffix = "." + kind + "-" + move + (number > 1 ? "-" + number : "");
     return name.substring(
             0, Math.min(name.length(), LocalVolumes.MAX_NAME_LENGTH - suffix.length()))
@@ -251,23 +255,23 @@ final class HostVolumes {
 
   /** Atomically moves a directory into place as a volume's data. Fails if the volume has files. */
   void fill(String name, Path directory) throws IOException {
-    Directories.sync(folder);
-    Directories.move(directory, data(name));
+    Directories.sync(volumesRoot);
+    Directories.move(directory, dataDirectory(name));
   }
 
-  private void restoreDirectory(String name) throws IOException {
+  private void ensureDataDirectory(String name) throws IOException {
     if (!hasDirectory(name)) {
-      Path made = Files.createDirectory(data(name));
+      Path created = Files.createDirectory(dataDirectory(name));
       Confinement ids = confinement();
-      if (ids.users().onHost(0) != 0) {
-        Files.setAttribute(made, "unix:uid", ids.users().onHost(0));
-        Files.setAttribute(made, "unix:gid", ids.groups().onHost(0));
+      if (ids.users().toHostId(0) != 0) {
+        Files.setAttribute(created, "unix:uid", ids.users().toHostId(0));
+        Files.setAttribute(created, "unix:gid", ids.groups().toHostId(0));
       }
     }
   }
 
   private <T> T call(Callable<T> call) throws IOException {
-    CompletableFuture<T> result = calls.run(DEADLINE, call);
+    CompletableFuture<T> result = calls.run(ENGINE_TIMEOUT, call);
     try {
       return result.get();
     } catch (InterruptedException e) {
@@ -276,7 +280,7 @@ final class HostVolumes {
       throw new InterruptedIOException("the work was called off");
     } catch (ExecutionException e) {
       throw new IOException(
-          e.getCause() instanceof EngineException refused ? refused.words() : "" + e.getCause(),
+          e.getCause() instanceof EngineException refused ? refused.message() : "" + e.getCause(),
           e.getCause());
     }
   }

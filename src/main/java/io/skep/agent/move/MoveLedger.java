@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * event that caused an order. Thread-safe.
  */
 final class MoveLedger {
-  private static final int MOST_REMEMBERED = 2_000;
+  private static final int MAX_ENTRIES = 2_000;
 
   /** How a move ended on this node. The names are stored, so they must never change. */
   enum Outcome {
@@ -43,12 +43,12 @@ final class MoveLedger {
     this.file = file;
   }
 
-  Optional<End> end(String move) throws IOException {
+  Optional<End> result(String move) throws IOException {
     return Optional.ofNullable(read().ends().get(move));
   }
 
-  void ended(String move, End end) throws IOException {
-    change(content -> put(content.ends(), move, end));
+  void recordResult(String move, End end) throws IOException {
+    update(content -> put(content.ends(), move, end));
   }
 
   /** Returns the latest arrival of each volume. */
@@ -56,8 +56,8 @@ final class MoveLedger {
     return read().arrivals();
   }
 
-  void arrived(String volume, Arrival arrival) throws IOException {
-    change(content -> put(content.arrivals(), volume, arrival));
+  void recordArrival(String volume, Arrival arrival) throws IOException {
+    update(content -> put(content.arrivals(), volume, arrival));
   }
 
   boolean hasArrivedAfter(String volume, long version) throws IOException {
@@ -70,10 +70,10 @@ final class MoveLedger {
    * version, which must be from another log: the node has changed swarms, or the swarm was restored
    * from a backup.
    */
-  void passed(List<String> volumes, long version) throws IOException {
+  void dropArrivalsAfter(List<String> volumes, long version) throws IOException {
     for (String volume : volumes) {
       if (hasArrivedAfter(volume, version)) {
-        change(content -> content.arrivals().remove(volume));
+        update(content -> content.arrivals().remove(volume));
       }
     }
   }
@@ -81,12 +81,12 @@ final class MoveLedger {
   private static <T> void put(Map<String, T> entries, String key, T value) {
     entries.remove(key);
     entries.put(key, value);
-    if (entries.size() > MOST_REMEMBERED) {
+    if (entries.size() > MAX_ENTRIES) {
       entries.remove(entries.keySet().iterator().next());
     }
   }
 
-  private synchronized void change(Consumer<Content> change) throws IOException {
+  private synchronized void update(Consumer<Content> change) throws IOException {
     Content content = read();
     change.accept(content);
     folder();

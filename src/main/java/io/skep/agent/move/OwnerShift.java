@@ -1,6 +1,6 @@
 package io.skep.agent.move;
 
-import io.skep.agent.copy.Owners;
+import io.skep.agent.copy.IdMapping;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.IdMap;
 import java.util.function.LongUnaryOperator;
@@ -12,32 +12,32 @@ import java.util.function.LongUnaryOperator;
 final class OwnerShift {
   private OwnerShift() {}
 
-  static Owners between(Confinement from, Confinement to) {
-    return new Owners(between(from.users(), to.users()), between(from.groups(), to.groups()));
+  static IdMapping between(Confinement from, Confinement to) {
+    return new IdMapping(between(from.users(), to.users()), between(from.groups(), to.groups()));
   }
 
   private static LongUnaryOperator between(IdMap from, IdMap to) {
-    return from.equals(to) ? id -> id : id -> onHost(to, inContainer(from, id));
+    return from.equals(to) ? id -> id : id -> toHostId(to, toContainerId(from, id));
   }
 
-  private static long inContainer(IdMap map, long onHost) {
-    long before = 0;
+  private static long toContainerId(IdMap map, long hostId) {
+    long offset = 0;
     for (IdMap.Range range : map.ranges()) {
-      if (onHost >= range.first() && onHost - range.first() < range.count()) {
-        return before + onHost - range.first();
+      if (hostId >= range.first() && hostId - range.first() < range.count()) {
+        return offset + hostId - range.first();
       }
-      before += range.count();
+      offset += range.count();
     }
     return -1;
   }
 
-  private static long onHost(IdMap map, long inContainer) {
-    long left = inContainer;
+  private static long toHostId(IdMap map, long containerId) {
+    long remaining = containerId;
     for (IdMap.Range range : map.ranges()) {
-      if (left >= 0 && left < range.count()) {
-        return range.first() + left;
+      if (remaining >= 0 && remaining < range.count()) {
+        return range.first() + remaining;
       }
-      left -= range.count();
+      remaining -= range.count();
     }
     return -1;
   }

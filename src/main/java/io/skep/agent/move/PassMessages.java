@@ -15,7 +15,7 @@ import java.util.Map;
  * that the volumes are still the same. The receiver confirms with {@code true}.
  */
 final class PassMessages {
-  private static final int LARGEST = 4 << 20;
+  private static final int MAX_MESSAGE_BYTES = 4 << 20;
 
   /** The sender's volumes with their labels and IDs. A node of release 0.4.0 sends no IDs. */
   record Offer(Map<String, Map<String, String>> labels, Map<String, String> ids) {
@@ -36,8 +36,9 @@ final class PassMessages {
   static <T> T read(Link link, Class<T> type) throws IOException {
     DataInputStream in = new DataInputStream(link.in());
     int length = in.readInt();
-    if (length < 0 || length > LARGEST) {
-      throw new IOException("a message of " + length + " bytes (expected: <= " + LARGEST + ")");
+    if (length < 0 || length > MAX_MESSAGE_BYTES) {
+      throw new IOException(
+          "a message of " + length + " bytes (expected: <= " + MAX_MESSAGE_BYTES + ")");
     }
     byte[] json = new byte[length];
     in.readFully(json);
@@ -45,7 +46,7 @@ final class PassMessages {
   }
 
   /** Adds the volume's name to an error. The cause still shows whether the connection failed. */
-  static IOException about(String volume, IOException error) {
+  static IOException withVolumeName(String volume, IOException error) {
     return new IOException("volume " + volume + ": " + error.getMessage(), error);
   }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
  * docker volume prune} skips such volumes.
  */
 record Staging(HostVolumes host, String move) {
-  private static final Map<String, String> UNMOUNTABLE =
+  private static final Map<String, String> UNMOUNTABLE_OPTIONS =
       Map.of("type", "none", "o", "bind", "device", "/dev/null/skep-incoming");
 
   /**
@@ -48,17 +48,20 @@ record Staging(HostVolumes host, String move) {
     }
   }
 
-  private String name() {
+  private String volumeName() {
     return "skep-incoming-" + move;
   }
 
   private Path folder() {
-    return host.folder().resolve(name()).resolve("staged");
+    return host.volumesRoot().resolve(volumeName()).resolve("staged");
   }
 
   /** Creates the staging volume and directory if they are missing. */
   void create() throws IOException {
-    host.create(name(), UNMOUNTABLE, Map.of(HostVolumes.MOVE, move, HostVolumes.KIND, "incoming"));
+    host.create(
+        volumeName(),
+        UNMOUNTABLE_OPTIONS,
+        Map.of(HostVolumes.MOVE_LABEL, move, HostVolumes.KIND_LABEL, "incoming"));
     if (!Files.isDirectory(folder())) {
       Files.createDirectory(
           folder(),
@@ -67,12 +70,12 @@ record Staging(HostVolumes host, String move) {
   }
 
   /** The directory of a volume's staged copy; gone once the copy is the real volume. */
-  Path copy(String volume) {
+  Path copyDirectory(String volume) {
     return folder().resolve("copies").resolve(volume);
   }
 
   boolean hasFiles(String volume) throws IOException {
-    return Files.exists(copy(volume)) && !Trees.isEmpty(copy(volume));
+    return Files.exists(copyDirectory(volume)) && !Trees.isEmpty(copyDirectory(volume));
   }
 
   /** The directory in which the tree receiver keeps extra hard links to files of a copy. */
@@ -103,6 +106,6 @@ record Staging(HostVolumes host, String move) {
       Directories.sync(folder());
     }
     Trees.delete(folder());
-    host.removeIfUnused(name());
+    host.removeIfUnused(volumeName());
   }
 }

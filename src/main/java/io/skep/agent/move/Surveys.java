@@ -1,6 +1,6 @@
 package io.skep.agent.move;
 
-import io.skep.agent.copy.Room;
+import io.skep.agent.copy.FreeSpace;
 import io.skep.agent.copy.Trees;
 import io.skep.agent.engine.VolumeStore;
 import io.skep.model.inventory.VolumeSurvey;
@@ -16,30 +16,30 @@ import java.util.Optional;
 final class Surveys {
   private Surveys() {}
 
-  static VolumeSurvey of(HostVolumes host, SurveyVolumes asked) throws IOException {
-    Map<String, List<VolumeSurvey.User>> users = host.users(asked.volumes());
+  static VolumeSurvey of(HostVolumes host, SurveyVolumes request) throws IOException {
+    Map<String, List<VolumeSurvey.User>> users = host.users(request.volumes());
     List<VolumeSurvey.Volume> volumes = new ArrayList<>();
-    for (String name : asked.volumes()) {
-      volumes.add(volume(host, name, asked.sizes(), users.getOrDefault(name, List.of())));
+    for (String name : request.volumes()) {
+      volumes.add(inspect(host, name, request.sizes(), users.getOrDefault(name, List.of())));
     }
-    Room room = Trees.room(host.folder());
-    return new VolumeSurvey(volumes, room.bytes(), room.files(), "");
+    FreeSpace freeSpace = Trees.freeSpace(host.volumesRoot());
+    return new VolumeSurvey(volumes, freeSpace.bytes(), freeSpace.files(), "");
   }
 
   /** Returns the survey of a node that cannot access its volumes. All are assumed to have data. */
-  static VolumeSurvey obstructed(SurveyVolumes asked, String obstacle) {
+  static VolumeSurvey unmovable(SurveyVolumes request, String obstacle) {
     return new VolumeSurvey(
-        asked.volumes().stream().map(name -> obstructed(name, obstacle, List.of())).toList(),
+        request.volumes().stream().map(name -> unmovable(name, obstacle, List.of())).toList(),
         0,
         0,
         obstacle);
   }
 
-  private static VolumeSurvey.Volume volume(
-      HostVolumes host, String name, boolean sizes, List<VolumeSurvey.User> users)
+  private static VolumeSurvey.Volume inspect(
+      HostVolumes host, String name, boolean measureSize, List<VolumeSurvey.User> users)
       throws IOException {
-    if (!LocalVolumes.isName(name)) {
-      return obstructed(name, "no local volume can have this name", users);
+    if (!LocalVolumes.isVolumeName(name)) {
+      return unmovable(name, "no local volume can have this name", users);
     }
     Optional<VolumeStore.Volume> volume = host.find(name);
     if (volume.isEmpty()) {
@@ -48,18 +48,20 @@ final class Surveys {
     try {
       String obstacle = host.obstacle(name, volume.get());
       if (!obstacle.isEmpty()) {
-        return obstructed(name, obstacle, users);
+        return unmovable(name, obstacle, users);
       }
       Trees.Size size =
-          sizes && host.hasDirectory(name) ? Trees.measure(host.data(name)) : new Trees.Size(0, 0);
+          measureSize && host.hasDirectory(name)
+              ? Trees.measure(host.dataDirectory(name))
+              : new Trees.Size(0, 0);
       return new VolumeSurvey.Volume(
           name, true, host.isEmpty(name), size.bytes(), size.files(), "", users);
     } catch (IOException e) {
-      return obstructed(name, String.valueOf(e.getMessage()), users);
+      return unmovable(name, String.valueOf(e.getMessage()), users);
     }
   }
 
-  private static VolumeSurvey.Volume obstructed(
+  private static VolumeSurvey.Volume unmovable(
       String name, String obstacle, List<VolumeSurvey.User> users) {
     return new VolumeSurvey.Volume(name, true, false, 0, 0, obstacle, users);
   }

@@ -1,6 +1,6 @@
 package io.skep.agent.move;
 
-import io.skep.agent.data.NodeData;
+import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
@@ -37,37 +37,40 @@ import org.slf4j.LoggerFactory;
  */
 public final class VolumeMoves implements Carrier<VolumeCargo> {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMoves.class);
-  private static final int MOST_ORDERS = 16;
-  private static final String BUSY = "the node is still at work on an earlier step of the move";
+  private static final int MAX_CONCURRENT_REQUESTS = 16;
+  private static final String BUSY_MESSAGE =
+      "the node is still at work on an earlier step of the move";
 
   private final Engine engine;
   private final EngineCalls calls;
-  private final NodeData data;
+  private final ExpectedVolumeStore data;
   private final Departures departures;
   private final Arrivals arrivals;
-  private final Semaphore orders = new Semaphore(MOST_ORDERS);
+  private final Semaphore requestPermits = new Semaphore(MAX_CONCURRENT_REQUESTS);
 
   /** The IDs of the moves that a thread is working on. */
-  private final Set<String> busy = ConcurrentHashMap.newKeySet();
+  private final Set<String> busyMoves = ConcurrentHashMap.newKeySet();
 
   /** Held while volumes are renamed, because two moves can involve the same volume. */
-  private final Object naming = new Object();
+  private final Object renameLock = new Object();
 
-  /** Anonymous volumes that were already converted to named ones; guarded by {@link #naming}. */
-  private final Set<String> namedAlready = new HashSet<>();
+  /**
+   * Anonymous volumes that were already converted to named ones; guarded by {@link #renameLock}.
+   */
+  private final Set<String> converted = new HashSet<>();
 
   /** Keeps the ledger and scratch files in {@code folder}, which is created on first use. */
   public VolumeMoves(Engine engine, EngineCalls calls, Path folder) {
     this.engine = engine;
     this.calls = calls;
     MoveLedger ledger = new MoveLedger(folder.resolve("ledger.json"));
-    this.data = new NodeData(engine, Directories.parent(folder));
+    this.data = new ExpectedVolumeStore(engine, Directories.parent(folder));
     this.departures = new Departures(ledger, data.files());
-    this.arrivals = new Arrivals(ledger, data.files().movedAway());
+    this.arrivals = new Arrivals(ledger, data.files().movedVolumes());
   }
 
   /** Returns the state of the volumes on this node that the swarm keeps records of. */
-  public NodeData data() {
+  public ExpectedVolumeStore data() {
     return data;
   }
 
@@ -84,7 +87,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
 
   @Override
   public void receive(VolumeCargo cargo, Link link) throws IOException {
-    alone(
+    runExclusively(
         cargo.move(),
         cargo.volumes(),
         host -> {
@@ -95,30 +98,32 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
 
   /** Does not block. Uses a platform thread, as walking a volume would stall virtual threads. */
   public CompletableFuture<AgentAnswer> answer(AgentQuestion.AboutMove question) {
-    if (!orders.tryAcquire()) {
+    if (!requestPermits.tryAcquire()) {
       return CompletableFuture.completedFuture(
-          new AgentAnswer.Unable("the node is at work on " + MOST_ORDERS + " other orders"));
+          new AgentAnswer.Unable(
+              "the node is at work on " + MAX_CONCURRENT_REQUESTS + " other orders"));
     }
     return CompletableFuture.supplyAsync(
-            () -> answerNow(question), Thread.ofPlatform().daemon().name("skep-volumes")::start)
-        .whenComplete((_, _) -> orders.release());
+            () -> execute(question), Thread.ofPlatform().daemon().name("skep-volumes")::start)
+        .whenComplete((_, _) -> requestPermits.release());
   }
 
   /** Protects the services' anonymous volumes from a prune. Does not block, and never fails. */
-  public CompletableFuture<Void> keepAdopted(List<ExpectedVolume> expected) {
-    List<String> names = AdoptedVolumes.among(expected);
+  public CompletableFuture<Void> protectFromPrune(List<ExpectedVolume> expected) {
+    List<String> names = AdoptedVolumes.anonymousNames(expected);
     return names.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : CompletableFuture.runAsync(
-            () -> names.forEach(this::keepAdopted), Thread.ofVirtual().name("skep-volumes")::start);
+            () -> names.forEach(this::protectFromPrune),
+            Thread.ofVirtual().name("skep-volumes")::start);
   }
 
-  private void keepAdopted(String name) {
+  private void protectFromPrune(String name) {
     try {
-      synchronized (naming) {
-        if (!namedAlready.contains(name)
-            && new AdoptedVolumes(new HostVolumes(engine, calls)).rename(name)) {
-          namedAlready.add(name);
+      synchronized (renameLock) {
+        if (!converted.contains(name)
+            && new AdoptedVolumes(new HostVolumes(engine, calls)).convertToNamed(name)) {
+          converted.add(name);
         }
       }
     } catch (IOException e) {
@@ -126,26 +131,30 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     }
   }
 
-  private AgentAnswer answerNow(AgentQuestion.AboutMove question) {
+  private AgentAnswer execute(AgentQuestion.AboutMove question) {
     try {
       return switch (question) {
-        case SurveyVolumes asked -> survey(asked);
-        case AdoptVolumes order ->
-            changed(alone(order.move(), order.volumes(), host -> adopt(host, order)));
-        case SetVolumesAside order ->
-            changed(alone(order.move(), order.volumes(), host -> setAside(host, order)));
-        case DiscardVolumes order ->
-            changed(alone(order.move(), order.keep(), host -> discard(host, order)));
-        case RemoveCopy order ->
-            changed(alone("copies", List.of(order.volume()), host -> remove(host, order.volume())));
-        case RestoreCopy order ->
+        case SurveyVolumes request -> survey(request);
+        case AdoptVolumes request ->
             changed(
-                alone(
-                    order.token(),
-                    List.of(order.copy(), order.volume()),
-                    host -> restore(host, order)));
+                runExclusively(request.move(), request.volumes(), host -> adopt(host, request)));
+        case SetVolumesAside request ->
+            changed(
+                runExclusively(request.move(), request.volumes(), host -> setAside(host, request)));
+        case DiscardVolumes request ->
+            changed(runExclusively(request.move(), request.keep(), host -> discard(host, request)));
+        case RemoveCopy request ->
+            changed(
+                runExclusively(
+                    "copies", List.of(request.volume()), host -> remove(host, request.volume())));
+        case RestoreCopy request ->
+            changed(
+                runExclusively(
+                    request.token(),
+                    List.of(request.copy(), request.volume()),
+                    host -> restore(host, request)));
       };
-    } catch (Refusal e) {
+    } catch (StepRefusedException e) {
       return new AgentAnswer.VolumesChanged(String.valueOf(e.getMessage()), Map.of());
     } catch (IOException e) {
       // The message of a FileSystemException can be just a path, so add the type.
@@ -154,11 +163,11 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     }
   }
 
-  private static AgentAnswer changed(Map<String, String> setAside) {
-    return new AgentAnswer.VolumesChanged("", setAside);
+  private static AgentAnswer changed(Map<String, String> backups) {
+    return new AgentAnswer.VolumesChanged("", backups);
   }
 
-  private AgentAnswer survey(SurveyVolumes asked) throws IOException {
+  private AgentAnswer survey(SurveyVolumes request) throws IOException {
     HostVolumes host;
     try {
       host = new HostVolumes(engine, calls);
@@ -166,62 +175,63 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
       if (e.getCause() instanceof EngineException cause && cause.isTemporary()) {
         throw e;
       }
-      return new AgentAnswer.Surveyed(Surveys.obstructed(asked, String.valueOf(e.getMessage())));
+      return new AgentAnswer.Surveyed(Surveys.unmovable(request, String.valueOf(e.getMessage())));
     }
-    return new AgentAnswer.Surveyed(Surveys.of(host, asked));
+    return new AgentAnswer.Surveyed(Surveys.of(host, request));
   }
 
-  private Map<String, String> adopt(HostVolumes host, AdoptVolumes order) throws IOException {
-    synchronized (naming) {
-      return arrivals.adopt(host, order);
-    }
-  }
-
-  private Map<String, String> setAside(HostVolumes host, SetVolumesAside order) throws IOException {
-    synchronized (naming) {
-      return departures.setAside(host, order);
+  private Map<String, String> adopt(HostVolumes host, AdoptVolumes request) throws IOException {
+    synchronized (renameLock) {
+      return arrivals.adopt(host, request);
     }
   }
 
-  private Map<String, String> discard(HostVolumes host, DiscardVolumes order) throws IOException {
+  private Map<String, String> setAside(HostVolumes host, SetVolumesAside request)
+      throws IOException {
+    synchronized (renameLock) {
+      return departures.setAside(host, request);
+    }
+  }
+
+  private Map<String, String> discard(HostVolumes host, DiscardVolumes request) throws IOException {
     Map<String, String> names;
-    synchronized (naming) {
-      names = arrivals.abandon(host, order);
+    synchronized (renameLock) {
+      names = arrivals.abandon(host, request);
     }
-    new Staging(host, order.move()).delete();
+    new Staging(host, request.move()).delete();
     return names;
   }
 
   private Map<String, String> remove(HostVolumes host, String name) throws IOException {
-    synchronized (naming) {
+    synchronized (renameLock) {
       host.remove(name);
       return Map.of();
     }
   }
 
-  private Map<String, String> restore(HostVolumes host, RestoreCopy order) throws IOException {
-    synchronized (naming) {
-      Optional<String> aside = host.restore(order.copy(), order.volume(), order.token());
-      data.files().movedAway().forget(host.folder(), order.volume());
-      return aside.map(name -> Map.of(order.volume(), name)).orElse(Map.of());
+  private Map<String, String> restore(HostVolumes host, RestoreCopy request) throws IOException {
+    synchronized (renameLock) {
+      Optional<String> backup = host.restore(request.copy(), request.volume(), request.token());
+      data.files().movedVolumes().forget(host.volumesRoot(), request.volume());
+      return backup.map(name -> Map.of(request.volume(), name)).orElse(Map.of());
     }
   }
 
   /** A step of a move. Returns the backup volumes that it created, by original name. */
-  private interface Work {
-    Map<String, String> on(HostVolumes host) throws IOException;
+  private interface Step {
+    Map<String, String> run(HostVolumes host) throws IOException;
   }
 
-  private Map<String, String> alone(String move, List<String> volumes, Work work)
+  private Map<String, String> runExclusively(String move, List<String> volumes, Step step)
       throws IOException {
     HostVolumes.requireValid(move, volumes);
-    if (!busy.add(move)) {
-      throw new IOException(BUSY);
+    if (!busyMoves.add(move)) {
+      throw new IOException(BUSY_MESSAGE);
     }
     try {
-      return work.on(new HostVolumes(engine, calls));
+      return step.run(new HostVolumes(engine, calls));
     } finally {
-      busy.remove(move);
+      busyMoves.remove(move);
     }
   }
 }

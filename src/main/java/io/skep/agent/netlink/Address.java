@@ -5,9 +5,9 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /** An IP address with a prefix length: the address of a device, or a subnet. */
-public record Address(InetAddress ip, int length) {
-  static final byte IPV4 = 2;
-  static final byte IPV6 = 10;
+public record Address(InetAddress ip, int prefixLength) {
+  static final byte AF_INET = 2;
+  static final byte AF_INET6 = 10;
 
   /** Parses CIDR notation, or a plain address as /32 or /128. */
   public static Address of(String text) {
@@ -26,10 +26,10 @@ public record Address(InetAddress ip, int length) {
   }
 
   /** Reads an address attribute, which the kernel omits for a /0 prefix. */
-  static Address read(byte family, NetlinkAttributes attribute, byte length) {
+  static Address read(byte family, NetlinkAttributes attribute, byte prefixLength) {
     return attribute.isEmpty()
-        ? any(family == IPV6)
-        : new Address(attribute.address(), Byte.toUnsignedInt(length));
+        ? any(family == AF_INET6)
+        : new Address(attribute.address(), Byte.toUnsignedInt(prefixLength));
   }
 
   public boolean isIpv6() {
@@ -37,19 +37,19 @@ public record Address(InetAddress ip, int length) {
   }
 
   byte family() {
-    return isIpv6() ? IPV6 : IPV4;
+    return isIpv6() ? AF_INET6 : AF_INET;
   }
 
-  static boolean isIp(byte family) {
-    return family == IPV4 || family == IPV6;
+  static boolean isIpFamily(byte family) {
+    return family == AF_INET || family == AF_INET6;
   }
 
-  public String bare() {
+  public String withoutPrefix() {
     return IpBlock.text(ip.getAddress());
   }
 
   @Override
   public String toString() {
-    return bare() + "/" + length;
+    return withoutPrefix() + "/" + prefixLength;
   }
 }

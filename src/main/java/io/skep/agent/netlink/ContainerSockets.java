@@ -16,14 +16,14 @@ import java.util.concurrent.Executors;
 public final class ContainerSockets {
   private static final ValueLayout INT = ValueLayout.JAVA_INT;
   private static final MethodHandle OPEN = function("open", INT, ValueLayout.ADDRESS, INT);
-  private static final MethodHandle ENTER = function("setns", INT, INT, INT);
+  private static final MethodHandle SETNS = function("setns", INT, INT, INT);
 
   // From fcntl.h and linux/sched.h.
-  private static final int CLOSE_ON_EXEC = 0x80000;
-  private static final int NETWORK_NAMESPACE = 0x4000_0000;
+  private static final int O_CLOEXEC = 0x80000;
+  private static final int CLONE_NEWNET = 0x4000_0000;
 
   /** A platform thread, because setns applies to a kernel thread. */
-  private static final ExecutorService VISITOR =
+  private static final ExecutorService NAMESPACE_THREAD =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("container-sockets").factory());
 
@@ -32,12 +32,12 @@ public final class ContainerSockets {
   /**
    * Opens a socket, or a file in {@code /proc/sys/net}, in the network namespace of a process.
    *
-   * @param opening must not start or wake other threads: a new one would stay in the namespace
+   * @param opener must not start or wake other threads: a new one would stay in the namespace
    * @throws IOException also if the process has ended
    */
-  public static <T> T open(long pid, Callable<T> opening) throws IOException {
+  public static <T> T open(long pid, Callable<T> opener) throws IOException {
     try {
-      return VISITOR.submit(() -> visit(pid, opening)).get();
+      return NAMESPACE_THREAD.submit(() -> callInNamespace(pid, opener)).get();
     } catch (ExecutionException e) {
       throw new IOException("no socket beside process " + pid + ": " + e.getCause(), e);
     } catch (InterruptedException e) {
@@ -46,10 +46,10 @@ public final class ContainerSockets {
     }
   }
 
-  private static <T> T visit(long pid, Callable<T> opening) throws Exception {
+  private static <T> T callInNamespace(long pid, Callable<T> opener) throws Exception {
     enter(pid);
     try {
-      return opening.call();
+      return opener.call();
     } finally {
       enter(ProcessHandle.current().pid());
     }
@@ -58,11 +58,11 @@ public final class ContainerSockets {
   private static void enter(long pid) throws IOException {
     boolean entered;
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment file = arena.allocateFrom("/proc/" + pid + "/ns/net");
-      int opened = (int) OPEN.invokeExact(file, CLOSE_ON_EXEC);
-      entered = opened >= 0 && (int) ENTER.invokeExact(opened, NETWORK_NAMESPACE) == 0;
-      if (opened >= 0) {
-        Netlink.closeFile(opened);
+      MemorySegment path = arena.allocateFrom("/proc/" + pid + "/ns/net");
+      int fd = (int) OPEN.invokeExact(path, O_CLOEXEC);
+      entered = fd >= 0 && (int) SETNS.invokeExact(fd, CLONE_NEWNET) == 0;
+      if (fd >= 0) {
+        Netlink.closeFd(fd);
       }
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);

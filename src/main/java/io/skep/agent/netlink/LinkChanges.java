@@ -7,24 +7,24 @@ import java.util.function.Consumer;
 /** Builds the rtnetlink requests that create, change and delete devices and their addresses. */
 public final class LinkChanges {
   // From linux/rtnetlink.h, if_link.h, if_addr.h and veth.h.
-  private static final int NEW_LINK = 16;
-  private static final int DELETE_LINK = 17;
-  private static final int NEW_ADDRESS = 20;
-  private static final int DELETE_ADDRESS = 21;
-  private static final int NAMESPACE = 19;
-  private static final int GROUP = 27;
-  private static final int PORT_KIND = 4;
-  private static final int PORT_LEARNING = 8;
-  private static final int BRIDGE_AGEING = 4;
-  private static final int VETH_PEER = 1;
-  private static final int VXLAN_TTL = 5;
-  private static final int VXLAN_LEARNING = 7;
-  private static final int VXLAN_SOURCE_PORTS = 10;
-  private static final int VXLAN_PROXY = 11;
+  private static final int RTM_NEWLINK = 16;
+  private static final int RTM_DELLINK = 17;
+  private static final int RTM_NEWADDR = 20;
+  private static final int RTM_DELADDR = 21;
+  private static final int IFLA_NET_NS_PID = 19;
+  private static final int IFLA_GROUP = 27;
+  private static final int IFLA_INFO_SLAVE_KIND = 4;
+  private static final int IFLA_BRPORT_LEARNING = 8;
+  private static final int IFLA_BR_AGEING_TIME = 4;
+  private static final int VETH_INFO_PEER = 1;
+  private static final int IFLA_VXLAN_TTL = 5;
+  private static final int IFLA_VXLAN_LEARNING = 7;
+  private static final int IFLA_VXLAN_PORT_RANGE = 10;
+  private static final int IFLA_VXLAN_PROXY = 11;
   private static final int IFA_ADDRESS = 1;
-  private static final byte NO_DUPLICATE_DETECTION = 2;
+  private static final byte IFA_F_NODAD = 2;
   private static final byte RT_SCOPE_UNIVERSE = 0;
-  private static final byte SCOPE_HOST = (byte) 254;
+  private static final byte RT_SCOPE_HOST = (byte) 254;
   private static final int IFI_INDEX_OFFSET = 4;
   private static final int IFI_FLAGS_OFFSET = 8;
   private static final int IFI_CHANGE_OFFSET = 12;
@@ -50,12 +50,12 @@ public final class LinkChanges {
       this(name, "", 0, 0);
     }
 
-    private NetlinkRequest into(NetlinkRequest request) {
-      request.attribute(Links.NAME, name).mac(Links.ADDRESS, mac);
+    private NetlinkRequest writeTo(NetlinkRequest request) {
+      request.attribute(Links.IFLA_IFNAME, name).mac(Links.IFLA_ADDRESS, mac);
       if (mtu != 0) {
-        request.attribute(Links.MTU, mtu);
+        request.attribute(Links.IFLA_MTU, mtu);
       }
-      return pid == 0 ? request : request.attribute(NAMESPACE, (int) pid);
+      return pid == 0 ? request : request.attribute(IFLA_NET_NS_PID, (int) pid);
     }
   }
 
@@ -68,20 +68,28 @@ public final class LinkChanges {
 
   private static NetlinkRequest add(NewLink device, String kind, Consumer<NetlinkRequest> data) {
     NetlinkRequest request =
-        new NetlinkRequest().message(NEW_LINK, NetlinkRequest.CREATE, header(0, 0, 0));
-    return info(device.into(request), Links.KIND, kind, Links.DATA, data);
+        new NetlinkRequest()
+            .message(RTM_NEWLINK, NetlinkRequest.CREATE_EXCLUSIVE, ifinfomsg(0, 0, 0));
+    return linkInfo(
+        device.writeTo(request), Links.IFLA_INFO_KIND, kind, Links.IFLA_INFO_DATA, data);
   }
 
-  private static NetlinkRequest info(
-      NetlinkRequest request, int ofKind, String kind, int ofData, Consumer<NetlinkRequest> data) {
+  private static NetlinkRequest linkInfo(
+      NetlinkRequest request,
+      int kindType,
+      String kind,
+      int dataType,
+      Consumer<NetlinkRequest> data) {
     return request.nested(
-        Links.INFO,
-        () -> request.attribute(ofKind, kind).nested(ofData, () -> data.accept(request)));
+        Links.IFLA_LINKINFO,
+        () -> request.attribute(kindType, kind).nested(dataType, () -> data.accept(request)));
   }
 
-  public static NetlinkRequest addVeth(NewLink one, NewLink other) {
+  public static NetlinkRequest addVeth(NewLink end, NewLink peer) {
     return add(
-        one, "veth", data -> data.nested(VETH_PEER, () -> other.into(data.raw(header(0, 0, 0)))));
+        end,
+        "veth",
+        data -> data.nested(VETH_INFO_PEER, () -> peer.writeTo(data.raw(ifinfomsg(0, 0, 0)))));
   }
 
   /**
@@ -94,109 +102,118 @@ public final class LinkChanges {
         device,
         "vxlan",
         data -> {
-          data.attribute(Links.VXLAN_ID, (int) vxlan.id())
+          data.attribute(Links.IFLA_VXLAN_ID, (int) vxlan.id())
               .attribute(
-                  Links.VXLAN_PORT, ByteBuffer.allocate(2).putShort((short) vxlan.port()).array())
-              .attribute(VXLAN_SOURCE_PORTS, SOURCE_PORTS)
-              .attribute(VXLAN_TTL, new byte[] {64})
-              .attribute(VXLAN_LEARNING, OFF)
-              .attribute(VXLAN_PROXY, proxy ? ON : OFF);
+                  Links.IFLA_VXLAN_PORT,
+                  ByteBuffer.allocate(2).putShort((short) vxlan.port()).array())
+              .attribute(IFLA_VXLAN_PORT_RANGE, SOURCE_PORTS)
+              .attribute(IFLA_VXLAN_TTL, new byte[] {64})
+              .attribute(IFLA_VXLAN_LEARNING, OFF)
+              .attribute(IFLA_VXLAN_PROXY, proxy ? ON : OFF);
           if (!vxlan.local().isEmpty()) {
             Address local = Address.of(vxlan.local());
-            data.attribute(local.isIpv6() ? Links.VXLAN_LOCAL6 : Links.VXLAN_LOCAL, local.ip());
+            data.attribute(
+                local.isIpv6() ? Links.IFLA_VXLAN_LOCAL6 : Links.IFLA_VXLAN_LOCAL, local.ip());
           }
         });
   }
 
   public static NetlinkRequest delete(int device) {
-    return new NetlinkRequest().message(DELETE_LINK, 0, header(device, 0, 0));
+    return new NetlinkRequest().message(RTM_DELLINK, 0, ifinfomsg(device, 0, 0));
   }
 
   private static NetlinkRequest set(int device, int flags) {
-    return new NetlinkRequest().message(NEW_LINK, 0, header(device, flags, flags));
+    return new NetlinkRequest().message(RTM_NEWLINK, 0, ifinfomsg(device, flags, flags));
   }
 
-  private static byte[] header(int device, int flags, int changed) {
-    return NetlinkRequest.header(Links.LINK_HEADER)
+  private static byte[] ifinfomsg(int device, int flags, int changeMask) {
+    return NetlinkRequest.header(Links.IFINFOMSG_BYTES)
         .putInt(IFI_INDEX_OFFSET, device)
         .putInt(IFI_FLAGS_OFFSET, flags)
-        .putInt(IFI_CHANGE_OFFSET, changed)
+        .putInt(IFI_CHANGE_OFFSET, changeMask)
         .array();
   }
 
-  public static NetlinkRequest up(int device) {
-    return set(device, Links.UP);
+  public static NetlinkRequest setUp(int device) {
+    return set(device, Links.IFF_UP);
   }
 
-  public static NetlinkRequest master(int device, int bridge) {
-    return set(device, 0).attribute(Links.MASTER, bridge);
+  public static NetlinkRequest setMaster(int device, int bridge) {
+    return set(device, 0).attribute(Links.IFLA_MASTER, bridge);
   }
 
-  public static NetlinkRequest mtu(int device, int mtu) {
-    return set(device, 0).attribute(Links.MTU, mtu);
+  public static NetlinkRequest setMtu(int device, int mtu) {
+    return set(device, 0).attribute(Links.IFLA_MTU, mtu);
   }
 
-  public static NetlinkRequest group(int device, int group) {
-    return set(device, 0).attribute(GROUP, group);
+  public static NetlinkRequest setGroup(int device, int group) {
+    return set(device, 0).attribute(IFLA_GROUP, group);
   }
 
-  public static NetlinkRequest mac(int device, String mac) {
-    return set(device, 0).mac(Links.ADDRESS, mac);
+  public static NetlinkRequest setMac(int device, String mac) {
+    return set(device, 0).mac(Links.IFLA_ADDRESS, mac);
   }
 
-  public static NetlinkRequest alias(int device, String alias) {
-    return set(device, 0).attribute(Links.ALIAS, alias.getBytes(StandardCharsets.UTF_8));
+  public static NetlinkRequest setAlias(int device, String alias) {
+    return set(device, 0).attribute(Links.IFLA_IFALIAS, alias.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Turns ARP off on a bridge, and sets the ageing time of its forwarding entries. */
-  public static NetlinkRequest silent(int bridge, int ageing) {
-    return info(
-        set(bridge, Links.NO_ARP),
-        Links.KIND,
+  public static NetlinkRequest disableArp(int bridge, int ageingCentiseconds) {
+    return linkInfo(
+        set(bridge, Links.IFF_NOARP),
+        Links.IFLA_INFO_KIND,
         "bridge",
-        Links.DATA,
-        data -> data.attribute(BRIDGE_AGEING, ageing));
+        Links.IFLA_INFO_DATA,
+        data -> data.attribute(IFLA_BR_AGEING_TIME, ageingCentiseconds));
   }
 
   /** Lets a bridge send packets back out of the port on which they arrived. */
-  public static NetlinkRequest hairpin(int port) {
-    return ofPort(port, Links.HAIRPIN, ON);
+  public static NetlinkRequest enableHairpin(int port) {
+    return setBridgePort(port, Links.IFLA_BRPORT_MODE, ON);
   }
 
-  public static NetlinkRequest noLearning(int port) {
-    return ofPort(port, PORT_LEARNING, OFF);
+  public static NetlinkRequest disableLearning(int port) {
+    return setBridgePort(port, IFLA_BRPORT_LEARNING, OFF);
   }
 
-  private static NetlinkRequest ofPort(int port, int setting, byte[] value) {
-    return info(
-        set(port, 0), PORT_KIND, "bridge", Links.PORT_DATA, data -> data.attribute(setting, value));
+  private static NetlinkRequest setBridgePort(int port, int setting, byte[] value) {
+    return linkInfo(
+        set(port, 0),
+        IFLA_INFO_SLAVE_KIND,
+        "bridge",
+        Links.IFLA_INFO_SLAVE_DATA,
+        data -> data.attribute(setting, value));
   }
 
   /** Adds an address that is usable immediately, without duplicate address detection. */
   public static NetlinkRequest addAddress(int device, Address address) {
-    return address(NEW_ADDRESS, NetlinkRequest.REPLACE, device, address, RT_SCOPE_UNIVERSE);
+    return addressRequest(
+        RTM_NEWADDR, NetlinkRequest.CREATE_OR_REPLACE, device, address, RT_SCOPE_UNIVERSE);
   }
 
   /** Adds an address of host scope, which is never the source of packets to other hosts. */
   public static NetlinkRequest addHostAddress(int device, Address address) {
-    return address(NEW_ADDRESS, NetlinkRequest.REPLACE, device, address, SCOPE_HOST);
+    return addressRequest(
+        RTM_NEWADDR, NetlinkRequest.CREATE_OR_REPLACE, device, address, RT_SCOPE_HOST);
   }
 
   public static NetlinkRequest deleteAddress(int device, Address address) {
-    return address(DELETE_ADDRESS, 0, device, address, RT_SCOPE_UNIVERSE);
+    return addressRequest(RTM_DELADDR, 0, device, address, RT_SCOPE_UNIVERSE);
   }
 
-  private static NetlinkRequest address(int verb, int flags, int device, Address own, byte scope) {
+  private static NetlinkRequest addressRequest(
+      int type, int flags, int device, Address address, byte scope) {
     ByteBuffer header =
-        NetlinkRequest.header(Links.ADDRESS_HEADER)
-            .put(own.family())
-            .put((byte) own.length())
-            .put(own.isIpv6() ? NO_DUPLICATE_DETECTION : 0)
+        NetlinkRequest.header(Links.IFADDRMSG_BYTES)
+            .put(address.family())
+            .put((byte) address.prefixLength())
+            .put(address.isIpv6() ? IFA_F_NODAD : 0)
             .put(scope)
             .putInt(device);
     return new NetlinkRequest()
-        .message(verb, flags, header)
-        .attribute(Links.OWN_ADDRESS, own.ip())
-        .attribute(IFA_ADDRESS, own.ip());
+        .message(type, flags, header)
+        .attribute(Links.IFA_LOCAL, address.ip())
+        .attribute(IFA_ADDRESS, address.ip());
   }
 }

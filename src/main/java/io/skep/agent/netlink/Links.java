@@ -17,32 +17,32 @@ public record Links(Map<String, Link> byName) {
   public static final Links NONE = new Links(Map.of());
 
   // From linux/rtnetlink.h, if.h, if_link.h and if_addr.h. LinkChanges uses them too.
-  static final int LINK_HEADER = 16;
-  static final int ADDRESS_HEADER = 8;
-  static final int UP = 0x1;
-  static final int NO_ARP = 0x80;
-  static final int ADDRESS = 1;
-  static final int OWN_ADDRESS = 2;
-  static final int NAME = 3;
-  static final int MTU = 4;
-  static final int MASTER = 10;
-  static final int INFO = 18;
-  static final int ALIAS = 20;
-  static final int KIND = 1;
-  static final int DATA = 2;
-  static final int PORT_DATA = 5;
-  static final int HAIRPIN = 4;
-  static final int VXLAN_ID = 1;
-  static final int VXLAN_LOCAL = 4;
-  static final int VXLAN_PORT = 15;
-  static final int VXLAN_LOCAL6 = 17;
+  static final int IFINFOMSG_BYTES = 16;
+  static final int IFADDRMSG_BYTES = 8;
+  static final int IFF_UP = 0x1;
+  static final int IFF_NOARP = 0x80;
+  static final int IFLA_ADDRESS = 1;
+  static final int IFA_LOCAL = 2;
+  static final int IFLA_IFNAME = 3;
+  static final int IFLA_MTU = 4;
+  static final int IFLA_MASTER = 10;
+  static final int IFLA_LINKINFO = 18;
+  static final int IFLA_IFALIAS = 20;
+  static final int IFLA_INFO_KIND = 1;
+  static final int IFLA_INFO_DATA = 2;
+  static final int IFLA_INFO_SLAVE_DATA = 5;
+  static final int IFLA_BRPORT_MODE = 4;
+  static final int IFLA_VXLAN_ID = 1;
+  static final int IFLA_VXLAN_LOCAL = 4;
+  static final int IFLA_VXLAN_PORT = 15;
+  static final int IFLA_VXLAN_LOCAL6 = 17;
 
-  private static final int GET_LINKS = 18;
-  private static final int GET_ADDRESSES = 22;
-  private static final int CONNECTED = 0x10000;
-  private static final int PEER = 5;
-  private static final int DETAILS = 29;
-  private static final int NO_STATISTICS = 8;
+  private static final int RTM_GETLINK = 18;
+  private static final int RTM_GETADDR = 22;
+  private static final int IFF_LOWER_UP = 0x10000;
+  private static final int IFLA_LINK = 5;
+  private static final int IFLA_EXT_MASK = 29;
+  private static final int RTEXT_FILTER_SKIP_STATS = 8;
   private static final int IFA_ADDRESS = 1;
   private static final int IFI_INDEX_OFFSET = 4;
   private static final int IFI_FLAGS_OFFSET = 8;
@@ -71,22 +71,22 @@ public record Links(Map<String, Link> byName) {
       boolean hairpin,
       @Nullable Vxlan vxlan,
       List<Address> addresses) {
-    public boolean up() {
-      return (flags & UP) != 0;
+    public boolean isUp() {
+      return (flags & IFF_UP) != 0;
     }
 
-    public boolean arp() {
-      return (flags & NO_ARP) == 0;
+    public boolean usesArp() {
+      return (flags & IFF_NOARP) == 0;
     }
 
     /** Whether its other end is up; for a bridge, the other end of one of its ports. */
-    public boolean connected() {
-      return (flags & CONNECTED) != 0;
+    public boolean hasCarrier() {
+      return (flags & IFF_LOWER_UP) != 0;
     }
 
-    public boolean has(String address) {
-      InetAddress wanted = InetAddress.ofLiteral(address);
-      return addresses.stream().anyMatch(each -> each.ip().equals(wanted));
+    public boolean hasAddress(String address) {
+      InetAddress ip = InetAddress.ofLiteral(address);
+      return addresses.stream().anyMatch(each -> each.ip().equals(ip));
     }
   }
 
@@ -100,19 +100,20 @@ public record Links(Map<String, Link> byName) {
 
   /** Reads the devices in the network namespace of a process, or of this thread if pid is 0. */
   public static Links read(long pid) throws IOException {
-    try (Netlink kernel = Netlink.open(pid, Netlink.ROUTE)) {
+    try (Netlink kernel = Netlink.open(pid, Netlink.NETLINK_ROUTE)) {
       return read(kernel);
     }
   }
 
   public static Links read(Netlink kernel) throws IOException {
     Map<Integer, List<Address>> addresses = new HashMap<>();
-    for (var each : kernel.list(all(GET_ADDRESSES, ADDRESS_HEADER), Links::address)) {
+    for (var each : kernel.list(dumpRequest(RTM_GETADDR, IFADDRMSG_BYTES), Links::parseAddress)) {
       addresses.computeIfAbsent(each.getKey(), _ -> new ArrayList<>()).add(each.getValue());
     }
-    NetlinkRequest links = all(GET_LINKS, LINK_HEADER).attribute(DETAILS, NO_STATISTICS);
+    NetlinkRequest links =
+        dumpRequest(RTM_GETLINK, IFINFOMSG_BYTES).attribute(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
     Map<String, Link> byName = new TreeMap<>();
-    for (Link link : kernel.list(links, body -> Optional.of(link(body, addresses)))) {
+    for (Link link : kernel.list(links, body -> Optional.of(parseLink(body, addresses)))) {
       byName.put(link.name(), link);
     }
     return new Links(byName);
@@ -121,19 +122,21 @@ public record Links(Map<String, Link> byName) {
   /** Returns the index of a device; throws if there is none of this name. */
   public static int index(Netlink kernel, String name) throws IOException {
     NetlinkRequest request =
-        new NetlinkRequest().message(GET_LINKS, 0, new byte[LINK_HEADER]).attribute(NAME, name);
+        new NetlinkRequest()
+            .message(RTM_GETLINK, 0, new byte[IFINFOMSG_BYTES])
+            .attribute(IFLA_IFNAME, name);
     return kernel.list(request, body -> Optional.of(body.getInt(IFI_INDEX_OFFSET))).getFirst();
   }
 
-  private static NetlinkRequest all(int type, int header) {
-    return new NetlinkRequest().message(type, NetlinkRequest.ALL, new byte[header]);
+  private static NetlinkRequest dumpRequest(int type, int headerBytes) {
+    return new NetlinkRequest().message(type, NetlinkRequest.NLM_F_DUMP, new byte[headerBytes]);
   }
 
-  private static Optional<Map.Entry<Integer, Address>> address(ByteBuffer body) {
-    NetlinkAttributes attributes = NetlinkAttributes.behind(ADDRESS_HEADER, body);
-    NetlinkAttributes own = attributes.get(OWN_ADDRESS);
-    NetlinkAttributes address = own.isEmpty() ? attributes.get(IFA_ADDRESS) : own;
-    return Address.isIp(body.get(IFA_FAMILY_OFFSET))
+  private static Optional<Map.Entry<Integer, Address>> parseAddress(ByteBuffer body) {
+    NetlinkAttributes attributes = NetlinkAttributes.afterHeader(IFADDRMSG_BYTES, body);
+    NetlinkAttributes local = attributes.get(IFA_LOCAL);
+    NetlinkAttributes address = local.isEmpty() ? attributes.get(IFA_ADDRESS) : local;
+    return Address.isIpFamily(body.get(IFA_FAMILY_OFFSET))
         ? Optional.of(
             Map.entry(
                 body.getInt(IFA_INDEX_OFFSET),
@@ -141,30 +144,32 @@ public record Links(Map<String, Link> byName) {
         : Optional.empty();
   }
 
-  static Link link(ByteBuffer body, Map<Integer, List<Address>> addresses) {
-    NetlinkAttributes attributes = NetlinkAttributes.behind(LINK_HEADER, body);
-    NetlinkAttributes info = attributes.get(INFO);
+  static Link parseLink(ByteBuffer body, Map<Integer, List<Address>> addresses) {
+    NetlinkAttributes attributes = NetlinkAttributes.afterHeader(IFINFOMSG_BYTES, body);
+    NetlinkAttributes info = attributes.get(IFLA_LINKINFO);
     int index = body.getInt(IFI_INDEX_OFFSET);
     return new Link(
         index,
-        attributes.get(NAME).text(),
+        attributes.get(IFLA_IFNAME).text(),
         body.getInt(IFI_FLAGS_OFFSET),
-        attributes.get(MASTER).number(),
-        attributes.get(PEER).number(),
-        attributes.get(MTU).number(),
-        attributes.get(ADDRESS).mac(),
-        attributes.get(ALIAS).text(),
-        info.get(PORT_DATA).get(HAIRPIN).networkNumber() != 0,
-        info.get(KIND).text().equals("vxlan") ? vxlan(info.get(DATA)) : null,
+        attributes.get(IFLA_MASTER).nativeInt(),
+        attributes.get(IFLA_LINK).nativeInt(),
+        attributes.get(IFLA_MTU).nativeInt(),
+        attributes.get(IFLA_ADDRESS).mac(),
+        attributes.get(IFLA_IFALIAS).text(),
+        info.get(IFLA_INFO_SLAVE_DATA).get(IFLA_BRPORT_MODE).bigEndian() != 0,
+        info.get(IFLA_INFO_KIND).text().equals("vxlan")
+            ? parseVxlan(info.get(IFLA_INFO_DATA))
+            : null,
         addresses.getOrDefault(index, List.of()));
   }
 
-  private static Vxlan vxlan(NetlinkAttributes data) {
-    NetlinkAttributes ipv4 = data.get(VXLAN_LOCAL);
-    NetlinkAttributes local = ipv4.isEmpty() ? data.get(VXLAN_LOCAL6) : ipv4;
+  private static Vxlan parseVxlan(NetlinkAttributes data) {
+    NetlinkAttributes ipv4 = data.get(IFLA_VXLAN_LOCAL);
+    NetlinkAttributes local = ipv4.isEmpty() ? data.get(IFLA_VXLAN_LOCAL6) : ipv4;
     return new Vxlan(
-        data.get(VXLAN_ID).number(),
-        (int) data.get(VXLAN_PORT).networkNumber(),
+        data.get(IFLA_VXLAN_ID).nativeInt(),
+        (int) data.get(IFLA_VXLAN_PORT).bigEndian(),
         local.isEmpty() ? "" : IpBlock.text(local.bytes()));
   }
 
@@ -172,15 +177,15 @@ public record Links(Map<String, Link> byName) {
     return Optional.ofNullable(byName.get(name));
   }
 
-  public Optional<Link> numbered(int index) {
+  public Optional<Link> withIndex(int index) {
     return byName.values().stream().filter(link -> link.index() == index).findFirst();
   }
 
-  public Optional<Link> with(String address) {
-    return byName.values().stream().filter(link -> link.has(address)).findFirst();
+  public Optional<Link> withAddress(String address) {
+    return byName.values().stream().filter(link -> link.hasAddress(address)).findFirst();
   }
 
-  public List<Link> ports(Link bridge) {
+  public List<Link> bridgePorts(Link bridge) {
     return byName.values().stream().filter(link -> link.master() == bridge.index()).toList();
   }
 }

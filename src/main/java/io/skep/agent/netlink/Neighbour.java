@@ -17,20 +17,20 @@ import java.util.Set;
  */
 public record Neighbour(Table table, int device, String mac, String address) implements TableEntry {
   // From linux/rtnetlink.h, neighbour.h and sys/socket.h.
-  private static final int NEW = 28;
-  private static final int DELETE = 29;
-  private static final int GET = 30;
-  private static final int HEADER = 12;
+  private static final int RTM_NEWNEIGH = 28;
+  private static final int RTM_DELNEIGH = 29;
+  private static final int RTM_GETNEIGH = 30;
+  private static final int NDMSG_BYTES = 12;
   private static final byte AF_UNSPEC = 0;
-  private static final byte OF_BRIDGES = 7;
-  private static final int DESTINATION = 1;
-  private static final int HARDWARE_ADDRESS = 2;
+  private static final byte AF_BRIDGE = 7;
+  private static final int NDA_DST = 1;
+  private static final int NDA_LLADDR = 2;
   private static final int NUD_REACHABLE = 0x2;
   private static final int NUD_NOARP = 0x40;
-  private static final int PERMANENT = 0x80;
+  private static final int NUD_PERMANENT = 0x80;
   private static final int NTF_SELF = 0x2;
   private static final int NTF_MASTER = 0x4;
-  private static final int STICKY = 0x40;
+  private static final int NTF_STICKY = 0x40;
   private static final int NDM_FAMILY_OFFSET = 0;
   private static final int NDM_IFINDEX_OFFSET = 4;
   private static final int NDM_STATE_OFFSET = 8;
@@ -38,11 +38,11 @@ public record Neighbour(Table table, int device, String mac, String address) imp
 
   public enum Table {
     /** The table of ARP and IPv6 neighbour discovery ({@code ip neighbour}). */
-    ADDRESSES(PERMANENT, 0),
+    ADDRESSES(NUD_PERMANENT, 0),
     /** The FDB of a VXLAN device, which maps MAC addresses to remote hosts. */
-    VXLAN(PERMANENT | NUD_NOARP, NTF_SELF),
+    VXLAN(NUD_PERMANENT | NUD_NOARP, NTF_SELF),
     /** The FDB of the device's bridge. Entries are sticky, so no other port can take a MAC. */
-    BRIDGE(NUD_NOARP | NUD_REACHABLE, NTF_MASTER | STICKY);
+    BRIDGE(NUD_NOARP | NUD_REACHABLE, NTF_MASTER | NTF_STICKY);
 
     private final int state;
     private final int flags;
@@ -56,60 +56,58 @@ public record Neighbour(Table table, int device, String mac, String address) imp
   /** Reads the static entries of the devices with these indexes. */
   public static List<Neighbour> read(Netlink kernel, Set<Integer> devices) throws IOException {
     List<Neighbour> all = new ArrayList<>();
-    for (byte family : devices.isEmpty() ? new byte[0] : new byte[] {AF_UNSPEC, OF_BRIDGES}) {
-      byte[] header = NetlinkRequest.header(HEADER).put(family).array();
+    for (byte family : devices.isEmpty() ? new byte[0] : new byte[] {AF_UNSPEC, AF_BRIDGE}) {
+      byte[] header = NetlinkRequest.header(NDMSG_BYTES).put(family).array();
       all.addAll(
           kernel.list(
-              new NetlinkRequest().message(GET, NetlinkRequest.ALL, header),
+              new NetlinkRequest().message(RTM_GETNEIGH, NetlinkRequest.NLM_F_DUMP, header),
               body ->
-                  devices.contains(body.getInt(NDM_IFINDEX_OFFSET)) ? of(body) : Optional.empty()));
+                  devices.contains(body.getInt(NDM_IFINDEX_OFFSET))
+                      ? parse(body)
+                      : Optional.empty()));
     }
     return all;
   }
 
-  private static Optional<Neighbour> of(ByteBuffer body) {
-    NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);
-    NetlinkAttributes to = attributes.get(DESTINATION);
+  private static Optional<Neighbour> parse(ByteBuffer body) {
+    NetlinkAttributes attributes = NetlinkAttributes.afterHeader(NDMSG_BYTES, body);
+    NetlinkAttributes destination = attributes.get(NDA_DST);
     Table table =
-        body.get(NDM_FAMILY_OFFSET) != OF_BRIDGES
+        body.get(NDM_FAMILY_OFFSET) != AF_BRIDGE
             ? Table.ADDRESSES
-            : to.isEmpty() ? Table.BRIDGE : Table.VXLAN;
+            : destination.isEmpty() ? Table.BRIDGE : Table.VXLAN;
     boolean permanent =
         switch (table) {
-          case ADDRESSES -> (body.getShort(NDM_STATE_OFFSET) & PERMANENT) != 0;
+          case ADDRESSES -> (body.getShort(NDM_STATE_OFFSET) & NUD_PERMANENT) != 0;
           case VXLAN -> true;
-          case BRIDGE -> (body.get(NDM_FLAGS_OFFSET) & STICKY) != 0;
+          case BRIDGE -> (body.get(NDM_FLAGS_OFFSET) & NTF_STICKY) != 0;
         };
-    String address = to.isEmpty() ? "" : IpBlock.text(to.bytes());
+    String address = destination.isEmpty() ? "" : IpBlock.text(destination.bytes());
     return Optional.of(
             new Neighbour(
-                table,
-                body.getInt(NDM_IFINDEX_OFFSET),
-                attributes.get(HARDWARE_ADDRESS).mac(),
-                address))
+                table, body.getInt(NDM_IFINDEX_OFFSET), attributes.get(NDA_LLADDR).mac(), address))
         .filter(_ -> permanent);
   }
 
   @Override
-  public NetlinkRequest addition() {
-    return request(NEW, NetlinkRequest.REPLACE, table != Table.BRIDGE);
+  public NetlinkRequest addRequest() {
+    return request(RTM_NEWNEIGH, NetlinkRequest.CREATE_OR_REPLACE, table != Table.BRIDGE);
   }
 
   @Override
-  public NetlinkRequest deletion() {
-    return request(DELETE, 0, table == Table.ADDRESSES);
+  public NetlinkRequest deleteRequest() {
+    return request(RTM_DELNEIGH, 0, table == Table.ADDRESSES);
   }
 
-  private NetlinkRequest request(int verb, int flags, boolean withAddress) {
+  private NetlinkRequest request(int type, int flags, boolean withAddress) {
     ByteBuffer header =
-        NetlinkRequest.header(HEADER)
-            .put(table == Table.ADDRESSES ? Address.of(address).family() : OF_BRIDGES)
+        NetlinkRequest.header(NDMSG_BYTES)
+            .put(table == Table.ADDRESSES ? Address.of(address).family() : AF_BRIDGE)
             .putInt(NDM_IFINDEX_OFFSET, device)
             .putShort(NDM_STATE_OFFSET, (short) table.state)
             .put(NDM_FLAGS_OFFSET, (byte) table.flags);
-    NetlinkRequest request =
-        new NetlinkRequest().message(verb, flags, header).mac(HARDWARE_ADDRESS, mac);
-    return withAddress ? request.attribute(DESTINATION, InetAddress.ofLiteral(address)) : request;
+    NetlinkRequest request = new NetlinkRequest().message(type, flags, header).mac(NDA_LLADDR, mac);
+    return withAddress ? request.attribute(NDA_DST, InetAddress.ofLiteral(address)) : request;
   }
 
   @Override

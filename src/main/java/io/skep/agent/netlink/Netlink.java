@@ -25,30 +25,30 @@ import java.util.function.Function;
  * for one. Not thread-safe.
  */
 public final class Netlink implements Closeable {
-  public static final int ROUTE = 0;
-  public static final int NETFILTER = 12;
+  public static final int NETLINK_ROUTE = 0;
+  public static final int NETLINK_NETFILTER = 12;
 
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
   private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
   private static final ValueLayout POINTER = ValueLayout.ADDRESS;
   private static final MethodHandle SOCKET = function("socket", INT, INT, INT, INT);
   private static final MethodHandle SEND = function("send", LONG, INT, POINTER, LONG, INT);
-  private static final MethodHandle RECEIVE = function("recv", LONG, INT, POINTER, LONG, INT);
-  private static final MethodHandle OPTION =
+  private static final MethodHandle RECV = function("recv", LONG, INT, POINTER, LONG, INT);
+  private static final MethodHandle SETSOCKOPT =
       function("setsockopt", INT, INT, INT, INT, POINTER, INT);
   private static final MethodHandle CLOSE = function("close", INT, INT);
 
   // From sys/socket.h and linux/netlink.h.
-  static final int FAMILY = 16;
-  private static final int RAW = 3;
-  private static final int CLOSE_ON_EXEC = 0x80000;
-  private static final int NO_WAIT = 0x40;
-  private static final int ERROR = 2;
-  private static final int DONE = 3;
-  private static final int INTERRUPTED = 0x10;
-  private static final int HAS_REASON = 0x200;
-  private static final int REASON = 1;
-  private static final int OPTIONS = 270;
+  static final int AF_NETLINK = 16;
+  private static final int SOCK_RAW = 3;
+  private static final int SOCK_CLOEXEC = 0x80000;
+  private static final int MSG_DONTWAIT = 0x40;
+  private static final int NLMSG_ERROR = 2;
+  private static final int NLMSG_DONE = 3;
+  private static final int NLM_F_DUMP_INTR = 0x10;
+  private static final int NLM_F_ACK_TLVS = 0x200;
+  private static final int NLMSGERR_ATTR_MSG = 1;
+  private static final int SOL_NETLINK = 270;
   private static final int NETLINK_CAP_ACK = 10;
   private static final int NETLINK_EXT_ACK = 11;
   private static final int NETLINK_GET_STRICT_CHK = 12;
@@ -57,13 +57,15 @@ public final class Netlink implements Closeable {
   private static final int NLMSG_FLAGS_OFFSET = 6;
 
   /** Errors omit the request and carry a message, and dumps honour their filters. */
-  private static final int[] PRECISE = {NETLINK_CAP_ACK, NETLINK_EXT_ACK, NETLINK_GET_STRICT_CHK};
+  private static final int[] ROUTE_SOCKET_OPTIONS = {
+    NETLINK_CAP_ACK, NETLINK_EXT_ACK, NETLINK_GET_STRICT_CHK
+  };
 
   /** How often to try a dump that concurrent changes keep interrupting. */
-  private static final int TRIES = 20;
+  private static final int MAX_DUMP_ATTEMPTS = 20;
 
   /** The maximum size of one datagram of a response. */
-  private static final int ROOM = 32_768;
+  private static final int RECEIVE_BUFFER_BYTES = 32_768;
 
   /** Closes in the background, as {@code close} blocks 10 ms or more after a change of rules. */
   private static final Executor CLOSER =
@@ -88,7 +90,7 @@ public final class Netlink implements Closeable {
   private static Netlink open(int protocol) throws IOException {
     int socket;
     try {
-      socket = (int) SOCKET.invokeExact(FAMILY, RAW | CLOSE_ON_EXEC, protocol);
+      socket = (int) SOCKET.invokeExact(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
@@ -96,30 +98,30 @@ public final class Netlink implements Closeable {
       throw new IOException("the kernel refuses a netlink socket of protocol " + protocol);
     }
     Netlink opened = new Netlink(socket);
-    if (protocol == ROUTE) {
-      Arrays.stream(PRECISE).forEach(opened::turnOn);
+    if (protocol == NETLINK_ROUTE) {
+      Arrays.stream(ROUTE_SOCKET_OPTIONS).forEach(opened::enableOption);
     }
     return opened;
   }
 
-  private void turnOn(int option) {
+  private void enableOption(int option) {
     try (Arena arena = Arena.ofConfined()) {
       var _ =
           (int)
-              OPTION.invokeExact(
-                  socket, OPTIONS, option, arena.allocateFrom(INT, 1), Integer.BYTES);
+              SETSOCKOPT.invokeExact(
+                  socket, SOL_NETLINK, option, arena.allocateFrom(INT, 1), Integer.BYTES);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
   }
 
-  int file() {
+  int fd() {
     return socket;
   }
 
   /** Sends a request that returns no data; throws if the kernel rejects it. */
   public void change(NetlinkRequest request) throws IOException {
-    ask(request, _ -> {});
+    query(request, _ -> {});
   }
 
   /** Sends a delete request, and ignores the error that the object does not exist. */
@@ -127,7 +129,7 @@ public final class Netlink implements Closeable {
     try {
       change(request);
     } catch (NetlinkException e) {
-      if (!e.isAbsent()) {
+      if (!e.isNotFound()) {
         throw e;
       }
     }
@@ -136,13 +138,13 @@ public final class Netlink implements Closeable {
   /**
    * Sends a query and parses its results. Retries a dump that a concurrent change interrupted.
    *
-   * @param reader returns empty to skip an object
+   * @param parser returns empty to skip an object
    */
-  public <T> List<T> list(NetlinkRequest request, Function<ByteBuffer, Optional<T>> reader)
+  public <T> List<T> list(NetlinkRequest request, Function<ByteBuffer, Optional<T>> parser)
       throws IOException {
-    for (int tried = 0; tried < TRIES; tried++) {
+    for (int attempt = 0; attempt < MAX_DUMP_ATTEMPTS; attempt++) {
       List<T> all = new ArrayList<>();
-      if (ask(request, body -> reader.apply(body).ifPresent(all::add))) {
+      if (query(request, body -> parser.apply(body).ifPresent(all::add))) {
         return all;
       }
     }
@@ -156,53 +158,61 @@ public final class Netlink implements Closeable {
    * @return false if a concurrent change interrupted a dump, which may then be inconsistent
    * @throws IOException if the kernel rejects the request
    */
-  public boolean ask(NetlinkRequest request, Consumer<ByteBuffer> answers) throws IOException {
-    return ask(request, Integer.MAX_VALUE, answers);
+  public boolean query(NetlinkRequest request, Consumer<ByteBuffer> onResponse) throws IOException {
+    return query(request, Integer.MAX_VALUE, onResponse);
   }
 
   /** Stops after about {@code maxMessages} responses, which leaves the socket unusable. */
-  boolean ask(NetlinkRequest request, int most, Consumer<ByteBuffer> answers) throws IOException {
+  boolean query(NetlinkRequest request, int maxMessages, Consumer<ByteBuffer> onResponse)
+      throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       send(arena.allocateFrom(ValueLayout.JAVA_BYTE, request.bytes()));
     }
-    return read(most, (_, body) -> answers.accept(body));
+    return read(maxMessages, (_, body) -> onResponse.accept(body));
   }
 
   /** Passes on the type and body of each queued message; false if a dump was interrupted. */
-  boolean read(int most, BiConsumer<Integer, ByteBuffer> messages) throws IOException {
-    boolean whole = true;
-    NetlinkException refusal = null;
+  boolean read(int maxMessages, BiConsumer<Integer, ByteBuffer> onMessage) throws IOException {
+    boolean consistent = true;
+    NetlinkException error = null;
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment room = arena.allocate(ROOM);
-      ByteBuffer part = room.asByteBuffer().order(ByteOrder.nativeOrder());
+      MemorySegment buffer = arena.allocate(RECEIVE_BUFFER_BYTES);
+      ByteBuffer datagram = buffer.asByteBuffer().order(ByteOrder.nativeOrder());
       int count = 0;
-      for (long length = receive(room); length > 0; length = count < most ? receive(room) : 0) {
-        for (int at = 0;
-            at < length;
-            at += (part.getInt(at) + NLMSG_ALIGNTO - 1) & ~(NLMSG_ALIGNTO - 1)) {
-          int type = part.getShort(at + NLMSG_TYPE_OFFSET);
-          int flags = part.getShort(at + NLMSG_FLAGS_OFFSET);
-          int head = NetlinkRequest.HEAD;
-          ByteBuffer body = part.slice(at + head, part.getInt(at) - head).order(part.order());
-          whole &= (flags & INTERRUPTED) == 0;
-          if (type != ERROR && type != DONE) {
-            messages.accept(type, body);
+      for (long length = receive(buffer);
+          length > 0;
+          length = count < maxMessages ? receive(buffer) : 0) {
+        for (int offset = 0;
+            offset < length;
+            offset += (datagram.getInt(offset) + NLMSG_ALIGNTO - 1) & ~(NLMSG_ALIGNTO - 1)) {
+          int type = datagram.getShort(offset + NLMSG_TYPE_OFFSET);
+          int flags = datagram.getShort(offset + NLMSG_FLAGS_OFFSET);
+          int headerBytes = NetlinkRequest.NLMSG_HDRLEN;
+          ByteBuffer body =
+              datagram
+                  .slice(offset + headerBytes, datagram.getInt(offset) - headerBytes)
+                  .order(datagram.order());
+          consistent &= (flags & NLM_F_DUMP_INTR) == 0;
+          if (type != NLMSG_ERROR && type != NLMSG_DONE) {
+            onMessage.accept(type, body);
             count++;
-          } else if (body.getInt(0) < 0 && refusal == null) {
-            int before = Integer.BYTES + (type == ERROR ? head : 0);
+          } else if (body.getInt(0) < 0 && error == null) {
+            int attributesOffset = Integer.BYTES + (type == NLMSG_ERROR ? headerBytes : 0);
             String reason =
-                (flags & HAS_REASON) == 0
+                (flags & NLM_F_ACK_TLVS) == 0
                     ? ""
-                    : NetlinkAttributes.behind(before, body).get(REASON).text();
-            refusal = new NetlinkException(-body.getInt(0), reason);
+                    : NetlinkAttributes.afterHeader(attributesOffset, body)
+                        .get(NLMSGERR_ATTR_MSG)
+                        .text();
+            error = new NetlinkException(-body.getInt(0), reason);
           }
         }
       }
     }
-    if (refusal != null) {
-      throw refusal;
+    if (error != null) {
+      throw error;
     }
-    return whole;
+    return consistent;
   }
 
   private void send(MemorySegment bytes) throws IOException {
@@ -218,9 +228,9 @@ public final class Netlink implements Closeable {
     }
   }
 
-  private long receive(MemorySegment room) {
+  private long receive(MemorySegment buffer) {
     try {
-      return (long) RECEIVE.invokeExact(socket, room, room.byteSize(), NO_WAIT);
+      return (long) RECV.invokeExact(socket, buffer, buffer.byteSize(), MSG_DONTWAIT);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
@@ -228,13 +238,13 @@ public final class Netlink implements Closeable {
 
   @Override
   public void close() {
-    CLOSER.execute(() -> closeFile(socket));
+    CLOSER.execute(() -> closeFd(socket));
   }
 
   /** Closes a file descriptor, and returns whether that succeeded. */
-  public static boolean closeFile(int file) {
+  public static boolean closeFd(int fd) {
     try {
-      return (int) CLOSE.invokeExact(file) == 0;
+      return (int) CLOSE.invokeExact(fd) == 0;
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }

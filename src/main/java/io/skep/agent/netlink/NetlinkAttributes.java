@@ -9,25 +9,26 @@ import java.util.HexFormat;
 /** Reads the attributes of a netlink message. A missing attribute reads as empty, or as 0. */
 public record NetlinkAttributes(ByteBuffer data) {
   // From linux/netlink.h.
-  private static final int TYPE_BITS = 0x3fff;
+  private static final int NLA_TYPE_MASK = 0x3fff;
   private static final int NLA_TYPE_OFFSET = 2;
   private static final int NLA_HDRLEN = 4;
   private static final int NLA_ALIGNTO = 4;
 
   /** Returns the attributes that follow a header of the given size in a message body. */
-  public static NetlinkAttributes behind(int header, ByteBuffer body) {
-    return new NetlinkAttributes(body.slice(header, body.limit() - header).order(body.order()));
+  public static NetlinkAttributes afterHeader(int headerBytes, ByteBuffer body) {
+    return new NetlinkAttributes(
+        body.slice(headerBytes, body.limit() - headerBytes).order(body.order()));
   }
 
   /** Returns the payload of an attribute, which may consist of nested attributes. */
   public NetlinkAttributes get(int type) {
-    for (int at = 0; at + NLA_HDRLEN <= data.limit(); ) {
-      int length = Math.max(NLA_HDRLEN, Short.toUnsignedInt(data.getShort(at)));
-      if ((data.getShort(at + NLA_TYPE_OFFSET) & TYPE_BITS) == type) {
+    for (int offset = 0; offset + NLA_HDRLEN <= data.limit(); ) {
+      int length = Math.max(NLA_HDRLEN, Short.toUnsignedInt(data.getShort(offset)));
+      if ((data.getShort(offset + NLA_TYPE_OFFSET) & NLA_TYPE_MASK) == type) {
         return new NetlinkAttributes(
-            data.slice(at + NLA_HDRLEN, length - NLA_HDRLEN).order(data.order()));
+            data.slice(offset + NLA_HDRLEN, length - NLA_HDRLEN).order(data.order()));
       }
-      at += (length + NLA_ALIGNTO - 1) & ~(NLA_ALIGNTO - 1);
+      offset += (length + NLA_ALIGNTO - 1) & ~(NLA_ALIGNTO - 1);
     }
     return new NetlinkAttributes(data.slice(0, 0));
   }
@@ -47,12 +48,12 @@ public record NetlinkAttributes(ByteBuffer data) {
   }
 
   /** Reads a 32-bit integer in native byte order, as rtnetlink uses. */
-  public int number() {
+  public int nativeInt() {
     return isEmpty() ? 0 : data.getInt(0);
   }
 
   /** Reads a big-endian integer of any length, as netfilter uses. */
-  public long networkNumber() {
+  public long bigEndian() {
     long number = 0;
     for (int i = 0; i < data.limit(); i++) {
       number = number << 8 | Byte.toUnsignedInt(data.get(i));

@@ -19,15 +19,15 @@ public final class NetlinkEvents implements Closeable {
   private static final MethodHandle BIND = function("bind", INT, INT, ValueLayout.ADDRESS, INT);
   private static final MethodHandle POLL =
       function("poll", INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG, INT);
-  private static final MethodHandle EVENT = function("eventfd", INT, INT, INT);
-  private static final MethodHandle SIGNAL =
+  private static final MethodHandle EVENTFD = function("eventfd", INT, INT, INT);
+  private static final MethodHandle EVENTFD_WRITE =
       function("eventfd_write", INT, INT, ValueLayout.JAVA_LONG);
 
   // From sys/eventfd.h, poll.h, linux/rtnetlink.h, nfnetlink.h and nf_tables.h.
-  private static final int CLOSE_ON_EXEC = 0x80000;
-  private static final int READABLE = 0x1;
-  private static final int OVERFLOWED = 0x8;
-  private static final int POLLED = 8;
+  private static final int EFD_CLOEXEC = 0x80000;
+  private static final int POLLIN = 0x1;
+  private static final int POLLERR = 0x8;
+  private static final int POLLFD_BYTES = 8;
   private static final int REVENTS_OFFSET = 6;
   private static final int SOCKADDR_NL_BYTES = 12;
   private static final int NL_GROUPS_OFFSET = 8;
@@ -35,8 +35,8 @@ public final class NetlinkEvents implements Closeable {
   private static final int IFI_FAMILY_OFFSET = 0;
   private static final int IFINDEX_OFFSET = 4; // In both ifaddrmsg and ndmsg.
   private static final int AF_UNSPEC = 0;
-  private static final int NEW_LINK = 16;
-  private static final int DELETED_LINK = 17;
+  private static final int RTM_NEWLINK = 16;
+  private static final int RTM_DELLINK = 17;
   private static final int RTM_NEWADDR = 20;
   private static final int RTM_DELADDR = 21;
   private static final int RTM_NEWROUTE = 24;
@@ -48,8 +48,8 @@ public final class NetlinkEvents implements Closeable {
   private static final int RTM_NEWNETCONF = 80;
   private static final int NFNL_SUBSYS_NFTABLES = 10;
   private static final int NFT_MSG_NEWGEN = 15;
-  private static final int NEW_RULES = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_NEWGEN;
-  private static final int ROUTE_DEVICE = 4;
+  private static final int TYPE_NEWGEN = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_NEWGEN;
+  private static final int RTA_OIF = 4;
   private static final int RTNLGRP_LINK = 1;
   private static final int RTNLGRP_NEIGH = 3;
   private static final int RTNLGRP_IPV4_IFADDR = 5;
@@ -63,7 +63,7 @@ public final class NetlinkEvents implements Closeable {
   private static final int NFNLGRP_NFTABLES = 7;
 
   private static final int ROUTE_GROUPS =
-      groups(
+      groupMask(
           RTNLGRP_LINK,
           RTNLGRP_NEIGH,
           RTNLGRP_IPV4_IFADDR,
@@ -74,68 +74,69 @@ public final class NetlinkEvents implements Closeable {
           RTNLGRP_IPV6_RULE,
           RTNLGRP_IPV4_NETCONF,
           RTNLGRP_IPV6_NETCONF);
-  private static final int NFTABLES_GROUPS = groups(NFNLGRP_NFTABLES);
+  private static final int NFTABLES_GROUPS = groupMask(NFNLGRP_NFTABLES);
 
   /** Is notified of all changes, including those that this process makes. */
   public interface Listener {
     /** A device was added, changed or deleted. The argument has no addresses. */
-    void link(Link device, boolean gone);
+    void onLinkChange(Link device, boolean deleted);
 
     /** An address, a route or a neighbour of the device with this index has changed. */
-    void onDevice(int device);
+    void onDeviceChange(int device);
 
     /** A routing rule, a network sysctl or the nftables rules have changed. */
-    void other();
+    void onOtherChange();
 
     /** Notifications were lost, because the socket's buffer overflowed. */
-    void lost();
+    void onOverflow();
   }
 
   private final Netlink route;
   private final Netlink nftables;
-  private final int end;
+  private final int closeEventFd;
   private boolean closed;
 
-  private NetlinkEvents(Netlink route, Netlink nftables, int end) {
+  private NetlinkEvents(Netlink route, Netlink nftables, int closeEventFd) {
     this.route = route;
     this.nftables = nftables;
-    this.end = end;
+    this.closeEventFd = closeEventFd;
   }
 
-  private static int groups(int... numbers) {
+  private static int groupMask(int... numbers) {
     return Arrays.stream(numbers).map(number -> 1 << (number - 1)).sum();
   }
 
   /** Subscribes. Notifications queue up until {@link #listen}, which must be called. */
   public static NetlinkEvents open() throws IOException {
-    Netlink route = member(Netlink.ROUTE, ROUTE_GROUPS);
+    Netlink route = subscribe(Netlink.NETLINK_ROUTE, ROUTE_GROUPS);
     try {
-      return new NetlinkEvents(route, member(Netlink.NETFILTER, NFTABLES_GROUPS), newSignal());
+      return new NetlinkEvents(
+          route, subscribe(Netlink.NETLINK_NETFILTER, NFTABLES_GROUPS), newEventFd());
     } catch (IOException e) {
       route.close();
       throw e;
     }
   }
 
-  private static int newSignal() {
+  private static int newEventFd() {
     try {
-      return (int) EVENT.invokeExact(0, CLOSE_ON_EXEC);
+      return (int) EVENTFD.invokeExact(0, EFD_CLOEXEC);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
   }
 
-  private static Netlink member(int protocol, int groups) throws IOException {
+  private static Netlink subscribe(int protocol, int groups) throws IOException {
     Netlink socket = Netlink.open(0, protocol);
     byte[] address =
         NetlinkRequest.header(SOCKADDR_NL_BYTES)
-            .putShort((short) Netlink.FAMILY)
+            .putShort((short) Netlink.AF_NETLINK)
             .putInt(NL_GROUPS_OFFSET, groups)
             .array();
     int result;
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment place = arena.allocateFrom(ValueLayout.JAVA_BYTE, address);
-      result = (int) BIND.invokeExact(socket.file(), place, address.length);
+      MemorySegment sockaddr = arena.allocateFrom(ValueLayout.JAVA_BYTE, address);
+      result = (int) BIND.invokeExact(socket.fd(), sockaddr, address.length);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
@@ -152,56 +153,57 @@ public final class NetlinkEvents implements Closeable {
         nftables;
         Arena arena = Arena.ofConfined()) {
       // Three pollfd structs: the descriptor, then events and revents in one int.
-      int[] files = {route.file(), READABLE, nftables.file(), READABLE, end, READABLE};
-      MemorySegment polled = arena.allocateFrom(INT, files);
-      while (await(polled)) {
-        route.read(Integer.MAX_VALUE, (type, body) -> tell(type, body, listener));
+      int[] entries = {route.fd(), POLLIN, nftables.fd(), POLLIN, closeEventFd, POLLIN};
+      MemorySegment pollFds = arena.allocateFrom(INT, entries);
+      while (await(pollFds)) {
+        route.read(Integer.MAX_VALUE, (type, body) -> dispatch(type, body, listener));
         nftables.read(
             Integer.MAX_VALUE,
             (type, _) -> {
-              if (type == NEW_RULES) {
-                listener.other();
+              if (type == TYPE_NEWGEN) {
+                listener.onOtherChange();
               }
             });
-        if (((happened(polled, 0) | happened(polled, 1)) & OVERFLOWED) != 0) {
-          listener.lost();
+        if (((revents(pollFds, 0) | revents(pollFds, 1)) & POLLERR) != 0) {
+          listener.onOverflow();
         }
       }
     } finally {
       synchronized (this) {
         closed = true;
-        Netlink.closeFile(end);
+        Netlink.closeFd(closeEventFd);
       }
     }
   }
 
   /** Waits for notifications; returns false once {@link #close} was called. */
-  private static boolean await(MemorySegment polled) {
+  private static boolean await(MemorySegment pollFds) {
     try {
-      var _ = (int) POLL.invokeExact(polled, polled.byteSize() / POLLED, -1);
+      var _ = (int) POLL.invokeExact(pollFds, pollFds.byteSize() / POLLFD_BYTES, -1);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
-    return happened(polled, 2) == 0;
+    return revents(pollFds, 2) == 0;
   }
 
-  private static int happened(MemorySegment polled, long file) {
-    return polled.get(ValueLayout.JAVA_SHORT, file * POLLED + REVENTS_OFFSET);
+  private static int revents(MemorySegment pollFds, long index) {
+    return pollFds.get(ValueLayout.JAVA_SHORT, index * POLLFD_BYTES + REVENTS_OFFSET);
   }
 
-  private static void tell(int type, ByteBuffer body, Listener listener) {
+  private static void dispatch(int type, ByteBuffer body, Listener listener) {
     switch (type) {
-      case NEW_LINK, DELETED_LINK -> {
+      case RTM_NEWLINK, RTM_DELLINK -> {
         // A port that leaves its bridge also causes RTM_DELLINK, but with the family AF_BRIDGE.
-        listener.link(
-            Links.link(body, Map.of()),
-            type == DELETED_LINK && body.get(IFI_FAMILY_OFFSET) == AF_UNSPEC);
+        listener.onLinkChange(
+            Links.parseLink(body, Map.of()),
+            type == RTM_DELLINK && body.get(IFI_FAMILY_OFFSET) == AF_UNSPEC);
       }
       case RTM_NEWADDR, RTM_DELADDR, RTM_NEWNEIGH, RTM_DELNEIGH ->
-          listener.onDevice(body.getInt(IFINDEX_OFFSET));
+          listener.onDeviceChange(body.getInt(IFINDEX_OFFSET));
       case RTM_NEWROUTE, RTM_DELROUTE ->
-          listener.onDevice(NetlinkAttributes.behind(RTMSG_BYTES, body).get(ROUTE_DEVICE).number());
-      case RTM_NEWRULE, RTM_DELRULE, RTM_NEWNETCONF -> listener.other();
+          listener.onDeviceChange(
+              NetlinkAttributes.afterHeader(RTMSG_BYTES, body).get(RTA_OIF).nativeInt());
+      case RTM_NEWRULE, RTM_DELRULE, RTM_NEWNETCONF -> listener.onOtherChange();
       default -> {}
     }
   }
@@ -211,7 +213,7 @@ public final class NetlinkEvents implements Closeable {
   public synchronized void close() {
     try {
       if (!closed) {
-        var _ = (int) SIGNAL.invokeExact(end, 1L);
+        var _ = (int) EVENTFD_WRITE.invokeExact(closeEventFd, 1L);
       }
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);

@@ -10,46 +10,46 @@ import java.util.HexFormat;
 /** Builds one or more netlink messages, to be sent in one datagram. */
 public final class NetlinkRequest {
   // From linux/netlink.h.
-  public static final int HEAD = 16;
-  private static final int REQUEST = 1;
+  public static final int NLMSG_HDRLEN = 16;
+  private static final int NLM_F_REQUEST = 1;
   private static final int NLM_F_REPLACE = 0x100;
   private static final int NLM_F_EXCL = 0x200;
   private static final int NLM_F_CREATE = 0x400;
-  private static final int NESTED = 0x8000;
+  private static final int NLA_F_NESTED = 0x8000;
   private static final int NLA_HDRLEN = 4;
   private static final int NLA_ALIGNTO = 4;
 
   /** Requests all objects of a kind. */
-  public static final int ALL = 0x300;
+  public static final int NLM_F_DUMP = 0x300;
 
-  static final int CREATE = NLM_F_CREATE | NLM_F_EXCL;
-  static final int REPLACE = NLM_F_CREATE | NLM_F_REPLACE;
+  static final int CREATE_EXCLUSIVE = NLM_F_CREATE | NLM_F_EXCL;
+  static final int CREATE_OR_REPLACE = NLM_F_CREATE | NLM_F_REPLACE;
 
-  private ByteBuffer bytes = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
-  private int message;
+  private ByteBuffer buffer = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
+  private int messageStart;
 
   /** Begins the next message. The header is the protocol's own, a multiple of four bytes long. */
   public NetlinkRequest message(int type, int flags, byte[] header) {
-    message = bytes.position();
-    room(HEAD + header.length);
-    bytes.putInt(0).putShort((short) type).putShort((short) (flags | REQUEST)).putLong(0);
-    bytes.put(header);
-    return grown();
+    messageStart = buffer.position();
+    ensureCapacity(NLMSG_HDRLEN + header.length);
+    buffer.putInt(0).putShort((short) type).putShort((short) (flags | NLM_F_REQUEST)).putLong(0);
+    buffer.put(header);
+    return updateLength();
   }
 
   /** Begins the next message, with a header that was built by {@link #header}. */
   NetlinkRequest message(int type, int flags, ByteBuffer header) {
-    byte[] whole = new byte[header.capacity()];
-    header.get(0, whole);
-    return message(type, flags, whole);
+    byte[] headerBytes = new byte[header.capacity()];
+    header.get(0, headerBytes);
+    return message(type, flags, headerBytes);
   }
 
   /** Adds an attribute to the current message. */
   public NetlinkRequest attribute(int type, byte[] value) {
-    room(NLA_HDRLEN + value.length + NLA_ALIGNTO - 1);
-    bytes.putShort((short) (NLA_HDRLEN + value.length)).putShort((short) type).put(value);
-    bytes.position((bytes.position() + NLA_ALIGNTO - 1) & ~(NLA_ALIGNTO - 1));
-    return grown();
+    ensureCapacity(NLA_HDRLEN + value.length + NLA_ALIGNTO - 1);
+    buffer.putShort((short) (NLA_HDRLEN + value.length)).putShort((short) type).put(value);
+    buffer.position((buffer.position() + NLA_ALIGNTO - 1) & ~(NLA_ALIGNTO - 1));
+    return updateLength();
   }
 
   public NetlinkRequest attribute(int type, String text) {
@@ -71,10 +71,10 @@ public final class NetlinkRequest {
   }
 
   /** Adds bytes without an attribute header, such as an embedded struct. */
-  NetlinkRequest raw(byte[] more) {
-    room(more.length);
-    bytes.put(more);
-    return grown();
+  NetlinkRequest raw(byte[] data) {
+    ensureCapacity(data.length);
+    buffer.put(data);
+    return updateLength();
   }
 
   /** Returns a zeroed buffer in native byte order, for building a struct. */
@@ -84,31 +84,31 @@ public final class NetlinkRequest {
 
   /** Adds a nested attribute whose children are already encoded. */
   public NetlinkRequest nested(int type, byte[] attributes) {
-    return attribute(type | NESTED, attributes);
+    return attribute(type | NLA_F_NESTED, attributes);
   }
 
   /** Adds a nested attribute whose children are the attributes that {@code inner} adds. */
   public NetlinkRequest nested(int type, Runnable inner) {
-    int begin = bytes.position();
+    int start = buffer.position();
     nested(type, new byte[0]);
     inner.run();
-    bytes.putShort(begin, (short) (bytes.position() - begin));
+    buffer.putShort(start, (short) (buffer.position() - start));
     return this;
   }
 
   public byte[] bytes() {
-    return Arrays.copyOf(bytes.array(), bytes.position());
+    return Arrays.copyOf(buffer.array(), buffer.position());
   }
 
-  private NetlinkRequest grown() {
-    bytes.putInt(message, bytes.position() - message);
+  private NetlinkRequest updateLength() {
+    buffer.putInt(messageStart, buffer.position() - messageStart);
     return this;
   }
 
-  private void room(int more) {
-    if (bytes.remaining() < more) {
-      int size = 2 * bytes.capacity() + more;
-      bytes = ByteBuffer.allocate(size).order(bytes.order()).put(bytes.flip());
+  private void ensureCapacity(int extraBytes) {
+    if (buffer.remaining() < extraBytes) {
+      int size = 2 * buffer.capacity() + extraBytes;
+      buffer = ByteBuffer.allocate(size).order(buffer.order()).put(buffer.flip());
     }
   }
 }

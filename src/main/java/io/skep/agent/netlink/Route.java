@@ -17,35 +17,35 @@ import java.util.Optional;
  */
 public record Route(Kind kind, int table, Address to, int device, String via, int metric, int mtu)
     implements TableEntry {
-  public static final int MAIN = 254;
+  public static final int RT_TABLE_MAIN = 254;
 
   // From linux/rtnetlink.h and ipv6_route.h.
-  private static final int NEW = 24;
-  private static final int DELETE = 25;
-  private static final int GET = 26;
-  private static final int HEADER = 12;
-  private static final int DESTINATION = 1;
-  private static final int SOURCE = 2;
-  private static final int ARRIVAL = 3;
-  private static final int DEVICE = 4;
-  private static final int ROUTER = 5;
-  private static final int METRIC = 6;
-  private static final int METRICS = 8;
-  private static final int PATHS = 9;
-  private static final int TABLE = 15;
-  private static final int MTU = 2;
-  private static final byte BY_KERNEL = 2;
-  private static final byte BY_PROGRAM = 3;
-  private static final byte UNICAST = 1;
-  private static final byte TO_HOST = 2;
-  private static final byte BLACKHOLE = 6;
+  private static final int RTM_NEWROUTE = 24;
+  private static final int RTM_DELROUTE = 25;
+  private static final int RTM_GETROUTE = 26;
+  private static final int RTMSG_BYTES = 12;
+  private static final int RTA_DST = 1;
+  private static final int RTA_SRC = 2;
+  private static final int RTA_IIF = 3;
+  private static final int RTA_OIF = 4;
+  private static final int RTA_GATEWAY = 5;
+  private static final int RTA_PRIORITY = 6;
+  private static final int RTA_METRICS = 8;
+  private static final int RTA_MULTIPATH = 9;
+  private static final int RTA_TABLE = 15;
+  private static final int RTAX_MTU = 2;
+  private static final byte RTPROT_KERNEL = 2;
+  private static final byte RTPROT_BOOT = 3;
+  private static final byte RTN_UNICAST = 1;
+  private static final byte RTN_LOCAL = 2;
+  private static final byte RTN_BLACKHOLE = 6;
   private static final byte RT_SCOPE_UNIVERSE = 0;
-  private static final byte SCOPE_LINK = (byte) 253;
-  private static final byte ANY_SCOPE = (byte) 255;
-  private static final int ON_LINK = 4;
-  private static final int CACHED = 0x200;
-  private static final int WITH_TABLE = 0x1000;
-  private static final int IPV6_METRIC = 1024;
+  private static final byte RT_SCOPE_LINK = (byte) 253;
+  private static final byte RT_SCOPE_NOWHERE = (byte) 255;
+  private static final int RTNH_F_ONLINK = 4;
+  private static final int RTM_F_CLONED = 0x200;
+  private static final int RTM_F_LOOKUP_TABLE = 0x1000;
+  private static final int IP6_RT_PRIO_USER = 1024;
   private static final int RTM_FAMILY_OFFSET = 0;
   private static final int RTM_DST_LEN_OFFSET = 1;
   private static final int RTM_PROTOCOL_OFFSET = 5;
@@ -66,24 +66,25 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
 
   /** Returns a unicast route with the kernel's default metric. */
   public static Route of(int table, Address to, int device, String via) {
-    return new Route(Kind.ORDINARY, table, to, device, via, to.isIpv6() ? IPV6_METRIC : 0, 0);
+    return new Route(Kind.ORDINARY, table, to, device, via, to.isIpv6() ? IP6_RT_PRIO_USER : 0, 0);
   }
 
-  public Route withMtu(int other) {
-    return new Route(kind, table, to, device, via, metric, other);
+  public Route withMtu(int newMtu) {
+    return new Route(kind, table, to, device, via, metric, newMtu);
   }
 
   /** Reads the routes through a device, in all tables. */
-  public static List<Route> over(Netlink kernel, int device) throws IOException {
+  public static List<Route> readForDevice(Netlink kernel, int device) throws IOException {
     return kernel.list(
-        all().attribute(DEVICE, device), body -> of(body).filter(each -> each.device == device));
+        dumpRequest().attribute(RTA_OIF, device),
+        body -> parseUnlessCached(body).filter(each -> each.device == device));
   }
 
   /** Reads the routes of this thread's namespace, in all tables, up to about the given number. */
-  public static List<Route> first(int most) throws IOException {
-    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+  public static List<Route> readUpTo(int maxRoutes) throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
       List<Route> all = new ArrayList<>();
-      kernel.ask(all(), most, body -> of(body).ifPresent(all::add));
+      kernel.query(dumpRequest(), maxRoutes, body -> parseUnlessCached(body).ifPresent(all::add));
       return all;
     }
   }
@@ -91,94 +92,96 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   /**
    * Returns the route that a packet would take, like {@code ip route get}; empty if it is dropped.
    *
-   * @param arrival the index of the device on which the packet arrives; 0 if the host sends it
+   * @param inputDevice the index of the device on which the packet arrives; 0 if the host sends it
    */
-  public static Optional<Route> chosen(Netlink kernel, Address from, int arrival, Address to)
+  public static Optional<Route> lookUp(Netlink kernel, Address from, int inputDevice, Address to)
       throws IOException {
-    ByteBuffer header = NetlinkRequest.header(HEADER).put(to.family());
-    header.put((byte) to.length()).put((byte) from.length()).putInt(RTM_FLAGS_OFFSET, WITH_TABLE);
+    ByteBuffer header = NetlinkRequest.header(RTMSG_BYTES).put(to.family());
+    header
+        .put((byte) to.prefixLength())
+        .put((byte) from.prefixLength())
+        .putInt(RTM_FLAGS_OFFSET, RTM_F_LOOKUP_TABLE);
     NetlinkRequest request =
         new NetlinkRequest()
-            .message(GET, 0, header)
-            .attribute(SOURCE, from.ip())
-            .attribute(ARRIVAL, arrival)
-            .attribute(DESTINATION, to.ip());
+            .message(RTM_GETROUTE, 0, header)
+            .attribute(RTA_SRC, from.ip())
+            .attribute(RTA_IIF, inputDevice)
+            .attribute(RTA_DST, to.ip());
     try {
-      return kernel.list(request, Route::read).stream().findFirst();
+      return kernel.list(request, Route::parse).stream().findFirst();
     } catch (NetlinkException dropped) {
       return Optional.empty();
     }
   }
 
-  private static NetlinkRequest all() {
-    return new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]);
+  private static NetlinkRequest dumpRequest() {
+    return new NetlinkRequest()
+        .message(RTM_GETROUTE, NetlinkRequest.NLM_F_DUMP, new byte[RTMSG_BYTES]);
   }
 
-  private static Optional<Route> of(ByteBuffer body) {
-    return (body.getInt(RTM_FLAGS_OFFSET) & CACHED) == 0 ? read(body) : Optional.empty();
+  private static Optional<Route> parseUnlessCached(ByteBuffer body) {
+    return (body.getInt(RTM_FLAGS_OFFSET) & RTM_F_CLONED) == 0 ? parse(body) : Optional.empty();
   }
 
-  private static Optional<Route> read(ByteBuffer body) {
+  private static Optional<Route> parse(ByteBuffer body) {
     byte type = body.get(RTM_TYPE_OFFSET);
-    if (!Address.isIp(body.get(RTM_FAMILY_OFFSET))
-        || (type != UNICAST && type != TO_HOST && type != BLACKHOLE)) {
+    if (!Address.isIpFamily(body.get(RTM_FAMILY_OFFSET))
+        || (type != RTN_UNICAST && type != RTN_LOCAL && type != RTN_BLACKHOLE)) {
       return Optional.empty();
     }
-    NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);
-    NetlinkAttributes paths = attributes.get(PATHS);
-    NetlinkAttributes router = attributes.get(ROUTER);
-    Kind unicast = body.get(RTM_PROTOCOL_OFFSET) == BY_KERNEL ? Kind.CONNECTED : Kind.ORDINARY;
+    NetlinkAttributes attributes = NetlinkAttributes.afterHeader(RTMSG_BYTES, body);
+    NetlinkAttributes paths = attributes.get(RTA_MULTIPATH);
+    NetlinkAttributes gateway = attributes.get(RTA_GATEWAY);
+    Kind unicast = body.get(RTM_PROTOCOL_OFFSET) == RTPROT_KERNEL ? Kind.CONNECTED : Kind.ORDINARY;
     return Optional.of(
         new Route(
-            type == UNICAST ? unicast : type == TO_HOST ? Kind.LOCAL : Kind.BLACKHOLE,
-            attributes.get(TABLE).number(),
+            type == RTN_UNICAST ? unicast : type == RTN_LOCAL ? Kind.LOCAL : Kind.BLACKHOLE,
+            attributes.get(RTA_TABLE).nativeInt(),
             Address.read(
-                body.get(RTM_FAMILY_OFFSET),
-                attributes.get(DESTINATION),
-                body.get(RTM_DST_LEN_OFFSET)),
+                body.get(RTM_FAMILY_OFFSET), attributes.get(RTA_DST), body.get(RTM_DST_LEN_OFFSET)),
             paths.isEmpty()
-                ? attributes.get(DEVICE).number()
+                ? attributes.get(RTA_OIF).nativeInt()
                 : paths.data().getInt(RTNH_IFINDEX_OFFSET),
-            router.isEmpty() ? "" : IpBlock.text(router.bytes()),
-            attributes.get(METRIC).number(),
-            attributes.get(METRICS).get(MTU).number()));
+            gateway.isEmpty() ? "" : IpBlock.text(gateway.bytes()),
+            attributes.get(RTA_PRIORITY).nativeInt(),
+            attributes.get(RTA_METRICS).get(RTAX_MTU).nativeInt()));
   }
 
   @Override
-  public NetlinkRequest addition() {
+  public NetlinkRequest addRequest() {
     boolean direct = via.isEmpty() && device != 0;
     NetlinkRequest request =
         request(
-            NEW,
-            NetlinkRequest.REPLACE,
-            header(direct && !to.isIpv6() ? SCOPE_LINK : RT_SCOPE_UNIVERSE)
-                .put(RTM_PROTOCOL_OFFSET, BY_PROGRAM)
-                .putInt(RTM_FLAGS_OFFSET, via.isEmpty() || to.isIpv6() ? 0 : ON_LINK));
-    return mtu == 0 ? request : request.nested(METRICS, () -> request.attribute(MTU, mtu));
+            RTM_NEWROUTE,
+            NetlinkRequest.CREATE_OR_REPLACE,
+            rtmsg(direct && !to.isIpv6() ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE)
+                .put(RTM_PROTOCOL_OFFSET, RTPROT_BOOT)
+                .putInt(RTM_FLAGS_OFFSET, via.isEmpty() || to.isIpv6() ? 0 : RTNH_F_ONLINK));
+    return mtu == 0 ? request : request.nested(RTA_METRICS, () -> request.attribute(RTAX_MTU, mtu));
   }
 
   @Override
-  public NetlinkRequest deletion() {
-    return request(DELETE, 0, header(ANY_SCOPE));
+  public NetlinkRequest deleteRequest() {
+    return request(RTM_DELROUTE, 0, rtmsg(RT_SCOPE_NOWHERE));
   }
 
-  private ByteBuffer header(byte scope) {
-    return NetlinkRequest.header(HEADER)
+  private ByteBuffer rtmsg(byte scope) {
+    return NetlinkRequest.header(RTMSG_BYTES)
         .put(to.family())
-        .put((byte) to.length())
+        .put((byte) to.prefixLength())
         .put(RTM_SCOPE_OFFSET, scope)
-        .put(RTM_TYPE_OFFSET, kind == Kind.BLACKHOLE ? BLACKHOLE : UNICAST);
+        .put(RTM_TYPE_OFFSET, kind == Kind.BLACKHOLE ? RTN_BLACKHOLE : RTN_UNICAST);
   }
 
-  private NetlinkRequest request(int verb, int flags, ByteBuffer header) {
+  private NetlinkRequest request(int type, int flags, ByteBuffer header) {
     NetlinkRequest request =
         new NetlinkRequest()
-            .message(verb, flags, header)
-            .attribute(TABLE, table)
-            .attribute(DESTINATION, to.ip())
-            .attribute(METRIC, metric)
-            .attribute(DEVICE, device);
-    return via.isEmpty() ? request : request.attribute(ROUTER, InetAddress.ofLiteral(via));
+            .message(type, flags, header)
+            .attribute(RTA_TABLE, table)
+            .attribute(RTA_DST, to.ip())
+            .attribute(RTA_PRIORITY, metric)
+            .attribute(RTA_OIF, device);
+    return via.isEmpty() ? request : request.attribute(RTA_GATEWAY, InetAddress.ofLiteral(via));
   }
 
   @Override

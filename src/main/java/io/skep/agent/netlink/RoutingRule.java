@@ -27,124 +27,128 @@ public record RoutingRule(
     boolean onlyGrouped)
     implements TableEntry {
   // From linux/rtnetlink.h and fib_rules.h.
-  private static final int NEW = 32;
-  private static final int DELETE = 33;
-  private static final int GET = 34;
-  private static final int HEADER = 12;
-  private static final int DESTINATION = 1;
-  private static final int SOURCE = 2;
-  private static final int DEVICE = 3;
-  private static final int TARGET = 4;
-  private static final int PRIORITY = 6;
-  private static final int MARK = 10;
-  private static final int IGNORED_GROUP = 13;
-  private static final int TABLE = 15;
-  private static final int MASK = 16;
-  private static final int PROTOCOL = 21;
-  private static final byte LOOKUP = 1;
-  private static final byte GOTO = 2;
+  private static final int RTM_NEWRULE = 32;
+  private static final int RTM_DELRULE = 33;
+  private static final int RTM_GETRULE = 34;
+  private static final int FIB_RULE_HDR_BYTES = 12;
+  private static final int FRA_DST = 1;
+  private static final int FRA_SRC = 2;
+  private static final int FRA_IIFNAME = 3;
+  private static final int FRA_GOTO = 4;
+  private static final int FRA_PRIORITY = 6;
+  private static final int FRA_FWMARK = 10;
+  private static final int FRA_SUPPRESS_IFGROUP = 13;
+  private static final int FRA_TABLE = 15;
+  private static final int FRA_FWMASK = 16;
+  private static final int FRA_PROTOCOL = 21;
+  private static final byte FR_ACT_TO_TBL = 1;
+  private static final byte FR_ACT_GOTO = 2;
   private static final int FIB_RULE_FAMILY_OFFSET = 0;
   private static final int FIB_RULE_DST_LEN_OFFSET = 1;
   private static final int FIB_RULE_SRC_LEN_OFFSET = 2;
   private static final int FIB_RULE_ACTION_OFFSET = 7;
   private static final byte RTPROT_KERNEL = 2;
-  private static final byte[] BY_KERNEL = {RTPROT_KERNEL};
+  private static final byte[] KERNEL_PROTOCOL = {RTPROT_KERNEL};
 
-  public static RoutingRule marked(boolean ipv6, int priority, int mark, int mask, int table) {
+  public static RoutingRule forMark(boolean ipv6, int priority, int mark, int mask, int table) {
     Address any = Address.any(ipv6);
     return new RoutingRule(priority, mark, mask, any, any, "", table, 0, false);
   }
 
-  public static RoutingRule from(int priority, Address source, int table) {
+  public static RoutingRule forSource(int priority, Address source, int table) {
     return new RoutingRule(
         priority, 0, 0, source, Address.any(source.isIpv6()), "", table, 0, false);
   }
 
-  public static RoutingRule to(int priority, Address target, int table) {
+  public static RoutingRule forDestination(int priority, Address destination, int table) {
     return new RoutingRule(
-        priority, 0, 0, Address.any(target.isIpv6()), target, "", table, 0, false);
+        priority, 0, 0, Address.any(destination.isIpv6()), destination, "", table, 0, false);
   }
 
-  public RoutingRule arrivingBy(String name) {
+  public RoutingRule withInputDevice(String name) {
     return new RoutingRule(priority, mark, mask, from, to, name, table, jump, onlyGrouped);
   }
 
   /** Returns a copy that goes to the rule with the given priority, and looks up no table. */
-  public RoutingRule jumpingTo(int other) {
-    return new RoutingRule(priority, mark, mask, from, to, device, 0, other, onlyGrouped);
+  public RoutingRule jumpingTo(int targetPriority) {
+    return new RoutingRule(priority, mark, mask, from, to, device, 0, targetPriority, onlyGrouped);
   }
 
-  /** Returns a copy that accepts only routes through devices with a {@link LinkChanges#group}. */
-  public RoutingRule overGroupedDevices() {
+  /**
+   * Returns a copy that accepts only routes through devices with a {@link LinkChanges#setGroup}.
+   */
+  public RoutingRule onlyGroupedDevices() {
     return new RoutingRule(priority, mark, mask, from, to, device, table, jump, true);
   }
 
   /** Reads all rules. Selectors that this record does not have are ignored. */
   public static List<RoutingRule> read(Netlink kernel) throws IOException {
     return kernel.list(
-        new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]),
+        new NetlinkRequest()
+            .message(RTM_GETRULE, NetlinkRequest.NLM_F_DUMP, new byte[FIB_RULE_HDR_BYTES]),
         body ->
-            Address.isIp(body.get(FIB_RULE_FAMILY_OFFSET))
-                ? Optional.of(of(body))
+            Address.isIpFamily(body.get(FIB_RULE_FAMILY_OFFSET))
+                ? Optional.of(parse(body))
                 : Optional.empty());
   }
 
-  private static RoutingRule of(ByteBuffer body) {
-    NetlinkAttributes attributes = NetlinkAttributes.behind(HEADER, body);
+  private static RoutingRule parse(ByteBuffer body) {
+    NetlinkAttributes attributes = NetlinkAttributes.afterHeader(FIB_RULE_HDR_BYTES, body);
     return new RoutingRule(
-        attributes.get(PRIORITY).number(),
-        attributes.get(MARK).number(),
-        attributes.get(MASK).number(),
+        attributes.get(FRA_PRIORITY).nativeInt(),
+        attributes.get(FRA_FWMARK).nativeInt(),
+        attributes.get(FRA_FWMASK).nativeInt(),
         Address.read(
             body.get(FIB_RULE_FAMILY_OFFSET),
-            attributes.get(SOURCE),
+            attributes.get(FRA_SRC),
             body.get(FIB_RULE_SRC_LEN_OFFSET)),
         Address.read(
             body.get(FIB_RULE_FAMILY_OFFSET),
-            attributes.get(DESTINATION),
+            attributes.get(FRA_DST),
             body.get(FIB_RULE_DST_LEN_OFFSET)),
-        attributes.get(DEVICE).text(),
-        attributes.get(TABLE).number(),
-        attributes.get(TARGET).number(),
-        !attributes.get(IGNORED_GROUP).isEmpty());
+        attributes.get(FRA_IIFNAME).text(),
+        attributes.get(FRA_TABLE).nativeInt(),
+        attributes.get(FRA_GOTO).nativeInt(),
+        !attributes.get(FRA_SUPPRESS_IFGROUP).isEmpty());
   }
 
   /** Marks the rule as the kernel's, because systemd-networkd removes those of other programs. */
   @Override
-  public NetlinkRequest addition() {
-    return request(NEW, NetlinkRequest.CREATE).attribute(PROTOCOL, BY_KERNEL);
+  public NetlinkRequest addRequest() {
+    return request(RTM_NEWRULE, NetlinkRequest.CREATE_EXCLUSIVE)
+        .attribute(FRA_PROTOCOL, KERNEL_PROTOCOL);
   }
 
   @Override
-  public NetlinkRequest deletion() {
-    return request(DELETE, 0);
+  public NetlinkRequest deleteRequest() {
+    return request(RTM_DELRULE, 0);
   }
 
-  private NetlinkRequest request(int verb, int flags) {
+  private NetlinkRequest request(int type, int flags) {
     ByteBuffer header =
-        NetlinkRequest.header(HEADER)
+        NetlinkRequest.header(FIB_RULE_HDR_BYTES)
             .put(from.family())
-            .put((byte) to.length())
-            .put((byte) from.length())
-            .put(FIB_RULE_ACTION_OFFSET, jump == 0 ? LOOKUP : GOTO);
+            .put((byte) to.prefixLength())
+            .put((byte) from.prefixLength())
+            .put(FIB_RULE_ACTION_OFFSET, jump == 0 ? FR_ACT_TO_TBL : FR_ACT_GOTO);
     NetlinkRequest request =
         new NetlinkRequest()
-            .message(verb, flags, header)
-            .attribute(PRIORITY, priority)
-            .attribute(jump == 0 ? TABLE : TARGET, jump == 0 ? table : jump);
+            .message(type, flags, header)
+            .attribute(FRA_PRIORITY, priority)
+            .attribute(jump == 0 ? FRA_TABLE : FRA_GOTO, jump == 0 ? table : jump);
     if (mask != 0) {
-      request.attribute(MARK, mark).attribute(MASK, mask);
+      request.attribute(FRA_FWMARK, mark).attribute(FRA_FWMASK, mask);
     }
     if (onlyGrouped) {
-      request.attribute(IGNORED_GROUP, 0);
+      request.attribute(FRA_SUPPRESS_IFGROUP, 0);
     }
-    if (from.length() > 0) {
-      request.attribute(SOURCE, from.ip());
+    if (from.prefixLength() > 0) {
+      request.attribute(FRA_SRC, from.ip());
     }
-    if (to.length() > 0) {
-      request.attribute(DESTINATION, to.ip());
+    if (to.prefixLength() > 0) {
+      request.attribute(FRA_DST, to.ip());
     }
-    return device.isEmpty() ? request : request.attribute(DEVICE, device);
+    return device.isEmpty() ? request : request.attribute(FRA_IIFNAME, device);
   }
 
   @Override

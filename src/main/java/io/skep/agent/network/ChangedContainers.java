@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.engine.NetworkEngine.Listed;
+import io.skep.agent.engine.NetworkEngine.ListedContainer;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,54 +15,58 @@ import java.util.Set;
  */
 final class ChangedContainers {
   /** A change that the managers have not confirmed after this time is reported again. */
-  static final Duration AGAIN = Duration.ofSeconds(5);
+  static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
 
-  private record Change(TaskEndpoint told, Listed actual) {}
+  private record Change(TaskEndpoint expected, ListedContainer actual) {}
 
-  private Map<Change, Long> due = Map.of();
+  private Map<Change, Long> reportAtNanos = Map.of();
 
   /** The changes whose first report is being delayed. */
-  private final Set<Change> heldBack = new HashSet<>();
+  private final Set<Change> delayed = new HashSet<>();
 
   /** Whether the report of a new container that has not started yet is still to come. */
-  boolean holdsBack() {
-    return !heldBack.isEmpty();
+  boolean hasDelayedReport() {
+    return !delayed.isEmpty();
   }
 
   /**
    * Returns the containers whose changes should be reported now.
    *
    * @param known this node's plain containers as the managers know them
-   * @param present the containers on the engine, by each name under which managers may know them
+   * @param current the containers on the engine, by each name under which managers may know them
    */
-  Map<TaskEndpoint, Listed> among(
-      List<TaskEndpoint> known, Map<String, Listed> present, long nanos) {
-    Map<TaskEndpoint, Listed> changed = new HashMap<>();
+  Map<TaskEndpoint, ListedContainer> findChanged(
+      List<TaskEndpoint> known, Map<String, ListedContainer> current, long nowNanos) {
+    Map<TaskEndpoint, ListedContainer> changed = new HashMap<>();
     Map<Change, Long> next = new HashMap<>();
-    long later = nanos + AGAIN.toNanos();
-    for (TaskEndpoint told : known) {
-      Listed actual = present.get(told.container());
+    long nextReport = nowNanos + REPORT_INTERVAL.toNanos();
+    for (TaskEndpoint expected : known) {
+      ListedContainer actual = current.get(expected.container());
       if (actual == null) {
         continue;
       }
-      boolean reported = told.aliases().contains(TaskEndpoint.shortId(actual.id()));
-      if (!reported || told.ready() != actual.running() || !told.name().equals(actual.name())) {
-        Change change = new Change(told, actual);
+      boolean reported = expected.aliases().contains(TaskEndpoint.shortId(actual.id()));
+      if (!reported
+          || expected.ready() != actual.running()
+          || !expected.name().equals(actual.name())) {
+        Change change = new Change(expected, actual);
         // Delays reporting a new, stopped container: it usually starts soon, and should keep its
         // DNS name in the meantime.
-        long time = due.getOrDefault(change, reported || actual.running() ? nanos : later);
-        if (nanos - time >= 0) {
-          changed.put(told, actual);
-          heldBack.remove(change);
-          time = later;
-        } else if (!due.containsKey(change)) {
-          heldBack.add(change);
+        long time =
+            reportAtNanos.getOrDefault(
+                change, reported || actual.running() ? nowNanos : nextReport);
+        if (nowNanos - time >= 0) {
+          changed.put(expected, actual);
+          delayed.remove(change);
+          time = nextReport;
+        } else if (!reportAtNanos.containsKey(change)) {
+          delayed.add(change);
         }
         next.put(change, time);
       }
     }
-    due = next;
-    heldBack.retainAll(next.keySet());
+    reportAtNanos = next;
+    delayed.retainAll(next.keySet());
     return changed;
   }
 }

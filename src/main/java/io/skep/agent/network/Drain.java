@@ -20,12 +20,12 @@ final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
   /** The maximum wait for open requests if the service has no other ready task. */
-  static final Duration LAST_REQUESTS = Duration.ofSeconds(2);
+  static final Duration LAST_TASK_TIMEOUT = Duration.ofSeconds(2);
 
   /** The time until all nodes and their DNS clients have dropped an unhealthy task. */
-  private static final Duration WITHDRAWAL = NameAnswers.REMEMBERED.plusSeconds(1);
+  private static final Duration WITHDRAWAL_DELAY = DnsResponses.CLIENT_CACHE_TIME.plusSeconds(1);
 
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** What a stopping task waits for. */
   enum Awaited {
@@ -33,7 +33,7 @@ final class Drain {
     CLIENTS,
     /** All its open requests. */
     REQUESTS,
-    /** Requests within {@link #LAST_REQUESTS}; an idle WebSocket looks like an old request. */
+    /** Requests within {@link #LAST_TASK_TIMEOUT}; an idle WebSocket looks like an old request. */
     RECENT_REQUESTS,
     NOTHING
   }
@@ -41,44 +41,44 @@ final class Drain {
   private Drain() {}
 
   /** Decides what a task still waits for, given the time since it was told to stop. */
-  static Awaited awaited(NetworkState state, String id, Duration elapsed, Duration limit) {
-    if (elapsed.compareTo(limit) >= 0) {
+  static Awaited awaited(NetworkState state, String id, Duration elapsed, Duration timeout) {
+    if (elapsed.compareTo(timeout) >= 0) {
       return Awaited.NOTHING;
     }
     TaskEndpoint task = state.tasks().get(id);
-    if (task == null || !anotherServes(state, task)) {
-      return elapsed.compareTo(LAST_REQUESTS) < 0 ? Awaited.RECENT_REQUESTS : Awaited.NOTHING;
+    if (task == null || !hasOtherReadyTask(state, task)) {
+      return elapsed.compareTo(LAST_TASK_TIMEOUT) < 0 ? Awaited.RECENT_REQUESTS : Awaited.NOTHING;
     }
-    return hasNames(state, task) && elapsed.compareTo(NameAnswers.REMEMBERED) < 0
+    return hasDnsName(state, task) && elapsed.compareTo(DnsResponses.CLIENT_CACHE_TIME) < 0
         ? Awaited.CLIENTS
         : Awaited.REQUESTS;
   }
 
   /** Whether an unhealthy task must still wait. Ignores its open requests, which may hang. */
-  static boolean withdraws(NetworkState state, String id, Duration elapsed, Duration limit) {
+  static boolean isWithdrawing(NetworkState state, String id, Duration elapsed, Duration timeout) {
     TaskEndpoint task = state.tasks().get(id);
-    return elapsed.compareTo(WITHDRAWAL) < 0
-        && elapsed.compareTo(limit) < 0
+    return elapsed.compareTo(WITHDRAWAL_DELAY) < 0
+        && elapsed.compareTo(timeout) < 0
         && task != null
-        && anotherServes(state, task);
+        && hasOtherReadyTask(state, task);
   }
 
   /** Waits until an unhealthy task may be stopped. */
-  static void withdraw(Supplier<NetworkState> state, String task, Duration limit)
+  static void awaitWithdrawal(Supplier<NetworkState> state, String task, Duration timeout)
       throws InterruptedException {
     long begin = System.nanoTime();
-    while (withdraws(state.get(), task, Duration.ofNanos(System.nanoTime() - begin), limit)) {
-      Thread.sleep(LOOK);
+    while (isWithdrawing(state.get(), task, Duration.ofNanos(System.nanoTime() - begin), timeout)) {
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
-  private static boolean anotherServes(NetworkState state, TaskEndpoint task) {
+  private static boolean hasOtherReadyTask(NetworkState state, TaskEndpoint task) {
     return state.tasks().values().stream()
         .filter(other -> other.service().equals(task.service()) && !other.id().equals(task.id()))
         .anyMatch(state::isReady);
   }
 
-  private static boolean hasNames(NetworkState state, TaskEndpoint task) {
+  private static boolean hasDnsName(NetworkState state, TaskEndpoint task) {
     return task.addresses().keySet().stream()
         .map(state.networks()::get)
         .anyMatch(network -> network != null && !network.ingress());
@@ -90,20 +90,22 @@ final class Drain {
    * @param state is polled, because the other tasks may stop or fail too
    * @param pid the main process of the task's container
    */
-  static void run(Supplier<NetworkState> state, String task, long pid, Duration limit)
+  static void awaitIdle(Supplier<NetworkState> state, String task, long pid, Duration timeout)
       throws InterruptedException {
     long begin = System.nanoTime();
     // Two idle polls in a row are needed, as a connection may just have been forwarded.
-    for (int quiet = 0; quiet < 2; ) {
+    for (int idlePolls = 0; idlePolls < 2; ) {
       boolean busy =
-          switch (awaited(state.get(), task, Duration.ofNanos(System.nanoTime() - begin), limit)) {
+          switch (awaited(
+              state.get(), task, Duration.ofNanos(System.nanoTime() - begin), timeout)) {
             case CLIENTS -> true;
             case REQUESTS -> OpenRequests.count(connections(pid)) > 0;
-            case RECENT_REQUESTS -> OpenRequests.countRecent(connections(pid), LAST_REQUESTS) > 0;
+            case RECENT_REQUESTS ->
+                OpenRequests.countRecent(connections(pid), LAST_TASK_TIMEOUT) > 0;
             case NOTHING -> false;
           };
-      quiet = busy ? 0 : quiet + 1;
-      Thread.sleep(LOOK);
+      idlePolls = busy ? 0 : idlePolls + 1;
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 

@@ -19,29 +19,29 @@ final class ElementChanges {
   private static final Logger LOG = LoggerFactory.getLogger(ElementChanges.class);
 
   /** More elements would not fit into the socket's buffer, or into an attribute. */
-  private static final int MOST = 400;
+  private static final int MAX_ELEMENTS = 400;
 
   // From linux/netlink.h, netfilter.h, netfilter/nfnetlink.h and netfilter/nf_tables.h.
-  private static final int BEGIN = 16;
-  private static final int END = 17;
-  private static final byte NFTABLES = 10;
-  private static final byte INET = 1;
+  private static final int NFNL_MSG_BATCH_BEGIN = 16;
+  private static final int NFNL_MSG_BATCH_END = 17;
+  private static final byte NFNL_SUBSYS_NFTABLES = 10;
+  private static final byte NFPROTO_INET = 1;
   private static final int NFT_MSG_NEWSETELEM = 12;
   private static final int NFT_MSG_DELSETELEM = 14;
-  private static final int ADD = NFTABLES << 8 | NFT_MSG_NEWSETELEM;
-  private static final int DELETE = NFTABLES << 8 | NFT_MSG_DELSETELEM;
-  private static final int CREATE = 0x400;
-  private static final int TABLE = 1;
-  private static final int SET = 2;
-  private static final int ELEMENTS = 3;
-  private static final int ELEMENT = 1;
-  private static final int KEY = 1;
-  private static final int DATA = 2;
-  private static final int VALUE = 1;
-  private static final int VERDICT = 2;
-  private static final int CODE = 1;
-  private static final int CHAIN = 2;
-  private static final int GOTO = -4;
+  private static final int TYPE_NEWSETELEM = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_NEWSETELEM;
+  private static final int TYPE_DELSETELEM = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_DELSETELEM;
+  private static final int NLM_F_CREATE = 0x400;
+  private static final int NFTA_SET_ELEM_LIST_TABLE = 1;
+  private static final int NFTA_SET_ELEM_LIST_SET = 2;
+  private static final int NFTA_SET_ELEM_LIST_ELEMENTS = 3;
+  private static final int NFTA_LIST_ELEM = 1;
+  private static final int NFTA_SET_ELEM_KEY = 1;
+  private static final int NFTA_SET_ELEM_DATA = 2;
+  private static final int NFTA_DATA_VALUE = 1;
+  private static final int NFTA_DATA_VERDICT = 2;
+  private static final int NFTA_VERDICT_CODE = 1;
+  private static final int NFTA_VERDICT_CHAIN = 2;
+  private static final int NFT_GOTO = -4;
 
   private final NetlinkRequest request = new NetlinkRequest();
   private int count;
@@ -49,24 +49,24 @@ final class ElementChanges {
   private ElementChanges() {}
 
   /** Returns empty if there are too many changes, or the tables differ in more than elements. */
-  static Optional<ElementChanges> between(Ruleset before, Ruleset now) {
-    if (!now.table().equals(VirtualIps.TABLE)
-        || !before.declared().equals(now.declared())
-        || !before.hooks().equals(now.hooks())
-        || !before.chains().equals(now.chains())) {
+  static Optional<ElementChanges> between(Ruleset before, Ruleset after) {
+    if (!after.table().equals(VirtualIps.TABLE)
+        || !before.declarations().equals(after.declarations())
+        || !before.baseChains().equals(after.baseChains())
+        || !before.chains().equals(after.chains())) {
       return Optional.empty();
     }
     ElementChanges changes = new ElementChanges();
-    byte[] batch = {0, 0, 0, NFTABLES};
-    changes.request.message(BEGIN, 0, batch);
-    for (String set : Ruleset.both(before.elements(), now.elements())) {
-      Map<String, String> old = before.elements().getOrDefault(set, Ruleset.EMPTY);
-      Map<String, String> fresh = now.elements().getOrDefault(set, Ruleset.EMPTY);
-      changes.edit(DELETE, set, Ruleset.without(old, fresh));
-      changes.edit(ADD, set, Ruleset.without(fresh, old));
+    byte[] batchHeader = {0, 0, 0, NFNL_SUBSYS_NFTABLES};
+    changes.request.message(NFNL_MSG_BATCH_BEGIN, 0, batchHeader);
+    for (String set : Ruleset.allKeys(before.elements(), after.elements())) {
+      Map<String, String> old = before.elements().getOrDefault(set, Ruleset.NO_ELEMENTS);
+      Map<String, String> updated = after.elements().getOrDefault(set, Ruleset.NO_ELEMENTS);
+      changes.addMessage(TYPE_DELSETELEM, set, Ruleset.without(old, updated));
+      changes.addMessage(TYPE_NEWSETELEM, set, Ruleset.without(updated, old));
     }
-    changes.request.message(END, 0, batch);
-    return changes.count > MOST ? Optional.empty() : Optional.of(changes);
+    changes.request.message(NFNL_MSG_BATCH_END, 0, batchHeader);
+    return changes.count > MAX_ELEMENTS ? Optional.empty() : Optional.of(changes);
   }
 
   boolean isEmpty() {
@@ -75,8 +75,8 @@ final class ElementChanges {
 
   /** Applies the changes in the network namespace of a process; returns whether that succeeded. */
   boolean write(long pid) {
-    try (Netlink kernel = Netlink.open(pid, Netlink.NETFILTER)) {
-      kernel.ask(request, none -> {});
+    try (Netlink kernel = Netlink.open(pid, Netlink.NETLINK_NETFILTER)) {
+      kernel.query(request, none -> {});
       return true;
     } catch (IOException e) {
       LOG.debug("cannot change elements beside process {}", pid, e);
@@ -84,36 +84,41 @@ final class ElementChanges {
     }
   }
 
-  private void edit(int verb, String set, Map<String, String> elements) {
+  private void addMessage(int type, String set, Map<String, String> elements) {
     count += elements.size();
-    if (!elements.isEmpty() && count <= MOST) {
+    if (!elements.isEmpty() && count <= MAX_ELEMENTS) {
       request
-          .message(verb, verb == ADD ? CREATE : 0, new byte[] {INET, 0, 0, 0})
-          .attribute(TABLE, VirtualIps.TABLE.substring("inet ".length()))
-          .attribute(SET, set)
+          .message(
+              type, type == TYPE_NEWSETELEM ? NLM_F_CREATE : 0, new byte[] {NFPROTO_INET, 0, 0, 0})
+          .attribute(NFTA_SET_ELEM_LIST_TABLE, VirtualIps.TABLE.substring("inet ".length()))
+          .attribute(NFTA_SET_ELEM_LIST_SET, set)
           .nested(
-              ELEMENTS,
-              () -> elements.forEach((key, value) -> element(key, verb == ADD ? value : "")));
+              NFTA_SET_ELEM_LIST_ELEMENTS,
+              () ->
+                  elements.forEach(
+                      (key, value) -> element(key, type == TYPE_NEWSETELEM ? value : "")));
     }
   }
 
   private void element(String key, String value) {
     request.nested(
-        ELEMENT,
+        NFTA_LIST_ELEM,
         () -> {
-          request.nested(KEY, () -> request.attribute(VALUE, bytes(key)));
+          request.nested(NFTA_SET_ELEM_KEY, () -> request.attribute(NFTA_DATA_VALUE, bytes(key)));
           if (value.startsWith("goto ")) {
-            request.nested(DATA, () -> request.nested(VERDICT, () -> verdict(value)));
+            request.nested(
+                NFTA_SET_ELEM_DATA, () -> request.nested(NFTA_DATA_VERDICT, () -> verdict(value)));
           } else if (!value.isEmpty()) {
-            request.nested(DATA, () -> request.attribute(VALUE, bytes(value)));
+            request.nested(
+                NFTA_SET_ELEM_DATA, () -> request.attribute(NFTA_DATA_VALUE, bytes(value)));
           }
         });
   }
 
   private void verdict(String text) {
     request
-        .attribute(CODE, ByteBuffer.allocate(Integer.BYTES).putInt(GOTO).array())
-        .attribute(CHAIN, text.substring("goto ".length()));
+        .attribute(NFTA_VERDICT_CODE, ByteBuffer.allocate(Integer.BYTES).putInt(NFT_GOTO).array())
+        .attribute(NFTA_VERDICT_CHAIN, text.substring("goto ".length()));
   }
 
   /** Encodes an address, or a concatenation {@code ADDRESS . MARK}. */

@@ -15,34 +15,34 @@ import java.util.Map;
 final class Endpoints {
   private final NetworkState state;
   private final Map<String, List<TaskEndpoint>> ready = new HashMap<>();
-  private final Map<String, List<IpamPool>> withIpv6 = new HashMap<>();
+  private final Map<String, List<IpamPool>> dualStackPools = new HashMap<>();
 
   Endpoints(NetworkState state) {
     this.state = state;
     for (OverlayNetwork network : state.networks().values()) {
-      if (!network.pools().stream().allMatch(IpamPool::ofIpv4)) {
-        withIpv6.put(network.id(), network.pools());
+      if (!network.pools().stream().allMatch(IpamPool::hasIpv4Subnet)) {
+        dualStackPools.put(network.id(), network.pools());
       }
     }
     for (TaskEndpoint task : state.tasks().values()) {
       ready.computeIfAbsent(task.service(), key -> new ArrayList<>()).add(task);
     }
     ready.values().forEach(tasks -> tasks.sort(Comparator.comparing(TaskEndpoint::id)));
-    ready.replaceAll((service, tasks) -> ServingTasks.among(tasks, state::node));
+    ready.replaceAll((service, tasks) -> ServingTasks.select(tasks, state::node));
   }
 
   NetworkState state() {
     return state;
   }
 
-  List<TaskEndpoint> of(String service) {
+  List<TaskEndpoint> readyTasks(String service) {
     return ready.getOrDefault(service, List.of());
   }
 
   /** The IPv4 addresses of the service's ready tasks in a network. */
-  List<String> of(String service, String network) {
+  List<String> readyAddresses(String service, String network) {
     List<String> addresses = new ArrayList<>();
-    for (TaskEndpoint task : of(service)) {
+    for (TaskEndpoint task : readyTasks(service)) {
       String address = task.addresses().get(network);
       if (address != null) {
         addresses.add(address);
@@ -53,7 +53,7 @@ final class Endpoints {
 
   /** The IPv6 address that is paired with an IPv4 address; empty if the network has no IPv6. */
   String ipv6(String network, String address) {
-    List<IpamPool> pools = withIpv6.get(network);
+    List<IpamPool> pools = dualStackPools.get(network);
     return pools == null ? "" : DualStack.ipv6(pools, address);
   }
 }

@@ -27,24 +27,24 @@ import org.slf4j.LoggerFactory;
  */
 final class FaultFinder implements AutoCloseable {
   /** A check is closed after this time, in case the manager that opened it is gone. */
-  private static final int LONGEST_SECONDS = 60;
+  private static final int CHECK_TIMEOUT_SECONDS = 60;
 
   private final NodeId self;
   private final LocalContainers containers;
   private final TunnelKeys keys;
-  private final KernelRoutes routes = new KernelRoutes();
-  private volatile HostReading host;
+  private final RouteInspector routes = new RouteInspector();
+  private volatile HostDiagnosis host;
   private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
-  private volatile LostPackets lost = LostPackets.NONE;
+  private volatile LostPackets packetLoss = LostPackets.NONE;
 
   /** At most two: key true is the leader's periodic check of packet sizes. Guarded by this. */
   private final Map<Boolean, Check> running = new HashMap<>();
 
-  private long checks;
+  private long lastCheckNumber;
 
-  private record Check(long number, OpenPaths question, PathProbes hosts, TaskProbes tasks) {
-    boolean onlySizes() {
-      return question.scope() == Scope.SIZES;
+  private record Check(long number, OpenPaths request, PathProbes hosts, TaskProbes tasks) {
+    boolean isSizeCheck() {
+      return request.scope() == Scope.SIZES;
     }
   }
 
@@ -52,7 +52,7 @@ final class FaultFinder implements AutoCloseable {
     this.self = self;
     this.keys = keys;
     this.containers = containers;
-    this.host = new HostReading(self, containers, () -> "", () -> NetworkState.NONE, List::of);
+    this.host = new HostDiagnosis(self, containers, () -> "", () -> NetworkState.NONE, List::of);
   }
 
   /**
@@ -61,17 +61,17 @@ final class FaultFinder implements AutoCloseable {
    * @param problem why the last reconciliation failed; empty if it did not
    * @param heldPorts the published ports that other programs occupy, as in {@code 22/tcp}
    */
-  void watch(
+  void setStatusSources(
       Supplier<String> problem, Supplier<NetworkState> state, Supplier<List<String>> heldPorts) {
     this.state = state;
-    host = new HostReading(self, containers, problem, state, heldPorts);
+    host = new HostDiagnosis(self, containers, problem, state, heldPorts);
   }
 
   /** Removes the probe rules and devices of a daemon that was killed during a check. */
   synchronized void cleanUp() {
     try {
-      if (running.isEmpty() && RuleChanges.tables().contains(TunnelProbes.NAME)) {
-        MeshClient.remove();
+      if (running.isEmpty() && RuleChanges.tables().contains(TunnelProbes.TABLE_NAME)) {
+        MeshProbeClient.remove();
         TunnelProbes.removeTable();
       }
     } catch (IOException e) {
@@ -86,11 +86,11 @@ final class FaultFinder implements AutoCloseable {
     try {
       return switch (question) {
         case AgentQuestion.OpenPaths open -> open(open);
-        case AgentQuestion.TryPaths wanted -> probe(opened(wanted.check()), wanted);
-        case AgentQuestion.ClosePaths done -> end(opened(done.check()));
-        case AgentQuestion.ReadRoutes wanted -> routes.read(wanted, containers.last());
-        case AgentQuestion.ReadPort wanted -> routes.read(wanted);
-        case AgentQuestion.ReadHost wanted -> host.report(wanted);
+        case AgentQuestion.TryPaths request -> probe(findCheck(request.check()), request);
+        case AgentQuestion.ClosePaths request -> finish(findCheck(request.check()));
+        case AgentQuestion.ReadRoutes request -> routes.read(request, containers.cached());
+        case AgentQuestion.ReadPort request -> routes.read(request);
+        case AgentQuestion.ReadHost request -> host.report(request);
         default -> new AgentAnswer.Unable("the question is not about networks");
       };
     } catch (IOException | RuntimeException e) {
@@ -100,63 +100,67 @@ final class FaultFinder implements AutoCloseable {
 
   /** Returns the node conditions for packet loss that the last periodic check found. */
   List<NodeCondition> packetLoss() {
-    return lost.conditions(System.nanoTime());
+    return packetLoss.conditions(System.nanoTime());
   }
 
-  private AgentAnswer probe(Check check, AgentQuestion.TryPaths wanted)
+  private AgentAnswer probe(Check check, AgentQuestion.TryPaths request)
       throws IOException, InterruptedException {
-    var ways = check.tasks().probe(wanted.tasks());
-    Map<String, AgentAnswer.Path> paths = check.hosts().probe(wanted.to());
-    if (check.onlySizes()) {
-      lost = lost.next(check.question(), paths, state.get().networks().values(), System.nanoTime());
+    var taskResults = check.tasks().probe(request.tasks());
+    Map<String, AgentAnswer.Path> paths = check.hosts().probe(request.to());
+    if (check.isSizeCheck()) {
+      packetLoss =
+          packetLoss.next(
+              check.request(), paths, state.get().networks().values(), System.nanoTime());
     }
     return new AgentAnswer.PathsTried(
-        paths, ways.stream().flatMap(way -> way.join().stream()).toList());
+        paths, taskResults.stream().flatMap(result -> result.join().stream()).toList());
   }
 
-  private AgentAnswer end(Check check) throws InterruptedException {
-    Encryption encryption = new Encryption(keys.missing(), check.hosts().heardByTunnel());
+  private AgentAnswer finish(Check check) throws InterruptedException {
+    Encryption encryption = new Encryption(keys.unavailableReason(), check.hosts().tunnelSenders());
     AgentAnswer answer =
         new AgentAnswer.PathsClosed(
-            check.hosts().heard(), encryption, check.tasks().ended(state.get()));
+            check.hosts().senders(), encryption, check.tasks().stoppedContainers(state.get()));
     close(check);
     return answer;
   }
 
-  private synchronized Check opened(long wanted) {
+  private synchronized Check findCheck(long request) {
     return running.values().stream()
-        .filter(check -> check.number() == wanted)
+        .filter(check -> check.number() == request)
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("another check has ended this one"));
   }
 
-  private synchronized AgentAnswer open(AgentQuestion.OpenPaths wanted)
+  private synchronized AgentAnswer open(AgentQuestion.OpenPaths request)
       throws IOException, InterruptedException {
-    Optional.ofNullable(running.get(wanted.scope() == Scope.SIZES)).ifPresent(this::close);
-    Peer own =
-        wanted.nodes().stream()
+    Optional.ofNullable(running.get(request.scope() == Scope.SIZES)).ifPresent(this::close);
+    Peer selfPeer =
+        request.nodes().stream()
             .filter(peer -> peer.id().equals(self.value()))
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("it is not among the nodes to check"));
-    List<Peer> others = wanted.nodes().stream().filter(peer -> !peer.equals(own)).toList();
+    List<Peer> others = request.nodes().stream().filter(peer -> !peer.equals(selfPeer)).toList();
     NetworkInterface device =
-        NetworkInterface.getByInetAddress(InetAddress.ofLiteral(own.address()));
+        NetworkInterface.getByInetAddress(InetAddress.ofLiteral(selfPeer.address()));
     // Behind NAT, this host does not have the address that others use for it.
-    String local = device == null ? "" : own.address();
-    PathProbes hosts = PathProbes.open(own, others, local, wanted);
-    Check check = new Check(++checks, wanted, hosts, new TaskProbes(own, state.get()));
-    running.put(check.onlySizes(), check);
-    CompletableFuture.delayedExecutor(LONGEST_SECONDS, TimeUnit.SECONDS)
+    String local = device == null ? "" : selfPeer.address();
+    PathProbes hosts = PathProbes.open(selfPeer, others, local, request);
+    Check check =
+        new Check(++lastCheckNumber, request, hosts, new TaskProbes(selfPeer, state.get()));
+    running.put(check.isSizeCheck(), check);
+    CompletableFuture.delayedExecutor(CHECK_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .execute(() -> close(check));
-    List<TaskEnd> ends =
-        wanted.scope() == Scope.TASKS ? check.tasks().open(containers.last()) : List.of();
-    return new AgentAnswer.PathsOpen(check.number(), device == null ? "" : device.getName(), ends);
+    List<TaskEnd> endpoints =
+        request.scope() == Scope.TASKS ? check.tasks().open(containers.cached()) : List.of();
+    return new AgentAnswer.PathsOpen(
+        check.number(), device == null ? "" : device.getName(), endpoints);
   }
 
-  private synchronized void close(Check old) {
-    if (running.remove(old.onlySizes(), old)) {
-      old.tasks().close();
-      old.hosts().close();
+  private synchronized void close(Check check) {
+    if (running.remove(check.isSizeCheck(), check)) {
+      check.tasks().close();
+      check.hosts().close();
     }
   }
 

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
  * One independent set of firewall rules on the host, other than Skep's. A packet that one such set
  * drops cannot be accepted by another.
  *
- * @param place an nftables table, such as {@code inet filter}, or an iptables program, such as
+ * @param source an nftables table, such as {@code inet filter}, or an iptables program, such as
  *     {@code ip6tables-legacy}
- * @param rules in the format that {@link #loader} reads
+ * @param rules in the format that {@link #loadCommand} reads
  */
-record Firewall(Kind kind, String place, String rules) {
+record Firewall(Kind kind, String source, String rules) {
   /** Prints all firewalls for {@link #parse}, each after a line {@code @ NAME}. */
-  static final String SCRIPT =
+  static final String DUMP_SCRIPT =
       """
       nft list tables | while read -r _ family name; do
         case "$family:$name" in
@@ -39,13 +39,14 @@ record Firewall(Kind kind, String place, String rules) {
       Pattern.compile("chain (\\S+) \\{\\s+(?:comment .*\\s+)?type (\\w+) hook (\\w+) ");
 
   /** Matches iif and oif, which use device indexes and so fail to load if the device is missing. */
-  private static final Pattern NUMBERED = Pattern.compile("\\b([io]if) ((?:!= )?(?:\"|\\{ \"))");
+  private static final Pattern DEVICE_INDEX_MATCH =
+      Pattern.compile("\\b([io]if) ((?:!= )?(?:\"|\\{ \"))");
 
-  private static final Pattern HOOKED =
+  private static final Pattern HOOK_DEVICES =
       Pattern.compile("hook \\w+ (?:device \"([^\"]+)\"|devices = \\{([^}]*)})");
 
   /** A ban by an ipset, as fail2ban writes it. Skipped, as the set is not part of the rules. */
-  private static final Pattern BAN =
+  private static final Pattern IPSET_BAN =
       Pattern.compile("-A .*-m set --match-set .* -j (DROP|REJECT)\\b.*");
 
   /** The tool that manages the rules, which determines the syntax of changes. */
@@ -56,55 +57,59 @@ record Firewall(Kind kind, String place, String rules) {
     FIREWALLD
   }
 
-  static List<Firewall> parse(String printed) {
-    Map<String, String> parts = new LinkedHashMap<>();
-    for (String part : printed.split("(?m)^@ ")) {
-      String[] titled = part.split("\n", 2);
-      if (titled.length == 2 && !titled[1].isBlank()) {
-        parts.put(titled[0], titled[1]);
+  static List<Firewall> parse(String dump) {
+    Map<String, String> sections = new LinkedHashMap<>();
+    for (String section : dump.split("(?m)^@ ")) {
+      String[] titleAndBody = section.split("\n", 2);
+      if (titleAndBody.length == 2 && !titleAndBody[1].isBlank()) {
+        sections.put(titleAndBody[0], titleAndBody[1]);
       }
     }
     List<Firewall> all = new ArrayList<>();
-    parts.forEach(
-        (place, text) -> {
-          if (!place.contains(" ")) {
-            all.add(ofProgram(place, text, parts));
-          } else if (!isOfIptables(place, parts)) {
-            all.add(ofTable(place, text));
+    sections.forEach(
+        (source, text) -> {
+          if (!source.contains(" ")) {
+            all.add(fromIptables(source, text, sections));
+          } else if (!isManagedByIptables(source, sections)) {
+            all.add(fromNftables(source, text));
           }
         });
     return all.stream().filter(each -> !each.rules().isBlank()).toList();
   }
 
   /** Whether this nftables table is fully covered by the output of iptables-nft-save. */
-  private static boolean isOfIptables(String table, Map<String, String> parts) {
+  private static boolean isManagedByIptables(String table, Map<String, String> sections) {
     String[] words = table.split(" ", 2);
-    return parts
+    return sections
             .getOrDefault(words[0] + "tables-nft", "")
             .lines()
             .anyMatch(("*" + words[1])::equals)
         && BASE_CHAIN
-            .matcher(parts.getOrDefault(table, ""))
+            .matcher(sections.getOrDefault(table, ""))
             .results()
             .allMatch(chain -> chain.group(1).equals(chain.group(3).toUpperCase(Locale.ROOT)));
   }
 
-  private static Firewall ofTable(String table, String text) {
+  private static Firewall fromNftables(String table, String text) {
     // A table with the owner flag would be deleted when the nft process that loads it exits.
     String rules =
-        NUMBERED.matcher(text).replaceAll("$1name $2").replaceAll("(?m)^\\s*flags owner.*\n", "");
+        DEVICE_INDEX_MATCH
+            .matcher(text)
+            .replaceAll("$1name $2")
+            .replaceAll("(?m)^\\s*flags owner.*\n", "");
     return new Firewall(
         table.endsWith(" firewalld") ? Kind.FIREWALLD : Kind.NFTABLES, table, rules);
   }
 
-  private static Firewall ofProgram(String program, String text, Map<String, String> parts) {
+  private static Firewall fromIptables(String program, String text, Map<String, String> sections) {
     StringBuilder rules = new StringBuilder();
-    boolean own = true;
+    boolean included = true;
     for (String line : text.lines().toList()) {
       if (line.startsWith("*") && program.endsWith("-nft")) {
-        own = isOfIptables(program.replace("tables-nft", " ") + line.substring(1), parts);
+        included =
+            isManagedByIptables(program.replace("tables-nft", " ") + line.substring(1), sections);
       }
-      if (own && !line.startsWith("#") && !BAN.matcher(line).matches()) {
+      if (included && !line.startsWith("#") && !IPSET_BAN.matcher(line).matches()) {
         rules.append(line.replaceFirst("^(:.*) \\[\\d+:\\d+]$", "$1 [0:0]")).append('\n');
       }
     }
@@ -117,25 +122,25 @@ record Firewall(Kind kind, String place, String rules) {
 
   /** Whether this is an nftables table rather than a set of iptables rules. */
   boolean isTable() {
-    return place.contains(" ");
+    return source.contains(" ");
   }
 
   /** The name to show to users. */
-  String name() {
+  String displayName() {
     return switch (kind) {
-      case NFTABLES -> "the nftables table " + place;
-      case IPTABLES -> place;
+      case NFTABLES -> "the nftables table " + source;
+      case IPTABLES -> source;
       case UFW -> "ufw";
       case FIREWALLD -> "firewalld";
     };
   }
 
-  boolean stopsAny() {
+  boolean hasDropOrReject() {
     return Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b").matcher(rules).find();
   }
 
   /** Whether it queues packets to a user-space program, which a copy of the rules won't have. */
-  boolean asksAProgram() {
+  boolean usesNfqueue() {
     return Pattern.compile("(?m)-j (NF)?QUEUE\\b|\\squeue( (to|num|flags|bypass)\\b|$)")
         .matcher(rules)
         .find();
@@ -151,7 +156,7 @@ record Firewall(Kind kind, String place, String rules) {
             .map(chain -> chain.group(1))
             .toList();
     // Skips the chain that iptables owns, as iptables rejects it once nft has written to it.
-    boolean shared = all.size() > 1 && place.matches("ip6? filter");
+    boolean shared = all.size() > 1 && source.matches("ip6? filter");
     return all.stream()
         .filter(name -> !shared || !name.equals(hook.toUpperCase(Locale.ROOT)))
         .toList();
@@ -159,7 +164,7 @@ record Firewall(Kind kind, String place, String rules) {
 
   /** The devices to which its netdev chains are bound. */
   List<String> devices() {
-    return HOOKED
+    return HOOK_DEVICES
         .matcher(rules)
         .results()
         .flatMap(
@@ -171,15 +176,15 @@ record Firewall(Kind kind, String place, String rules) {
         .toList();
   }
 
-  /** The command that loads {@link #rules} or {@link #withoutRules} from standard input. */
-  String loader() {
-    return isTable() ? "nft -f -" : place + "-restore";
+  /** The command that loads {@link #rules} or {@link #unloadScript} from standard input. */
+  String loadCommand() {
+    return isTable() ? "nft -f -" : source + "-restore";
   }
 
-  /** Returns the input for {@link #loader} that removes the rules again. */
-  String withoutRules() {
+  /** Returns the input for {@link #loadCommand} that removes the rules again. */
+  String unloadScript() {
     return isTable()
-        ? "table %s\ndelete table %s\n".formatted(place, place)
+        ? "table %s\ndelete table %s\n".formatted(source, source)
         : rules
             .lines()
             .filter(line -> line.matches("[*:].*|COMMIT"))

@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import static io.skep.agent.network.FirewallOpening.quoted;
+import static io.skep.agent.network.AllowRule.shellQuoted;
 
 import io.skep.agent.network.Firewall.Kind;
 import io.skep.agent.network.HostDevices.Device;
@@ -21,24 +21,24 @@ final class FirewallCommands {
   }
 
   /** Returns the commands to suggest to the operator. */
-  List<String> opening(Firewall firewall, Collection<FirewallProbe> probes) {
+  List<String> suggested(Firewall firewall, Collection<FirewallProbe> probes) {
     return switch (firewall.kind()) {
-      case NFTABLES, IPTABLES -> direct(firewall, probes);
-      case UFW -> rules(firewall, probes).map(FirewallOpening::forUfw).toList();
+      case NFTABLES, IPTABLES -> lowLevel(firewall, probes);
+      case UFW -> rules(firewall, probes).map(AllowRule::forUfw).toList();
       case FIREWALLD ->
-          probes.stream().flatMap(probe -> ofFirewalld(firewall, probe)).distinct().toList();
+          probes.stream().flatMap(probe -> forFirewalld(firewall, probe)).distinct().toList();
     };
   }
 
   /** Returns equivalent commands that need only nft or iptables, for a copy of the firewall. */
-  static List<String> direct(Firewall firewall, Collection<FirewallProbe> probes) {
+  static List<String> lowLevel(Firewall firewall, Collection<FirewallProbe> probes) {
     if (!firewall.isTable()) {
       return rules(firewall, probes)
           .map(
               rule ->
                   "%s -I %s %s"
                       .formatted(
-                          firewall.place(), chain(firewall, rule.hook()), rule.forIptables()))
+                          firewall.source(), chain(firewall, rule.hook()), rule.forIptables()))
           .toList();
     }
     String script =
@@ -49,25 +49,24 @@ final class FirewallCommands {
                         .map(
                             chain ->
                                 "insert rule %s %s %s"
-                                    .formatted(firewall.place(), chain, rule.forNftables())))
+                                    .formatted(firewall.source(), chain, rule.forNftables())))
             .collect(Collectors.joining("; "));
-    return script.isEmpty() ? List.of() : List.of("nft " + quoted(script));
+    return script.isEmpty() ? List.of() : List.of("nft " + shellQuoted(script));
   }
 
-  private static Stream<FirewallOpening> rules(
-      Firewall firewall, Collection<FirewallProbe> probes) {
+  private static Stream<AllowRule> rules(Firewall firewall, Collection<FirewallProbe> probes) {
     return probes.stream()
         .flatMap(
             probe ->
                 Stream.concat(
-                    FirewallOpening.pastReversePath(probe, firewall.rules()).stream(),
-                    FirewallOpening.of(probe, firewall.kind() != Kind.UFW).stream()))
+                    AllowRule.reversePathExemption(probe, firewall.rules()).stream(),
+                    AllowRule.of(probe, firewall.kind() != Kind.UFW).stream()))
         .distinct();
   }
 
   private static String chain(Firewall firewall, String hook) {
     if (firewall.kind() == Kind.UFW) {
-      return (firewall.place().startsWith("ip6") ? "ufw6-user-" : "ufw-user-") + hook;
+      return (firewall.source().startsWith("ip6") ? "ufw6-user-" : "ufw-user-") + hook;
     }
     // Prefers DOCKER-USER, as the engine keeps moving its own chains to the top of FORWARD.
     return hook.equals("forward") && firewall.rules().contains("-A FORWARD -j DOCKER-USER\n")
@@ -75,14 +74,15 @@ final class FirewallCommands {
         : hook.toUpperCase(Locale.ROOT);
   }
 
-  private Stream<String> ofFirewalld(Firewall firewall, FirewallProbe probe) {
-    return switch (probe.way()) {
-      case OVERLAY -> host.overlays().stream().flatMap(bridge -> trusted(withLaterOnes(bridge)));
-      case OUTBOUND, MASQUERADED -> trusted(probe.from().device());
-      case FROM_TUNNEL -> trusted(Tunnel.DEVICE);
+  private Stream<String> forFirewalld(Firewall firewall, FirewallProbe probe) {
+    return switch (probe.kind()) {
+      case OVERLAY ->
+          host.overlayBridges().stream().flatMap(bridge -> trust(overlayWildcard(bridge)));
+      case OUTBOUND, MASQUERADED -> trust(probe.from().device());
+      case FROM_TUNNEL -> trust(Tunnel.DEVICE);
       case UNDERLAY ->
-          lasting(
-              zone(firewall, probe.from().device())
+          runtimeAndPermanent(
+              zoneOption(firewall, probe.from().device())
                   + "--add-rich-rule='rule family=%s source address=%s port port=%d protocol=udp accept'"
                       .formatted(
                           probe.from().isIpv6() ? "ipv6" : "ipv4",
@@ -94,21 +94,21 @@ final class FirewallCommands {
   }
 
   /** A wildcard that keeps the first digit, as {@code ov+} would also match {@code ovs} devices. */
-  private static String withLaterOnes(Device bridge) {
+  private static String overlayWildcard(Device bridge) {
     return bridge.name().replaceFirst("^(ov[0-9]).*", "$1+");
   }
 
-  private static Stream<String> trusted(String device) {
-    return lasting("--zone=trusted --change-interface=" + device);
+  private static Stream<String> trust(String device) {
+    return runtimeAndPermanent("--zone=trusted --change-interface=" + device);
   }
 
   /** Changes both the running and the stored rules, as a reload would remove the engine's rules. */
-  private static Stream<String> lasting(String arguments) {
+  private static Stream<String> runtimeAndPermanent(String arguments) {
     return Stream.of("firewall-cmd " + arguments, "firewall-cmd --permanent " + arguments);
   }
 
   /** Returns the {@code --zone} option for a device; empty for the default zone. */
-  private static String zone(Firewall firewall, String device) {
+  private static String zoneOption(Firewall firewall, String device) {
     String name = Pattern.quote(device);
     return Pattern.compile(
             "(?:iifname \""
@@ -126,19 +126,19 @@ final class FirewallCommands {
   /** Returns the commands that masquerade the outbound packets of a bridge's containers. */
   List<String> masquerading(List<Firewall> firewalls, FirewallProbe probe) {
     String bridge = probe.from().device();
-    String outer = probe.to().device();
+    String uplink = probe.to().device();
     for (Firewall firewall : firewalls) {
       if (firewall.kind() == Kind.FIREWALLD) {
-        return lasting(zone(firewall, outer) + "--add-masquerade").toList();
+        return runtimeAndPermanent(zoneOption(firewall, uplink) + "--add-masquerade").toList();
       }
     }
     if (firewalls.stream().anyMatch(firewall -> firewall.kind() == Kind.NFTABLES)) {
       return List.of(
           "nft "
-              + quoted(
+              + shellQuoted(
                   ("add table ip containers; add chain ip containers postrouting { type nat hook postrouting priority srcnat; };"
                           + " add rule ip containers postrouting iifname \"%s\" oifname \"%s\" masquerade")
-                      .formatted(bridge, outer)));
+                      .formatted(bridge, uplink)));
     }
     Ipv4Block subnet =
         host.named(bridge)
@@ -147,6 +147,6 @@ final class FirewallCommands {
             .orElseThrow();
     return List.of(
         "iptables -t nat -A POSTROUTING -s %s -o %s -j MASQUERADE"
-            .formatted(subnet, quoted(outer)));
+            .formatted(subnet, shellQuoted(uplink)));
   }
 }

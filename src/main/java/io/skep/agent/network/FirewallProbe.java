@@ -11,8 +11,8 @@ import java.net.InetSocketAddress;
  * @param to the destination that the client sends to
  * @param target the destination after DNAT; differs from {@code to} for published ports
  */
-record FirewallProbe(Way way, String protocol, End from, End to, End target) {
-  enum Way {
+record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End target) {
+  enum TrafficKind {
     /** From a new container to the name server of its overlay network. */
     OVERLAY,
     /** From a container to an external host that has a route back to the container. */
@@ -41,26 +41,28 @@ record FirewallProbe(Way way, String protocol, End from, End to, End target) {
       return address.contains(":");
     }
 
-    InetSocketAddress socket(int at) {
-      return new InetSocketAddress(InetAddress.ofLiteral(address), at);
+    InetSocketAddress socketAddress(int socketPort) {
+      return new InetSocketAddress(InetAddress.ofLiteral(address), socketPort);
     }
   }
 
   /** Returns a probe without DNAT. */
-  static FirewallProbe direct(Way way, String protocol, End from, End to) {
-    return new FirewallProbe(way, protocol, from, to, to);
+  static FirewallProbe direct(TrafficKind kind, String protocol, End from, End to) {
+    return new FirewallProbe(kind, protocol, from, to, to);
   }
 
   /** Whether no reply is expected, because VXLAN never replies to a packet's source port. */
   boolean isOneWay() {
-    return way == Way.FROM_TUNNEL || way == Way.INTO_TUNNEL || way == Way.UNDERLAY;
+    return kind == TrafficKind.FROM_TUNNEL
+        || kind == TrafficKind.INTO_TUNNEL
+        || kind == TrafficKind.UNDERLAY;
   }
 
-  boolean isOfMesh() {
-    return way == Way.MESH || way == Way.MESH_ARRIVING;
+  boolean isMeshTraffic() {
+    return kind == TrafficKind.MESH || kind == TrafficKind.MESH_ARRIVING;
   }
 
-  String port() {
+  String portAndProtocol() {
     return to.port() + "/" + protocol;
   }
 }

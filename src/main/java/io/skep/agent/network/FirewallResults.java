@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.network.FirewallProbe.Way;
+import io.skep.agent.network.FirewallProbe.TrafficKind;
 import io.skep.protocol.AgentQuestion.Sender;
 import io.skep.protocol.HostReport.Blocked;
 import io.skep.protocol.HostReport.ClosedPort;
@@ -16,18 +16,18 @@ import java.util.stream.Collectors;
  *
  * @param firewalls the firewalls that were probed
  * @param blocked the probes that are lost with all firewalls loaded
- * @param stoppers the blocked probes that each firewall drops on its own
- * @param helped the blocked probes that pass with the rules of {@link FirewallCommands}
- * @param bare the probes that leave the host with their container's address
+ * @param blockedByFirewall the blocked probes that each firewall drops on its own
+ * @param fixable the blocked probes that pass with the rules of {@link FirewallCommands}
+ * @param unmasqueraded the probes that leave the host with their container's address
  * @param unchecked for each firewall that was not probed, a message that says why
  * @param restricted the published ports that only some clients may use, as in {@code 80/tcp}
  */
 record FirewallResults(
     List<Firewall> firewalls,
     List<FirewallProbe> blocked,
-    Map<Firewall, List<FirewallProbe>> stoppers,
-    Set<FirewallProbe> helped,
-    List<FirewallProbe> bare,
+    Map<Firewall, List<FirewallProbe>> blockedByFirewall,
+    Set<FirewallProbe> fixable,
+    List<FirewallProbe> unmasqueraded,
     List<String> unchecked,
     List<String> restricted) {
   static FirewallResults none(List<String> unchecked) {
@@ -39,21 +39,21 @@ record FirewallResults(
   List<Blocked> findings(FirewallCommands commands) {
     List<Blocked> findings = new ArrayList<>();
     blocked.stream()
-        .filter(probe -> probe.way() != Way.UNDERLAY)
+        .filter(probe -> probe.kind() != TrafficKind.UNDERLAY)
         .collect(
             Collectors.groupingBy(
-                probe -> traffic(probe.way()), LinkedHashMap::new, Collectors.toList()))
+                probe -> describe(probe.kind()), LinkedHashMap::new, Collectors.toList()))
         .forEach(
             (traffic, probes) ->
                 findings.add(
                     new Blocked(
-                        culprits(probes) + " stops " + traffic + details(probes),
+                        blockingNames(probes) + " stops " + traffic + details(probes),
                         command(commands, probes))));
-    if (!bare.isEmpty()) {
+    if (!unmasqueraded.isEmpty()) {
       findings.add(
           new Blocked(
               "no rule masquerades what containers send to the outside",
-              bare.stream()
+              unmasqueraded.stream()
                   .flatMap(probe -> commands.masquerading(firewalls, probe).stream())
                   .distinct()
                   .collect(Collectors.joining(" && "))));
@@ -64,7 +64,7 @@ record FirewallResults(
   /** Returns the ports that are closed to other nodes, if a command is known to open them. */
   List<ClosedPort> closedPorts(FirewallCommands commands) {
     return blocked.stream()
-        .filter(probe -> probe.way() == Way.UNDERLAY)
+        .filter(probe -> probe.kind() == TrafficKind.UNDERLAY)
         .map(
             probe ->
                 new ClosedPort(
@@ -74,8 +74,8 @@ record FirewallResults(
         .toList();
   }
 
-  private static String traffic(Way way) {
-    return switch (way) {
+  private static String describe(TrafficKind kind) {
+    return switch (kind) {
       case OVERLAY -> "the first packets and names of containers in overlay networks";
       case OUTBOUND, MASQUERADED -> "what containers send to the outside";
       case MESH, MESH_ARRIVING -> "connections to published ports";
@@ -85,27 +85,32 @@ record FirewallResults(
   }
 
   private String details(List<FirewallProbe> probes) {
-    if (!probes.getFirst().isOfMesh()) {
+    if (!probes.getFirst().isMeshTraffic()) {
       return "";
     }
     String ports =
-        probes.stream().map(FirewallProbe::port).distinct().collect(Collectors.joining(", "));
+        probes.stream()
+            .map(FirewallProbe::portAndProtocol)
+            .distinct()
+            .collect(Collectors.joining(", "));
     boolean onlyIpv6 = probes.stream().allMatch(probe -> probe.to().isIpv6());
     return " (" + ports + (onlyIpv6 ? ", over IPv6" : "") + ")";
   }
 
-  private List<Firewall> stopping(List<FirewallProbe> probes) {
-    return firewalls.stream().filter(firewall -> !stopped(firewall, probes).isEmpty()).toList();
+  private List<Firewall> blockingFirewalls(List<FirewallProbe> probes) {
+    return firewalls.stream().filter(firewall -> !blockedBy(firewall, probes).isEmpty()).toList();
   }
 
-  private List<FirewallProbe> stopped(Firewall firewall, List<FirewallProbe> probes) {
-    return stoppers.getOrDefault(firewall, List.of()).stream().filter(probes::contains).toList();
+  private List<FirewallProbe> blockedBy(Firewall firewall, List<FirewallProbe> probes) {
+    return blockedByFirewall.getOrDefault(firewall, List.of()).stream()
+        .filter(probes::contains)
+        .toList();
   }
 
-  private String culprits(List<FirewallProbe> probes) {
+  private String blockingNames(List<FirewallProbe> probes) {
     String names =
-        stopping(probes).stream()
-            .map(Firewall::name)
+        blockingFirewalls(probes).stream()
+            .map(Firewall::displayName)
             .distinct()
             .collect(Collectors.joining(", as well as "));
     return names.isEmpty() ? "a firewall" : names.contains(",") ? names + "," : names;
@@ -113,9 +118,9 @@ record FirewallResults(
 
   /** Returns the command that allows the probes; empty unless it has worked in the check. */
   private String command(FirewallCommands commands, List<FirewallProbe> probes) {
-    return helped.containsAll(probes)
-        ? stopping(probes).stream()
-            .flatMap(firewall -> commands.opening(firewall, stopped(firewall, probes)).stream())
+    return fixable.containsAll(probes)
+        ? blockingFirewalls(probes).stream()
+            .flatMap(firewall -> commands.suggested(firewall, blockedBy(firewall, probes)).stream())
             .distinct()
             .collect(Collectors.joining(" && "))
         : "";

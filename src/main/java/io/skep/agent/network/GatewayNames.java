@@ -26,7 +26,7 @@ import org.xbill.DNS.Type;
 record GatewayNames(Set<String> names) {
   /** The engine's DNS resolver, queried from inside a container. */
   interface Resolver {
-    byte[] ask(byte[] query) throws IOException;
+    byte[] query(byte[] query) throws IOException;
   }
 
   static GatewayNames of(List<NetworkedContainer> containers) {
@@ -42,8 +42,8 @@ record GatewayNames(Set<String> names) {
   }
 
   /** Whether a container's query must not be forwarded to the engine unchanged. */
-  boolean hide(Message asked, NetworkedContainer client) {
-    Record question = asked.getQuestion();
+  boolean mustHide(Message request, NetworkedContainer client) {
+    Record question = request.getQuestion();
     String name =
         question == null ? "" : question.getName().toString(true).toLowerCase(Locale.ROOT);
     return !client.gatewayNames().isEmpty()
@@ -52,23 +52,23 @@ record GatewayNames(Set<String> names) {
   }
 
   /** Tries {@code NAME.NETWORK} in the container's non-overlay networks; empty if none has it. */
-  static Optional<byte[]> inLocalNetworks(
-      Message asked, NetworkedContainer client, Resolver engine) {
-    Record question = asked.getQuestion();
+  static Optional<byte[]> resolveInLocalNetworks(
+      Message request, NetworkedContainer client, Resolver engine) {
+    Record question = request.getQuestion();
     if (!List.of(Type.A, Type.AAAA, Type.MX).contains(question.getType())) {
       return Optional.empty();
     }
     for (String network : client.localNetworks()) {
       try {
-        Name full = Name.fromString(question.getName() + network + ".");
+        Name qualified = Name.fromString(question.getName() + network + ".");
         Message answer =
-            new Message(engine.ask(Message.newQuery(question.withName(full)).toWire()));
+            new Message(engine.query(Message.newQuery(question.withName(qualified)).toWire()));
         if (answer.getRcode() == Rcode.NOERROR) {
-          Message own = new Message(NameAnswers.error(asked, Rcode.NOERROR));
+          Message response = new Message(DnsResponses.error(request, Rcode.NOERROR));
           for (Record each : answer.getSection(Section.ANSWER)) {
-            own.addRecord(each.withName(question.getName()), Section.ANSWER);
+            response.addRecord(each.withName(question.getName()), Section.ANSWER);
           }
-          return Optional.of(own.toWire());
+          return Optional.of(response.toWire());
         }
       } catch (IOException e) {
         // A timeout: the engine does not know the name there, and has asked upstream.

@@ -20,32 +20,36 @@ final class GatewayNamespace {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayNamespace.class);
 
   /** Only for operators; the daemon finds the process by a marker in its environment. */
-  private static final Path PID = Path.of("/run/skep-namespace.pid");
+  private static final Path PID_FILE = Path.of("/run/skep-namespace.pid");
 
   private static final Path SELF = Path.of("/proc/self");
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-  private static volatile @Nullable ProcessHandle last;
+  private static volatile @Nullable ProcessHandle cachedHolder;
 
   private GatewayNamespace() {}
 
   /** Returns the process that keeps the namespace alive, if there is one. */
   static Optional<ProcessHandle> find() throws IOException {
-    String mark = mark();
+    String marker = marker();
     Optional<ProcessHandle> found =
-        Optional.ofNullable(last)
-            .filter(process -> holds(process, mark))
-            .or(() -> ProcessHandle.allProcesses().filter(each -> holds(each, mark)).findFirst());
-    last = found.orElse(null);
+        Optional.ofNullable(cachedHolder)
+            .filter(process -> isHolder(process, marker))
+            .or(
+                () ->
+                    ProcessHandle.allProcesses()
+                        .filter(each -> isHolder(each, marker))
+                        .findFirst());
+    cachedHolder = found.orElse(null);
     return found;
   }
 
-  private static String mark() throws IOException {
+  private static String marker() throws IOException {
     return "skep_namespace_of=" + Files.readSymbolicLink(SELF.resolve("ns/net"));
   }
 
   /** Checks more than the marker, which a container or another user could copy to get access. */
-  private static boolean holds(ProcessHandle process, String mark) {
+  private static boolean isHolder(ProcessHandle process, String marker) {
     Path proc = Path.of("/proc/" + process.pid());
     try {
       return Files.isSameFile(proc.resolve("ns/pid"), SELF.resolve("ns/pid"))
@@ -53,7 +57,7 @@ final class GatewayNamespace {
           && !Files.isSameFile(proc.resolve("ns/net"), SELF.resolve("ns/net"))
           && Files.getOwner(proc).equals(Files.getOwner(SELF))
           && Files.readString(proc.resolve("environ"), StandardCharsets.ISO_8859_1)
-              .contains(mark + "\0");
+              .contains(marker + "\0");
     } catch (IOException ended) {
       return false;
     }
@@ -66,33 +70,33 @@ final class GatewayNamespace {
       return found.get().pid();
     }
     Process holder =
-        new ProcessBuilder("setsid", "unshare", "--net", "env", mark(), "sleep", "2147483647")
+        new ProcessBuilder("setsid", "unshare", "--net", "env", marker(), "sleep", "2147483647")
             .directory(Path.of("/").toFile())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!holds(holder.toHandle(), mark())) {
-      if (holder.waitFor(2, TimeUnit.MILLISECONDS) || System.nanoTime() - end > 0) {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    while (!isHolder(holder.toHandle(), marker())) {
+      if (holder.waitFor(2, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
         holder.destroyForcibly();
         throw new IOException("`unshare --net` does not make the namespace of the gateways");
       }
     }
-    last = holder.toHandle();
+    cachedHolder = holder.toHandle();
     try {
-      Files.writeString(PID, holder.pid() + "\n");
+      Files.writeString(PID_FILE, holder.pid() + "\n");
     } catch (IOException e) {
-      LOG.debug("cannot write {}", PID, e);
+      LOG.debug("cannot write {}", PID_FILE, e);
     }
     return holder.pid();
   }
 
-  static void end() throws IOException {
+  static void destroy() throws IOException {
     Optional<ProcessHandle> found = find();
     if (found.isPresent()) {
       found.get().destroyForcibly();
-      if (Files.isWritable(PID)) {
-        Files.deleteIfExists(PID);
+      if (Files.isWritable(PID_FILE)) {
+        Files.deleteIfExists(PID_FILE);
       }
     }
   }

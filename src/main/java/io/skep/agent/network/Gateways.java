@@ -17,11 +17,11 @@ record Gateways(long pid, List<OverlayNetwork> networks) {
   static final Gateways NONE = new Gateways(0, List.of());
 
   /** The name of the host's end of the veth pair from a network's bridge to the namespace. */
-  static String port(OverlayNetwork network) {
+  static String vethName(OverlayNetwork network) {
     return "skep" + network.vxlan();
   }
 
-  static boolean isPort(String device) {
+  static boolean isVethName(String device) {
     return device.matches("skep[0-9]+");
   }
 
@@ -33,7 +33,7 @@ record Gateways(long pid, List<OverlayNetwork> networks) {
   /** Whether the host itself has the address of this network's gateway. */
   static boolean isOnHost(OverlayNetwork network, Links host) {
     return host.named(OverlayNames.bridge(network.vxlan()))
-        .filter(bridge -> bridge.has(OverlayNames.gateway(network)))
+        .filter(bridge -> bridge.hasAddress(OverlayNames.gateway(network)))
         .isPresent();
   }
 

@@ -15,11 +15,11 @@ import java.util.Optional;
 /**
  * The network devices of a host, in order of creation.
  *
- * @param outer the name of the device with the default route; empty if there is none
+ * @param uplink the name of the device with the default route; empty if there is none
  */
-record HostDevices(List<Device> all, String outer) {
+record HostDevices(List<Device> all, String uplink) {
   /** A router may have a million routes, but a default route is listed early. */
-  private static final int MOST_ROUTES = 20_000;
+  private static final int MAX_ROUTES = 20_000;
 
   /**
    * A network device.
@@ -35,7 +35,7 @@ record HostDevices(List<Device> all, String outer) {
 
     /** Its first address of an IP version, without the prefix length. */
     Optional<String> address(boolean ipv6) {
-      return cidr(ipv6).map(HostDevices::bare);
+      return cidr(ipv6).map(HostDevices::withoutPrefix);
     }
   }
 
@@ -50,50 +50,50 @@ record HostDevices(List<Device> all, String outer) {
               .filter(each -> !each.isIpv6() || !each.ip().isLinkLocalAddress())
               .map(Address::toString)
               .toList();
-      all.add(new Device(link.name(), link.connected(), addresses));
+      all.add(new Device(link.name(), link.hasCarrier(), addresses));
     }
-    return new HostDevices(all, outer(links).map(Link::name).orElse(""));
+    return new HostDevices(all, defaultRouteDevice(links).map(Link::name).orElse(""));
   }
 
   /**
    * Returns the device through which the host sends from an address. That is the device of the
    * default route if the host is behind NAT, or has put the address on {@code lo}.
    */
-  static Optional<Link> sending(String address) throws IOException {
+  static Optional<Link> egressDevice(String address) throws IOException {
     Links links = Links.read(0);
-    Optional<Link> own =
-        NamedClients.literal(address)
-            .flatMap(links::with)
+    Optional<Link> owner =
+        FirewallSources.canonicalAddress(address)
+            .flatMap(links::withAddress)
             .filter(link -> !link.name().equals("lo"));
-    return own.isPresent() || address.startsWith("127.") ? own : outer(links);
+    return owner.isPresent() || address.startsWith("127.") ? owner : defaultRouteDevice(links);
   }
 
-  private static Optional<Link> outer(Links links) throws IOException {
-    return Route.first(MOST_ROUTES).stream()
-        .filter(route -> route.table() == Route.MAIN && route.to().length() == 0)
+  private static Optional<Link> defaultRouteDevice(Links links) throws IOException {
+    return Route.readUpTo(MAX_ROUTES).stream()
+        .filter(route -> route.table() == Route.RT_TABLE_MAIN && route.to().prefixLength() == 0)
         .findFirst()
-        .flatMap(route -> links.numbered(route.device()));
+        .flatMap(route -> links.withIndex(route.device()));
   }
 
   Optional<Device> named(String name) {
     return all.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
-  Optional<Device> with(String address) {
-    InetAddress wanted = InetAddress.ofLiteral(address);
+  Optional<Device> withAddress(String address) {
+    InetAddress ip = InetAddress.ofLiteral(address);
     return all.stream()
         .filter(
             each ->
                 each.addresses().stream()
-                    .anyMatch(own -> InetAddress.ofLiteral(bare(own)).equals(wanted)))
+                    .anyMatch(cidr -> InetAddress.ofLiteral(withoutPrefix(cidr)).equals(ip)))
         .findFirst();
   }
 
-  List<Device> overlays() {
+  List<Device> overlayBridges() {
     return all.stream().filter(each -> OverlayNames.isOverlay(each.name())).toList();
   }
 
-  static String bare(String cidr) {
+  static String withoutPrefix(String cidr) {
     return cidr.split("/", 2)[0];
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.netlink.Links;
@@ -21,101 +21,110 @@ import org.jspecify.annotations.Nullable;
  * takes over while the daemon is down. Not thread-safe.
  */
 final class HostNetworks implements Closeable {
-  private final String self;
+  private final String selfId;
   private final TunnelKeys keys;
   private final PublishedPorts ports;
-  private final Runnable touched;
-  private final KernelSettings kernel = new KernelSettings();
+  private final Runnable onKernelChange;
+  private final KernelReconciler kernel = new KernelReconciler();
   private final StaleConnections stale = new StaleConnections();
   private final StandIn standIn = new StandIn();
-  private final ContainerNames names = new ContainerNames(standIn);
-  private @Nullable WantedNetworks before;
-  private List<Integer> bridges = List.of();
-  private Connections connections = Connections.NONE;
+  private final ContainerDns dns = new ContainerDns(standIn);
+  private @Nullable DesiredNetworks lastDesired;
+  private List<Integer> bridgeIndexes = List.of();
+  private ConnectionTargets connections = ConnectionTargets.NONE;
   private @Nullable KernelMonitor monitor;
 
   /** Whether the stand-in process of the previous daemon has been stopped. */
-  private boolean relieved;
+  private boolean standInStopped;
 
   /** {@code onKernelChange} is called whenever the kernel's network settings have changed. */
-  HostNetworks(String self, TunnelKeys keys, PublishedPorts ports, Runnable touched) {
-    this.self = self;
+  HostNetworks(String selfId, TunnelKeys keys, PublishedPorts ports, Runnable onKernelChange) {
+    this.selfId = selfId;
     this.keys = keys;
     this.ports = ports;
-    this.touched = touched;
+    this.onKernelChange = onKernelChange;
   }
 
   /**
    * Reconciles everything once, and returns the changes by others that it has repaired.
    *
-   * @param losses the failures that this node has detected since the leader's last update
-   * @param look whether to read the kernel's settings, rather than trust the last write
+   * @param failures the failures that this node has detected since the leader's last update
+   * @param readKernel whether to read the kernel's settings, rather than trust the last write
    */
-  List<String> align(NetworkState all, Losses losses, List<NetworkedContainer> here, boolean look)
+  List<String> reconcile(
+      NetworkState leaderState,
+      DetectedFailures failures,
+      List<NetworkedContainer> containers,
+      boolean readKernel)
       throws InterruptedException, IOException {
-    Peer node = all.nodes().get(self);
-    NetworkState now = losses.applyTo(node == null ? all : all.reachableFrom(node));
-    Endpoints endpoints = new Endpoints(now);
-    ports.hold(Mesh.ports(now));
+    Peer node = leaderState.nodes().get(selfId);
+    NetworkState effective =
+        failures.applyTo(node == null ? leaderState : leaderState.reachableFrom(node));
+    Endpoints endpoints = new Endpoints(effective);
+    ports.reserve(Mesh.publishedPorts(effective));
     NodeLayout layout =
-        NodeLayout.find(now, network -> !network.isEncrypted() || keys.missing().isEmpty());
-    String local = node == null ? "" : Overlays.ownAddress(node);
-    WantedNetworks wanted =
+        NodeLayout.find(
+            effective, network -> !network.isEncrypted() || keys.unavailableReason().isEmpty());
+    String localAddress = node == null ? "" : Overlays.sourceAddress(node);
+    DesiredNetworks desired =
         node == null || node.address().isEmpty()
-            ? WantedNetworks.NONE
-            : WantedNetworks.of(
+            ? DesiredNetworks.NONE
+            : DesiredNetworks.of(
                 endpoints,
                 node,
-                local,
+                localAddress,
                 layout,
-                here,
-                names.prepare(endpoints, layout, here),
-                ports::has);
-    standIn.answerAt(local, now.port());
-    standIn.keep(() -> StandInState.of(self, all, here, ports.taken()));
-    if (wanted.equals(WantedNetworks.NONE) && wanted.equals(before)) {
+                containers,
+                dns.prepare(endpoints, layout, containers),
+                ports::owns);
+    standIn.setProbeAddress(localAddress, effective.port());
+    standIn.saveState(
+        () -> StandInState.of(selfId, leaderState, containers, ports.occupiedByOthers()));
+    if (desired.equals(DesiredNetworks.NONE) && desired.equals(lastDesired)) {
       return List.of();
     }
     // A re-created bridge has the same name but a new index, and has lost its VXLAN device.
-    boolean same = layout.bridges().equals(bridges);
-    List<String> differences = write(wanted, layout.host(), now, look || !same);
-    boolean repaired = same && wanted.equals(before);
-    before = wanted;
-    bridges = layout.bridges();
-    monitor(!wanted.equals(WantedNetworks.NONE));
-    Connections reachable = connections.next(endpoints, here);
+    boolean sameBridges = layout.bridgeIndexes().equals(bridgeIndexes);
+    List<String> differences = write(desired, layout.host(), effective, readKernel || !sameBridges);
+    boolean repaired = sameBridges && desired.equals(lastDesired);
+    lastDesired = desired;
+    bridgeIndexes = layout.bridgeIndexes();
+    setMonitoring(!desired.equals(DesiredNetworks.NONE));
+    ConnectionTargets reachable = connections.next(endpoints, containers);
     Map<Long, Set<String>> namespaces = new HashMap<>();
-    here.forEach(each -> namespaces.put(each.pid(), Overlays.of(each)));
-    namespaces.put(wanted.gateways().pid(), wanted.gateways().ids());
-    reachable.forgetSince(connections, namespaces, stale);
+    containers.forEach(each -> namespaces.put(each.pid(), Overlays.networkIds(each)));
+    namespaces.put(desired.gateways().pid(), desired.gateways().ids());
+    reachable.flushStale(connections, namespaces, stale);
     connections = reachable;
-    names.answer(endpoints, layout, here);
-    if (!relieved) {
-      StandIn.relieve();
-      relieved = true;
+    dns.update(endpoints, layout, containers);
+    if (!standInStopped) {
+      StandIn.stopAll();
+      standInStopped = true;
     }
     return repaired ? differences : List.of();
   }
 
   /** Tells the stand-in which task processes to watch, by task ID. Thread-safe. */
-  void watch(Map<String, Seen> processes) {
+  void watch(Map<String, ContainerProcess> processes) {
     standIn.watch(processes);
   }
 
-  private List<String> write(WantedNetworks wanted, Links host, NetworkState state, boolean look)
+  private List<String> write(
+      DesiredNetworks desired, Links host, NetworkState state, boolean readKernel)
       throws InterruptedException, IOException {
     List<String> differences =
-        new ArrayList<>(GatewayAlignment.align(wanted.gateways(), state.sizes(), host));
-    differences.addAll(kernel.align(wanted, before, keys, state.port(), look));
-    if (wanted.gateways().pid() == 0 && (before == null || before.gateways().pid() != 0)) {
-      GatewayNamespace.end();
+        new ArrayList<>(GatewayReconciler.reconcile(desired.gateways(), state.packetSizes(), host));
+    differences.addAll(kernel.reconcile(desired, lastDesired, keys, state.port(), readKernel));
+    if (desired.gateways().pid() == 0
+        && (lastDesired == null || lastDesired.gateways().pid() != 0)) {
+      GatewayNamespace.destroy();
     }
     return differences;
   }
 
-  private void monitor(boolean needed) throws InterruptedException, IOException {
+  private void setMonitoring(boolean needed) throws InterruptedException, IOException {
     if (needed && monitor == null) {
-      monitor = KernelMonitor.start(touched);
+      monitor = KernelMonitor.start(onKernelChange);
     } else if (!needed && monitor != null) {
       monitor.close();
       monitor = null;
@@ -123,48 +132,49 @@ final class HostNetworks implements Closeable {
   }
 
   /** Whether all changes of the kernel's settings are currently notified. */
-  boolean isTold() {
-    return monitor != null && monitor.isListening();
+  boolean isMonitoring() {
+    return monitor != null && monitor.seesAllChanges();
   }
 
   /**
    * Removes the gateways and their rules if the last overlay bridge is gone. After a downgrade to
    * release 0.2.0, these rules would cut off that release's bridges of the same names.
    */
-  void dropUnused() throws InterruptedException, IOException {
-    Gateways last = before == null ? Gateways.NONE : before.gateways();
+  void removeUnusedGateways() throws InterruptedException, IOException {
+    Gateways last = lastDesired == null ? Gateways.NONE : lastDesired.gateways();
     if (last.networks().isEmpty()) {
       return;
     }
     Links host = Links.read(0);
     if (last.networks().stream()
         .noneMatch(each -> host.named(OverlayNames.bridge(each.vxlan())).isPresent())) {
-      new Shortcuts().align(Gateways.NONE, Map.of(), false);
-      GatewayAlignment.removeAll(host);
-      GatewayNamespace.end();
+      new Shortcuts().reconcile(Gateways.NONE, Map.of(), false);
+      GatewayReconciler.removeAll(host);
+      GatewayNamespace.destroy();
     }
   }
 
   /**
    * Removes everything when the node leaves the swarm. Call after {@link #close}.
    *
-   * @param here the node's containers; those that are not tasks keep running, and need DNS
+   * @param containers the node's containers; those that are not tasks keep running, and need DNS
    */
-  void leave(List<NetworkedContainer> here) throws InterruptedException, IOException {
-    standIn.dismiss();
-    StandIn.relieve();
-    before = null;
-    write(WantedNetworks.NONE, Links.read(0), NetworkState.NONE, true);
-    Shell.run(here.stream().map(OutsideNames::afterLeaving).collect(Collectors.joining()));
+  void leave(List<NetworkedContainer> containers) throws InterruptedException, IOException {
+    standIn.disable();
+    StandIn.stopAll();
+    lastDesired = null;
+    write(DesiredNetworks.NONE, Links.read(0), NetworkState.NONE, true);
+    Shell.run(
+        containers.stream().map(ExternalNames::scriptAfterLeaving).collect(Collectors.joining()));
   }
 
   @Override
   public void close() throws IOException {
     ports.close();
-    if (relieved) {
-      StandIn.linger(names);
+    if (standInStopped) {
+      StandIn.keepServing(dns);
     } else {
-      names.close();
+      dns.close();
     }
     if (monitor != null) {
       monitor.close();

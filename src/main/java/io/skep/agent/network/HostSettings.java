@@ -16,31 +16,31 @@ final class HostSettings {
   private HostSettings() {}
 
   /** Sets the mesh's sysctls, and prepares the bridges that the engine has created. */
-  static void forMesh(Netlink kernel, Repairs repairs, boolean ipv6) throws IOException {
-    for (KernelSetting each : KernelSetting.MESH.stream().filter(KernelSetting::differs).toList()) {
-      if (each.isOfBridge()) {
+  static void configureMesh(Netlink kernel, Repairs repairs, boolean ipv6) throws IOException {
+    for (Sysctl each : Sysctl.MESH.stream().filter(Sysctl::differs).toList()) {
+      if (each.isBridgeSysctl()) {
         repairs.attempt(each.file(), each::write);
       } else {
-        repairs.differs(each.file() + " is not " + each.value(), each::write);
+        repairs.repair(each.file() + " is not " + each.value(), each::write);
       }
     }
     Links host = Links.read(kernel);
     for (String name : MeshAddresses.BRIDGES) {
       Link bridge = host.named(name).orElse(null);
       if (bridge != null) {
-        host.ports(bridge).forEach(port -> ownPort(kernel, port));
+        host.bridgePorts(bridge).forEach(port -> enableHairpin(kernel, port));
         if (ipv6) {
-          repairs.attempt("IPv6 in " + name, () -> MeshIpv6.bridge(kernel, bridge));
+          repairs.attempt("IPv6 in " + name, () -> MeshIpv6.configureBridge(kernel, bridge));
         }
       }
     }
   }
 
   /** Lets a task reach its own published port, for which packets leave by the port they came in. */
-  private static void ownPort(Netlink kernel, Link port) {
+  private static void enableHairpin(Netlink kernel, Link port) {
     try {
       if (!port.hairpin()) {
-        kernel.change(LinkChanges.hairpin(port.index()));
+        kernel.change(LinkChanges.enableHairpin(port.index()));
       }
     } catch (IOException gone) {
       // The container has just stopped.
@@ -48,14 +48,15 @@ final class HostSettings {
   }
 
   /** Adds the name server's address to the loopback device, or removes it. */
-  static void nameServer(Netlink kernel, Repairs repairs, boolean wanted) throws IOException {
+  static void setNameServerAddress(Netlink kernel, Repairs repairs, boolean needed)
+      throws IOException {
     Link loopback = Links.read(kernel).named("lo").orElseThrow();
-    if (wanted != loopback.addresses().contains(NAME_SERVER)) {
+    if (needed != loopback.addresses().contains(NAME_SERVER)) {
       NetlinkRequest change =
-          wanted
+          needed
               ? LinkChanges.addHostAddress(loopback.index(), NAME_SERVER)
               : LinkChanges.deleteAddress(loopback.index(), NAME_SERVER);
-      repairs.differs("the address of the name server", () -> kernel.change(change));
+      repairs.repair("the address of the name server", () -> kernel.change(change));
     }
   }
 }

@@ -29,48 +29,48 @@ import org.xbill.DNS.Rcode;
  * engine forwards, a second port here receives those queries.
  */
 final class InnerResolver implements Closeable {
-  private static final String ENGINE = "127.0.0.11";
+  private static final String ENGINE_RESOLVER = "127.0.0.11";
 
   /** The source address of forwarded queries, which are not redirected and reach the engine. */
-  private static final String PASSED_ON = "127.0.0.12";
+  private static final String FORWARD_SOURCE = "127.0.0.12";
 
   /** Above the kernel's range of ephemeral ports. */
   private static final int PORT = 61_953;
 
   /** The nftables rule that redirects the container's queries here. */
-  private static final String REDIRECT =
+  private static final String REDIRECT_RULE =
       "ip daddr %s ip saddr != %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
-          .formatted(ENGINE, PASSED_ON, ENGINE, PORT);
+          .formatted(ENGINE_RESOLVER, FORWARD_SOURCE, ENGINE_RESOLVER, PORT);
 
   /** Hides ICMP errors while no process has the port, so that clients retry rather than fail. */
-  static final String NO_REFUSAL =
+  static final String DROP_UNREACHABLE_RULE =
       "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
-          .formatted(ENGINE, PASSED_ON);
+          .formatted(ENGINE_RESOLVER, FORWARD_SOURCE);
 
   /** By this time the engine has answered the queries sent before the redirect existed. */
-  private static final Duration FIRST_MOMENT = Duration.ofSeconds(5);
+  private static final Duration STARTUP_PERIOD = Duration.ofSeconds(5);
 
   /** The engine uses only three upstream servers, and the node's name server is one of them. */
-  private static final int KEPT_SERVERS = 2;
+  private static final int MAX_USER_SERVERS = 2;
 
   /** The engine tries three servers for 4 s each. */
-  private static final int ENGINE_MILLIS = 12_000;
+  private static final int ENGINE_TIMEOUT_MILLIS = 12_000;
 
   /** The timeout for a name in one of the engine's local networks. */
-  private static final int LOCAL_MILLIS = 1_000;
+  private static final int LOCAL_TIMEOUT_MILLIS = 1_000;
 
-  private record Known(NameTable names, NetworkedContainer container, GatewayNames hidden) {}
+  private record DnsView(NameTable names, NetworkedContainer container, GatewayNames hidden) {}
 
-  private final Semaphore passing;
+  private final Semaphore forwardPermits;
   private final NameServerPorts ports;
   private final Executor threads;
-  private @Nullable NameServerPorts outside;
-  private volatile Known known;
+  private @Nullable NameServerPorts upstreamPorts;
+  private volatile DnsView view;
 
   /**
    * Starts to serve.
    *
-   * @param passing limits the number of queries that wait for the engine
+   * @param forwardPermits limits the number of queries that wait for the engine
    * @throws IOException if the container has ended, or uses the port itself
    */
   InnerResolver(
@@ -78,131 +78,143 @@ final class InnerResolver implements Closeable {
       NetworkedContainer container,
       GatewayNames hidden,
       Executor threads,
-      Semaphore passing)
+      Semaphore forwardPermits)
       throws IOException {
-    this.passing = passing;
+    this.forwardPermits = forwardPermits;
     this.threads = threads;
-    this.known = new Known(names, container, hidden);
-    InetSocketAddress at = new InetSocketAddress(ENGINE, PORT);
+    this.view = new DnsView(names, container, hidden);
+    InetSocketAddress address = new InetSocketAddress(ENGINE_RESOLVER, PORT);
     this.ports =
         ContainerSockets.open(
             container.pid(),
             () ->
                 NameServerPorts.bind(
-                    at, threads, (query, from, overTcp) -> answer(query, overTcp)));
+                    address, threads, (query, from, overTcp) -> answer(query, overTcp)));
     ports.serve();
   }
 
   /**
    * Returns the nftables rules that redirect the container's queries here.
    *
-   * @param stray whether the engine forwards to an address at which no server is reachable
+   * @param upstreamUnreachable whether the engine forwards to an address at which no server is
+   *     reachable
    */
-  List<String> rules(NetworkedContainer container, boolean stray) throws IOException {
-    if (!stray) {
-      return List.of(REDIRECT);
+  List<String> rules(NetworkedContainer container, boolean upstreamUnreachable) throws IOException {
+    if (!upstreamUnreachable) {
+      return List.of(REDIRECT_RULE);
     }
-    if (outside == null) {
-      InetSocketAddress at = new InetSocketAddress(ENGINE, PORT + 1);
-      outside =
+    if (upstreamPorts == null) {
+      InetSocketAddress address = new InetSocketAddress(ENGINE_RESOLVER, PORT + 1);
+      upstreamPorts =
           ContainerSockets.open(
               container.pid(),
               () ->
                   NameServerPorts.bind(
-                      at, threads, (query, from, overTcp) -> outside(query, overTcp)));
-      outside.serve();
+                      address,
+                      threads,
+                      (query, from, overTcp) -> answerAsUpstream(query, overTcp)));
+      upstreamPorts.serve();
     }
     return List.of(
-        REDIRECT,
+        REDIRECT_RULE,
         "ip daddr %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
-            .formatted(container.resolver(), ENGINE, PORT + 1));
+            .formatted(container.resolver(), ENGINE_RESOLVER, PORT + 1));
   }
 
-  private byte[] outside(byte[] query, boolean overTcp) throws IOException {
-    Known now = known;
-    return OutsideNames.answer(new Message(query), query, now.container(), now.names(), overTcp);
+  private byte[] answerAsUpstream(byte[] query, boolean overTcp) throws IOException {
+    DnsView current = view;
+    return ExternalNames.answer(
+        new Message(query), query, current.container(), current.names(), overTcp);
   }
 
-  void know(NameTable names, NetworkedContainer container, GatewayNames hidden) {
-    known = new Known(names, container, hidden);
+  void update(NameTable names, NetworkedContainer container, GatewayNames hidden) {
+    view = new DnsView(names, container, hidden);
   }
 
   private byte[] answer(byte[] query, boolean overTcp) throws IOException, InterruptedException {
-    Known now = known;
-    Message asked = new Message(query);
-    Optional<byte[]> own =
-        NameAnswers.of(
-            asked,
-            now.names(),
-            now.container().addresses().keySet(),
-            now.container().links(),
+    DnsView current = view;
+    Message request = new Message(query);
+    Optional<byte[]> swarmAnswer =
+        DnsResponses.resolve(
+            request,
+            current.names(),
+            current.container().addresses().keySet(),
+            current.container().links(),
             overTcp);
-    if (own.isPresent()) {
-      return own.get();
+    if (swarmAnswer.isPresent()) {
+      return swarmAnswer.get();
     }
-    passing.acquire();
+    forwardPermits.acquire();
     try {
-      if (now.hidden().hide(asked, now.container())) {
-        return pastGatewayNetwork(asked, query, now, overTcp);
+      if (current.hidden().mustHide(request, current.container())) {
+        return resolveWithoutGatewayNames(request, query, current, overTcp);
       }
-      long pid = now.container().pid();
-      byte[] answer = ask(pid, PASSED_ON, ENGINE, query, overTcp, ENGINE_MILLIS);
-      List<String> servers = now.container().nameservers();
-      return servers.size() > KEPT_SERVERS
+      long pid = current.container().pid();
+      byte[] answer =
+          forward(pid, FORWARD_SOURCE, ENGINE_RESOLVER, query, overTcp, ENGINE_TIMEOUT_MILLIS);
+      List<String> servers = current.container().nameservers();
+      return servers.size() > MAX_USER_SERVERS
               && answer.length > 3
               && (answer[3] & 0xf) == Rcode.SERVFAIL
-          ? ask(pid, "", servers.get(KEPT_SERVERS), query, overTcp, Upstream.LIMIT_MILLIS)
+          ? forward(pid, "", servers.get(MAX_USER_SERVERS), query, overTcp, Upstream.TIMEOUT_MILLIS)
           : answer;
     } catch (IOException e) {
-      return NameAnswers.error(asked, Rcode.SERVFAIL);
+      return DnsResponses.error(request, Rcode.SERVFAIL);
     } finally {
-      passing.release();
+      forwardPermits.release();
     }
   }
 
   /** Resolves a name as the engine would if {@code docker_gwbridge} had no names. */
-  private static byte[] pastGatewayNetwork(
-      Message asked, byte[] query, Known now, boolean overTcp) {
-    NetworkedContainer client = now.container();
+  private static byte[] resolveWithoutGatewayNames(
+      Message request, byte[] query, DnsView current, boolean overTcp) {
+    NetworkedContainer client = current.container();
     Optional<byte[]> local =
-        GatewayNames.inLocalNetworks(
-            asked,
+        GatewayNames.resolveInLocalNetworks(
+            request,
             client,
-            other -> ask(client.pid(), PASSED_ON, ENGINE, other, overTcp, LOCAL_MILLIS));
+            qualified ->
+                forward(
+                    client.pid(),
+                    FORWARD_SOURCE,
+                    ENGINE_RESOLVER,
+                    qualified,
+                    overTcp,
+                    LOCAL_TIMEOUT_MILLIS));
     if (local.isPresent()) {
       return local.get();
     }
     for (String server : client.nameservers()) {
       try {
-        return ask(client.pid(), "", server, query, overTcp, Upstream.LIMIT_MILLIS);
+        return forward(client.pid(), "", server, query, overTcp, Upstream.TIMEOUT_MILLIS);
       } catch (IOException e) {
         // Tries the next server.
       }
     }
-    return OutsideNames.answer(asked, query, client, now.names(), overTcp);
+    return ExternalNames.answer(request, query, client, current.names(), overTcp);
   }
 
   /** Queries a server from inside the container. An empty source address means any. */
-  private static byte[] ask(
-      long pid, String own, String server, byte[] query, boolean overTcp, int millis)
+  private static byte[] forward(
+      long pid, String source, String server, byte[] query, boolean overTcp, int timeoutMillis)
       throws IOException {
     InetSocketAddress from =
-        own.isEmpty() ? new InetSocketAddress(0) : new InetSocketAddress(own, 0);
+        source.isEmpty() ? new InetSocketAddress(0) : new InetSocketAddress(source, 0);
     InetSocketAddress to = new InetSocketAddress(server, NameServerPorts.PORT);
     if (overTcp) {
       try (SocketChannel channel = ContainerSockets.open(pid, SocketChannel::open)) {
-        return Upstream.overTcp(channel.bind(from).socket(), to, query, millis);
+        return Upstream.queryTcp(channel.bind(from).socket(), to, query, timeoutMillis);
       }
     }
-    return Upstream.overUdp(
-        ContainerSockets.open(pid, () -> new DatagramSocket(from)), to, query, millis);
+    return Upstream.queryUdp(
+        ContainerSockets.open(pid, () -> new DatagramSocket(from)), to, query, timeoutMillis);
   }
 
   @Override
   public void close() throws IOException {
     ports.close();
-    if (outside != null) {
-      outside.close();
+    if (upstreamPorts != null) {
+      upstreamPorts.close();
     }
   }
 
@@ -210,15 +222,15 @@ final class InnerResolver implements Closeable {
    * Flushes the conntrack entries of UDP sockets that queried before the redirect existed. Proxies
    * reuse such sockets forever, and would get no answers whenever the engine hangs.
    */
-  static void takeOverEarlySockets(long pid) {
-    StaleConnections.forgetAfter(FIRST_MOMENT, pid, InnerResolver::goesToEngine);
+  static void redirectEarlySockets(long pid) {
+    StaleConnections.flushAfter(STARTUP_PERIOD, pid, InnerResolver::goesToEngine);
   }
 
   /** Skips a flow that has had no reply yet, because flushing it would lose the reply. */
   private static boolean goesToEngine(Connection connection) {
-    return connection.protocol() == TrackedConnections.UDP
+    return connection.protocol() == TrackedConnections.IPPROTO_UDP
         && connection.answered()
-        && connection.server().getHostAddress().equals(ENGINE)
+        && connection.server().getHostAddress().equals(ENGINE_RESOLVER)
         && connection.serverPort() != PORT
         && connection.serverPort() != PORT + 1;
   }

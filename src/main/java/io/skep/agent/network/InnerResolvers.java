@@ -19,24 +19,24 @@ final class InnerResolvers implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(InnerResolvers.class);
 
   /** The limit on queries that wait for the engine's resolver, across all containers. */
-  private static final int MOST_PASSED = 1_000;
+  private static final int MAX_FORWARDED_QUERIES = 1_000;
 
   private static final Executor THREADS = task -> Thread.ofVirtual().name("names").start(task);
 
-  private final Semaphore passing = new Semaphore(MOST_PASSED, true);
+  private final Semaphore forwardPermits = new Semaphore(MAX_FORWARDED_QUERIES, true);
   private final Map<Long, InnerResolver> byPid = new HashMap<>();
 
   /** The PIDs of the containers whose redirect rules are about to be written for the first time. */
-  private final Set<Long> opened = new HashSet<>();
+  private final Set<Long> newlyOpened = new HashSet<>();
 
   /**
    * Starts the missing resolvers, and returns their nftables rules by container PID. A container
    * whose resolver fails to start gets no rules, and keeps querying the engine directly.
    *
-   * @param onHost the host's addresses at which the node's name server listens
+   * @param hostAddresses the host's addresses at which the node's name server listens
    */
   Map<Long, List<String>> open(
-      NameTable names, List<NetworkedContainer> containers, Set<String> onHost) {
+      NameTable names, List<NetworkedContainer> containers, Set<String> hostAddresses) {
     Map<Long, List<String>> rules = new HashMap<>();
     GatewayNames hidden = GatewayNames.of(containers);
     clients(names, containers)
@@ -45,12 +45,13 @@ final class InnerResolvers implements Closeable {
               try {
                 InnerResolver resolver = byPid.get(pid);
                 if (resolver == null) {
-                  resolver = new InnerResolver(names, container, hidden, THREADS, passing);
+                  resolver = new InnerResolver(names, container, hidden, THREADS, forwardPermits);
                   byPid.put(pid, resolver);
-                  opened.add(pid);
+                  newlyOpened.add(pid);
                 }
-                boolean stray = hasResolver(container) && !names.serves(container, onHost);
-                rules.put(pid, resolver.rules(container, stray));
+                boolean upstreamUnreachable =
+                    hasResolver(container) && !names.isReachableFrom(container, hostAddresses);
+                rules.put(pid, resolver.rules(container, upstreamUnreachable));
               } catch (IOException e) {
                 LOG.debug("no resolver in container {}", container.name(), e);
               }
@@ -67,7 +68,7 @@ final class InnerResolvers implements Closeable {
   }
 
   /** Replaces the resolvers' records, and closes the resolvers of containers that are gone. */
-  void know(NameTable names, List<NetworkedContainer> containers) throws IOException {
+  void update(NameTable names, List<NetworkedContainer> containers) throws IOException {
     Map<Long, NetworkedContainer> clients = clients(names, containers);
     GatewayNames hidden = GatewayNames.of(containers);
     for (Map.Entry<Long, InnerResolver> each : byPid.entrySet()) {
@@ -75,12 +76,12 @@ final class InnerResolvers implements Closeable {
       if (container == null) {
         each.getValue().close();
       } else {
-        each.getValue().know(names, container, hidden);
+        each.getValue().update(names, container, hidden);
       }
     }
     byPid.keySet().retainAll(clients.keySet());
-    opened.stream().filter(byPid::containsKey).forEach(InnerResolver::takeOverEarlySockets);
-    opened.clear();
+    newlyOpened.stream().filter(byPid::containsKey).forEach(InnerResolver::redirectEarlySockets);
+    newlyOpened.clear();
   }
 
   private static Map<Long, NetworkedContainer> clients(

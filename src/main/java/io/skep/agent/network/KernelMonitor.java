@@ -14,54 +14,55 @@ import org.slf4j.LoggerFactory;
 final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KernelMonitor.class);
 
-  private static final Pattern OURS = Pattern.compile("vxm|(vx|ov|skep)\\d+|" + Tunnel.DEVICE);
+  private static final Pattern SKEP_DEVICES =
+      Pattern.compile("vxm|(vx|ov|skep)\\d+|" + Tunnel.DEVICE);
 
   private final NetlinkEvents events;
-  private final Runnable changed;
+  private final Runnable onChange;
 
   /** The indexes of Skep's devices; used by the listening thread only. */
   private final Set<Integer> devices = new HashSet<>();
 
-  private volatile boolean sufficient;
+  private volatile boolean seesAllChanges;
 
-  private KernelMonitor(NetlinkEvents events, Runnable changed, boolean sufficient) {
+  private KernelMonitor(NetlinkEvents events, Runnable onChange, boolean seesAllChanges) {
     this.events = events;
-    this.changed = changed;
-    this.sufficient = sufficient;
+    this.onChange = onChange;
+    this.seesAllChanges = seesAllChanges;
   }
 
   /** Starts listening. The callback also runs for changes that this process makes. */
-  static KernelMonitor start(Runnable changed) throws IOException, InterruptedException {
+  static KernelMonitor start(Runnable onChange) throws IOException, InterruptedException {
     // Changes by iptables-legacy cause no notifications.
-    boolean sufficient = Shell.run("iptables --version").text().contains("nf_tables");
-    KernelMonitor monitor = new KernelMonitor(NetlinkEvents.open(), changed, sufficient);
+    boolean seesAllChanges = Shell.run("iptables --version").text().contains("nf_tables");
+    KernelMonitor monitor = new KernelMonitor(NetlinkEvents.open(), onChange, seesAllChanges);
     Thread.ofPlatform().daemon().name("kernel-monitor").start(monitor::listen);
     return monitor;
   }
 
   /** Whether every change is currently notified. */
-  boolean isListening() {
-    return sufficient;
+  boolean seesAllChanges() {
+    return seesAllChanges;
   }
 
   private void listen() {
     try {
-      lost(); // Catches up on changes from before the subscription.
+      onOverflow(); // Catches up on changes from before the subscription.
       events.listen(this);
     } catch (IOException e) {
       LOG.debug("cannot listen for changes of the kernel's settings", e);
     } finally {
-      sufficient = false;
+      seesAllChanges = false;
     }
   }
 
   @Override
-  public void link(Link device, boolean gone) {
-    boolean ours = OURS.matcher(device.name()).matches();
+  public void onLinkChange(Link device, boolean deleted) {
+    boolean ours = SKEP_DEVICES.matcher(device.name()).matches();
     if (ours || devices.contains(device.master())) {
-      changed.run();
+      onChange.run();
     }
-    if (ours && !gone) {
+    if (ours && !deleted) {
       devices.add(device.index());
     } else {
       devices.remove(device.index());
@@ -69,26 +70,26 @@ final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
   }
 
   @Override
-  public void onDevice(int device) {
+  public void onDeviceChange(int device) {
     if (devices.contains(device)) {
-      changed.run();
+      onChange.run();
     }
   }
 
   @Override
-  public void other() {
-    changed.run();
+  public void onOtherChange() {
+    onChange.run();
   }
 
   @Override
-  public void lost() {
+  public void onOverflow() {
     devices.clear();
     try {
-      Links.read(0).byName().values().forEach(device -> link(device, false));
+      Links.read(0).byName().values().forEach(device -> onLinkChange(device, false));
     } catch (IOException e) {
       LOG.debug("cannot list the devices of this host", e);
     }
-    changed.run();
+    onChange.run();
   }
 
   @Override

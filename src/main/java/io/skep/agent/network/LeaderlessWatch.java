@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.probe.UdpTaskProber;
 import java.io.IOException;
@@ -20,30 +20,30 @@ final class LeaderlessWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderlessWatch.class);
 
   /** No probes start if the session is renewed within this time. */
-  private static final Duration RENEWAL = Duration.ofMillis(500);
+  private static final Duration RENEWAL_GRACE = Duration.ofMillis(500);
 
   /** How long detected failures still apply in a new session, until the leader finds them too. */
-  private static final Duration HANDOVER = Duration.ofSeconds(5);
+  private static final Duration HANDOVER_PERIOD = Duration.ofSeconds(5);
 
   /** In a larger swarm, TCP probes from every node to every other would delay an election. */
-  private static final int MOST_CONNECTING = 32;
+  private static final int MAX_NODES_FOR_TCP_PROBES = 32;
 
-  private final String self;
+  private final String selfId;
   private final Supplier<NetworkState> state;
-  private final Runnable changed;
+  private final Runnable onChange;
   private final Thread thread;
-  private volatile Map<String, Seen> processes = Map.of();
-  private volatile Losses losses = Losses.NONE;
+  private volatile Map<String, ContainerProcess> processes = Map.of();
+  private volatile DetectedFailures failures = DetectedFailures.NONE;
 
   // Guarded by this.
-  private boolean session = true;
+  private boolean sessionOpen = true;
   private boolean closed;
 
   /** {@code onChange} is called whenever the detected failures have changed. */
-  LeaderlessWatch(String self, Supplier<NetworkState> state, Runnable changed) {
-    this.self = self;
+  LeaderlessWatch(String selfId, Supplier<NetworkState> state, Runnable onChange) {
+    this.selfId = selfId;
     this.state = state;
-    this.changed = changed;
+    this.onChange = onChange;
     this.thread = Thread.ofVirtual().name("leaderless-watch").unstarted(this::run);
   }
 
@@ -51,17 +51,17 @@ final class LeaderlessWatch {
     thread.start();
   }
 
-  synchronized void session(boolean open) {
-    session = open;
+  synchronized void setSessionOpen(boolean open) {
+    sessionOpen = open;
     notifyAll();
   }
 
-  void watch(Map<String, Seen> own) {
-    processes = own;
+  void watch(Map<String, ContainerProcess> taskProcesses) {
+    processes = taskProcesses;
   }
 
-  Losses losses() {
-    return losses;
+  DetectedFailures failures() {
+    return failures;
   }
 
   /** Stops the watch, and waits until it no longer answers probes. */
@@ -70,15 +70,16 @@ final class LeaderlessWatch {
       closed = true;
       notifyAll();
     }
-    thread.join(NetworkRounds.LIMIT);
+    thread.join(NetworkReconcileLoop.AWAIT_TIMEOUT);
   }
 
   private void run() {
     try {
       while (!isClosed()) {
-        if (!awaitSession(false, losses.equals(Losses.NONE) ? Duration.ofDays(1) : HANDOVER)) {
-          found(Losses.NONE);
-        } else if (!awaitSession(true, RENEWAL)) {
+        if (!awaitSession(
+            false, failures.equals(DetectedFailures.NONE) ? Duration.ofDays(1) : HANDOVER_PERIOD)) {
+          publish(DetectedFailures.NONE);
+        } else if (!awaitSession(true, RENEWAL_GRACE)) {
           probe();
         }
       }
@@ -92,53 +93,54 @@ final class LeaderlessWatch {
   }
 
   /** Waits until the session is in the given state or the watch is closed; false on timeout. */
-  private synchronized boolean awaitSession(boolean open, Duration limit)
+  private synchronized boolean awaitSession(boolean open, Duration timeout)
       throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
-    while (!closed && session != open && end - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!closed && sessionOpen != open && deadline - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
     }
-    return closed || session == open;
+    return closed || sessionOpen == open;
   }
 
   private void probe() throws InterruptedException {
-    NetworkState first = state.get();
-    Peer own = first.nodes().get(self);
-    if (own == null) {
+    NetworkState initial = state.get();
+    Peer selfPeer = initial.nodes().get(selfId);
+    if (selfPeer == null) {
       return;
     }
-    DeadHosts hosts = new DeadHosts();
-    boolean small = first.nodes().size() <= MOST_CONNECTING;
+    DeadHostDetector hosts = new DeadHostDetector();
+    boolean small = initial.nodes().size() <= MAX_NODES_FOR_TCP_PROBES;
     try (PeerProbes peers =
             new PeerProbes(
-                self, new UdpTaskProber(System::nanoTime), node -> small && hosts.isDead(node));
-        ProbeResponder _ = respond(own, first.port())) {
-      peers.know(losses);
+                selfId, new UdpTaskProber(System::nanoTime), node -> small && hosts.isDead(node));
+        ProbeResponder _ = startResponder(selfPeer, initial.port())) {
+      peers.seed(failures);
       do {
-        found(peers.look(state.get(), processes));
+        publish(peers.poll(state.get(), processes));
       } while (!awaitSession(true, PeerProbes.INTERVAL));
     }
   }
 
-  private @Nullable ProbeResponder respond(Peer own, int port) throws InterruptedException {
+  private @Nullable ProbeResponder startResponder(Peer selfPeer, int port)
+      throws InterruptedException {
     try {
-      return ProbeResponder.start(Overlays.ownAddress(own), port, () -> processes);
+      return ProbeResponder.start(Overlays.sourceAddress(selfPeer), port, () -> processes);
     } catch (IOException | RuntimeException e) {
       LOG.warn("cannot tell other nodes which tasks run here: {}", e.getMessage());
       return null;
     }
   }
 
-  private void found(Losses now) {
-    if (!now.equals(losses)) {
-      if (!now.equals(Losses.NONE)) {
+  private void publish(DetectedFailures detected) {
+    if (!detected.equals(failures)) {
+      if (!detected.equals(DetectedFailures.NONE)) {
         LOG.info(
             "without a leader, connections avoid {} ended tasks and {} lost hosts",
-            now.tasks().size(),
-            now.nodes().size());
+            detected.tasks().size(),
+            detected.nodes().size());
       }
-      losses = now;
-      changed.run();
+      failures = detected;
+      onChange.run();
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerNetworks.PlainContainers;
+import io.skep.agent.ContainerNetworks.ContainerReporter;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
@@ -29,65 +29,65 @@ final class LocalContainers {
    * How many refreshes list the containers after an event. One is not enough, because the engine
    * sends a connect event shortly before it lists the container in the network.
    */
-  private static final int LOOKS = 2;
+  private static final int LISTINGS_PER_EVENT = 2;
 
   /** Every Nth refresh checks for removed containers, in case an event was missed. */
-  private static final int LOOK_FOR_REMOVED = 10;
+  private static final int REMOVAL_CHECK_PERIOD = 10;
 
   private final NetworkEngine engine;
   private final RemovedContainers removed;
 
   // Guarded by this.
-  private int looks = LOOKS;
+  private int pendingListings = LISTINGS_PER_EVENT;
 
   private volatile List<NetworkedContainer> containers = List.of();
-  private volatile @Nullable PlainContainers managers;
+  private volatile @Nullable ContainerReporter managers;
 
   // Used by one refresh at a time.
   private final ChangedContainers changes = new ChangedContainers();
-  private Map<String, NetworkEngine.Listed> listed = Map.of();
-  private int checks;
+  private Map<String, NetworkEngine.ListedContainer> listed = Map.of();
+  private int refreshCount;
 
   LocalContainers(NodeId self, NetworkEngine engine) {
     this.engine = engine;
     this.removed = new RemovedContainers(self.value());
   }
 
-  void reportTo(PlainContainers next) {
-    managers = next;
+  void reportTo(ContainerReporter reporter) {
+    managers = reporter;
   }
 
   /** Makes the next refreshes list the containers again. */
-  synchronized void changed() {
-    looks = LOOKS;
+  synchronized void invalidate() {
+    pendingListings = LISTINGS_PER_EVENT;
   }
 
   /** Whether a listing or a delayed report is pending. */
-  synchronized boolean haveChanged() {
-    return looks > 0 || (!listed.isEmpty() && changes.holdsBack());
+  synchronized boolean hasPendingWork() {
+    return pendingListings > 0 || (!listed.isEmpty() && changes.hasDelayedReport());
   }
 
-  private synchronized boolean look() {
-    boolean look = looks > 0;
-    looks = Math.max(0, looks - 1);
-    return look;
+  private synchronized boolean takePendingListing() {
+    boolean relist = pendingListings > 0;
+    pendingListings = Math.max(0, pendingListings - 1);
+    return relist;
   }
 
-  List<NetworkedContainer> last() {
+  List<NetworkedContainer> cached() {
     return containers;
   }
 
   /** Runs {@link #refresh} on another thread. Only one may run at a time. */
-  Future<Optional<EngineException>> refreshAside(NetworkState now) {
-    FutureTask<Optional<EngineException>> listing = new FutureTask<>(() -> refresh(now));
+  Future<Optional<EngineException>> refreshAsync(NetworkState state) {
+    FutureTask<Optional<EngineException>> listing = new FutureTask<>(() -> refresh(state));
     Thread.ofVirtual().name("network-containers").start(listing);
     return listing;
   }
 
   /** Waits for a refresh, and returns whether it has finished in time. */
-  static boolean isDone(Future<?> listing, Duration limit) throws InterruptedException {
+  static boolean await(Future<?> listing, Duration timeout) throws InterruptedException {
     try {
-      listing.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      listing.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return listing.isDone();
@@ -95,7 +95,7 @@ final class LocalContainers {
   }
 
   /** Returns the engine's error from a refresh, if any. Cancels a refresh that has not finished. */
-  static Optional<EngineException> result(Future<Optional<EngineException>> listing) {
+  static Optional<EngineException> error(Future<Optional<EngineException>> listing) {
     if (listing.cancel(true)) {
       return Optional.of(EngineException.unavailable("given up while containers are listed"));
     }
@@ -109,15 +109,15 @@ final class LocalContainers {
    * Lists the containers if they may have changed, and returns the engine's error, if any. On an
    * error the cached list stays in use, as the kernel must still follow changes on other nodes.
    */
-  private Optional<EngineException> refresh(NetworkState now) {
-    boolean look = look();
+  private Optional<EngineException> refresh(NetworkState state) {
+    boolean relist = takePendingListing();
     try {
-      if (look) {
-        containers = engine.networked();
+      if (relist) {
+        containers = engine.networkedContainers();
       }
-      PlainContainers to = managers;
-      if (to != null) {
-        report(removed.known(now), look, to);
+      ContainerReporter reporter = managers;
+      if (reporter != null) {
+        report(removed.known(state), relist, reporter);
       }
       return Optional.empty();
     } catch (EngineException e) {
@@ -125,28 +125,28 @@ final class LocalContainers {
     }
   }
 
-  private void report(List<TaskEndpoint> plain, boolean look, PlainContainers to) {
+  private void report(List<TaskEndpoint> plain, boolean relist, ContainerReporter reporter) {
     if (plain.isEmpty()) {
       listed = Map.of();
       return;
     }
-    if (look || listed.isEmpty() || ++checks % LOOK_FOR_REMOVED == 0) {
+    if (relist || listed.isEmpty() || ++refreshCount % REMOVAL_CHECK_PERIOD == 0) {
       listed = engine.containers();
-      for (TaskEndpoint gone : removed.among(plain, listed.keySet(), System.nanoTime())) {
-        gone.addresses().keySet().forEach(network -> to.removed(gone.container(), network));
+      for (TaskEndpoint gone : removed.findRemoved(plain, listed.keySet(), System.nanoTime())) {
+        gone.addresses().keySet().forEach(network -> reporter.removed(gone.container(), network));
       }
     }
     changes
-        .among(plain, listed, System.nanoTime())
+        .findChanged(plain, listed, System.nanoTime())
         .forEach(
-            (told, actual) -> {
-              for (String network : told.addresses().keySet()) {
-                to.changed(told.container(), network, observed(actual));
+            (expected, actual) -> {
+              for (String network : expected.addresses().keySet()) {
+                reporter.changed(expected.container(), network, observed(actual));
               }
             });
   }
 
-  private ObservedContainer observed(NetworkEngine.Listed container) {
+  private ObservedContainer observed(NetworkEngine.ListedContainer container) {
     Set<String> hostnames = new TreeSet<>(Set.of(TaskEndpoint.shortId(container.id())));
     engine.hostname(container.id()).ifPresent(hostnames::add);
     return new ObservedContainer(container.name(), List.copyOf(hostnames), container.running());

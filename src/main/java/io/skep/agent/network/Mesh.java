@@ -5,7 +5,7 @@ import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.netlink.Address;
-import io.skep.agent.network.MeshTranslation.Destinations;
+import io.skep.agent.network.MeshDnatRules.Destinations;
 import io.skep.model.address.PublishScope;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.PortConfig;
@@ -37,15 +37,15 @@ final class Mesh {
   private final Endpoints endpoints;
   private final Peer self;
   private final Map<String, NetworkedContainer> local;
-  private final Predicate<PublishedPort> mayTake;
+  private final Predicate<PublishedPort> isPortFree;
   private final boolean encrypted;
   private final MeshPorts ports;
 
   /** A published port; {@code scope} holds the host addresses on which it is open. */
   record PublishedPort(String protocol, long number, PublishScope scope) {
-    static final long NAMES = 53;
+    static final long DNS_PORT = 53;
 
-    private static final InetAddress RESOLVER = InetAddress.ofLiteral("127.0.0.53");
+    private static final InetAddress SYSTEMD_RESOLVED = InetAddress.ofLiteral("127.0.0.53");
     private static final PublishScope LOCALHOST = new PublishScope(List.of("127.0.0.1/32"));
 
     /** Returns the port of a spec, open on all addresses. TCP is the default. */
@@ -58,8 +58,8 @@ final class Mesh {
      * Whether this is port 53 and would capture queries to the host's own resolver, such as
      * systemd-resolved. Of the loopback addresses it then gets only 127.0.0.1, if that is free.
      */
-    boolean isBesideResolver() {
-      return number == NAMES && scope.contains(RESOLVER);
+    boolean overlapsHostResolver() {
+      return number == DNS_PORT && scope.contains(SYSTEMD_RESOLVED);
     }
 
     /** Returns the same port on 127.0.0.1 only. */
@@ -72,22 +72,22 @@ final class Mesh {
    * Prepares the computation.
    *
    * @param local the containers on this node, by task ID or else container ID
-   * @param mayTake whether a port is not used by another program on this node
+   * @param isPortFree whether a port is not used by another program on this node
    */
   Mesh(
       Endpoints endpoints,
       Peer self,
       Map<String, NetworkedContainer> local,
-      Predicate<PublishedPort> mayTake) {
+      Predicate<PublishedPort> isPortFree) {
     this.endpoints = endpoints;
     this.self = self;
     this.local = local;
-    this.mayTake = mayTake;
-    this.encrypted = Tunnel.hasMesh(endpoints.state().networks().values());
+    this.isPortFree = isPortFree;
+    this.encrypted = Tunnel.carriesMesh(endpoints.state().networks().values());
     this.ports = MeshPorts.of(endpoints.state());
   }
 
-  static Set<PublishedPort> ports(NetworkState state) {
+  static Set<PublishedPort> publishedPorts(NetworkState state) {
     return MeshPorts.of(state).all();
   }
 
@@ -95,31 +95,31 @@ final class Mesh {
    * Returns the VXLAN device that carries connections between nodes. It has an IPv6 address if the
    * host must forward IPv6. An empty source address means any.
    */
-  VxlanDevice device(String local) {
+  VxlanDevice device(String sourceAddress) {
     Map<String, String> remotes = new TreeMap<>();
     Map<String, String> neighbours = new TreeMap<>();
     Set<Address> addresses = new HashSet<>();
     addresses.add(Address.of(MeshAddresses.ipv4(self.number())));
     boolean ipv6 = needsIpv6();
-    boolean open = !ports.all().isEmpty();
+    boolean hasPorts = !ports.all().isEmpty();
     if (ipv6) {
       addresses.add(Address.of(MeshAddresses.ipv6(self.number()) + "/64"));
     }
-    for (Peer peer : others()) {
+    for (Peer peer : reachablePeers()) {
       String mac = MeshAddresses.mac(peer.number());
-      remotes.put(mac, Tunnel.underlay(peer, encrypted));
+      remotes.put(mac, Tunnel.underlayAddress(peer, encrypted));
       // Only if ports are published: each neighbour costs a rule, which slows all routing.
-      if (open) {
+      if (hasPorts) {
         neighbours.put(MeshAddresses.ipv4(peer.number()), mac);
       }
-      if (open && ipv6) {
+      if (hasPorts && ipv6) {
         neighbours.put(MeshAddresses.ipv6(peer.number()), mac);
       }
     }
     return new VxlanDevice(
         MeshAddresses.DEVICE,
-        MeshAddresses.VXLAN,
-        local,
+        MeshAddresses.VNI,
+        sourceAddress,
         mtu(endpoints.state()),
         "",
         MeshAddresses.mac(self.number()),
@@ -136,43 +136,46 @@ final class Mesh {
                 .map(endpoints.state().networks()::get)
                 .anyMatch(
                     network ->
-                        network != null && !network.pools().stream().allMatch(IpamPool::ofIpv4)));
+                        network != null
+                            && !network.pools().stream().allMatch(IpamPool::hasIpv4Subnet)));
   }
 
   static int mtu(NetworkState state) {
-    PacketSizes sizes = state.sizes();
+    PacketSizes sizes = state.packetSizes();
     return state.networks().values().stream()
         .filter(OverlayNetwork::ingress)
-        .mapToInt(sizes::inside)
+        .mapToInt(sizes::containerMtu)
         .findFirst()
-        .orElse(sizes.between() - sizes.overhead());
+        .orElse(sizes.underlayMtu() - sizes.vxlanOverhead());
   }
 
-  private List<Peer> others() {
+  private List<Peer> reachablePeers() {
     return endpoints.state().nodes().values().stream()
         .filter(peer -> !peer.id().equals(self.id()))
-        .filter(peer -> !Tunnel.underlay(peer, encrypted).isEmpty())
+        .filter(peer -> !Tunnel.underlayAddress(peer, encrypted).isEmpty())
         .toList();
   }
 
   /** Returns the host's nftables table. */
-  Ruleset table(NodeLayout layout, int port) {
+  Ruleset table(NodeLayout layout, int vxlanPort) {
     Ruleset.Builder table = new Ruleset.Builder();
     for (Peer peer : endpoints.state().nodes().values()) {
       if (!peer.address().isEmpty()) {
-        String six = peer.address().contains(":") ? "6" : "";
-        String there =
-            six.isEmpty() ? MeshAddresses.ipv4(peer.number()) : MeshAddresses.ipv6(peer.number());
-        table.element("nodes" + six, peer.address());
-        table.element("self" + six, peer.address() + " . " + there);
+        String suffix = peer.address().contains(":") ? "6" : "";
+        String meshAddress =
+            suffix.isEmpty()
+                ? MeshAddresses.ipv4(peer.number())
+                : MeshAddresses.ipv6(peer.number());
+        table.element("nodes" + suffix, peer.address());
+        table.element("self" + suffix, peer.address() + " . " + meshAddress);
       }
     }
-    for (Peer peer : others()) {
+    for (Peer peer : reachablePeers()) {
       String mac = MeshAddresses.mac(peer.number());
       table.element("peers", mac, MeshAddresses.mark(peer.number()));
       table.element("zones", mac, String.valueOf(peer.number()));
     }
-    strangers(table, layout.networks());
+    addVxlanFilter(table, layout.networks());
     table.chain("names");
     for (OverlayNetwork network : layout.networks()) {
       String bridge = '"' + OverlayNames.bridge(network.vxlan()) + '"';
@@ -186,43 +189,44 @@ final class Mesh {
       }
     }
     table.chain("patience");
-    HalfClosed.rules().forEach(rule -> table.rule("patience", rule));
+    HalfClosedTimeout.rules().forEach(rule -> table.rule("patience", rule));
     table.chain("transit");
-    MeshIpv6.transit(needsIpv6()).forEach(rule -> table.rule("transit", rule));
-    publish(new MeshTranslation(table, mayTake));
-    boolean encrypts =
+    MeshIpv6.transitRules(needsIpv6()).forEach(rule -> table.rule("transit", rule));
+    publish(new MeshDnatRules(table, isPortFree));
+    boolean usesTunnel =
         encrypted || layout.networks().stream().anyMatch(OverlayNetwork::isEncrypted);
     Ruleset built =
         table.build(
             TABLE,
-            MeshHooks.DECLARED + HalfClosed.declared(),
-            MeshHooks.chains(
-                port,
+            MeshBaseChains.SETS_AND_MAPS + HalfClosedTimeout.declaration(),
+            MeshBaseChains.chains(
+                vxlanPort,
                 !ports.all().isEmpty(),
                 !layout.hostNameServers().isEmpty(),
-                encrypts ? MeshAddresses.tunnel(self.number()) : "",
+                usesTunnel ? MeshAddresses.tunnel(self.number()) : "",
                 mtu(endpoints.state())));
     SortedMap<String, Map<String, String>> elements = new TreeMap<>(built.elements());
     ports.targets().forEach((protocol, map) -> elements.put("targets_" + protocol, map));
-    return new Ruleset(TABLE, built.declared(), built.hooks(), built.chains(), elements);
+    return new Ruleset(TABLE, built.declarations(), built.baseChains(), built.chains(), elements);
   }
 
   /** Drops VXLAN packets that are not from a node, or are unencrypted in an encrypted network. */
-  private void strangers(Ruleset.Builder table, List<OverlayNetwork> overlays) {
-    Map<Long, Boolean> encryption = new TreeMap<>(Map.of(MeshAddresses.VXLAN, encrypted));
+  private void addVxlanFilter(Ruleset.Builder table, List<OverlayNetwork> overlays) {
+    Map<Long, Boolean> encryption = new TreeMap<>(Map.of(MeshAddresses.VNI, encrypted));
     overlays.forEach(network -> encryption.put(network.vxlan(), network.isEncrypted()));
     List<String> rules =
         new ArrayList<>(List.of("ip saddr @nodes accept", "ip6 saddr @nodes6 accept"));
     // The VXLAN network identifier is 12 bytes after the start of the UDP header.
     encryption.forEach(
-        (vxlan, secret) -> rules.add(secret ? 0 : rules.size(), "@th,96,24 " + vxlan + " drop"));
+        (vxlan, isEncrypted) ->
+            rules.add(isEncrypted ? 0 : rules.size(), "@th,96,24 " + vxlan + " drop"));
     if (encryption.containsValue(true)) {
       rules.addFirst("iifname \"" + Tunnel.DEVICE + "\" accept");
     }
     rules.forEach(rule -> table.rule("strangers", rule));
   }
 
-  private void publish(MeshTranslation rules) {
+  private void publish(MeshDnatRules rules) {
     Map<String, List<NetworkedContainer>> running = new HashMap<>();
     for (NetworkedContainer container : new TreeMap<>(local).values()) {
       TaskEndpoint task = endpoints.state().tasks().get(container.task());
@@ -235,9 +239,9 @@ final class Mesh {
         .groups()
         .forEach(
             (id, groups) -> {
-              List<NetworkedContainer> here = running.getOrDefault(id, List.of());
+              List<NetworkedContainer> localTasks = running.getOrDefault(id, List.of());
               List<Destinations> to =
-                  versions.stream().map(ipv6 -> destinations(id, here, ipv6)).toList();
+                  versions.stream().map(ipv6 -> destinations(id, localTasks, ipv6)).toList();
               boolean masquerade = Objects.requireNonNull(ports.services().get(id)).masquerade();
               groups.forEach(group -> rules.publish(group, to, masquerade));
             });
@@ -247,20 +251,20 @@ final class Mesh {
   private Destinations destinations(
       String service, List<NetworkedContainer> running, boolean ipv6) {
     List<NetworkedContainer> ready = new ArrayList<>();
-    List<String> others = new ArrayList<>();
-    for (TaskEndpoint task : endpoints.of(service)) {
-      NetworkedContainer here = local.get(task.id());
-      if (here != null) {
-        ready.add(here);
+    List<String> remoteNodes = new ArrayList<>();
+    for (TaskEndpoint task : endpoints.readyTasks(service)) {
+      NetworkedContainer container = local.get(task.id());
+      if (container != null) {
+        ready.add(container);
       } else if (!task.node().equals(self.id())) {
-        Peer there = endpoints.state().nodes().get(task.node());
-        if (there != null && !Tunnel.underlay(there, encrypted).isEmpty()) {
-          int node = there.number();
-          others.add(ipv6 ? MeshAddresses.ipv6(node) : MeshAddresses.ipv4(node));
+        Peer peer = endpoints.state().nodes().get(task.node());
+        if (peer != null && !Tunnel.underlayAddress(peer, encrypted).isEmpty()) {
+          int node = peer.number();
+          remoteNodes.add(ipv6 ? MeshAddresses.ipv6(node) : MeshAddresses.ipv4(node));
         }
       }
     }
-    return new Destinations(ipv6, addresses(ready, ipv6), others, addresses(running, ipv6));
+    return new Destinations(ipv6, addresses(ready, ipv6), remoteNodes, addresses(running, ipv6));
   }
 
   private static List<String> addresses(List<NetworkedContainer> containers, boolean ipv6) {

@@ -20,13 +20,13 @@ final class MeshAddresses {
       List.of(OverlayNames.MESH_BRIDGE, OverlayNames.GATEWAY_BRIDGE);
 
   /** The mesh's VXLAN network identifier; those of overlay networks start at 4096. */
-  static final long VXLAN = 4000;
+  static final long VNI = 4000;
 
   /** A connection that node N has forwarded gets this conntrack mark plus N. */
   static final int CONNECTION_MARK = 0x10000;
 
   /** Its packets get this mark plus N. Avoids the bits 0xff0000, which Tailscale uses. */
-  static final int MARK = 0x5300_0000;
+  static final int PACKET_MARK = 0x5300_0000;
 
   static final Address BLOCK = Address.of("169.254.64.0/18");
 
@@ -35,37 +35,37 @@ final class MeshAddresses {
   static final Address TUNNEL_BLOCK = Address.of("169.254.128.0/17");
 
   /** The exclusive upper bound of node numbers. */
-  static final int NODES = 1 << 14;
+  static final int MAX_NODES = 1 << 14;
 
   private static final String PREFIX6 = "fd53:6b65:7000::";
-  private static final long FIRST = Ipv4Block.address("169.254.64.0").orElseThrow();
-  private static final long FIRST_IN_TUNNEL = Ipv4Block.address("169.254.128.0").orElseThrow();
+  private static final long FIRST_ADDRESS = Ipv4Block.address("169.254.64.0").orElseThrow();
+  private static final long FIRST_TUNNEL_ADDRESS = Ipv4Block.address("169.254.128.0").orElseThrow();
 
   /** The start of the range in which clouds serve metadata, DNS, time and credentials. */
-  private static final long OF_CLOUDS = Ipv4Block.address("169.254.169.0").orElseThrow();
+  private static final long CLOUD_RANGE_START = Ipv4Block.address("169.254.169.0").orElseThrow();
 
-  private static final int CLOUD_ADDRESSES = 512;
+  private static final int CLOUD_RANGE_SIZE = 512;
 
   private MeshAddresses() {}
 
   static String ipv4(int node) {
-    return Ipv4Block.text(FIRST + node);
+    return Ipv4Block.text(FIRST_ADDRESS + node);
   }
 
   /** Returns a node's address in the WireGuard tunnel, avoiding the range that clouds use. */
   static String tunnel(int node) {
-    long inClouds = FIRST_IN_TUNNEL + node - OF_CLOUDS;
-    boolean taken = inClouds >= 0 && inClouds < CLOUD_ADDRESSES;
-    return Ipv4Block.text(FIRST_IN_TUNNEL + (taken ? NODES + inClouds : node));
+    long cloudOffset = FIRST_TUNNEL_ADDRESS + node - CLOUD_RANGE_START;
+    boolean inCloudRange = cloudOffset >= 0 && cloudOffset < CLOUD_RANGE_SIZE;
+    return Ipv4Block.text(FIRST_TUNNEL_ADDRESS + (inCloudRange ? MAX_NODES + cloudOffset : node));
   }
 
   /** Returns the number of the node that has this mesh address; empty for other addresses. */
-  static OptionalInt node(String address) {
+  static OptionalInt nodeNumber(String address) {
     long node =
         address.matches(PREFIX6 + "[0-9a-f]{1,4}")
             ? Long.parseLong(address.substring(PREFIX6.length()), 16)
-            : Ipv4Block.address(address).orElse(0L) - FIRST;
-    return node > 0 && node < NODES ? OptionalInt.of((int) node) : OptionalInt.empty();
+            : Ipv4Block.address(address).orElse(0L) - FIRST_ADDRESS;
+    return node > 0 && node < MAX_NODES ? OptionalInt.of((int) node) : OptionalInt.empty();
   }
 
   static String ipv6(int node) {
@@ -77,6 +77,6 @@ final class MeshAddresses {
   }
 
   static String mark(int node) {
-    return "0x%08x".formatted(MARK | node);
+    return "0x%08x".formatted(PACKET_MARK | node);
   }
 }

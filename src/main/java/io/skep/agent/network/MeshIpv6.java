@@ -43,14 +43,15 @@ final class MeshIpv6 {
   }
 
   /** Enables IPv6 on a bridge, and gives the host its addresses there. */
-  static void bridge(Netlink kernel, Link bridge) throws IOException {
-    KernelSetting on = new KernelSetting(HostIpv6.parameter(bridge.name(), "disable_ipv6"), "0");
-    if (on.differs()) {
-      on.write();
+  static void configureBridge(Netlink kernel, Link bridge) throws IOException {
+    Sysctl ipv6On = new Sysctl(HostIpv6.sysctlPath(bridge.name(), "disable_ipv6"), "0");
+    if (ipv6On.differs()) {
+      ipv6On.write();
     }
     for (Address address : addresses(bridge.name())) {
       // The engine may remove the bridge at any time, and one with a small MTU has no IPv6.
-      if (!bridge.addresses().contains(address) && HostParameters.value(on.file()).equals("0")) {
+      if (!bridge.addresses().contains(address)
+          && HostParameters.value(ipv6On.file()).equals("0")) {
         kernel.change(LinkChanges.addAddress(bridge.index(), address));
       }
     }
@@ -62,17 +63,19 @@ final class MeshIpv6 {
    *
    * @param needed whether this node turns forwarding on
    */
-  static List<String> transit(boolean needed) {
-    if (!HostIpv6.wasNoRouter() && (!needed || HostIpv6.forwards())) {
+  static List<String> transitRules(boolean needed) {
+    if (!HostIpv6.wasForwardingOff() && (!needed || HostIpv6.isForwarding())) {
       return List.of();
     }
     List<String> uplinks =
-        HostIpv6.firstUplinks().stream().filter(name -> name.matches("[\\w.@+-]+")).toList();
+        HostIpv6.originalUplinks().stream().filter(name -> name.matches("[\\w.@+-]+")).toList();
     List<String> rules = new ArrayList<>();
-    for (String way : List.of("iif", "oif")) {
-      String other =
-          uplinks.isEmpty() ? "" : way + "name != { " + MeshHooks.quoted(uplinks) + " } ";
-      rules.add(other + "meta " + way + "kind \"bridge\" return");
+    for (String direction : List.of("iif", "oif")) {
+      String notUplink =
+          uplinks.isEmpty()
+              ? ""
+              : direction + "name != { " + MeshBaseChains.quoted(uplinks) + " } ";
+      rules.add(notUplink + "meta " + direction + "kind \"bridge\" return");
     }
     for (String uplink : uplinks) {
       // With br_netfilter, frames that only cross a bridge also pass this chain.
@@ -88,7 +91,7 @@ final class MeshIpv6 {
    * are if one of the engine's own networks has IPv6 by now.
    */
   static void remove(Netlink kernel) throws IOException {
-    boolean kept = false;
+    boolean engineUsesIpv6 = false;
     for (Link link : Links.read(kernel).byName().values()) {
       if (MeshAddresses.BRIDGES.contains(link.name())) {
         for (Address address : addresses(link.name())) {
@@ -97,11 +100,12 @@ final class MeshIpv6 {
           }
         }
       }
-      kept |=
+      engineUsesIpv6 |=
           link.name().matches("docker0|br-[0-9a-f]{12}")
               && link.addresses().stream()
                   .anyMatch(each -> each.isIpv6() && !each.ip().isLinkLocalAddress());
     }
-    HostParameters.restore(kept ? file -> !file.matches(".*/(forwarding|accept_ra)") : _ -> true);
+    HostParameters.restore(
+        engineUsesIpv6 ? file -> !file.matches(".*/(forwarding|accept_ra)") : _ -> true);
   }
 }

@@ -32,8 +32,8 @@ record MeshPorts(
     Set<PublishedPort> all,
     Map<String, Map<String, String>> targets) {
 
-  private static final int LAST_PORT = 65_535;
-  private static final AtomicReference<MeshPorts> LAST =
+  private static final int MAX_PORT = 65_535;
+  private static final AtomicReference<MeshPorts> CACHE =
       new AtomicReference<>(new MeshPorts(Map.of(), new TreeMap<>(), Set.of(), Map.of()));
 
   /**
@@ -50,12 +50,13 @@ record MeshPorts(
     }
 
     /** Whether the kernel must look up each port's target in a map. */
-    boolean isMapped() {
+    boolean needsTargetMap() {
       return !oneTarget && targets.getFirst() != first().number();
     }
   }
 
-  private record GroupKey(String protocol, PublishScope scope, boolean kept, boolean names) {}
+  private record GroupKey(
+      String protocol, PublishScope scope, boolean sameAsTarget, boolean isDns) {}
 
   static MeshPorts of(NetworkState state) {
     Map<String, ServiceEndpoint> services = new HashMap<>();
@@ -64,10 +65,11 @@ record MeshPorts(
         services.put(service.id(), service);
       }
     }
-    return LAST.updateAndGet(last -> last.services.equals(services) ? last : last.with(services));
+    return CACHE.updateAndGet(
+        cached -> cached.services.equals(services) ? cached : cached.update(services));
   }
 
-  private MeshPorts with(Map<String, ServiceEndpoint> next) {
+  private MeshPorts update(Map<String, ServiceEndpoint> next) {
     SortedMap<String, List<PortGroup>> grouped = new TreeMap<>();
     next.forEach(
         (id, service) ->
@@ -80,10 +82,10 @@ record MeshPorts(
     Map<String, Map<String, String>> maps = new HashMap<>();
     for (PortGroup group : grouped.values().stream().flatMap(List::stream).toList()) {
       ports.addAll(group.ports());
-      if (group.first().isBesideResolver()) {
+      if (group.first().overlapsHostResolver()) {
         ports.add(group.first().atLocalhost());
       }
-      for (int i = 0; group.isMapped() && i < group.ports().size(); i++) {
+      for (int i = 0; group.needsTargetMap() && i < group.ports().size(); i++) {
         maps.computeIfAbsent(group.first().protocol(), protocol -> new LinkedHashMap<>())
             .put(Long.toString(group.ports().get(i).number()), group.targets().get(i).toString());
       }
@@ -93,7 +95,7 @@ record MeshPorts(
 
   private static List<PortGroup> groups(ServiceEndpoint service) {
     PublishLabels labels = PublishLabels.of(service.publishing());
-    Map<GroupKey, List<PortConfig>> alike = new LinkedHashMap<>();
+    Map<GroupKey, List<PortConfig>> byKey = new LinkedHashMap<>();
     service.ports().stream()
         .filter(port -> isPort(port.publishedPort()) && isPort(port.targetPort()))
         .sorted(Comparator.comparingLong(PortConfig::publishedPort))
@@ -104,11 +106,11 @@ record MeshPorts(
                       PublishedPort.of(port).protocol(),
                       labels.scope(port),
                       port.publishedPort() == port.targetPort(),
-                      port.publishedPort() == PublishedPort.NAMES);
-              alike.computeIfAbsent(key, first -> new ArrayList<>()).add(port);
+                      port.publishedPort() == PublishedPort.DNS_PORT);
+              byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(port);
             });
     List<PortGroup> groups = new ArrayList<>();
-    alike.forEach(
+    byKey.forEach(
         (key, ports) -> {
           List<Long> targets = ports.stream().map(PortConfig::targetPort).toList();
           groups.add(
@@ -123,6 +125,6 @@ record MeshPorts(
   }
 
   private static boolean isPort(long number) {
-    return number > 0 && number <= LAST_PORT;
+    return number > 0 && number <= MAX_PORT;
   }
 }

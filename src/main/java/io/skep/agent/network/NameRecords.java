@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.NameServer.Knowledge;
+import io.skep.agent.network.NameServer.DnsData;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.OverlayNetwork;
@@ -31,9 +31,9 @@ record NameRecords(
     NetworkUpdate swarm, List<NetworkedContainer> containers, Set<String> addresses) {
   /** Newer fields are optional: after an upgrade or downgrade, another release reads the file. */
   private static final ObjectMapper JSON =
-      JsonMapper.builder().addMixIn(NetworkedContainer.class, OptionalLinks.class).build();
+      JsonMapper.builder().addMixIn(NetworkedContainer.class, OptionalFields.class).build();
 
-  private interface OptionalLinks {
+  private interface OptionalFields {
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @JsonSetter(nulls = Nulls.AS_EMPTY)
     Map<String, String> links();
@@ -89,28 +89,29 @@ record NameRecords(
   }
 
   /** Returns the records in the form that the name server uses. */
-  Knowledge knowledge() {
+  DnsData toDnsData() {
     NetworkState state = NetworkState.NONE.with(swarm);
-    return Knowledge.of(new Endpoints(state), swarm.networks(), containers);
+    return DnsData.of(new Endpoints(state), swarm.networks(), containers);
   }
 
   void write(Path file) throws IOException {
     // Omits a resolver on the host: that is implied, and release 0.2.0 cannot read the field.
-    NameRecords stored = with(each -> addresses.contains(each.resolver()) ? "" : each.resolver());
+    NameRecords stored =
+        withResolvers(each -> addresses.contains(each.resolver()) ? "" : each.resolver());
     StandInState.replace(file, JSON.writeValueAsString(stored));
   }
 
   static NameRecords read(Path file) throws IOException {
     NameRecords stored = JSON.readValue(file.toFile(), NameRecords.class);
     boolean onHost = !stored.addresses.isEmpty();
-    return stored.with(
+    return stored.withResolvers(
         each ->
             onHost && each.resolved() && each.resolver().isEmpty()
                 ? OverlayNames.NAME_SERVER
                 : each.resolver());
   }
 
-  private NameRecords with(Function<NetworkedContainer, String> resolver) {
+  private NameRecords withResolvers(Function<NetworkedContainer, String> resolver) {
     return new NameRecords(
         swarm,
         containers.stream().map(each -> each.withResolver(resolver.apply(each))).toList(),

@@ -22,37 +22,37 @@ import org.xbill.DNS.Record;
 
 /**
  * The node's DNS server. Resolves service and task names for local containers, each only in its own
- * networks, and hands other queries to {@link OutsideNames}.
+ * networks, and hands other queries to {@link ExternalNames}.
  */
 final class NameServer implements Closeable {
   /** The records, and the containers whose networks are set up, by each of their addresses. */
-  record Knowledge(NameTable names, Map<String, NetworkedContainer> clients) {
-    static Knowledge of(
+  record DnsData(NameTable names, Map<String, NetworkedContainer> clients) {
+    static DnsData of(
         Endpoints endpoints, List<OverlayNetwork> networks, List<NetworkedContainer> containers) {
       Map<String, NetworkedContainer> clients = new HashMap<>();
       for (NetworkedContainer container : containers) {
         container.all().forEach(address -> clients.put(address, container));
       }
       List<String> ids = networks.stream().map(OverlayNetwork::id).toList();
-      return new Knowledge(new NameTable(endpoints, ids), Map.copyOf(clients));
+      return new DnsData(new NameTable(endpoints, ids), Map.copyOf(clients));
     }
 
     /** Falls back to the managers' state for a container that the engine has not listed yet. */
     Optional<NetworkedContainer> client(String address) {
-      return Optional.ofNullable(clients.get(address)).or(() -> names.holder(address));
+      return Optional.ofNullable(clients.get(address)).or(() -> names.containerAt(address));
     }
   }
 
-  private final Duration patience;
+  private final Duration unknownClientTimeout;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, NameServerPorts> ports = new HashMap<>();
-  private @Nullable Knowledge knowledge;
-  private @Nullable NameServerPorts gateways;
-  private long namespace;
+  private @Nullable DnsData data;
+  private @Nullable NameServerPorts gatewayPorts;
+  private long gatewayPid;
 
   /** The timeout is how long a query from an unknown address waits for an update that knows it. */
-  NameServer(Duration patience) {
-    this.patience = patience;
+  NameServer(Duration unknownClientTimeout) {
+    this.unknownClientTimeout = unknownClientTimeout;
   }
 
   /**
@@ -76,62 +76,66 @@ final class NameServer implements Closeable {
   }
 
   /** Listens at all overlay gateways, given the PID of the {@link GatewayNamespace}; 0 for none. */
-  void listenIn(long pid) throws IOException {
-    if (pid == namespace) {
+  void listenAtGateways(long pid) throws IOException {
+    if (pid == gatewayPid) {
       return;
     }
-    if (gateways != null) {
-      gateways.close();
-      gateways = null;
+    if (gatewayPorts != null) {
+      gatewayPorts.close();
+      gatewayPorts = null;
     }
-    namespace = 0;
+    gatewayPid = 0;
     if (pid != 0) {
       InetSocketAddress all = new InetSocketAddress(NameServerPorts.PORT);
-      gateways = ContainerSockets.open(pid, () -> NameServerPorts.bind(all, threads, this::answer));
-      gateways.serve();
-      namespace = pid;
+      gatewayPorts =
+          ContainerSockets.open(pid, () -> NameServerPorts.bind(all, threads, this::answer));
+      gatewayPorts.serve();
+      gatewayPid = pid;
     }
   }
 
-  synchronized void know(Knowledge next) {
-    knowledge = next;
+  synchronized void update(DnsData next) {
+    data = next;
     notifyAll();
   }
 
   /** Returns the current data once it includes the client, or after the timeout. */
-  private synchronized @Nullable Knowledge about(String client) throws InterruptedException {
-    long end = System.nanoTime() + patience.toNanos();
+  private synchronized @Nullable DnsData awaitClient(String client) throws InterruptedException {
+    long deadline = System.nanoTime() + unknownClientTimeout.toNanos();
     while (true) {
-      Knowledge now = knowledge;
-      long left = (end - System.nanoTime()) / 1_000_000;
-      if ((now != null && now.clients().containsKey(client)) || left <= 0) {
-        return now;
+      DnsData current = data;
+      long remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
+      if ((current != null && current.clients().containsKey(client)) || remainingMillis <= 0) {
+        return current;
       }
-      wait(left);
+      wait(remainingMillis);
     }
   }
 
   private byte[] answer(byte[] query, InetAddress from, boolean overTcp)
       throws InterruptedException, IOException {
-    Message asked = NameAnswers.query(query).orElse(null);
-    if (asked == null) {
+    Message request = DnsResponses.tryParse(query).orElse(null);
+    if (request == null) {
       return new byte[0];
     }
-    Record question = asked.getQuestion();
-    Knowledge now = about(from.getHostAddress());
-    NetworkedContainer client = now == null ? null : now.client(from.getHostAddress()).orElse(null);
-    if (question == null || now == null || client == null) {
-      return NameAnswers.error(asked, Rcode.REFUSED);
+    Record question = request.getQuestion();
+    DnsData current = awaitClient(from.getHostAddress());
+    NetworkedContainer client =
+        current == null ? null : current.client(from.getHostAddress()).orElse(null);
+    if (question == null || current == null || client == null) {
+      return DnsResponses.error(request, Rcode.REFUSED);
     }
-    Optional<byte[]> known =
-        NameAnswers.of(asked, now.names(), client.addresses().keySet(), client.links(), overTcp);
-    return known.orElseGet(() -> OutsideNames.answer(asked, query, client, now.names(), overTcp));
+    Optional<byte[]> swarmAnswer =
+        DnsResponses.resolve(
+            request, current.names(), client.addresses().keySet(), client.links(), overTcp);
+    return swarmAnswer.orElseGet(
+        () -> ExternalNames.answer(request, query, client, current.names(), overTcp));
   }
 
   @Override
   public void close() throws IOException {
     listen(Set.of());
-    listenIn(0);
+    listenAtGateways(0);
     threads.shutdownNow();
   }
 }

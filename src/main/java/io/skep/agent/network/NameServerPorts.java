@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
 final class NameServerPorts implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(NameServerPorts.class);
   static final int PORT = 53;
-  private static final int LARGEST = 4_096;
-  private static final int MOST_QUERIES = 1_000;
+  private static final int MAX_UDP_QUERY_BYTES = 4_096;
+  private static final int MAX_CONCURRENT_QUERIES = 1_000;
 
   /** Returns the response to a query, or an empty array for none. */
-  interface Answerer {
+  interface QueryHandler {
     byte[] answer(byte[] query, InetAddress from, boolean overTcp)
         throws InterruptedException, IOException;
   }
@@ -33,15 +33,15 @@ final class NameServerPorts implements Closeable {
   private final DatagramSocket udp;
   private final ServerSocket tcp;
   private final Executor threads;
-  private final Answerer answerer;
-  private final Semaphore queries = new Semaphore(MOST_QUERIES);
+  private final QueryHandler handler;
+  private final Semaphore queryPermits = new Semaphore(MAX_CONCURRENT_QUERIES);
 
   private NameServerPorts(
-      DatagramSocket udp, ServerSocket tcp, Executor threads, Answerer answerer) {
+      DatagramSocket udp, ServerSocket tcp, Executor threads, QueryHandler handler) {
     this.udp = udp;
     this.tcp = tcp;
     this.threads = threads;
-    this.answerer = answerer;
+    this.handler = handler;
   }
 
   /**
@@ -49,11 +49,11 @@ final class NameServerPorts implements Closeable {
    *
    * @throws IOException if another program has the port, or the host does not have the address
    */
-  static NameServerPorts open(String address, Executor threads, Answerer answerer)
+  static NameServerPorts open(String address, Executor threads, QueryHandler handler)
       throws IOException {
-    InetSocketAddress at = new InetSocketAddress(address, PORT);
+    InetSocketAddress socketAddress = new InetSocketAddress(address, PORT);
     try {
-      NameServerPorts ports = bind(at, threads, answerer);
+      NameServerPorts ports = bind(socketAddress, threads, handler);
       ports.serve();
       return ports;
     } catch (IOException e) {
@@ -66,16 +66,16 @@ final class NameServerPorts implements Closeable {
   }
 
   /** Binds the sockets in this thread's network namespace. Queries queue until {@link #serve}. */
-  static NameServerPorts bind(InetSocketAddress at, Executor threads, Answerer answerer)
-      throws IOException {
+  static NameServerPorts bind(
+      InetSocketAddress socketAddress, Executor threads, QueryHandler handler) throws IOException {
     NameServerPorts ports =
-        new NameServerPorts(new DatagramSocket(null), new ServerSocket(), threads, answerer);
+        new NameServerPorts(new DatagramSocket(null), new ServerSocket(), threads, handler);
     try {
       // The daemon and the process that serves DNS in its absence share the ports at a handover.
       ports.udp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-      ports.udp.bind(at);
+      ports.udp.bind(socketAddress);
       ports.tcp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-      ports.tcp.bind(at);
+      ports.tcp.bind(socketAddress);
       return ports;
     } catch (IOException e) {
       ports.close();
@@ -90,10 +90,11 @@ final class NameServerPorts implements Closeable {
 
   private void receive() {
     while (!udp.isClosed()) {
-      DatagramPacket packet = new DatagramPacket(new byte[LARGEST], LARGEST);
+      DatagramPacket packet =
+          new DatagramPacket(new byte[MAX_UDP_QUERY_BYTES], MAX_UDP_QUERY_BYTES);
       try {
         udp.receive(packet);
-        queries.acquire();
+        queryPermits.acquire();
         threads.execute(() -> answer(packet));
       } catch (IOException e) {
         if (!udp.isClosed()) {
@@ -108,7 +109,7 @@ final class NameServerPorts implements Closeable {
   private void answer(DatagramPacket packet) {
     try {
       byte[] query = Arrays.copyOf(packet.getData(), packet.getLength());
-      byte[] answer = answerer.answer(query, packet.getAddress(), false);
+      byte[] answer = handler.answer(query, packet.getAddress(), false);
       if (answer.length > 0) {
         udp.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
       }
@@ -117,7 +118,7 @@ final class NameServerPorts implements Closeable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      queries.release();
+      queryPermits.release();
     }
   }
 
@@ -125,8 +126,8 @@ final class NameServerPorts implements Closeable {
     while (!tcp.isClosed()) {
       try {
         Socket client = tcp.accept();
-        queries.acquire();
-        threads.execute(() -> converse(client));
+        queryPermits.acquire();
+        threads.execute(() -> serveTcpClient(client));
       } catch (IOException e) {
         if (!tcp.isClosed()) {
           LOG.warn("name server: {}", e.toString());
@@ -137,16 +138,16 @@ final class NameServerPorts implements Closeable {
     }
   }
 
-  private void converse(Socket client) {
+  private void serveTcpClient(Socket client) {
     try (client) {
-      client.setSoTimeout(Upstream.LIMIT_MILLIS);
+      client.setSoTimeout(Upstream.TIMEOUT_MILLIS);
       DataInputStream input = new DataInputStream(client.getInputStream());
       DataOutputStream output = new DataOutputStream(client.getOutputStream());
-      for (int high = input.read(); high >= 0; high = input.read()) {
-        byte[] query = new byte[high << 8 | input.readUnsignedByte()];
+      for (int lengthHighByte = input.read(); lengthHighByte >= 0; lengthHighByte = input.read()) {
+        byte[] query = new byte[lengthHighByte << 8 | input.readUnsignedByte()];
         input.readFully(query);
-        byte[] answer = answerer.answer(query, client.getInetAddress(), true);
-        output.write(Upstream.framed(answer));
+        byte[] answer = handler.answer(query, client.getInetAddress(), true);
+        output.write(Upstream.withLengthPrefix(answer));
         output.flush();
       }
     } catch (IOException e) {
@@ -154,7 +155,7 @@ final class NameServerPorts implements Closeable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      queries.release();
+      queryPermits.release();
     }
   }
 

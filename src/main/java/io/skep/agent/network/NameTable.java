@@ -2,7 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.NetworkNames.Found;
+import io.skep.agent.network.NetworkNames.Match;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
 import java.net.InetAddress;
@@ -27,12 +27,12 @@ final class NameTable {
       Comparator.comparing(OverlayNetwork::internal).thenComparing(OverlayNetwork::name);
 
   private final Endpoints endpoints;
-  private final Set<String> present;
+  private final Set<String> localNetworks;
   private final Map<String, NetworkNames> byNetwork = new ConcurrentHashMap<>();
 
   NameTable(Endpoints endpoints, Collection<String> networks) {
     this.endpoints = endpoints;
-    this.present = Set.copyOf(networks);
+    this.localNetworks = Set.copyOf(networks);
   }
 
   /**
@@ -41,30 +41,33 @@ final class NameTable {
    * @param name without a trailing dot
    * @return the best match first; empty if no network has the name
    */
-  List<Found> find(Collection<String> networks, String name) {
-    String wanted = name.toLowerCase(Locale.ROOT);
+  List<Match> find(Collection<String> networks, String name) {
+    String key = name.toLowerCase(Locale.ROOT);
     return Stream.concat(
-            in(networks).map(names -> names.find(wanted)),
-            in(networks).map(names -> names.findQualified(wanted)))
+            inSearchOrder(networks).map(names -> names.find(key)),
+            inSearchOrder(networks).map(names -> names.findQualified(key)))
         .flatMap(Optional::stream)
-        .sorted(Comparator.comparing(Found::rank))
+        .sorted(Comparator.comparing(Match::rank))
         .toList();
   }
 
-  Optional<String> nameOf(Collection<String> networks, InetAddress address) {
-    return in(networks).flatMap(names -> names.nameOf(address).stream()).findFirst();
+  Optional<String> reverseLookup(Collection<String> networks, InetAddress address) {
+    return inSearchOrder(networks)
+        .flatMap(names -> names.reverseLookup(address).stream())
+        .findFirst();
   }
 
   /** Whether this node has any of these networks. */
   boolean hasAny(Collection<String> networks) {
-    return networks.stream().anyMatch(present::contains);
+    return networks.stream().anyMatch(localNetworks::contains);
   }
 
   /** Describes the container that has an address, from the managers' state alone. */
-  Optional<NetworkedContainer> holder(String address) {
+  Optional<NetworkedContainer> containerAt(String address) {
     List<TaskEndpoint> tasks = List.copyOf(endpoints.state().tasks().values());
     return tasks.stream()
-        .filter(task -> present.stream().anyMatch(id -> address.equals(task.addresses().get(id))))
+        .filter(
+            task -> localNetworks.stream().anyMatch(id -> address.equals(task.addresses().get(id))))
         .findFirst()
         .map(
             found -> {
@@ -99,18 +102,18 @@ final class NameTable {
   }
 
   /** Whether a container can reach the name server at the address that it was created with. */
-  boolean serves(NetworkedContainer container, Set<String> onHost) {
+  boolean isReachableFrom(NetworkedContainer container, Set<String> hostAddresses) {
     return container.resolver().equals(OverlayNames.NAME_SERVER)
-        ? onHost.contains(OverlayNames.NAME_SERVER)
+        ? hostAddresses.contains(OverlayNames.NAME_SERVER)
         : container.addresses().keySet().stream()
             .map(endpoints.state().networks()::get)
             .anyMatch(
                 each -> each != null && OverlayNames.gateway(each).equals(container.resolver()));
   }
 
-  private Stream<NetworkNames> in(Collection<String> networks) {
+  private Stream<NetworkNames> inSearchOrder(Collection<String> networks) {
     return networks.stream()
-        .filter(present::contains)
+        .filter(localNetworks::contains)
         .flatMap(id -> Optional.ofNullable(endpoints.state().networks().get(id)).stream())
         .sorted(SEARCH_ORDER)
         .map(each -> byNetwork.computeIfAbsent(each.id(), id -> new NetworkNames(endpoints, each)));

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * to those with the best {@link Rank}. Immutable.
  */
 final class NetworkNames {
-  private static final String TASKS = "tasks.";
+  private static final String TASKS_PREFIX = "tasks.";
 
   /** How likely an address is to accept connections; the best comes first. */
   enum Rank {
@@ -33,12 +33,12 @@ final class NetworkNames {
   }
 
   /** The IPv4 addresses of a name in a network, which may be none. */
-  record Found(OverlayNetwork network, Rank rank, List<String> addresses) {}
+  record Match(OverlayNetwork network, Rank rank, List<String> addresses) {}
 
-  private record Holders(Rank rank, Set<String> addresses) {}
+  private record RankedAddresses(Rank rank, Set<String> addresses) {}
 
   private final OverlayNetwork network;
-  private final Map<String, Holders> byName = new HashMap<>();
+  private final Map<String, RankedAddresses> byName = new HashMap<>();
   private final Map<String, String> byAddress = new HashMap<>();
 
   NetworkNames(Endpoints endpoints, OverlayNetwork network) {
@@ -52,15 +52,15 @@ final class NetworkNames {
     if (aliases == null) {
       return;
     }
-    List<String> tasks = endpoints.of(service.id(), network.id());
+    List<String> tasks = endpoints.readyAddresses(service.id(), network.id());
     Rank rank =
         tasks.isEmpty()
             ? Rank.UNREADY
-            : rank(endpoints.of(service.id()).getFirst(), endpoints.state());
+            : rank(endpoints.readyTasks(service.id()).getFirst(), endpoints.state());
     String vip = service.virtualIps().get(network.id());
     for (String name : Stream.concat(Stream.of(service.name()), aliases.stream()).toList()) {
       put(name, rank, vip == null ? tasks : List.of(vip));
-      put(TASKS + name, rank, tasks);
+      put(TASKS_PREFIX + name, rank, tasks);
     }
     if (vip != null) {
       byAddress.put(vip, service.name());
@@ -89,22 +89,22 @@ final class NetworkNames {
 
   private void put(String name, Rank rank, List<String> addresses) {
     String key = name.toLowerCase(Locale.ROOT);
-    Holders others = byName.get(key);
-    if (others == null || rank.compareTo(others.rank()) < 0) {
-      byName.put(key, new Holders(rank, new TreeSet<>(addresses)));
-    } else if (rank == others.rank()) {
-      others.addresses().addAll(addresses);
+    RankedAddresses existing = byName.get(key);
+    if (existing == null || rank.compareTo(existing.rank()) < 0) {
+      byName.put(key, new RankedAddresses(rank, new TreeSet<>(addresses)));
+    } else if (rank == existing.rank()) {
+      existing.addresses().addAll(addresses);
     }
   }
 
   /** Looks up a name, which must be in lower case. */
-  Optional<Found> find(String name) {
+  Optional<Match> find(String name) {
     return Optional.ofNullable(byName.get(name))
-        .map(holders -> new Found(network, holders.rank(), List.copyOf(holders.addresses())));
+        .map(entry -> new Match(network, entry.rank(), List.copyOf(entry.addresses())));
   }
 
   /** Looks up a name that is qualified with this network, as in {@code db.back}. */
-  Optional<Found> findQualified(String name) {
+  Optional<Match> findQualified(String name) {
     String suffix = "." + network.name().toLowerCase(Locale.ROOT);
     return name.endsWith(suffix)
         ? find(name.substring(0, name.length() - suffix.length()))
@@ -112,11 +112,11 @@ final class NetworkNames {
   }
 
   /** Returns {@code NAME.NETWORK} for the container or service at an address. */
-  Optional<String> nameOf(InetAddress address) {
-    return ipv4(address).map(byAddress::get).map(name -> name + "." + network.name());
+  Optional<String> reverseLookup(InetAddress address) {
+    return pairedIpv4(address).map(byAddress::get).map(name -> name + "." + network.name());
   }
 
-  private Optional<String> ipv4(InetAddress address) {
+  private Optional<String> pairedIpv4(InetAddress address) {
     if (address instanceof Inet4Address) {
       return Optional.of(address.getHostAddress());
     }

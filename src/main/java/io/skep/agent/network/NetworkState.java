@@ -42,16 +42,16 @@ record NetworkState(
     return new NetworkState(
         update.version(),
         update.port(),
-        changed(before.nodes, update.nodes(), Peer::id, update),
-        changed(before.networks, update.networks(), OverlayNetwork::id, update),
-        changed(before.services, update.services(), ServiceEndpoint::id, update),
-        changed(before.tasks, update.tasks(), TaskEndpoint::id, update));
+        applyUpdate(before.nodes, update.nodes(), Peer::id, update),
+        applyUpdate(before.networks, update.networks(), OverlayNetwork::id, update),
+        applyUpdate(before.services, update.services(), ServiceEndpoint::id, update),
+        applyUpdate(before.tasks, update.tasks(), TaskEndpoint::id, update));
   }
 
-  private static <T> PMap<String, T> changed(
-      PMap<String, T> before, List<T> fresh, Function<T, String> id, NetworkUpdate update) {
+  private static <T> PMap<String, T> applyUpdate(
+      PMap<String, T> before, List<T> updated, Function<T, String> id, NetworkUpdate update) {
     PMap<String, T> after = before.minusAll(update.removed());
-    for (T each : fresh) {
+    for (T each : updated) {
       after = after.plus(id.apply(each), each);
     }
     return after;
@@ -60,14 +60,14 @@ record NetworkState(
   /** Returns the state without the nodes that have no address of the given node's IP version. */
   NetworkState reachableFrom(Peer node) {
     boolean ipv6 = node.address().contains(":");
-    List<String> others =
+    List<String> unreachable =
         nodes.values().stream()
             .filter(peer -> peer.address().isEmpty() || peer.address().contains(":") != ipv6)
             .map(Peer::id)
             .toList();
-    return others.isEmpty()
+    return unreachable.isEmpty()
         ? this
-        : new NetworkState(version, port, nodes.minusAll(others), networks, services, tasks);
+        : new NetworkState(version, port, nodes.minusAll(unreachable), networks, services, tasks);
   }
 
   /** Whether a task or other container has this address in a network. */
@@ -76,13 +76,13 @@ record NetworkState(
   }
 
   /** Whether the service of a task publishes ports in the routing mesh. */
-  boolean publishes(String task) {
+  boolean publishesPorts(String task) {
     TaskEndpoint known = tasks.get(task);
     ServiceEndpoint service = known == null ? null : services.get(known.service());
     return service != null && !service.ports().isEmpty();
   }
 
-  PacketSizes sizes() {
+  PacketSizes packetSizes() {
     return PacketSizes.of(nodes.values());
   }
 

@@ -27,15 +27,17 @@ record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) 
             .filter(network -> host.named(OverlayNames.bridge(network.vxlan())).isPresent())
             .filter(usable)
             .toList();
-    List<OverlayNetwork> apart =
+    List<OverlayNetwork> inNamespace =
         networks.stream().filter(network -> !Gateways.isOnHost(network, host)).toList();
     Gateways gateways =
-        apart.isEmpty() ? Gateways.NONE : new Gateways(GatewayNamespace.ensure(), apart);
+        inNamespace.isEmpty()
+            ? Gateways.NONE
+            : new Gateways(GatewayNamespace.ensure(), inNamespace);
     return new NodeLayout(networks, gateways, host);
   }
 
   /** The bridges' device indexes, which change when the engine re-creates a network. */
-  List<Integer> bridges() {
+  List<Integer> bridgeIndexes() {
     return networks.stream()
         .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
         .map(Links.Link::index)

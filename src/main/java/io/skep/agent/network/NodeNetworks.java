@@ -1,9 +1,9 @@
 package io.skep.agent.network;
 
 import io.skep.agent.ContainerNetworks;
-import io.skep.agent.ContainerNetworks.InLine;
-import io.skep.agent.ContainerNetworks.PlainContainers;
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerNetworks.AppliedState;
+import io.skep.agent.ContainerNetworks.ContainerReporter;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
@@ -31,18 +31,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The agent's entry point for overlay networks and the routing mesh. Keeps the kernel's settings in
- * line with the managers' state, on one thread that runs the {@link NetworkRounds}.
+ * line with the managers' state, on one thread that runs the {@link NetworkReconcileLoop}.
  */
 public final class NodeNetworks implements ContainerNetworks {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
-  private static final int MOST_NAMED = 20;
+  private static final int MAX_REPORTED_REPAIRS = 20;
 
   /** How long a reconciliation waits for the engine before it uses the cached containers. */
-  private static final Duration ENGINE_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(1);
 
   private final NodeId self;
   private final NetworkEngine engine;
-  private final Runnable releaseClaim;
+  private final Runnable releaseLock;
   private final TunnelKeys keys;
 
   /** Used only by the reconciliation thread, until that has ended. */
@@ -50,31 +50,31 @@ public final class NodeNetworks implements ContainerNetworks {
 
   private final FaultFinder faults;
   private final LocalContainers containers;
-  private final NetworkRounds rounds;
+  private final NetworkReconcileLoop loop;
   private final LeaderlessWatch leaderless;
   private final Thread thread;
   private final Thread events;
-  private final AtomicLong repaired = new AtomicLong();
+  private final AtomicLong repairCount = new AtomicLong();
 
-  private NodeNetworks(NodeId self, NetworkEngine engine, Runnable releaseClaim, TunnelKeys keys) {
+  private NodeNetworks(NodeId self, NetworkEngine engine, Runnable releaseLock, TunnelKeys keys) {
     this.keys = keys;
-    this.releaseClaim = releaseClaim;
+    this.releaseLock = releaseLock;
     this.self = self;
     this.engine = engine;
     this.containers = new LocalContainers(self, engine);
     PublishedPorts ports = new PublishedPorts();
-    this.rounds = new NetworkRounds(new OwnRound());
-    this.host = new HostNetworks(self.value(), keys, ports, rounds::touch);
-    this.leaderless = new LeaderlessWatch(self.value(), rounds::state, rounds::ask);
+    this.loop = new NetworkReconcileLoop(new NodeReconciler());
+    this.host = new HostNetworks(self.value(), keys, ports, loop::onKernelChange);
+    this.leaderless = new LeaderlessWatch(self.value(), loop::state, loop::requestRound);
     this.faults = new FaultFinder(self, containers, keys);
-    faults.watch(rounds::problem, rounds::state, ports::heldByOthers);
-    this.thread = Thread.ofPlatform().daemon().name("networks").unstarted(rounds::run);
-    this.events = Thread.ofVirtual().name("network-events").unstarted(this::watch);
+    faults.setStatusSources(loop::problem, loop::state, ports::describeOccupied);
+    this.thread = Thread.ofPlatform().daemon().name("networks").unstarted(loop::run);
+    this.events = Thread.ofVirtual().name("network-events").unstarted(this::watchEngineEvents);
   }
 
   /** Starts the networks of a node; returns a no-op implementation if the node cannot have any. */
-  public static ContainerNetworks start(NodeId self, Engine containers) {
-    if (!(containers instanceof NetworkEngine engine)) {
+  public static ContainerNetworks start(NodeId self, Engine nodeEngine) {
+    if (!(nodeEngine instanceof NetworkEngine engine)) {
       return ContainerNetworks.none("");
     }
     Optional<String> missing = Requirements.missing(engine);
@@ -82,11 +82,11 @@ public final class NodeNetworks implements ContainerNetworks {
       LOG.warn("this node carries no overlay networks and no routing mesh: {}", missing.get());
       return ContainerNetworks.none(missing.get());
     }
-    Optional<HostClaim> claim = HostClaim.take();
-    if (claim.isEmpty()) {
+    Optional<HostNetworkLock> lock = HostNetworkLock.tryAcquire();
+    if (lock.isEmpty()) {
       return ContainerNetworks.none(OTHER_DAEMON);
     }
-    NodeNetworks networks = new NodeNetworks(self, engine, claim.get()::close, TunnelKeys.find());
+    NodeNetworks networks = new NodeNetworks(self, engine, lock.get()::close, TunnelKeys.find());
     networks.thread.start();
     networks.events.start();
     networks.leaderless.start();
@@ -94,8 +94,8 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   /** Warms up for {@link #start}, without changing any setting. */
-  public static void prepare(Engine containers) {
-    if (containers instanceof NetworkEngine engine && Requirements.missing(engine).isEmpty()) {
+  public static void prepare(Engine nodeEngine) {
+    if (nodeEngine instanceof NetworkEngine engine && Requirements.missing(engine).isEmpty()) {
       // This instance is never started; it only loads the classes.
       var _ =
           new NodeNetworks(new NodeId("warmup"), engine, () -> {}, TunnelKeys.generate())
@@ -104,29 +104,29 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void listen(Consumer<InLine> next) {
-    rounds.listen(next);
+  public void setListener(Consumer<AppliedState> next) {
+    loop.setListener(next);
   }
 
   @Override
-  public void reportTo(PlainContainers managers) {
+  public void setReporter(ContainerReporter managers) {
     containers.reportTo(managers);
   }
 
   @Override
-  public void watch(Map<String, Seen> processes) {
+  public void setTaskProcesses(Map<String, ContainerProcess> processes) {
     leaderless.watch(processes);
     host.watch(processes);
   }
 
   @Override
-  public void session(boolean open) {
-    leaderless.session(open);
+  public void setLeaderConnected(boolean open) {
+    leaderless.setSessionOpen(open);
   }
 
   @Override
   public void update(NetworkUpdate update) {
-    for (String removed : rounds.update(update)) {
+    for (String removed : loop.update(update)) {
       Thread.ofVirtual().name("network-removal").start(() -> release(removed));
     }
   }
@@ -134,7 +134,7 @@ public final class NodeNetworks implements ContainerNetworks {
   /** Removes a network from the engine. If it had no tasks, no task's removal would do that. */
   private void release(String network) {
     try {
-      engine.release(network);
+      engine.releaseNetwork(network);
     } catch (EngineException e) {
       LOG.debug("network {} stays on the engine for now", network, e);
     }
@@ -142,33 +142,33 @@ public final class NodeNetworks implements ContainerNetworks {
 
   @Override
   public void prepare() {
-    rounds.awaitState(state -> state.nodes().containsKey(self.value()));
-    rounds.awaitNext();
+    loop.awaitState(state -> state.nodes().containsKey(self.value()));
+    loop.awaitNextRound();
   }
 
   @Override
-  public void settle() {
-    containers.changed();
-    rounds.awaitNext();
+  public void awaitApplied() {
+    containers.invalidate();
+    loop.awaitNextRound();
   }
 
   @Override
-  public void settle(OverlayAttachment attachment) {
+  public void awaitApplied(OverlayAttachment attachment) {
     String network = attachment.network().id();
     String address = OverlayNames.ip(attachment);
-    rounds.awaitState(state -> state.hasAddress(network, address));
-    settle();
+    loop.awaitState(state -> state.hasAddress(network, address));
+    awaitApplied();
   }
 
   @Override
   public void beforeStart(String container) {
-    engine.beforeStart(container, () -> rounds.state().hostnamesOn(self.value()));
+    engine.beforeStart(container, () -> loop.state().hostnamesOn(self.value()));
   }
 
   @Override
-  public void drain(String task, long pid, Duration limit) {
+  public void drain(String task, long pid, Duration timeout) {
     try {
-      Drain.run(rounds::state, task, pid, limit);
+      Drain.awaitIdle(loop::state, task, pid, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("given up while a container's requests end", e);
@@ -176,9 +176,9 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void withdraw(String task, Duration limit) {
+  public void awaitFailover(String task, Duration timeout) {
     try {
-      Drain.withdraw(rounds::state, task, limit);
+      Drain.awaitWithdrawal(loop::state, task, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("given up while a container's clients turn away", e);
@@ -191,13 +191,13 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> unavailableReason() {
     return Optional.empty();
   }
 
   @Override
-  public Optional<String> failure() {
-    return Optional.of(rounds.problem()).filter(problem -> !problem.isEmpty());
+  public Optional<String> lastFailure() {
+    return Optional.of(loop.problem()).filter(problem -> !problem.isEmpty());
   }
 
   @Override
@@ -206,100 +206,103 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public Optional<String> obstacle(OverlayNetwork network) {
-    return network.isEncrypted() && !keys.missing().isEmpty()
-        ? Optional.of("network " + network.name() + " is encrypted, and " + keys.missing())
+  public Optional<String> unsupportedReason(OverlayNetwork network) {
+    return network.isEncrypted() && !keys.unavailableReason().isEmpty()
+        ? Optional.of(
+            "network " + network.name() + " is encrypted, and " + keys.unavailableReason())
         : Optional.empty();
   }
 
   @Override
   public Optional<String> tunnelKey() {
-    return Optional.of(keys.open()).filter(key -> !key.isEmpty());
+    return Optional.of(keys.publicKey()).filter(key -> !key.isEmpty());
   }
 
   @Override
   public Optional<Integer> mtuAt(String address) {
     try {
-      return HostDevices.sending(address).map(Link::mtu).filter(mtu -> mtu < NetworkMtu.USUAL);
+      return HostDevices.egressDevice(address)
+          .map(Link::mtu)
+          .filter(mtu -> mtu < NetworkMtu.DEFAULT_MTU);
     } catch (IOException e) {
       LOG.debug("cannot find the device with the address {}", address, e);
       return Optional.empty();
     }
   }
 
-  private void watch() {
+  private void watchEngineEvents() {
     faults.cleanUp();
-    while (!rounds.isClosed()) {
+    while (!loop.isClosed()) {
       try {
         if (engine.forwardsForSwarm()) {
-          RouterSolicitations.regain();
+          RouterSolicitations.restoreRoutes();
         }
         engine.watchNetworks(
             () -> {
-              containers.changed();
-              rounds.ask();
+              containers.invalidate();
+              loop.requestRound();
             });
       } catch (EngineException e) {
         LOG.debug("no events of networks", e);
-        rounds.pauseAfterFailure();
+        loop.pauseAfterFailure();
       }
     }
   }
 
-  private final class OwnRound implements NetworkRounds.Work {
+  private final class NodeReconciler implements NetworkReconcileLoop.Reconciler {
     @Override
-    public List<String> compare(NetworkState all, boolean look)
+    public List<String> reconcile(NetworkState desired, boolean readKernel)
         throws InterruptedException, IOException {
-      if (!all.nodes().containsKey(self.value())) {
+      if (!desired.nodes().containsKey(self.value())) {
         return List.of();
       }
-      Future<Optional<EngineException>> listing = containers.refreshAside(all);
-      NetworkState now = all;
-      Losses losses = leaderless.losses();
+      Future<Optional<EngineException>> listing = containers.refreshAsync(desired);
+      NetworkState latest = desired;
+      DetectedFailures failures = leaderless.failures();
       // A hanging engine must not keep the kernel from following the managers' updates.
-      while (!LocalContainers.isDone(listing, ENGINE_PATIENCE) && !rounds.isClosed()) {
-        now = rounds.state();
-        losses = leaderless.losses();
-        var _ = host.align(now, losses, containers.last(), false);
+      while (!LocalContainers.await(listing, ENGINE_TIMEOUT) && !loop.isClosed()) {
+        latest = loop.state();
+        failures = leaderless.failures();
+        var _ = host.reconcile(latest, failures, containers.cached(), false);
       }
-      Optional<EngineException> lost = LocalContainers.result(listing);
-      List<String> repairs = host.align(now, losses, containers.last(), look);
+      Optional<EngineException> engineError = LocalContainers.error(listing);
+      List<String> repairs = host.reconcile(latest, failures, containers.cached(), readKernel);
       if (!repairs.isEmpty()) {
         LOG.warn("repaired network settings that somebody had changed: {}", repairs);
-        repaired.addAndGet(repairs.size());
+        repairCount.addAndGet(repairs.size());
       }
-      if (lost.isPresent()) {
-        throw lost.get();
+      if (engineError.isPresent()) {
+        throw engineError.get();
       }
-      return repairs.stream().limit(MOST_NAMED).toList();
+      return repairs.stream().limit(MAX_REPORTED_REPAIRS).toList();
     }
 
     @Override
-    public void failed() {
-      containers.changed();
+    public void onFailure() {
+      containers.invalidate();
     }
 
     @Override
     public boolean isUnfinished() {
-      return containers.haveChanged();
+      return containers.hasPendingWork();
     }
 
     @Override
-    public boolean isTold() {
-      return host.isTold() || !rounds.state().nodes().containsKey(self.value());
+    public boolean isMonitoring() {
+      return host.isMonitoring() || !loop.state().nodes().containsKey(self.value());
     }
   }
 
   @Override
-  public long repairs() {
-    return repaired.get();
+  public long repairCount() {
+    return repairCount.get();
   }
 
   @Override
   public void leave() {
     close();
     try {
-      host.leave(containers.last());
+      host.leave(containers.cached());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | IOException e) {
@@ -309,26 +312,26 @@ public final class NodeNetworks implements ContainerNetworks {
 
   @Override
   public void close() {
-    rounds.close();
+    loop.close();
     events.interrupt();
     faults.close();
     try {
       leaderless.close();
-      thread.join(NetworkRounds.LIMIT);
+      thread.join(NetworkReconcileLoop.AWAIT_TIMEOUT);
       host.close();
-      dropUnused();
+      removeUnusedGateways();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      releaseClaim.run();
+      releaseLock.run();
     }
   }
 
-  private void dropUnused() throws InterruptedException {
+  private void removeUnusedGateways() throws InterruptedException {
     try {
-      host.dropUnused();
+      host.removeUnusedGateways();
     } catch (RuntimeException | IOException e) {
       LOG.warn("could not remove the gateways of networks that are gone: {}", e.getMessage());
     }

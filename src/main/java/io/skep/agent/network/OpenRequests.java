@@ -14,42 +14,47 @@ import java.util.stream.Stream;
  */
 final class OpenRequests {
   /** How long a new connection may take to send its first request. */
-  private static final long FRESH = 500;
+  private static final long FIRST_REQUEST_MILLIS = 500;
 
   private OpenRequests() {}
 
   static long count(List<TcpSocket> sockets) {
-    return open(sockets).count();
+    return withOpenRequest(sockets).count();
   }
 
   /** Counts the open requests whose connection has carried data within the given time. */
-  static long countRecent(List<TcpSocket> sockets, Duration age) {
-    return open(sockets)
-        .filter(each -> Math.min(each.sent().age(), each.received().age()) < age.toMillis())
+  static long countRecent(List<TcpSocket> sockets, Duration maxAge) {
+    return withOpenRequest(sockets)
+        .filter(
+            each ->
+                Math.min(each.sent().idleMillis(), each.received().idleMillis())
+                    < maxAge.toMillis())
         .count();
   }
 
-  private static Stream<TcpSocket> open(List<TcpSocket> sockets) {
+  private static Stream<TcpSocket> withOpenRequest(List<TcpSocket> sockets) {
     Set<Integer> listening =
         sockets.stream()
-            .filter(TcpSocket::listens)
+            .filter(TcpSocket::listening)
             .map(TcpSocket::port)
             .collect(Collectors.toSet());
     return sockets.stream()
-        .filter(each -> !each.listens() && listening.contains(each.port()))
-        .filter(OpenRequests::isOpen);
+        .filter(each -> !each.listening() && listening.contains(each.port()))
+        .filter(OpenRequests::hasOpenRequest);
   }
 
-  private static boolean isOpen(TcpSocket connection) {
-    long sent = connection.sent().age();
-    long received = connection.received().age();
-    if (sent == 0) {
+  private static boolean hasOpenRequest(TcpSocket connection) {
+    long millisSinceSent = connection.sent().idleMillis();
+    long millisSinceReceived = connection.received().idleMillis();
+    if (millisSinceSent == 0) {
       return true; // A response is being sent, or the connection is being set up.
     }
     if (connection.received().bytes() == 0) {
-      return received < FRESH;
+      return millisSinceReceived < FIRST_REQUEST_MILLIS;
     }
-    boolean together = received == sent && received < FRESH; // The order is unknown.
-    return connection.sent().bytes() == 0 || received < sent || together;
+    boolean simultaneous =
+        millisSinceReceived == millisSinceSent
+            && millisSinceReceived < FIRST_REQUEST_MILLIS; // The order is unknown.
+    return connection.sent().bytes() == 0 || millisSinceReceived < millisSinceSent || simultaneous;
   }
 }

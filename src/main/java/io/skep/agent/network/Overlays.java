@@ -24,7 +24,7 @@ final class Overlays {
   private Overlays() {}
 
   /** The source address for VXLAN: the advertised one, or empty (any) if the host is behind NAT. */
-  static String ownAddress(Peer node) throws IOException {
+  static String sourceAddress(Peer node) throws IOException {
     String advertised = node.address();
     return advertised.isEmpty()
             || NetworkInterface.getByInetAddress(InetAddress.ofLiteral(advertised)) == null
@@ -35,27 +35,27 @@ final class Overlays {
   /**
    * Returns the VXLAN device of a network.
    *
-   * @param local the source address of its packets; empty for any
-   * @param gateway whether virtual IPs resolve to the gateway's MAC address
+   * @param source the source address of its packets; empty for any
+   * @param vipsViaGateway whether virtual IPs resolve to the gateway's MAC address
    */
   static VxlanDevice device(
       NetworkState state,
       Peer self,
-      String local,
+      String source,
       OverlayNetwork network,
       int mtu,
-      boolean gateway) {
+      boolean vipsViaGateway) {
     Map<String, String> remotes = new HashMap<>();
     Map<String, String> neighbours = new HashMap<>();
     boolean hasIpv6 =
-        network.pools().stream().anyMatch(pool -> !pool.ofIpv4()) && OverlayNames.hasIpv6();
+        network.pools().stream().anyMatch(pool -> !pool.hasIpv4Subnet()) && OverlayNames.hasIpv6();
     for (TaskEndpoint task : state.tasks().values()) {
       String address = task.addresses().get(network.id());
       Peer node = state.nodes().get(task.node());
-      String there = node == null ? "" : Tunnel.underlay(node, network.isEncrypted());
-      if (address != null && !there.isEmpty() && !task.node().equals(self.id())) {
+      String remoteHost = node == null ? "" : Tunnel.underlayAddress(node, network.isEncrypted());
+      if (address != null && !remoteHost.isEmpty() && !task.node().equals(self.id())) {
         String mac = OverlayNames.mac(address);
-        remotes.put(mac, there);
+        remotes.put(mac, remoteHost);
         neighbours.put(address, mac);
         if (hasIpv6) {
           neighbours.put(DualStack.ipv6(network.pools(), address), mac);
@@ -65,7 +65,7 @@ final class Overlays {
     String gatewayMac = Gateways.mac(network);
     for (ServiceEndpoint service : state.services().values()) {
       String vip = service.virtualIps().get(network.id());
-      if (gateway && vip != null) {
+      if (vipsViaGateway && vip != null) {
         neighbours.put(vip, gatewayMac);
         if (hasIpv6) {
           neighbours.put(DualStack.ipv6(network.pools(), vip), gatewayMac);
@@ -73,9 +73,9 @@ final class Overlays {
       }
     }
     return new VxlanDevice(
-        OverlayNames.device(network.vxlan()),
+        OverlayNames.vxlanDevice(network.vxlan()),
         network.vxlan(),
-        local,
+        source,
         mtu,
         OverlayNames.bridge(network.vxlan()),
         "",
@@ -84,7 +84,7 @@ final class Overlays {
         neighbours);
   }
 
-  static Set<String> of(NetworkedContainer container) {
+  static Set<String> networkIds(NetworkedContainer container) {
     Set<String> joined = new HashSet<>(container.addresses().keySet());
     joined.remove(NetworkEngine.MESH);
     return joined;

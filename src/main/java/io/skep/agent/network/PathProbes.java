@@ -34,29 +34,29 @@ final class PathProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PathProbes.class);
 
   /** The size of a small probe. Its checksum is offloaded to the NIC, as for most packets. */
-  private static final int SMALL = 100;
+  private static final int SMALL_BYTES = 100;
 
   /**
-   * A size that the kernel fragments; see {@link ProbeDevice#viaKernel}. The kernel then computes
+   * A size that the kernel fragments; see {@link ProbeDevice#fragmenting}. The kernel then computes
    * the checksum itself, so the datagram arrives even if checksum offloading is broken.
    */
-  private static final int SPLIT = 800;
+  private static final int FRAGMENTED_BYTES = 800;
 
   /** The step sizes, in bytes, of the search for the largest packet that passes. */
-  private static final List<Integer> STEPS = List.of(256, 32, 4, 1);
+  private static final List<Integer> SEARCH_STEPS = List.of(256, 32, 4, 1);
 
-  private static final int IP_AND_UDP = 28;
-  private static final int MOST = 65_535;
-  private static final int TRIES = 12;
-  private static final int STEADY_TRIES = 20;
-  private static final int STEADY_ANSWERS = 15;
-  private static final Duration ANSWER = Duration.ofMillis(100);
-  private static final Duration ANSWERS = Duration.ofMillis(200);
-  private static final Duration LOOK = Duration.ofMillis(1);
+  private static final int IP_UDP_HEADER_BYTES = 28;
+  private static final int MAX_PACKET_BYTES = 65_535;
+  private static final int MAX_ATTEMPTS = 12;
+  private static final int LOSS_TEST_PACKETS = 20;
+  private static final int LOSS_TEST_MIN_ACKS = 15;
+  private static final Duration ACK_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration SEARCH_STEP_DELAY = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
   private final int self;
   private final int mtu;
-  private final Map<String, Integer> numbers = new HashMap<>();
+  private final Map<String, Integer> nodeNumbers = new HashMap<>();
   private final ProbeDevice device;
   private final ProbeSockets sockets;
 
@@ -66,10 +66,10 @@ final class PathProbes implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   /** The largest size that each node has acknowledged, by node number; 0 for a fragmented probe. */
-  private final Map<Integer, Integer> confirmed = new ConcurrentHashMap<>();
+  private final Map<Integer, Integer> maxAcked = new ConcurrentHashMap<>();
 
-  private final Map<Integer, Semaphore> answers = new ConcurrentHashMap<>();
-  private final Set<Integer> heard = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, Semaphore> acks = new ConcurrentHashMap<>();
+  private final Set<Integer> seenSenders = ConcurrentHashMap.newKeySet();
 
   private PathProbes(
       Peer self,
@@ -83,28 +83,28 @@ final class PathProbes implements AutoCloseable {
     this.device = device;
     this.sockets = sockets;
     this.tunnel = tunnel;
-    others.forEach(peer -> numbers.put(peer.id(), peer.number()));
+    others.forEach(peer -> nodeNumbers.put(peer.id(), peer.number()));
   }
 
   /**
    * Creates the probe device and starts answering.
    *
-   * @param local the source address of this host; empty for any
+   * @param source the source address of this host; empty for any
    * @throws IllegalStateException with the error of the kernel's tools if that fails
    */
-  static PathProbes open(Peer self, Collection<Peer> others, String local, OpenPaths wanted)
+  static PathProbes open(Peer self, Collection<Peer> others, String source, OpenPaths request)
       throws IOException, InterruptedException {
     ProbeNamespace.Opened<ProbeSockets> opened =
         ProbeNamespace.open(() -> ProbeSockets.open(others.stream().map(Peer::number).toList()));
     ProbeDevice device = new ProbeDevice(opened.namespace(), self, others);
-    boolean onlySizes = wanted.scope() == Scope.SIZES;
-    TunnelProbes tunnel = onlySizes ? null : new TunnelProbes(self, others, wanted.port());
+    boolean onlySizes = request.scope() == Scope.SIZES;
+    TunnelProbes tunnel = onlySizes ? null : new TunnelProbes(self, others, request.port());
     PathProbes probes =
-        new PathProbes(self, wanted.mtu(), others, device, opened.sockets(), tunnel);
+        new PathProbes(self, request.mtu(), others, device, opened.sockets(), tunnel);
     try {
       // Uses the VXLAN network identifiers just above that of the routing mesh.
-      long id = MeshAddresses.VXLAN + (onlySizes ? 2 : 1);
-      device.create(new Links.Vxlan(id, wanted.port(), local), wanted.mtu());
+      long vni = MeshAddresses.VNI + (onlySizes ? 2 : 1);
+      device.create(new Links.Vxlan(vni, request.port(), source), request.mtu());
       if (tunnel != null) {
         tunnel.listen();
       }
@@ -113,27 +113,27 @@ final class PathProbes implements AutoCloseable {
       throw e;
     }
     probes.threads.execute(probes::receive);
-    probes.threads.execute(() -> ProbeTransfers.receive(probes.sockets.server(), probes.threads));
+    probes.threads.execute(() -> ProbeTransfers.serve(probes.sockets.server(), probes.threads));
     return probes;
   }
 
   /** Probes the paths to these nodes concurrently. */
   Map<String, AgentAnswer.Path> probe(Collection<String> nodes)
       throws IOException, InterruptedException {
-    Map<String, Future<AgentAnswer.Path>> trials = new HashMap<>();
+    Map<String, Future<AgentAnswer.Path>> futures = new HashMap<>();
     for (String node : nodes) {
-      Integer number = numbers.get(node);
-      if (number != null) {
-        trials.put(node, threads.submit(() -> path(number)));
+      Integer nodeNumber = nodeNumbers.get(node);
+      if (nodeNumber != null) {
+        futures.put(node, threads.submit(() -> probePath(nodeNumber)));
       }
     }
     if (tunnel != null) {
       tunnel.send(nodes);
     }
     Map<String, AgentAnswer.Path> paths = new HashMap<>();
-    for (Map.Entry<String, Future<AgentAnswer.Path>> trial : trials.entrySet()) {
+    for (Map.Entry<String, Future<AgentAnswer.Path>> future : futures.entrySet()) {
       try {
-        paths.put(trial.getKey(), trial.getValue().get());
+        paths.put(future.getKey(), future.getValue().get());
       } catch (ExecutionException e) {
         throw new IllegalStateException("the probes failed: " + e.getCause(), e);
       }
@@ -142,75 +142,77 @@ final class PathProbes implements AutoCloseable {
   }
 
   /** The IDs of the nodes whose probes have arrived. */
-  List<String> heard() {
-    return numbers.keySet().stream().filter(id -> heard.contains(numbers.get(id))).toList();
+  List<String> senders() {
+    return nodeNumbers.keySet().stream()
+        .filter(id -> seenSenders.contains(nodeNumbers.get(id)))
+        .toList();
   }
 
   /** The IDs of the nodes whose packets reach the WireGuard port. */
-  List<String> heardByTunnel() throws InterruptedException {
-    return tunnel == null ? List.of() : tunnel.heard();
+  List<String> tunnelSenders() throws InterruptedException {
+    return tunnel == null ? List.of() : tunnel.senders();
   }
 
-  private AgentAnswer.Path path(int node) throws IOException, InterruptedException {
-    if (!passes(node, 0) || (tunnel != null && !isSteady(node))) {
+  private AgentAnswer.Path probePath(int node) throws IOException, InterruptedException {
+    if (!passes(node, 0) || (tunnel != null && !isReliable(node))) {
       return new AgentAnswer.Path(false, 0, false);
     }
-    int largest = largest(node);
+    int maxSize = findMaxSize(node);
     InetSocketAddress to = ProbeDevice.direct(node);
     boolean transfers =
-        largest == mtu
+        maxSize == mtu
             && (tunnel == null
                 || ProbeTransfers.succeeds(
                     Objects.requireNonNull(sockets.clients().get(node)), to));
-    return new AgentAnswer.Path(true, largest, transfers);
+    return new AgentAnswer.Path(true, maxSize, transfers);
   }
 
   /** Whether most packets are acknowledged. Otherwise any later probe could fail by chance. */
-  private boolean isSteady(int node) throws IOException, InterruptedException {
-    Semaphore answered = answers(node);
-    answered.drainPermits();
-    int missing = STEADY_ANSWERS;
-    for (int i = 0; i < STEADY_TRIES && missing > 0; i++) {
+  private boolean isReliable(int node) throws IOException, InterruptedException {
+    Semaphore acked = acksFrom(node);
+    acked.drainPermits();
+    int missing = LOSS_TEST_MIN_ACKS;
+    for (int i = 0; i < LOSS_TEST_PACKETS && missing > 0; i++) {
       send(node, 0, false);
-      missing -= answered.tryAcquire(ANSWER.toMillis(), TimeUnit.MILLISECONDS) ? 1 : 0;
+      missing -= acked.tryAcquire(ACK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) ? 1 : 0;
     }
-    return answered.tryAcquire(missing, TRIES * ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+    return acked.tryAcquire(missing, MAX_ATTEMPTS * ACK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private Semaphore answers(int node) {
-    return answers.computeIfAbsent(node, _ -> new Semaphore(0));
+  private Semaphore acksFrom(int node) {
+    return acks.computeIfAbsent(node, _ -> new Semaphore(0));
   }
 
-  private int largest(int node) throws IOException, InterruptedException {
-    if (!passes(node, SMALL)) {
+  private int findMaxSize(int node) throws IOException, InterruptedException {
+    if (!passes(node, SMALL_BYTES)) {
       return 0;
     }
     if (passes(node, mtu)) {
       return mtu;
     }
-    int end = mtu;
-    for (int step : STEPS) {
-      int best = confirmed.getOrDefault(node, SMALL);
-      for (int size = best + step; size < end; size += step) {
+    int upperBound = mtu;
+    for (int step : SEARCH_STEPS) {
+      int best = maxAcked.getOrDefault(node, SMALL_BYTES);
+      for (int size = best + step; size < upperBound; size += step) {
         send(node, size, false);
         send(node, size, false);
       }
-      Thread.sleep(ANSWERS);
-      end = Math.min(end, confirmed.getOrDefault(node, SMALL) + step);
+      Thread.sleep(SEARCH_STEP_DELAY);
+      upperBound = Math.min(upperBound, maxAcked.getOrDefault(node, SMALL_BYTES) + step);
     }
-    return confirmed.getOrDefault(node, SMALL);
+    return maxAcked.getOrDefault(node, SMALL_BYTES);
   }
 
   /** Sends a packet of this size a few times, and returns whether it was acknowledged. */
   private boolean passes(int node, int size) throws IOException, InterruptedException {
-    for (int i = 0; i < TRIES; i++) {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       send(node, size, false);
-      long end = System.nanoTime() + ANSWER.toNanos();
-      while (System.nanoTime() < end) {
-        if (confirmed.getOrDefault(node, -1) >= size) {
+      long deadline = System.nanoTime() + ACK_TIMEOUT.toNanos();
+      while (System.nanoTime() < deadline) {
+        if (maxAcked.getOrDefault(node, -1) >= size) {
           return true;
         }
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
       }
     }
     return false;
@@ -221,15 +223,18 @@ final class PathProbes implements AutoCloseable {
    *
    * @param size the size of the probe to send or to acknowledge; 0 for a fragmented one
    */
-  private void send(int node, int size, boolean confirms) throws IOException {
-    boolean split = confirms || size == 0;
-    ByteBuffer data = ByteBuffer.allocate(split ? SPLIT : size - IP_AND_UDP);
-    data.putInt(self).putInt(size).put((byte) (confirms ? 1 : 0)).rewind();
-    sockets.datagrams().send(data, split ? ProbeDevice.viaKernel(node) : ProbeDevice.direct(node));
+  private void send(int node, int size, boolean isAck) throws IOException {
+    boolean fragmented = isAck || size == 0;
+    ByteBuffer data =
+        ByteBuffer.allocate(fragmented ? FRAGMENTED_BYTES : size - IP_UDP_HEADER_BYTES);
+    data.putInt(self).putInt(size).put((byte) (isAck ? 1 : 0)).rewind();
+    sockets
+        .datagrams()
+        .send(data, fragmented ? ProbeDevice.fragmenting(node) : ProbeDevice.direct(node));
   }
 
   private void receive() {
-    ByteBuffer data = ByteBuffer.allocate(MOST);
+    ByteBuffer data = ByteBuffer.allocate(MAX_PACKET_BYTES);
     try {
       while (true) {
         data.clear();
@@ -238,10 +243,10 @@ final class PathProbes implements AutoCloseable {
         int node = data.getInt();
         int size = data.getInt();
         if (data.get() == 1) {
-          confirmed.merge(node, size, Math::max);
-          answers(node).release();
+          maxAcked.merge(node, size, Math::max);
+          acksFrom(node).release();
         } else {
-          heard.add(node);
+          seenSenders.add(node);
           send(node, size, true);
         }
       }

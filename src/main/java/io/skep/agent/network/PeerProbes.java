@@ -1,9 +1,9 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import io.skep.protocol.probe.TaskProber;
 import io.skep.protocol.probe.TaskProber.Reply;
 import io.skep.protocol.probe.TaskProber.Target;
@@ -22,61 +22,65 @@ import java.util.stream.Stream;
  * that it sends connections to. Not thread-safe.
  */
 final class PeerProbes implements AutoCloseable {
-  /** How often to call {@link #look}. */
+  /** How often to call {@link #poll}. */
   static final Duration INTERVAL = Duration.ofMillis(250);
 
-  private final String self;
+  private final String selfId;
   private final TaskProber prober;
   private final Predicate<Peer> isDead;
   private final Set<String> ended = new HashSet<>();
   private NetworkState indexed = NetworkState.NONE;
 
   /** The IDs of the ready service tasks on other nodes, by node ID. */
-  private Map<String, List<String>> tasks = Map.of();
+  private Map<String, List<String>> remoteTasks = Map.of();
 
   /** {@code isDead} is consulted for a host that does not reply, as that alone proves nothing. */
-  PeerProbes(String self, TaskProber prober, Predicate<Peer> isDead) {
-    this.self = self;
+  PeerProbes(String selfId, TaskProber prober, Predicate<Peer> isDead) {
+    this.selfId = selfId;
     this.prober = prober;
     this.isDead = isDead;
   }
 
   /** Starts from the ended tasks that earlier probes have found. */
-  void know(Losses earlier) {
+  void seed(DetectedFailures earlier) {
     ended.addAll(earlier.tasks());
   }
 
   /** Sends the probes that are due, and returns all failures that are known so far. */
-  Losses look(NetworkState state, Map<String, Seen> own) {
+  DetectedFailures poll(NetworkState state, Map<String, ContainerProcess> localProcesses) {
     index(state);
     prober
-        .ask(
-            tasks.keySet(),
+        .poll(
+            remoteTasks.keySet(),
             id ->
                 state
                     .node(id)
                     .flatMap(
                         node ->
                             Target.of(
-                                node.address(), state.port(), tasks.getOrDefault(id, List.of()))))
-        .forEach(this::note);
-    own.forEach((task, seen) -> note(task, seen.runs() ? Finding.RUNS : Finding.ENDED));
+                                node.address(),
+                                state.port(),
+                                remoteTasks.getOrDefault(id, List.of()))))
+        .forEach(this::recordFinding);
+    localProcesses.forEach(
+        (task, process) ->
+            recordFinding(task, process.isRunning() ? Liveness.RUNNING : Liveness.ENDED));
     ended.removeIf(id -> Stream.ofNullable(state.tasks().get(id)).noneMatch(TaskEndpoint::ready));
-    Set<String> lost = new HashSet<>();
-    for (String id : tasks.keySet()) {
-      Reply reply = prober.reply(id);
-      if (reply == Reply.CLOSED
-          || (reply != Reply.ANSWER && state.node(id).filter(isDead).isPresent())) {
-        lost.add(id);
+    Set<String> lostNodes = new HashSet<>();
+    for (String id : remoteTasks.keySet()) {
+      Reply reply = prober.lastReply(id);
+      if (reply == Reply.PORT_CLOSED
+          || (reply != Reply.RESPONDED && state.node(id).filter(isDead).isPresent())) {
+        lostNodes.add(id);
       }
     }
-    return new Losses(ended, lost);
+    return new DetectedFailures(ended, lostNodes);
   }
 
-  private void note(String task, Finding finding) {
-    if (finding == Finding.ENDED) {
+  private void recordFinding(String task, Liveness finding) {
+    if (finding == Liveness.ENDED) {
       ended.add(task);
-    } else if (finding == Finding.RUNS) {
+    } else if (finding == Liveness.RUNNING) {
       ended.remove(task);
     }
   }
@@ -90,12 +94,12 @@ final class PeerProbes implements AutoCloseable {
     for (TaskEndpoint task : state.tasks().values()) {
       if (task.ready()
           && !task.service().isEmpty()
-          && !task.node().equals(self)
+          && !task.node().equals(selfId)
           && state.node(task.node()).filter(node -> !node.down()).isPresent()) {
         byNode.computeIfAbsent(task.node(), _ -> new ArrayList<>()).add(task.id());
       }
     }
-    tasks = byNode;
+    remoteTasks = byNode;
     indexed = state;
   }
 

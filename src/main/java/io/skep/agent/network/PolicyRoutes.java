@@ -7,7 +7,7 @@ import io.skep.agent.netlink.Netlink;
 import io.skep.agent.netlink.Route;
 import io.skep.agent.netlink.RoutingRule;
 import io.skep.agent.network.FirewallProbe.End;
-import io.skep.agent.network.FirewallProbe.Way;
+import io.skep.agent.network.FirewallProbe.TrafficKind;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,15 +23,15 @@ import java.util.Set;
  */
 record PolicyRoutes(List<String> problems, boolean certain) {
   /** Checks the IPv4 probes that go from an internet client to a task on this host. */
-  static PolicyRoutes of(List<FirewallProbe> probes) throws IOException {
-    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+  static PolicyRoutes check(List<FirewallProbe> probes) throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
       List<RoutingRule> foreign =
           RoutingRule.read(kernel).stream().filter(rule -> !HostRouting.isOurs(rule)).toList();
       Links host = Links.read(kernel);
       Set<String> problems = new LinkedHashSet<>();
       for (FirewallProbe probe : probes) {
-        if (probe.way() == Way.MESH
-            && FirewallProbePlan.isStranger(probe.from())
+        if (probe.kind() == TrafficKind.MESH
+            && FirewallProbePlan.isInternetClient(probe.from())
             && !probe.from().isIpv6()
             && FirewallProbePlan.BRIDGES.contains(probe.target().device())) {
           problem(kernel, host, probe).ifPresent(problems::add);
@@ -46,8 +46,8 @@ record PolicyRoutes(List<String> problems, boolean certain) {
       throws IOException {
     End client = probe.from();
     End task = probe.target();
-    Route own = route(kernel, host, probe.to(), client).orElse(null);
-    if (own == null || own.device() != index(host, client)) {
+    Route hostRoute = route(kernel, host, probe.to(), client).orElse(null);
+    if (hostRoute == null || hostRoute.device() != index(host, client)) {
       return Optional.empty(); // The host itself cannot reply there, as with a full-tunnel VPN.
     }
     boolean arrives =
@@ -57,7 +57,7 @@ record PolicyRoutes(List<String> problems, boolean certain) {
     // The same table also counts, because a multipath route has several devices.
     boolean returns =
         route(kernel, host, task, client)
-            .filter(it -> it.device() == own.device() || it.table() == own.table())
+            .filter(it -> it.device() == hostRoute.device() || it.table() == hostRoute.table())
             .isPresent();
     return arrives && returns
         ? Optional.empty()
@@ -68,7 +68,7 @@ record PolicyRoutes(List<String> problems, boolean certain) {
 
   private static Optional<Route> route(Netlink kernel, Links host, End from, End to)
       throws IOException {
-    return Route.chosen(
+    return Route.lookUp(
         kernel, Address.of(from.address()), index(host, from), Address.of(to.address()));
   }
 

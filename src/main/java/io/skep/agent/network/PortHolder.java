@@ -18,31 +18,31 @@ import org.jspecify.annotations.Nullable;
  * exits when its input closes, and so with the daemon. See {@link PortSockets} for socket names.
  */
 final class PortHolder implements Closeable {
-  private static final int MOST_HERE = 200;
+  private static final int MAX_IN_PROCESS = 200;
 
   private final PortSockets sockets = new PortSockets();
-  private final Set<String> here = new HashSet<>();
-  private final Set<String> there = new HashSet<>();
-  private @Nullable Process other;
+  private final Set<String> inProcess = new HashSet<>();
+  private final Set<String> inChild = new HashSet<>();
+  private @Nullable Process child;
 
   /** Whether the child process has died, and its sockets with it. */
-  boolean hasLost() {
-    return other != null && !other.isAlive();
+  boolean hasChildDied() {
+    return child != null && !child.isAlive();
   }
 
   /** Closes all sockets except these. */
-  void keep(Set<String> names) throws IOException {
-    List<String> near = here.stream().filter(name -> !names.contains(name)).toList();
-    if (!near.isEmpty()) {
-      sockets.follow(closing(near));
-      near.forEach(here::remove);
+  void retainOnly(Set<String> names) throws IOException {
+    List<String> closeInProcess = inProcess.stream().filter(name -> !names.contains(name)).toList();
+    if (!closeInProcess.isEmpty()) {
+      sockets.execute(closeCommands(closeInProcess));
+      closeInProcess.forEach(inProcess::remove);
     }
-    List<String> far = there.stream().filter(name -> !names.contains(name)).toList();
-    if (hasLost() || far.size() == there.size()) {
-      dismiss();
-    } else if (!far.isEmpty()) {
-      ask(closing(far));
-      far.forEach(there::remove);
+    List<String> closeInChild = inChild.stream().filter(name -> !names.contains(name)).toList();
+    if (hasChildDied() || closeInChild.size() == inChild.size()) {
+      stopChild();
+    } else if (!closeInChild.isEmpty()) {
+      sendToChild(closeCommands(closeInChild));
+      closeInChild.forEach(inChild::remove);
     }
   }
 
@@ -54,42 +54,44 @@ final class PortHolder implements Closeable {
    */
   Set<String> open(Collection<String> names, Set<String> refusedBefore) throws IOException {
     List<String> missing =
-        names.stream().filter(name -> !here.contains(name) && !there.contains(name)).toList();
+        names.stream()
+            .filter(name -> !inProcess.contains(name) && !inChild.contains(name))
+            .toList();
     Set<String> refused = new HashSet<>();
     if (!missing.isEmpty()) {
-      boolean few = here.size() + missing.size() <= MOST_HERE;
-      String orders =
+      boolean fitsInProcess = inProcess.size() + missing.size() <= MAX_IN_PROCESS;
+      String commands =
           missing.stream()
               .map(name -> (refusedBefore.contains(name) ? "+" : "*") + name)
               .collect(Collectors.joining(" "));
-      String answer = few ? sockets.follow(orders) : ask(orders);
-      Set<String> opened = few ? here : there;
+      String response = fitsInProcess ? sockets.execute(commands) : sendToChild(commands);
+      Set<String> opened = fitsInProcess ? inProcess : inChild;
       for (int i = 0; i < missing.size(); i++) {
-        (answer.charAt(i) == '1' ? opened : refused).add(missing.get(i));
+        (response.charAt(i) == '1' ? opened : refused).add(missing.get(i));
       }
     }
     return refused;
   }
 
-  private static String closing(List<String> names) {
+  private static String closeCommands(List<String> names) {
     return names.stream().collect(Collectors.joining(" -", "-", ""));
   }
 
-  private String ask(String orders) throws IOException {
-    if (other == null) {
-      other = start();
+  private String sendToChild(String commands) throws IOException {
+    if (child == null) {
+      child = startChild();
     }
-    Writer input = other.outputWriter(StandardCharsets.UTF_8);
-    input.write(orders + "\n");
+    Writer input = child.outputWriter(StandardCharsets.UTF_8);
+    input.write(commands + "\n");
     input.flush();
-    String answer = other.inputReader(StandardCharsets.UTF_8).readLine();
-    if (answer == null) {
+    String response = child.inputReader(StandardCharsets.UTF_8).readLine();
+    if (response == null) {
       throw new IOException("the process that holds the published ports has ended");
     }
-    return answer;
+    return response;
   }
 
-  private static Process start() throws IOException {
+  private static Process startChild() throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:+UseSerialGC",
@@ -106,18 +108,18 @@ final class PortHolder implements Closeable {
   }
 
   /** Kills the child process, and waits until its ports are free. */
-  private void dismiss() {
-    if (other != null) {
-      other.destroyForcibly().onExit().join();
-      other = null;
+  private void stopChild() {
+    if (child != null) {
+      child.destroyForcibly().onExit().join();
+      child = null;
     }
-    there.clear();
+    inChild.clear();
   }
 
   @Override
   public void close() throws IOException {
-    dismiss();
-    here.clear();
+    stopChild();
+    inProcess.clear();
     sockets.close();
   }
 }

@@ -24,7 +24,7 @@ final class PortSockets implements Closeable {
   private final Map<String, NetworkChannel> held = new HashMap<>();
 
   /** Whether file descriptors have run out, so that further ports are only tested, not held. */
-  private boolean full;
+  private boolean outOfFds;
 
   /**
    * Executes commands from standard input. Each line has socket names, prefixed with {@code +} to
@@ -33,30 +33,30 @@ final class PortSockets implements Closeable {
    */
   public static void main(String[] arguments) throws IOException {
     PortSockets sockets = new PortSockets();
-    var orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-      System.out.println(sockets.follow(line));
+    var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+      System.out.println(sockets.execute(line));
     }
   }
 
   /** Executes one line of commands, and returns the response. */
-  String follow(String orders) throws IOException {
-    StringBuilder answer = new StringBuilder();
-    for (String order : orders.split(" ", -1)) {
-      String name = order.substring(1);
+  String execute(String commands) throws IOException {
+    StringBuilder response = new StringBuilder();
+    for (String command : commands.split(" ", -1)) {
+      String name = command.substring(1);
       boolean done =
-          order.startsWith("-")
+          command.startsWith("-")
               ? release(name)
-              : open(name, false) || (order.startsWith("*tcp") && open(name, true));
-      answer.append(done ? '1' : '0');
+              : open(name, false) || (command.startsWith("*tcp") && open(name, true));
+      response.append(done ? '1' : '0');
     }
-    return answer.toString();
+    return response.toString();
   }
 
-  private boolean open(String name, boolean reuses) throws IOException {
+  private boolean open(String name, boolean reuseAddress) throws IOException {
     try {
-      NetworkChannel socket = bound(name, reuses);
-      if (full) {
+      NetworkChannel socket = bind(name, reuseAddress);
+      if (outOfFds) {
         socket.close();
       } else {
         held.put(name, socket);
@@ -65,12 +65,12 @@ final class PortSockets implements Closeable {
     } catch (BindException e) {
       return false;
     } catch (IOException e) {
-      if (full || held.isEmpty()) {
+      if (outOfFds || held.isEmpty()) {
         throw e;
       }
       release(held.keySet().iterator().next());
-      full = true;
-      return open(name, reuses);
+      outOfFds = true;
+      return open(name, reuseAddress);
     }
   }
 
@@ -78,12 +78,12 @@ final class PortSockets implements Closeable {
     NetworkChannel socket = held.remove(name);
     if (socket != null) {
       socket.close();
-      full = false;
+      outOfFds = false;
     }
     return true;
   }
 
-  private static NetworkChannel bound(String name, boolean reuses) throws IOException {
+  private static NetworkChannel bind(String name, boolean reuseAddress) throws IOException {
     String[] parts = name.split("/", -1);
     int port = Integer.parseInt(parts[1]);
     boolean tcp = parts[0].equals("tcp");
@@ -96,7 +96,7 @@ final class PortSockets implements Closeable {
     }
     try {
       return socket
-          .setOption(StandardSocketOptions.SO_REUSEADDR, reuses)
+          .setOption(StandardSocketOptions.SO_REUSEADDR, reuseAddress)
           .bind(
               parts[2].isEmpty()
                   ? new InetSocketAddress(port)

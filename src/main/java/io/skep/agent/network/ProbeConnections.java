@@ -27,8 +27,8 @@ import java.util.function.Function;
 /** The client and server sockets for one attempt at some firewall probes in a {@link ProbeHost}. */
 final class ProbeConnections implements Closeable {
   private static final int BACKLOG = 1024;
-  private static final int BIND_TRIES = 100;
-  private static final Duration BIND_PAUSE = Duration.ofMillis(20);
+  private static final int MAX_BIND_ATTEMPTS = 100;
+  private static final Duration BIND_RETRY_DELAY = Duration.ofMillis(20);
 
   private final Function<End, ProbeNamespace> namespaces;
   private final Selector selector = Selector.open();
@@ -46,15 +46,15 @@ final class ProbeConnections implements Closeable {
   }
 
   /** Sends the first packet of a probe from the given source port. */
-  void begin(FirewallProbe probe, int port) throws IOException {
+  void begin(FirewallProbe probe, int sourcePort) throws IOException {
     probes.add(probe);
     serve(probe);
     End from = probe.from();
-    SocketAddress to = probe.to().socket(probe.to().port());
+    SocketAddress to = probe.to().socketAddress(probe.to().port());
     try {
       if (probe.protocol().equals("tcp")) {
         SocketChannel client = open(from, () -> SocketChannel.open(family(from)));
-        client.setOption(StandardSocketOptions.SO_LINGER, 0).bind(from.socket(port));
+        client.setOption(StandardSocketOptions.SO_LINGER, 0).bind(from.socketAddress(sourcePort));
         if (client.connect(to)) {
           passed.add(probe);
         } else {
@@ -62,7 +62,7 @@ final class ProbeConnections implements Closeable {
         }
       } else {
         DatagramChannel client = open(from, () -> DatagramChannel.open(family(from)));
-        client.bind(from.socket(port)).register(selector, SelectionKey.OP_READ, probe);
+        client.bind(from.socketAddress(sourcePort)).register(selector, SelectionKey.OP_READ, probe);
         client.send(ByteBuffer.allocate(Integer.BYTES).putInt(0, probes.size() - 1), to);
       }
     } catch (SocketException byFirewall) {
@@ -72,36 +72,37 @@ final class ProbeConnections implements Closeable {
 
   /** Opens the probe's server socket. TCP needs no accept, as the kernel does the handshake. */
   private void serve(FirewallProbe probe) throws IOException {
-    End at = probe.target();
-    if (!servers.add(probe.protocol() + at)) {
+    End endpoint = probe.target();
+    if (!servers.add(probe.protocol() + endpoint)) {
       return;
     }
     if (probe.protocol().equals("tcp")) {
-      ServerSocketChannel server = open(at, () -> ServerSocketChannel.open(family(at)));
-      whenFree(() -> server.bind(at.socket(at.port()), BACKLOG));
+      ServerSocketChannel server = open(endpoint, () -> ServerSocketChannel.open(family(endpoint)));
+      retryBind(() -> server.bind(endpoint.socketAddress(endpoint.port()), BACKLOG));
     } else {
-      DatagramChannel server = open(at, () -> DatagramChannel.open(family(at)));
-      whenFree(() -> server.bind(at.socket(at.port()))).register(selector, SelectionKey.OP_READ);
+      DatagramChannel server = open(endpoint, () -> DatagramChannel.open(family(endpoint)));
+      retryBind(() -> server.bind(endpoint.socketAddress(endpoint.port())))
+          .register(selector, SelectionKey.OP_READ);
     }
   }
 
   /** Retries a bind, as a process being spawned briefly holds copies of the previous sockets. */
-  static <T> T whenFree(ProbeNamespace.Opening<T> binding) throws IOException {
-    for (int tried = 1; ; tried++) {
+  static <T> T retryBind(ProbeNamespace.Opener<T> binding) throws IOException {
+    for (int attempt = 1; ; attempt++) {
       try {
         return binding.open();
       } catch (BindException e) {
-        if (tried == BIND_TRIES) {
+        if (attempt == MAX_BIND_ATTEMPTS) {
           throw e;
         }
-        LockSupport.parkNanos(BIND_PAUSE.toNanos());
+        LockSupport.parkNanos(BIND_RETRY_DELAY.toNanos());
       }
     }
   }
 
-  private <T extends SelectableChannel> T open(End at, ProbeNamespace.Opening<T> opening)
+  private <T extends SelectableChannel> T open(End endpoint, ProbeNamespace.Opener<T> opener)
       throws IOException {
-    T channel = namespaces.apply(at).inside(opening);
+    T channel = namespaces.apply(endpoint).openInside(opener);
     opened.add(channel);
     channel.configureBlocking(false);
     return channel;
@@ -112,11 +113,11 @@ final class ProbeConnections implements Closeable {
   }
 
   /** Returns the probes that have passed, once all are done or nothing happens for the timeout. */
-  Set<FirewallProbe> await(Duration quiet) throws IOException {
-    while (passed.size() + refused < probes.size() && selector.select(quiet.toMillis()) > 0) {
+  Set<FirewallProbe> await(Duration idleTimeout) throws IOException {
+    while (passed.size() + refused < probes.size() && selector.select(idleTimeout.toMillis()) > 0) {
       for (SelectionKey key : selector.selectedKeys()) {
         try {
-          ready(key);
+          handleReady(key);
         } catch (SocketException byFirewall) {
           refused++;
         }
@@ -126,7 +127,7 @@ final class ProbeConnections implements Closeable {
     return passed;
   }
 
-  private void ready(SelectionKey key) throws IOException {
+  private void handleReady(SelectionKey key) throws IOException {
     if (key.attachment() instanceof FirewallProbe probe) {
       key.cancel();
       if (!(key.channel() instanceof SocketChannel client) || client.finishConnect()) {

@@ -22,10 +22,10 @@ final class ProbeDevice implements AutoCloseable {
   private static final String NAME = "vxprobe";
 
   /** Each node has its mesh address on this device, and a second address at this offset. */
-  private static final int SECOND = 1 << 14;
+  private static final int SECOND_ADDRESS_OFFSET = 1 << 14;
 
   /** The MTU of the route to the second addresses, which makes the kernel fragment datagrams. */
-  private static final int PART = 576;
+  private static final int FRAGMENT_MTU = 576;
 
   private final ProbeNamespace namespace;
   private final Peer self;
@@ -39,42 +39,46 @@ final class ProbeDevice implements AutoCloseable {
 
   /** A node's address for unfragmented packets. */
   static InetSocketAddress direct(int node) {
-    return at(MeshAddresses.ipv4(node));
+    return socketAddress(MeshAddresses.ipv4(node));
   }
 
   /** A node's address for which the kernel splits larger datagrams into small fragments. */
-  static InetSocketAddress viaKernel(int node) {
-    return at(MeshAddresses.ipv4(node + SECOND));
+  static InetSocketAddress fragmenting(int node) {
+    return socketAddress(MeshAddresses.ipv4(node + SECOND_ADDRESS_OFFSET));
   }
 
-  private static InetSocketAddress at(String address) {
+  private static InetSocketAddress socketAddress(String address) {
     return new InetSocketAddress(InetAddress.ofLiteral(address), ProbeSockets.PORT);
   }
 
   void create(Links.Vxlan vxlan, int mtu) throws IOException {
-    try (Netlink host = Netlink.open(0, Netlink.ROUTE);
+    try (Netlink host = Netlink.open(0, Netlink.NETLINK_ROUTE);
         Netlink kernel = namespace.netlink()) {
       NewLink device = new NewLink(NAME, MeshAddresses.mac(self.number()), mtu, namespace.pid());
       host.change(LinkChanges.addVxlan(device, vxlan, false));
       int index = Links.index(kernel, NAME);
-      kernel.change(LinkChanges.up(index));
+      kernel.change(LinkChanges.setUp(index));
       kernel.change(LinkChanges.addAddress(index, address(self.number(), "/18")));
-      kernel.change(LinkChanges.addAddress(index, address(self.number() + SECOND, "/32")));
       kernel.change(
-          Route.of(Route.MAIN, address(SECOND, "/18"), index, "").withMtu(PART).addition());
+          LinkChanges.addAddress(index, address(self.number() + SECOND_ADDRESS_OFFSET, "/32")));
+      kernel.change(
+          Route.of(Route.RT_TABLE_MAIN, address(SECOND_ADDRESS_OFFSET, "/18"), index, "")
+              .withMtu(FRAGMENT_MTU)
+              .addRequest());
       for (Peer peer : others) {
         String mac = MeshAddresses.mac(peer.number());
-        kernel.change(new Neighbour(Neighbour.Table.VXLAN, index, mac, peer.address()).addition());
-        for (int number : List.of(peer.number(), peer.number() + SECOND)) {
+        kernel.change(
+            new Neighbour(Neighbour.Table.VXLAN, index, mac, peer.address()).addRequest());
+        for (int number : List.of(peer.number(), peer.number() + SECOND_ADDRESS_OFFSET)) {
           String address = MeshAddresses.ipv4(number);
-          kernel.change(new Neighbour(Neighbour.Table.ADDRESSES, index, mac, address).addition());
+          kernel.change(new Neighbour(Neighbour.Table.ADDRESSES, index, mac, address).addRequest());
         }
       }
     }
   }
 
-  private static Address address(int number, String length) {
-    return Address.of(MeshAddresses.ipv4(number) + length);
+  private static Address address(int number, String prefix) {
+    return Address.of(MeshAddresses.ipv4(number) + prefix);
   }
 
   /** Deletes the device explicitly, because the kernel is slow to tear down a namespace. */

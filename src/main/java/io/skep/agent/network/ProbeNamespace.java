@@ -29,24 +29,24 @@ final class ProbeNamespace implements AutoCloseable {
   /** Creates an empty namespace; throws if this process is not allowed to. */
   ProbeNamespace() throws IOException {
     try {
-      pid = inside(ProbeNamespace::enter);
+      pid = openInside(ProbeNamespace::enter);
     } catch (IOException e) {
       thread.shutdown();
       throw e;
     }
   }
 
-  interface Opening<T> {
+  interface Opener<T> {
     T open() throws IOException;
   }
 
   record Opened<T>(ProbeNamespace namespace, T sockets) {}
 
   /** Creates a namespace and opens sockets in it. */
-  static <T> Opened<T> open(Opening<T> opening) throws IOException {
+  static <T> Opened<T> open(Opener<T> opener) throws IOException {
     ProbeNamespace namespace = new ProbeNamespace();
     try {
-      return new Opened<>(namespace, namespace.inside(opening));
+      return new Opened<>(namespace, namespace.openInside(opener));
     } catch (IOException e) {
       namespace.close();
       throw e;
@@ -54,9 +54,9 @@ final class ProbeNamespace implements AutoCloseable {
   }
 
   /** Opens sockets in the namespace. Any thread may use them afterwards. */
-  <T> T inside(Opening<T> opening) throws IOException {
+  <T> T openInside(Opener<T> opener) throws IOException {
     try {
-      return thread.submit(opening::open).get();
+      return thread.submit(opener::open).get();
     } catch (ExecutionException e) {
       throw new IOException("no network namespace for probes: " + e.getCause(), e.getCause());
     } catch (InterruptedException e) {
@@ -67,13 +67,13 @@ final class ProbeNamespace implements AutoCloseable {
 
   /** Moves the current thread into a new network namespace, and returns the thread's ID. */
   private static long enter() throws IOException {
-    int failed;
+    int result;
     try {
-      failed = unshare();
+      result = unshare();
     } catch (Throwable e) {
       throw new IOException(e);
     }
-    if (failed != 0) {
+    if (result != 0) {
       throw new IOException("the kernel refused it");
     }
     return Long.parseLong(
@@ -97,7 +97,7 @@ final class ProbeNamespace implements AutoCloseable {
   }
 
   Netlink netlink() throws IOException {
-    return inside(() -> Netlink.open(0, Netlink.ROUTE));
+    return openInside(() -> Netlink.open(0, Netlink.NETLINK_ROUTE));
   }
 
   @Override

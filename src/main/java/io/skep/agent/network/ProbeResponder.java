@@ -1,8 +1,8 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.protocol.probe.TaskProbe;
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,12 +21,14 @@ import org.slf4j.LoggerFactory;
  * port. It does so after the host's firewall, which therefore needs no extra rule.
  */
 final class ProbeResponder implements AutoCloseable {
-  private static final String NO_TABLE = "table inet skep_probes\ndelete table inet skep_probes\n";
+  private static final String DELETE_TABLE =
+      "table inet skep_probes\ndelete table inet skep_probes\n";
 
   private final DatagramChannel channel;
-  private final Supplier<Map<String, Seen>> processes;
+  private final Supplier<Map<String, ContainerProcess>> processes;
 
-  private ProbeResponder(DatagramChannel channel, Supplier<Map<String, Seen>> processes) {
+  private ProbeResponder(
+      DatagramChannel channel, Supplier<Map<String, ContainerProcess>> processes) {
     this.channel = channel;
     this.processes = processes;
   }
@@ -37,13 +39,14 @@ final class ProbeResponder implements AutoCloseable {
    * @param local the address at which other nodes reach this host; empty for any
    * @param processes the processes of this node's tasks, by task ID
    */
-  static ProbeResponder start(String local, int port, Supplier<Map<String, Seen>> processes)
+  static ProbeResponder start(
+      String local, int vxlanPort, Supplier<Map<String, ContainerProcess>> processes)
       throws IOException, InterruptedException {
     DatagramChannel channel = DatagramChannel.open();
     try {
       channel.bind(local.isEmpty() ? null : new InetSocketAddress(InetAddress.ofLiteral(local), 0));
-      int own = channel.socket().getLocalPort();
-      String errors = nft(NO_TABLE + table(port, own));
+      int socketPort = channel.socket().getLocalPort();
+      String errors = nft(DELETE_TABLE + table(vxlanPort, socketPort));
       if (!errors.isEmpty()) {
         throw new IOException(errors);
       }
@@ -60,7 +63,7 @@ final class ProbeResponder implements AutoCloseable {
    * Responses get the VXLAN port back before conntrack sees them. ICMP errors from a firewall that
    * rejects that port are dropped, as they would make the host seem to have rebooted.
    */
-  private static String table(int port, int own) {
+  private static String table(int vxlanPort, int socketPort) {
     return """
       table inet skep_probes {
       chain questions { type filter hook input priority 400;
@@ -73,7 +76,7 @@ final class ProbeResponder implements AutoCloseable {
       }
       }
       """
-        .formatted(port, own, TaskProbe.MAGIC);
+        .formatted(vxlanPort, socketPort, TaskProbe.MAGIC);
   }
 
   /** Lazy, because the process that answers while the daemon is down sets up logging late. */
@@ -86,14 +89,14 @@ final class ProbeResponder implements AutoCloseable {
   }
 
   private void serve() {
-    ByteBuffer datagram = ByteBuffer.allocate(TaskProbe.MOST_BYTES);
+    ByteBuffer datagram = ByteBuffer.allocate(TaskProbe.MAX_DATAGRAM_BYTES);
     while (channel.isOpen()) {
       try {
         SocketAddress from = channel.receive(datagram.clear());
         TaskProbe probe = TaskProbe.read(datagram.flip()).orElse(null);
         if (probe != null) {
-          Map<String, Seen> known = processes.get();
-          channel.send(probe.answer(task -> finding(known.get(task))), from);
+          Map<String, ContainerProcess> known = processes.get();
+          channel.send(probe.encodeResponse(task -> finding(known.get(task))), from);
         }
       } catch (IOException e) {
         log().debug("a probe was not answered: {}", e.toString());
@@ -101,13 +104,15 @@ final class ProbeResponder implements AutoCloseable {
     }
   }
 
-  private static Finding finding(@Nullable Seen seen) {
-    return seen == null ? Finding.UNKNOWN : seen.runs() ? Finding.RUNS : Finding.ENDED;
+  private static Liveness finding(@Nullable ContainerProcess process) {
+    return process == null
+        ? Liveness.UNKNOWN
+        : process.isRunning() ? Liveness.RUNNING : Liveness.ENDED;
   }
 
   /** Removes the table, which a killed responder may have left behind. */
   static void removeTable() throws InterruptedException {
-    var _ = nft(NO_TABLE);
+    var _ = nft(DELETE_TABLE);
   }
 
   @Override

@@ -19,17 +19,17 @@ import java.util.concurrent.TimeUnit;
  * that wrong inside VXLAN, although small packets pass.
  */
 final class ProbeTransfers {
-  private static final int LENGTH = 200_000;
-  private static final int LIMIT_MILLIS = 2_000;
+  private static final int TRANSFER_BYTES = 200_000;
+  private static final int TIMEOUT_MILLIS = 2_000;
 
   private ProbeTransfers() {}
 
   /** Replies to each transfer with its length, until the server socket is closed. */
-  static void receive(ServerSocketChannel server, Executor each) {
+  static void serve(ServerSocketChannel server, Executor threads) {
     try {
       while (true) {
         SocketChannel client = server.accept();
-        each.execute(() -> answer(client));
+        threads.execute(() -> answer(client));
       }
     } catch (IOException closed) {
       // The probes have ended.
@@ -49,14 +49,15 @@ final class ProbeTransfers {
   /** Sends a transfer, and returns whether all of it arrived in time. */
   static boolean succeeds(SocketChannel client, InetSocketAddress to) {
     // Closes on a timer, as a full send buffer would block the write for minutes.
-    Executor late = CompletableFuture.delayedExecutor(LIMIT_MILLIS, TimeUnit.MILLISECONDS);
-    late.execute(() -> close(client));
+    Executor afterTimeout =
+        CompletableFuture.delayedExecutor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    afterTimeout.execute(() -> close(client));
     try (client;
         Socket socket = client.socket()) {
-      socket.connect(to, LIMIT_MILLIS);
-      socket.getOutputStream().write(new byte[LENGTH]);
+      socket.connect(to, TIMEOUT_MILLIS);
+      socket.getOutputStream().write(new byte[TRANSFER_BYTES]);
       socket.shutdownOutput();
-      return new DataInputStream(socket.getInputStream()).readLong() == LENGTH;
+      return new DataInputStream(socket.getInputStream()).readLong() == TRANSFER_BYTES;
     } catch (IOException e) {
       return false;
     }

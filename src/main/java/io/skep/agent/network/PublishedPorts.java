@@ -34,72 +34,76 @@ final class PublishedPorts implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(PublishedPorts.class);
 
   /** Up to this many occupied ports are retried on every call, and named in the log. */
-  private static final int FEW = 64;
+  private static final int MAX_EAGER_RETRIES = 64;
 
   /** The minimum interval between retries if more ports are occupied. */
-  private static final Duration RETRY = Duration.ofSeconds(10);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
   /** How long this process may need to spawn a child. */
-  private static final Duration SPAWNING = Duration.ofMillis(200);
+  private static final Duration SPAWN_DELAY = Duration.ofMillis(200);
 
   private final PortHolder holder = new PortHolder();
-  private Set<PublishedPort> wanted = Set.of();
+  private Set<PublishedPort> desired = Set.of();
 
   /** The {@link PortSockets} names for each desired port. */
   private Map<PublishedPort, List<String>> sockets = Map.of();
 
   /** Whether any port is limited to some addresses, so that the host's addresses matter. */
-  private boolean limited;
+  private boolean addressLimited;
 
-  private List<InetAddress> own = List.of();
-  private long tried;
-  private volatile Set<PublishedPort> taken = Set.of();
+  private List<InetAddress> hostAddresses = List.of();
+  private long lastAttemptNanos;
+  private volatile Set<PublishedPort> occupiedByOthers = Set.of();
 
   /** Reserves exactly these ports, as far as they are free. */
   @SuppressWarnings("ReferenceEquality") // An equal copy only costs more time.
-  void hold(Set<PublishedPort> ports) throws IOException {
-    if (ports != wanted) {
-      limited = ports.stream().anyMatch(PublishedPorts::isLimited);
+  void reserve(Set<PublishedPort> ports) throws IOException {
+    if (ports != desired) {
+      addressLimited = ports.stream().anyMatch(PublishedPorts::isLimited);
     }
-    List<InetAddress> addresses = limited ? addresses() : List.of();
-    if (ports != wanted || !addresses.equals(own) || holder.hasLost()) {
-      Set<Long> had = new HashSet<>();
-      wanted.stream().filter(this::has).forEach(port -> had.add(port.number()));
-      wanted = Set.of(); // If the rest fails, the next call starts over.
-      own = addresses;
+    List<InetAddress> addresses = addressLimited ? readHostAddresses() : List.of();
+    if (ports != desired || !addresses.equals(hostAddresses) || holder.hasChildDied()) {
+      Set<Long> previouslyOwned = new HashSet<>();
+      desired.stream().filter(this::owns).forEach(port -> previouslyOwned.add(port.number()));
+      desired = Set.of(); // If the rest fails, the next call starts over.
+      hostAddresses = addresses;
       sockets = sockets(ports, addresses);
-      holder.keep(names(ports));
-      take(ports);
-      if (taken.stream().anyMatch(port -> had.contains(port.number()))) {
+      holder.retainOnly(socketNames(ports));
+      tryBind(ports);
+      if (occupiedByOthers.stream().anyMatch(port -> previouslyOwned.contains(port.number()))) {
         // A child that is being spawned may still hold a copy of a socket that was just closed.
-        LockSupport.parkNanos(SPAWNING.toNanos());
-        take(taken);
+        LockSupport.parkNanos(SPAWN_DELAY.toNanos());
+        tryBind(occupiedByOthers);
       }
-      wanted = ports;
-    } else if (taken.size() <= FEW || System.nanoTime() - tried > RETRY.toNanos()) {
-      take(taken);
+      desired = ports;
+    } else if (occupiedByOthers.size() <= MAX_EAGER_RETRIES
+        || System.nanoTime() - lastAttemptNanos > RETRY_INTERVAL.toNanos()) {
+      tryBind(occupiedByOthers);
     }
   }
 
-  private void take(Collection<PublishedPort> ports) throws IOException {
-    tried = System.nanoTime();
-    Set<String> names = names(ports);
-    Set<String> refused = holder.open(names, names(taken));
-    Set<PublishedPort> lost = new LinkedHashSet<>();
+  private void tryBind(Collection<PublishedPort> ports) throws IOException {
+    lastAttemptNanos = System.nanoTime();
+    Set<String> names = socketNames(ports);
+    Set<String> refused = holder.open(names, socketNames(occupiedByOthers));
+    Set<PublishedPort> occupied = new LinkedHashSet<>();
     for (PublishedPort port : refused.isEmpty() ? List.<PublishedPort>of() : ports) {
       if (sockets.getOrDefault(port, List.of()).stream().anyMatch(refused::contains)) {
-        lost.add(port);
+        occupied.add(port);
       }
     }
-    Set<String> ofLost = names(lost);
-    if (ofLost.size() > refused.size()) {
+    Set<String> occupiedSockets = socketNames(occupied);
+    if (occupiedSockets.size() > refused.size()) {
       // Releases the port on the remaining addresses, where the other program may want it too.
-      Set<String> rest = names(sockets.keySet());
-      rest.removeAll(ofLost);
-      holder.keep(rest);
+      Set<String> rest = socketNames(sockets.keySet());
+      rest.removeAll(occupiedSockets);
+      holder.retainOnly(rest);
     }
-    lost.stream().filter(port -> !taken.contains(port)).limit(FEW).forEach(PublishedPorts::warn);
-    taken = lost;
+    occupied.stream()
+        .filter(port -> !occupiedByOthers.contains(port))
+        .limit(MAX_EAGER_RETRIES)
+        .forEach(PublishedPorts::warn);
+    occupiedByOthers = occupied;
   }
 
   private static void warn(PublishedPort port) {
@@ -111,50 +115,54 @@ final class PublishedPorts implements Closeable {
         port.scope().equals(PublishScope.ANY) ? "here" : "at " + port.scope());
   }
 
-  private Set<String> names(Collection<PublishedPort> ports) {
+  private Set<String> socketNames(Collection<PublishedPort> ports) {
     Set<String> names = new HashSet<>();
     ports.forEach(port -> names.addAll(sockets.getOrDefault(port, List.of())));
     return names;
   }
 
   private static boolean isLimited(PublishedPort port) {
-    return port.isBesideResolver() || !port.scope().equals(PublishScope.ANY);
+    return port.overlapsHostResolver() || !port.scope().equals(PublishScope.ANY);
   }
 
   private static Map<PublishedPort, List<String>> sockets(
-      Set<PublishedPort> ports, List<InetAddress> own) {
-    Map<PublishScope, List<String>> ofScope = new HashMap<>();
+      Set<PublishedPort> ports, List<InetAddress> hostAddresses) {
+    Map<PublishScope, List<String>> byScope = new HashMap<>();
     Map<PublishedPort, List<String>> sockets = new LinkedHashMap<>();
     for (PublishedPort port : ports) {
       List<String> addresses;
       if (port.protocol().equals("sctp")) {
         addresses = List.of(); // Java has no sockets for SCTP.
-      } else if (port.isBesideResolver()) {
+      } else if (port.overlapsHostResolver()) {
         // A wildcard socket would lock out DNS servers that listen on loopback only.
         addresses =
-            texts(port.scope(), own.stream().filter(each -> !each.isLoopbackAddress()).toList());
+            addressesIn(
+                port.scope(),
+                hostAddresses.stream().filter(each -> !each.isLoopbackAddress()).toList());
       } else {
-        addresses = ofScope.computeIfAbsent(port.scope(), scope -> bindings(scope, own));
+        addresses =
+            byScope.computeIfAbsent(port.scope(), scope -> bindAddresses(scope, hostAddresses));
       }
-      String start = port.protocol() + "/" + port.number() + "/";
-      sockets.put(port, addresses.stream().map(address -> start + address).toList());
+      String prefix = port.protocol() + "/" + port.number() + "/";
+      sockets.put(port, addresses.stream().map(address -> prefix + address).toList());
     }
     return sockets;
   }
 
-  private static List<String> bindings(PublishScope scope, List<InetAddress> own) {
+  private static List<String> bindAddresses(PublishScope scope, List<InetAddress> hostAddresses) {
     if (scope.equals(PublishScope.ANY)) {
       return List.of("");
     }
-    List<String> addresses = new ArrayList<>(HostAddresses.within(scope, own));
+    List<String> addresses = new ArrayList<>(HostAddresses.within(scope, hostAddresses));
     if (addresses.remove("::")) {
       // In Java, a socket on :: also covers IPv4, so each IPv6 address is bound separately.
-      addresses.addAll(texts(new PublishScope(List.of(PublishScope.ALL6)), own));
+      addresses.addAll(
+          addressesIn(new PublishScope(List.of(PublishScope.ALL_IPV6)), hostAddresses));
     }
     return addresses;
   }
 
-  private static List<String> texts(PublishScope scope, List<InetAddress> addresses) {
+  private static List<String> addressesIn(PublishScope scope, List<InetAddress> addresses) {
     return addresses.stream()
         .filter(scope::contains)
         .map(address -> IpBlock.text(address.getAddress()))
@@ -163,17 +171,17 @@ final class PublishedPorts implements Closeable {
   }
 
   /** The host's addresses, except those of Skep's own devices and name server. */
-  private static List<InetAddress> addresses() {
+  private static List<InetAddress> readHostAddresses() {
     return HostAddresses.of(
             device -> !OverlayNames.isOverlay(device) && !device.matches("vxm|skep.*"))
         .stream()
         .filter(address -> !address.getHostAddress().equals(OverlayNames.NAME_SERVER))
-        .filter(address -> !(address instanceof Inet6Address) || isUsable(address))
+        .filter(address -> !(address instanceof Inet6Address) || isBindable(address))
         .toList();
   }
 
   /** An IPv6 address cannot be bound during duplicate address detection. */
-  private static boolean isUsable(InetAddress address) {
+  private static boolean isBindable(InetAddress address) {
     try {
       new DatagramSocket(0, address).close();
       return true;
@@ -183,26 +191,26 @@ final class PublishedPorts implements Closeable {
   }
 
   /** Whether the routing mesh owns the port on this node. */
-  boolean has(PublishedPort port) {
-    return wanted.contains(port) && !taken.contains(port);
+  boolean owns(PublishedPort port) {
+    return desired.contains(port) && !occupiedByOthers.contains(port);
   }
 
-  Set<PublishedPort> taken() {
-    return taken;
+  Set<PublishedPort> occupiedByOthers() {
+    return occupiedByOthers;
   }
 
   /** The published ports that other programs occupy, as in {@code 8080/tcp}. Thread-safe. */
-  List<String> heldByOthers() {
-    return taken.stream()
-        .filter(port -> port.number() != PublishedPort.NAMES || !port.equals(port.atLocalhost()))
+  List<String> describeOccupied() {
+    return occupiedByOthers.stream()
+        .filter(port -> port.number() != PublishedPort.DNS_PORT || !port.equals(port.atLocalhost()))
         .map(port -> port.number() + "/" + port.protocol())
         .toList();
   }
 
   @Override
   public void close() throws IOException {
-    wanted = Set.of();
-    taken = Set.of();
+    desired = Set.of();
+    occupiedByOthers = Set.of();
     holder.close();
   }
 }

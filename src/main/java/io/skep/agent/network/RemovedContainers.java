@@ -15,39 +15,40 @@ import java.util.Set;
  * seen counts as removed only after a timeout.
  */
 final class RemovedContainers {
-  private static final long PATIENCE = Duration.ofSeconds(30).toNanos();
+  private static final long CREATE_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private final String self;
-  private final Map<String, Long> awaited = new HashMap<>();
+  private final String selfId;
+  private final Map<String, Long> firstMissedNanos = new HashMap<>();
   private final Set<String> seen = new HashSet<>();
 
-  RemovedContainers(String self) {
-    this.self = self;
+  RemovedContainers(String selfId) {
+    this.selfId = selfId;
   }
 
   /** Returns this node's plain containers that have an address in the managers' state. */
   List<TaskEndpoint> known(NetworkState state) {
     return state.tasks().values().stream()
-        .filter(task -> task.service().isEmpty() && task.node().equals(self))
+        .filter(task -> task.service().isEmpty() && task.node().equals(selfId))
         .toList();
   }
 
   /** Returns the known containers that are not among the engine's current ones. */
-  List<TaskEndpoint> among(List<TaskEndpoint> known, Set<String> present, long nanos) {
+  List<TaskEndpoint> findRemoved(List<TaskEndpoint> known, Set<String> current, long nowNanos) {
     List<TaskEndpoint> gone = new ArrayList<>();
     for (TaskEndpoint each : known) {
       String container = each.container();
-      if (present.contains(container)) {
+      if (current.contains(container)) {
         seen.add(container);
       } else if (seen.contains(container)
-          || nanos - awaited.computeIfAbsent(container, key -> nanos) > PATIENCE) {
+          || nowNanos - firstMissedNanos.computeIfAbsent(container, key -> nowNanos)
+              > CREATE_TIMEOUT_NANOS) {
         gone.add(each);
       }
     }
     Set<String> keys = new HashSet<>();
     known.forEach(each -> keys.add(each.container()));
     seen.retainAll(keys);
-    awaited.keySet().retainAll(keys);
+    firstMissedNanos.keySet().retainAll(keys);
     return gone;
   }
 }

@@ -16,92 +16,92 @@ import java.util.stream.Collectors;
  */
 final class Repairs {
   /** How the error begins if a container has just stopped, which is not a failure. */
-  private static final String ENDED = "nsenter: cannot open";
+  private static final String CONTAINER_GONE_ERROR = "nsenter: cannot open";
 
   private final List<String> differences = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
 
   interface Change {
-    void make() throws IOException;
+    void apply() throws IOException;
   }
 
   /** Records a difference, described for the log, and applies the change that fixes it. */
-  void differs(String what, Change change) {
-    differs(what);
-    attempt(what, change);
+  void repair(String description, Change change) {
+    recordDifference(description);
+    attempt(description, change);
   }
 
   /** Records a difference that the caller fixes itself. */
-  void differs(String what) {
-    differences.add(what);
+  void recordDifference(String description) {
+    differences.add(description);
   }
 
   /** Applies a routine change, which is not recorded as a difference. */
-  void attempt(String what, Change change) {
+  void attempt(String description, Change change) {
     try {
-      change.make();
+      change.apply();
     } catch (IOException e) {
-      failed(what + ": " + e.getMessage());
+      recordError(description + ": " + e.getMessage());
     }
   }
 
-  void failed(String error) {
+  void recordError(String error) {
     errors.add(error);
   }
 
   /** Runs shell commands as one script. */
-  void run(List<Correction> corrections) throws InterruptedException {
-    if (corrections.isEmpty()) {
+  void run(List<RepairCommand> commands) throws InterruptedException {
+    if (commands.isEmpty()) {
       return;
     }
     StringBuilder script = new StringBuilder();
-    for (Correction each : corrections) {
+    for (RepairCommand each : commands) {
       script.append(each.command()).append('\n');
-      if (!each.what().isEmpty()) {
-        differs(each.what());
+      if (!each.description().isEmpty()) {
+        recordDifference(each.description());
       }
     }
     Shell.run(script.toString())
         .errors()
         .lines()
-        .filter(line -> !line.startsWith(ENDED))
-        .forEach(this::failed);
+        .filter(line -> !line.startsWith(CONTAINER_GONE_ERROR))
+        .forEach(this::recordError);
   }
 
   /** Adds the missing entries, and returns the obsolete ones for a later {@link #remove}. */
-  List<TableEntry> add(
+  List<TableEntry> addMissing(
       Netlink kernel,
-      String what,
-      Collection<? extends TableEntry> present,
-      Set<? extends TableEntry> wanted) {
-    Set<TableEntry> missing = new LinkedHashSet<>(wanted);
-    List<TableEntry> surplus = new ArrayList<>();
-    for (TableEntry each : present) {
-      if (!missing.remove(each) && !wanted.contains(each)) {
-        surplus.add(each);
+      String description,
+      Collection<? extends TableEntry> existing,
+      Set<? extends TableEntry> desired) {
+    Set<TableEntry> missing = new LinkedHashSet<>(desired);
+    List<TableEntry> obsolete = new ArrayList<>();
+    for (TableEntry each : existing) {
+      if (!missing.remove(each) && !desired.contains(each)) {
+        obsolete.add(each);
       }
     }
-    if (missing.isEmpty() && surplus.isEmpty()) {
-      return surplus;
+    if (missing.isEmpty() && obsolete.isEmpty()) {
+      return obsolete;
     }
     Set<List<?>> replaced = missing.stream().map(TableEntry::key).collect(Collectors.toSet());
-    surplus.removeIf(each -> replaced.contains(each.key()));
-    differs(
-        what + " (" + (missing.size() + surplus.size()) + ")",
+    obsolete.removeIf(each -> replaced.contains(each.key()));
+    repair(
+        description + " (" + (missing.size() + obsolete.size()) + ")",
         () -> {
           for (TableEntry each : missing) {
-            kernel.change(each.addition());
+            kernel.change(each.addRequest());
           }
         });
-    return surplus;
+    return obsolete;
   }
 
-  void remove(Netlink kernel, String what, List<TableEntry> surplus) {
+  void remove(Netlink kernel, String description, List<TableEntry> obsolete) {
     attempt(
-        what,
+        description,
         () -> {
-          for (TableEntry each : surplus) {
-            kernel.remove(each.deletion());
+          for (TableEntry each : obsolete) {
+            kernel.remove(each.deleteRequest());
           }
         });
   }

@@ -15,21 +15,21 @@ import java.util.Optional;
 public final class Requirements {
   private static final List<String> TOOLS = List.of("nft", "iptables", "nsenter", "unshare");
 
-  private static final int NET_ADMIN = 12;
+  private static final int CAP_NET_ADMIN = 12;
 
   private static final Map<String, Integer> CAPABILITIES =
       Map.of(
           "CAP_NET_BIND_SERVICE",
           10,
           "CAP_NET_ADMIN",
-          NET_ADMIN,
+          CAP_NET_ADMIN,
           "CAP_SYS_PTRACE",
           19,
           "CAP_SYS_ADMIN",
           21);
 
   /** Rules with the newest nftables features that Skep uses. They are checked but not applied. */
-  private static final String PROBE =
+  private static final String FEATURE_CHECK =
       """
       nft -c -f - <<'END'
       table inet skep_needs {
@@ -42,7 +42,7 @@ public final class Requirements {
       """;
 
   /** Caches a success, as the kernel's features do not change until the next boot. */
-  private static volatile boolean hasPassed;
+  private static volatile boolean kernelChecked;
 
   private Requirements() {}
 
@@ -66,18 +66,18 @@ public final class Requirements {
         missing.add("the program " + tool);
       }
     }
-    long has = capabilities("self", "CapEff:");
+    long effective = capabilities("self", "CapEff:");
     CAPABILITIES.forEach(
         (name, bit) -> {
-          if ((has >> bit & 1) == 0) {
+          if ((effective >> bit & 1) == 0) {
             missing.add(name);
           }
         });
-    if (missing.isEmpty() && !hasPassed) {
-      String refused = Shell.run(PROBE).errors();
-      hasPassed = refused.isEmpty();
-      if (!refused.isEmpty()) {
-        String first = refused.lines().findFirst().orElse(refused);
+    if (missing.isEmpty() && !kernelChecked) {
+      String errors = Shell.run(FEATURE_CHECK).errors();
+      kernelChecked = errors.isEmpty();
+      if (!errors.isEmpty()) {
+        String first = errors.lines().findFirst().orElse(errors);
         missing.add("Linux 5.14 or later with its modules for nf_tables (nft says: " + first + ")");
       }
     }
@@ -87,9 +87,9 @@ public final class Requirements {
   }
 
   static boolean isInstalled(String tool) {
-    String folders = Objects.requireNonNullElse(System.getenv("PATH"), "");
-    for (String folder : folders.split(":", -1)) {
-      if (!folder.isEmpty() && Files.isExecutable(Path.of(folder, tool))) {
+    String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
+    for (String directory : path.split(":", -1)) {
+      if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, tool))) {
         return true;
       }
     }
@@ -98,15 +98,15 @@ public final class Requirements {
 
   /** Whether CAP_NET_ADMIN is in the bounding set of a process. */
   static boolean mayChangeNetwork(long pid) {
-    return (capabilities(Long.toString(pid), "CapBnd:") >> NET_ADMIN & 1) != 0;
+    return (capabilities(Long.toString(pid), "CapBnd:") >> CAP_NET_ADMIN & 1) != 0;
   }
 
-  private static long capabilities(String process, String set) {
+  private static long capabilities(String process, String statusField) {
     try {
       return Files.readAllLines(Path.of("/proc", process, "status"), StandardCharsets.ISO_8859_1)
           .stream()
-          .filter(line -> line.startsWith(set))
-          .map(line -> Long.parseUnsignedLong(line.substring(set.length()).strip(), 16))
+          .filter(line -> line.startsWith(statusField))
+          .map(line -> Long.parseUnsignedLong(line.substring(statusField.length()).strip(), 16))
           .findFirst()
           .orElse(0L);
     } catch (IOException e) {

@@ -27,31 +27,31 @@ final class RouterSolicitations {
   private static final ValueLayout LONG = ValueLayout.JAVA_LONG;
   private static final ValueLayout POINTER = ValueLayout.ADDRESS;
   private static final MethodHandle SOCKET = function("socket", INT, INT, INT, INT);
-  private static final MethodHandle OPTION =
+  private static final MethodHandle SETSOCKOPT =
       function("setsockopt", INT, INT, INT, INT, POINTER, INT);
-  private static final MethodHandle SEND =
+  private static final MethodHandle SENDTO =
       function("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
 
   // From sys/socket.h, netinet/in.h and netinet/icmp6.h.
-  private static final int FAMILY = 10;
+  private static final int AF_INET6 = 10;
   private static final int SOCK_RAW = 3;
   private static final int SOCK_CLOEXEC = 0x80000;
-  private static final int RAW = SOCK_RAW | SOCK_CLOEXEC;
-  private static final int ICMPV6 = 58;
-  private static final int IPV6 = 41;
-  private static final int MULTICAST_HOPS = 18;
+  private static final int SOCKET_TYPE = SOCK_RAW | SOCK_CLOEXEC;
+  private static final int IPPROTO_ICMPV6 = 58;
+  private static final int IPPROTO_IPV6 = 41;
+  private static final int IPV6_MULTICAST_HOPS = 18;
   private static final int ND_ROUTER_SOLICIT = 133;
-  private static final int ADDRESS_SIZE = 28;
+  private static final int SOCKADDR_IN6_BYTES = 28;
   private static final int SIN6_ADDR_OFFSET = 8;
   private static final int SIN6_SCOPE_ID_OFFSET = 24;
 
   private RouterSolicitations() {}
 
   /** Makes the uplinks accept router advertisements again, and solicits one on each. */
-  static void regain() {
+  static void restoreRoutes() {
     try {
       Links host = Links.read(0);
-      for (String device : HostIpv6.regainRouters()) {
+      for (String device : HostIpv6.restoreAcceptRa()) {
         if (host.named(device).filter(RouterSolicitations::send).isEmpty()) {
           LOG.debug("no router solicitation on {}", device);
         }
@@ -62,13 +62,13 @@ final class RouterSolicitations {
   }
 
   private static boolean send(Link device) {
-    ByteBuffer routers = ByteBuffer.allocate(ADDRESS_SIZE).order(ByteOrder.nativeOrder());
-    routers
-        .putShort((short) FAMILY)
+    ByteBuffer allRouters = ByteBuffer.allocate(SOCKADDR_IN6_BYTES).order(ByteOrder.nativeOrder());
+    allRouters
+        .putShort((short) AF_INET6)
         .put(SIN6_ADDR_OFFSET, InetAddress.ofLiteral("ff02::2").getAddress());
-    routers.putInt(SIN6_SCOPE_ID_OFFSET, device.index());
+    allRouters.putInt(SIN6_SCOPE_ID_OFFSET, device.index());
     try (Arena arena = Arena.ofConfined()) {
-      int socket = (int) SOCKET.invokeExact(FAMILY, RAW, ICMPV6);
+      int socket = (int) SOCKET.invokeExact(AF_INET6, SOCKET_TYPE, IPPROTO_ICMPV6);
       if (socket < 0) {
         return false;
       }
@@ -77,12 +77,17 @@ final class RouterSolicitations {
       MemorySegment message =
           arena.allocateFrom(
               ValueLayout.JAVA_BYTE, new byte[] {(byte) ND_ROUTER_SOLICIT, 0, 0, 0, 0, 0, 0, 0});
-      MemorySegment to = arena.allocateFrom(ValueLayout.JAVA_BYTE, routers.array());
+      MemorySegment to = arena.allocateFrom(ValueLayout.JAVA_BYTE, allRouters.array());
       boolean sent =
-          (int) OPTION.invokeExact(socket, IPV6, MULTICAST_HOPS, hops, Integer.BYTES) == 0
-              && (long) SEND.invokeExact(socket, message, message.byteSize(), 0, to, ADDRESS_SIZE)
+          (int)
+                      SETSOCKOPT.invokeExact(
+                          socket, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, hops, Integer.BYTES)
+                  == 0
+              && (long)
+                      SENDTO.invokeExact(
+                          socket, message, message.byteSize(), 0, to, SOCKADDR_IN6_BYTES)
                   > 0;
-      return Netlink.closeFile(socket) && sent;
+      return Netlink.closeFd(socket) && sent;
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }

@@ -24,37 +24,44 @@ final class RuleChanges {
   private static final int NFNL_SUBSYS_NFTABLES = 10;
   private static final int NFT_MSG_GETTABLE = 1;
   private static final int NFT_MSG_GETGEN = 16;
-  private static final int GET_COUNT = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETGEN;
-  private static final int GET_TABLES = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETTABLE;
-  private static final int COUNT = 1;
-  private static final int NAME = 1;
-  private static final int HEADER = 4;
+  private static final int TYPE_GETGEN = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETGEN;
+  private static final int TYPE_GETTABLE = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETTABLE;
+  private static final int NFTA_GEN_ID = 1;
+  private static final int NFTA_TABLE_NAME = 1;
+  private static final int NFGENMSG_BYTES = 4;
 
   private RuleChanges() {}
 
   /** Returns the generations by PID, where 0 is this thread. Omits processes that have ended. */
-  static Map<Long, Long> counts(Collection<Long> pids) {
-    Map<Long, Long> counts = new TreeMap<>();
-    NetlinkRequest request = new NetlinkRequest().message(GET_COUNT, 0, new byte[HEADER]);
+  static Map<Long, Long> generations(Collection<Long> pids) {
+    Map<Long, Long> generations = new TreeMap<>();
+    NetlinkRequest request = new NetlinkRequest().message(TYPE_GETGEN, 0, new byte[NFGENMSG_BYTES]);
     for (long pid : Set.copyOf(pids)) {
-      try (Netlink kernel = Netlink.open(pid, Netlink.NETFILTER)) {
-        kernel.ask(
+      try (Netlink kernel = Netlink.open(pid, Netlink.NETLINK_NETFILTER)) {
+        kernel.query(
             request,
             body ->
-                counts.put(pid, NetlinkAttributes.behind(HEADER, body).get(COUNT).networkNumber()));
+                generations.put(
+                    pid,
+                    NetlinkAttributes.afterHeader(NFGENMSG_BYTES, body)
+                        .get(NFTA_GEN_ID)
+                        .bigEndian()));
       } catch (IOException e) {
         LOG.debug("no count of changed rules beside process {}", pid, e);
       }
     }
-    return counts;
+    return generations;
   }
 
   /** Returns the names of the nftables tables in this thread's namespace. */
   static List<String> tables() throws IOException {
-    try (Netlink kernel = Netlink.open(0, Netlink.NETFILTER)) {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_NETFILTER)) {
       return kernel.list(
-          new NetlinkRequest().message(GET_TABLES, NetlinkRequest.ALL, new byte[HEADER]),
-          body -> Optional.of(NetlinkAttributes.behind(HEADER, body).get(NAME).text()));
+          new NetlinkRequest()
+              .message(TYPE_GETTABLE, NetlinkRequest.NLM_F_DUMP, new byte[NFGENMSG_BYTES]),
+          body ->
+              Optional.of(
+                  NetlinkAttributes.afterHeader(NFGENMSG_BYTES, body).get(NFTA_TABLE_NAME).text()));
     }
   }
 }

@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  * The content of an nftables table, and the {@code nft -f} scripts that create or update it.
  *
  * @param table its family and name
- * @param declared the declarations of its sets and maps, without elements
- * @param hooks the text of its base chains; a change in them rewrites the whole table
+ * @param declarations the declarations of its sets and maps, without elements
+ * @param baseChains the text of its base chains; a change in them rewrites the whole table
  * @param chains the rules of its other chains, by name
  * @param elements the elements of each set or map; in a set, the values are empty
  */
 record Ruleset(
     String table,
-    String declared,
-    String hooks,
+    String declarations,
+    String baseChains,
     SortedMap<String, List<String>> chains,
     SortedMap<String, Map<String, String>> elements) {
 
-  static final Map<String, String> EMPTY = Map.of();
+  static final Map<String, String> NO_ELEMENTS = Map.of();
 
   /** A table that does not exist. */
   static final Ruleset NONE = new Builder().build("", "", "");
@@ -43,7 +43,7 @@ record Ruleset(
       chains.computeIfAbsent(chain, key -> new ArrayList<>());
     }
 
-    boolean has(String chain) {
+    boolean hasChain(String chain) {
       return chains.containsKey(chain);
     }
 
@@ -55,47 +55,48 @@ record Ruleset(
       elements.computeIfAbsent(map, name -> new LinkedHashMap<>()).put(key, value);
     }
 
-    Ruleset build(String table, String declared, String hooks) {
-      return new Ruleset(table, declared, hooks, chains, elements);
+    Ruleset build(String table, String declarations, String baseChains) {
+      return new Ruleset(table, declarations, baseChains, chains, elements);
     }
   }
 
   /** Returns a copy with one more chain, and with other base chains. */
-  Ruleset with(String chain, List<String> rules, String otherHooks) {
+  Ruleset with(String chain, List<String> rules, String newBaseChains) {
     SortedMap<String, List<String>> all = new TreeMap<>(chains);
     all.put(chain, rules);
-    return new Ruleset(table, declared, otherHooks, all, elements);
+    return new Ruleset(table, declarations, newBaseChains, all, elements);
   }
 
   /** Returns a script that atomically replaces the whole table. */
-  String whole() {
+  String replaceScript() {
     StringBuilder text = new StringBuilder();
     text.append("table ").append(table).append("\ndelete table ").append(table).append('\n');
-    text.append("table ").append(table).append(" {\n").append(declared);
+    text.append("table ").append(table).append(" {\n").append(declarations);
     chains.forEach(
         (chain, rules) -> {
           text.append("chain ").append(chain).append(" {\n");
           rules.forEach(rule -> text.append(rule).append('\n'));
           text.append("}\n");
         });
-    text.append(hooks).append("}\n");
-    elements.forEach((set, all) -> edit("add", set, all, text));
+    text.append(baseChains).append("}\n");
+    elements.forEach((set, all) -> appendElementEdit("add", set, all, text));
     return text.toString();
   }
 
   /** Returns a script that atomically updates the table from an older state; empty if equal. */
-  String changesFrom(Ruleset before) {
-    if (!before.declared.equals(declared) || !before.hooks.equals(hooks)) {
-      return whole();
+  String updateScript(Ruleset before) {
+    if (!before.declarations.equals(declarations) || !before.baseChains.equals(baseChains)) {
+      return replaceScript();
     }
     StringBuilder text = new StringBuilder();
-    chains.forEach((chain, rules) -> refill(chain, rules, before.chains.get(chain), text));
-    for (String set : both(elements, before.elements)) {
-      Map<String, String> old = before.elements.getOrDefault(set, EMPTY);
-      Map<String, String> now = elements.getOrDefault(set, EMPTY);
-      if (!old.equals(now)) {
-        edit("delete", set, without(old, now), text);
-        edit("add", set, without(now, old), text);
+    chains.forEach(
+        (chain, rules) -> appendChainUpdate(chain, rules, before.chains.get(chain), text));
+    for (String set : allKeys(elements, before.elements)) {
+      Map<String, String> old = before.elements.getOrDefault(set, NO_ELEMENTS);
+      Map<String, String> current = elements.getOrDefault(set, NO_ELEMENTS);
+      if (!old.equals(current)) {
+        appendElementEdit("delete", set, without(old, current), text);
+        appendElementEdit("add", set, without(current, old), text);
       }
     }
     before.chains.keySet().stream()
@@ -106,25 +107,25 @@ record Ruleset(
     return text.toString();
   }
 
-  static <T> List<String> both(Map<String, T> one, Map<String, T> other) {
+  static <T> List<String> allKeys(Map<String, T> one, Map<String, T> other) {
     TreeMap<String, T> all = new TreeMap<>(one);
     all.putAll(other);
     return List.copyOf(all.keySet());
   }
 
   /** Returns the elements that the second map does not have, or has with another value. */
-  static Map<String, String> without(Map<String, String> all, Map<String, String> equal) {
+  static Map<String, String> without(Map<String, String> all, Map<String, String> other) {
     Map<String, String> rest = new TreeMap<>();
     all.forEach(
         (key, value) -> {
-          if (!value.equals(equal.get(key))) {
+          if (!value.equals(other.get(key))) {
             rest.put(key, value);
           }
         });
     return rest;
   }
 
-  private void refill(
+  private void appendChainUpdate(
       String chain, List<String> rules, @Nullable List<String> before, StringBuilder text) {
     if (rules.equals(before)) {
       return;
@@ -136,7 +137,8 @@ record Ruleset(
     }
   }
 
-  private void edit(String verb, String set, Map<String, String> changed, StringBuilder text) {
+  private void appendElementEdit(
+      String verb, String set, Map<String, String> changed, StringBuilder text) {
     if (changed.isEmpty()) {
       return;
     }

@@ -25,65 +25,66 @@ final class Shortcuts {
   private static final String TABLE = "table netdev skep_overlays";
 
   /** Omits the elements of sets, which change with the traffic. */
-  private static final String LIST = "nft --terse list " + TABLE;
+  private static final String LIST_COMMAND = "nft --terse list " + TABLE;
 
   /** A port may vanish between listing the bridges and writing their rules. */
-  private static final int TRIES = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   /** The chains last requested; null at first, as an earlier daemon may have left any. */
-  private @Nullable String written;
+  private @Nullable String requested;
 
   /** The chains that the kernel last accepted: only the guards if it rejected the others. */
-  private String held = "";
+  private String accepted = "";
 
   /** The accepted chains as {@code nft} lists them; empty until a comparison is needed. */
-  private String listed = "";
+  private String referenceListing = "";
 
-  private boolean suspect;
+  private boolean possiblyChanged;
   private boolean warned;
 
   /** Records that somebody else has changed nftables rules on this host, perhaps these. */
-  void suspect() {
-    suspect = true;
+  void markPossiblyChanged() {
+    possiblyChanged = true;
   }
 
   /**
    * Writes the rules for the current ports, and returns whether somebody else had changed them.
    *
    * @param addresses the addresses of this node's containers, by network ID
-   * @param read whether to check for changes by others
+   * @param readKernel whether to check for changes by others
    */
-  boolean align(Gateways gateways, Map<String, Set<String>> addresses, boolean read)
+  boolean reconcile(Gateways gateways, Map<String, Set<String>> addresses, boolean readKernel)
       throws IOException, InterruptedException {
-    String wanted = ShortcutRules.all(gateways, addresses, host(gateways));
+    String desired = ShortcutRules.allChains(gateways, addresses, host(gateways));
     boolean changed = false;
-    if (read && suspect && wanted.equals(written) && !held.isEmpty()) {
+    if (readKernel && possiblyChanged && desired.equals(requested) && !accepted.isEmpty()) {
       changed = isChanged();
-      suspect = false;
+      possiblyChanged = false;
     }
-    for (int tried = 1; changed || !wanted.equals(written); tried++) {
-      String errors = write(wanted);
+    for (int attempt = 1; changed || !desired.equals(requested); attempt++) {
+      String errors = write(desired);
       String next =
-          errors.isEmpty() ? wanted : ShortcutRules.all(gateways, addresses, host(gateways));
-      if (next.equals(wanted) || tried == TRIES) {
-        boolean refused = !errors.isEmpty() && !wanted.isEmpty();
-        report(refused ? errors + write(ShortcutRules.guards(gateways, host(gateways))) : "");
-        written = wanted;
-        suspect = false;
+          errors.isEmpty() ? desired : ShortcutRules.allChains(gateways, addresses, host(gateways));
+      if (next.equals(desired) || attempt == MAX_ATTEMPTS) {
+        boolean rejected = !errors.isEmpty() && !desired.isEmpty();
+        warnOnce(
+            rejected ? errors + write(ShortcutRules.guardChains(gateways, host(gateways))) : "");
+        requested = desired;
+        possiblyChanged = false;
         break;
       }
-      wanted = next;
+      desired = next;
     }
     return changed;
   }
 
   /** Creates the reference listing lazily, as most tables are replaced before any comparison. */
   private boolean isChanged() throws InterruptedException {
-    String present = Shell.run(LIST).text();
-    if (listed.isEmpty() && write(held).isEmpty()) {
-      listed = Shell.run(LIST).text();
+    String actual = Shell.run(LIST_COMMAND).text();
+    if (referenceListing.isEmpty() && write(accepted).isEmpty()) {
+      referenceListing = Shell.run(LIST_COMMAND).text();
     }
-    return !present.equals(listed);
+    return !actual.equals(referenceListing);
   }
 
   private static Links host(Gateways gateways) throws IOException {
@@ -96,12 +97,12 @@ final class Shortcuts {
     String errors =
         Shell.run("exec nft -f - <<'END'\n%s\ndelete %1$s\n%sEND\n".formatted(TABLE, table))
             .errors();
-    held = errors.isEmpty() ? chains : "";
-    listed = "";
+    accepted = errors.isEmpty() ? chains : "";
+    referenceListing = "";
     return errors;
   }
 
-  private void report(String errors) {
+  private void warnOnce(String errors) {
     if (!errors.isEmpty() && !warned) {
       LOG.warn(
           "overlay traffic passes the host's firewall, and virtual IPs do not work in a container's"

@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.network.Connections.Ending;
+import io.skep.agent.network.ConnectionTargets.FlushScope;
 import io.skep.agent.network.TrackedConnections.Connection;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -21,40 +21,40 @@ import java.util.function.Predicate;
  * waits for that, and requests that queue up in the meantime share one walk. Thread-safe.
  */
 final class StaleConnections {
-  private static final Executor WALKER =
+  private static final Executor FLUSH_THREAD =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("stale-connections").factory());
 
-  private final Map<Long, List<Map<InetAddress, Ending>>> waiting = new HashMap<>();
+  private final Map<Long, List<Map<InetAddress, FlushScope>>> pending = new HashMap<>();
 
   /** Schedules a flush, by server address, in the network namespace of a process. */
-  synchronized void add(long pid, Map<InetAddress, Ending> ending) {
-    if (ending.isEmpty()) {
+  synchronized void add(long pid, Map<InetAddress, FlushScope> stale) {
+    if (stale.isEmpty()) {
       return;
     }
-    if (!waiting.containsKey(pid)) {
-      WALKER.execute(() -> forget(pid));
+    if (!pending.containsKey(pid)) {
+      FLUSH_THREAD.execute(() -> flush(pid));
     }
-    waiting.computeIfAbsent(pid, key -> new ArrayList<>()).add(ending);
+    pending.computeIfAbsent(pid, key -> new ArrayList<>()).add(stale);
   }
 
   /** Flushes the matching entries in the network namespace of a process after a delay. */
-  static void forgetAfter(Duration delay, long pid, Predicate<Connection> chosen) {
-    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, WALKER)
-        .execute(() -> TrackedConnections.forget(pid, chosen));
+  static void flushAfter(Duration delay, long pid, Predicate<Connection> filter) {
+    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, FLUSH_THREAD)
+        .execute(() -> TrackedConnections.flush(pid, filter));
   }
 
-  private synchronized List<Map<InetAddress, Ending>> take(long pid) {
-    return Objects.requireNonNullElse(waiting.remove(pid), List.of());
+  private synchronized List<Map<InetAddress, FlushScope>> take(long pid) {
+    return Objects.requireNonNullElse(pending.remove(pid), List.of());
   }
 
-  private void forget(long pid) {
-    List<Map<InetAddress, Ending>> all = take(pid);
-    TrackedConnections.forget(pid, each -> all.stream().anyMatch(ending -> ends(each, ending)));
+  private void flush(long pid) {
+    List<Map<InetAddress, FlushScope>> all = take(pid);
+    TrackedConnections.flush(pid, each -> all.stream().anyMatch(stale -> isStale(each, stale)));
   }
 
-  static boolean ends(Connection connection, Map<InetAddress, Ending> ending) {
-    Ending which = ending.get(connection.server());
-    return which != null && which.covers(connection);
+  static boolean isStale(Connection connection, Map<InetAddress, FlushScope> stale) {
+    FlushScope scope = stale.get(connection.server());
+    return scope != null && scope.covers(connection);
   }
 }

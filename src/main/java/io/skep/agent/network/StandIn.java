@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,57 +29,59 @@ final class StandIn {
   private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
 
   /** The DNS records that the stand-in serves. */
-  static final Path RECORDS = Path.of("/run/skep-names.json");
+  static final Path RECORDS_FILE = Path.of("/run/skep-names.json");
 
   /** The system property that says that the daemon's release writes a {@link StandInState}. */
-  static final String WATCHES = "standin.watches";
+  static final String WATCHES_PROPERTY = "standin.watches";
 
-  private static final Path PID = Path.of("/run/skep-names.pid");
-  private static final long PATIENCE_SECONDS = 3;
+  private static final Path PID_FILE = Path.of("/run/skep-names.pid");
+  private static final long EXIT_TIMEOUT_SECONDS = 3;
 
   /** After writing a file, waits this many times as long as that took before rewriting it. */
-  private static final int REST = 20;
+  private static final int THROTTLE_FACTOR = 20;
 
   /** Waits until the daemon's end of the pipe closes. Older releases need the PID file. */
-  private static final String WAIT = "cat >/dev/null; echo $$ > " + PID + "; exec \"$@\"";
+  private static final String WAIT_SCRIPT =
+      "cat >/dev/null; echo $$ > " + PID_FILE + "; exec \"$@\"";
 
   /** Static, because a node's networks are restarted within the process when its role changes. */
-  private static @Nullable Process waiting;
+  private static @Nullable Process waitingShell;
 
   /** The name servers that keep answering in this process during a change of role. */
   private static final Set<Closeable> LINGERING = ConcurrentHashMap.newKeySet();
 
-  private @Nullable NameRecords written;
-  private long next;
-  private @Nullable StandInState state;
-  private long nextState;
-  private Map<String, Seen> processes = Map.of();
-  private String local = "";
-  private int port;
-  private boolean ended;
+  private @Nullable NameRecords savedRecords;
+  private long nextRecordsNanos;
+  private @Nullable StandInState savedState;
+  private long nextStateNanos;
+  private Map<String, ContainerProcess> processes = Map.of();
+  private String probeAddress = "";
+  private int vxlanPort;
+  private boolean disabled;
 
   /** Sets the task processes that the stand-in will watch, by task ID. */
-  synchronized void watch(Map<String, Seen> current) {
+  synchronized void watch(Map<String, ContainerProcess> current) {
     processes = current;
     writeProcesses();
   }
 
   /** Sets where the stand-in will answer other nodes' probes. An empty address means any. */
-  synchronized void answerAt(String address, int overlayPort) {
-    if (port != overlayPort || !local.equals(address)) {
-      port = overlayPort;
-      local = address;
+  synchronized void setProbeAddress(String address, int overlayPort) {
+    if (vxlanPort != overlayPort || !probeAddress.equals(address)) {
+      vxlanPort = overlayPort;
+      probeAddress = address;
       writeProcesses();
     }
   }
 
   private void writeProcesses() {
-    if (ended || port == 0) {
+    if (disabled || vxlanPort == 0) {
       return;
     }
     try {
-      StandInState.replace(WatchedTasks.FILE, WatchedTasks.text(port, local, processes));
-      if (!processes.isEmpty() || written != null) {
+      StandInState.replace(
+          WatchedTasks.FILE, WatchedTasks.format(vxlanPort, probeAddress, processes));
+      if (!processes.isEmpty() || savedRecords != null) {
         startWaiting();
       } else {
         stopWaiting();
@@ -89,40 +91,42 @@ final class StandIn {
     }
   }
 
-  /** Saves the state from which the stand-in updates the rules. Throttled like {@link #prepare}. */
-  synchronized void keep(Supplier<StandInState> current) {
+  /**
+   * Saves the state from which the stand-in updates the rules. Throttled like {@link #saveRecords}.
+   */
+  synchronized void saveState(Supplier<StandInState> current) {
     long now = System.nanoTime();
-    if (ended || (state != null && now - nextState <= 0)) {
+    if (disabled || (savedState != null && now - nextStateNanos <= 0)) {
       return;
     }
-    StandInState fresh = current.get();
+    StandInState latest = current.get();
     try {
-      if (!fresh.equals(state)) {
-        state = fresh;
-        fresh.write();
+      if (!latest.equals(savedState)) {
+        savedState = latest;
+        latest.write();
       }
     } catch (IOException e) {
       LOG.warn("tasks will not be watched while the daemon is stopped: {}", e.toString());
     }
     long end = System.nanoTime();
-    nextState = end + REST * (end - now);
+    nextStateNanos = end + THROTTLE_FACTOR * (end - now);
   }
 
   /**
    * Saves the DNS records for the stand-in. Throttled, because large swarms have many names and
    * change many times a second; a later call writes the final state.
    */
-  synchronized void prepare(Supplier<NameRecords> current) {
+  synchronized void saveRecords(Supplier<NameRecords> current) {
     try {
       long now = System.nanoTime();
-      if (written == null || now - next > 0) {
+      if (savedRecords == null || now - nextRecordsNanos > 0) {
         NameRecords records = current.get();
-        if (!records.equals(written)) {
-          records.write(RECORDS);
-          written = records;
+        if (!records.equals(savedRecords)) {
+          records.write(RECORDS_FILE);
+          savedRecords = records;
         }
         long end = System.nanoTime();
-        next = end + REST * (end - now);
+        nextRecordsNanos = end + THROTTLE_FACTOR * (end - now);
       }
       startWaiting();
     } catch (IOException e) {
@@ -131,10 +135,11 @@ final class StandIn {
   }
 
   private static synchronized void startWaiting() throws IOException {
-    if (waiting == null || !waiting.isAlive()) {
-      List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", WAIT, "stand-in"));
-      command.addAll(nameServer());
-      waiting =
+    if (waitingShell == null || !waitingShell.isAlive()) {
+      List<String> command =
+          new ArrayList<>(List.of("setsid", "sh", "-c", WAIT_SCRIPT, "stand-in"));
+      command.addAll(standInCommand());
+      waitingShell =
           new ProcessBuilder(command)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -143,45 +148,47 @@ final class StandIn {
   }
 
   private static synchronized void stopWaiting() {
-    if (waiting != null) {
-      waiting.destroyForcibly();
-      waiting = null;
+    if (waitingShell != null) {
+      waitingShell.destroyForcibly();
+      waitingShell = null;
     }
   }
 
   /** Returns the stand-in's command line: this JVM with another main class and less memory. */
-  private static List<String> nameServer() throws IOException {
-    List<String> own = Arrays.asList(Files.readString(Path.of("/proc/self/cmdline")).split("\0"));
+  private static List<String> standInCommand() throws IOException {
+    List<String> ownArguments =
+        Arrays.asList(Files.readString(Path.of("/proc/self/cmdline")).split("\0"));
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
     // The class data archive works only with the same object header layout.
-    own.stream()
+    ownArguments.stream()
         .filter(option -> option.matches("-XX:(SharedArchiveFile=.*|[+]UseCompactObjectHeaders)"))
         .forEach(command::add);
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-Xss512k"));
-    command.add("-D" + WATCHES + "=true");
+    command.add("-D" + WATCHES_PROPERTY + "=true");
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-Xlog:disable", "-cp", System.getProperty("java.class.path")));
     command.add(StandInNameServer.class.getName());
     return command;
   }
 
-  /** Keeps a name server running with its current records until {@link #relieve} or exit. */
-  static void linger(Closeable names) {
+  /** Keeps a name server running with its current records until {@link #stopAll} or exit. */
+  static void keepServing(Closeable names) {
     LINGERING.add(names);
   }
 
   /** Stops all stand-ins, once this daemon serves DNS itself. Release 0.2.0 could leave several. */
-  static void relieve() throws InterruptedException, IOException {
+  static void stopAll() throws InterruptedException, IOException {
     for (Closeable names : List.copyOf(LINGERING)) {
       LINGERING.remove(names);
       names.close();
     }
-    for (ProcessHandle process : ProcessHandle.allProcesses().filter(StandIn::isLeft).toList()) {
+    for (ProcessHandle process :
+        ProcessHandle.allProcesses().filter(StandIn::isLeftover).toList()) {
       // On a graceful shutdown the JVM would keep its sockets for a while, and swallow queries.
       process.destroyForcibly();
       try {
-        process.onExit().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        process.onExit().get(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       } catch (ExecutionException | TimeoutException e) {
         LOG.debug("the stand-in {} has not ended yet", process.pid(), e);
       }
@@ -190,37 +197,37 @@ final class StandIn {
   }
 
   /** Whether a process is the stand-in of an earlier daemon in the same network namespace. */
-  private static boolean isLeft(ProcessHandle process) {
+  private static boolean isLeftover(ProcessHandle process) {
     Path proc = Path.of("/proc/" + process.pid());
     try {
       return Files.readString(proc.resolve("cmdline"), StandardCharsets.ISO_8859_1)
               .endsWith("\0" + StandInNameServer.class.getName() + "\0")
           && Files.isSameFile(proc.resolve("ns/net"), Path.of("/proc/self/ns/net"))
           && process.parent().filter(ProcessHandle.current()::equals).isEmpty();
-    } catch (IOException ended) {
+    } catch (IOException gone) {
       return false;
     }
   }
 
   /** Deletes the DNS records, when the node has no names to serve any more. */
-  synchronized void forgetNames() {
-    written = null;
+  synchronized void deleteRecords() {
+    savedRecords = null;
     if (processes.isEmpty()) {
       stopWaiting();
     }
     try {
-      Files.deleteIfExists(RECORDS);
-      Files.deleteIfExists(PID);
+      Files.deleteIfExists(RECORDS_FILE);
+      Files.deleteIfExists(PID_FILE);
     } catch (IOException e) {
-      LOG.debug("cannot delete {}", RECORDS, e);
+      LOG.debug("cannot delete {}", RECORDS_FILE, e);
     }
   }
 
   /** Disables the stand-in permanently, when the node leaves the swarm. */
-  synchronized void dismiss() {
-    ended = true;
+  synchronized void disable() {
+    disabled = true;
     processes = Map.of();
-    forgetNames();
+    deleteRecords();
     try {
       StandInState.delete();
     } catch (IOException e) {

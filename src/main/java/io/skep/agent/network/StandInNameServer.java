@@ -3,7 +3,7 @@ package io.skep.agent.network;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.netlink.Links;
-import io.skep.agent.network.NameServer.Knowledge;
+import io.skep.agent.network.NameServer.DnsData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * it. Exits on its own once the host has no overlay networks and none of those containers.
  */
 public final class StandInNameServer {
-  private static final long LOOK_MILLIS = 10_000;
+  private static final long POLL_INTERVAL_MILLIS = 10_000;
   private static final Path DEVICES = Path.of("/proc/sys/net/ipv4/conf");
 
   private StandInNameServer() {}
@@ -31,43 +31,45 @@ public final class StandInNameServer {
     CompletableFuture<Optional<WatchedTasks>> tasks =
         CompletableFuture.supplyAsync(
             StandInNameServer::answerProbes, work -> Thread.ofPlatform().daemon().start(work));
-    if (Files.exists(StandIn.RECORDS)) {
+    if (Files.exists(StandIn.RECORDS_FILE)) {
       answerNames(tasks);
     } else {
-      tasks.join().ifPresent(own -> StandInWatch.start(own, Map.of(), _ -> {}));
+      tasks.join().ifPresent(watched -> StandInWatch.start(watched, Map.of(), _ -> {}));
     }
-    while (tasks.join().filter(WatchedTasks::areOfInterest).isPresent()) {
-      Thread.sleep(LOOK_MILLIS);
+    while (tasks.join().filter(WatchedTasks::isStillNeeded).isPresent()) {
+      Thread.sleep(POLL_INTERVAL_MILLIS);
     }
   }
 
   private static void answerNames(CompletableFuture<Optional<WatchedTasks>> tasks)
       throws IOException, InterruptedException {
-    NameRecords records = NameRecords.read(StandIn.RECORDS);
+    NameRecords records = NameRecords.read(StandIn.RECORDS_FILE);
     try (NameServer server = new NameServer(Duration.ZERO);
-        InnerResolvers inner = new InnerResolvers()) {
-      Knowledge knowledge = records.knowledge();
-      server.know(knowledge);
-      server.listenIn(GatewayNamespace.find().map(ProcessHandle::pid).orElse(0L));
+        InnerResolvers resolvers = new InnerResolvers()) {
+      DnsData dnsData = records.toDnsData();
+      server.update(dnsData);
+      server.listenAtGateways(GatewayNamespace.find().map(ProcessHandle::pid).orElse(0L));
       Map<Long, List<String>> rules =
-          inner.open(knowledge.names(), records.containers(), records.addresses());
+          resolvers.open(dnsData.names(), records.containers(), records.addresses());
       server.listen(records.addresses());
-      Consumer<Endpoints> names = endpoints -> know(endpoints, records, server, inner);
-      tasks.join().ifPresent(own -> StandInWatch.start(own, rules, names));
-      while (hasOverlays() || records.containers().stream().anyMatch(StandInNameServer::runs)) {
-        Thread.sleep(LOOK_MILLIS);
+      Consumer<Endpoints> onEndpoints =
+          endpoints -> updateRecords(endpoints, records, server, resolvers);
+      tasks.join().ifPresent(watched -> StandInWatch.start(watched, rules, onEndpoints));
+      while (hasOverlays()
+          || records.containers().stream().anyMatch(StandInNameServer::isRunning)) {
+        Thread.sleep(POLL_INTERVAL_MILLIS);
       }
     }
-    GatewayAlignment.removeAll(Links.read(0));
-    GatewayNamespace.end();
+    GatewayReconciler.removeAll(Links.read(0));
+    GatewayNamespace.destroy();
   }
 
-  private static void know(
-      Endpoints endpoints, NameRecords records, NameServer server, InnerResolvers inner) {
-    Knowledge next = Knowledge.of(endpoints, records.swarm().networks(), records.containers());
-    server.know(next);
+  private static void updateRecords(
+      Endpoints endpoints, NameRecords records, NameServer server, InnerResolvers resolvers) {
+    DnsData next = DnsData.of(endpoints, records.swarm().networks(), records.containers());
+    server.update(next);
     try {
-      inner.know(next.names(), records.containers());
+      resolvers.update(next.names(), records.containers());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -76,8 +78,8 @@ public final class StandInNameServer {
   /** Only logs a failure, so that DNS is served even if probes cannot be answered. */
   private static Optional<WatchedTasks> answerProbes() {
     try {
-      return Boolean.getBoolean(StandIn.WATCHES)
-          ? Optional.of(WatchedTasks.answer())
+      return Boolean.getBoolean(StandIn.WATCHES_PROPERTY)
+          ? Optional.of(WatchedTasks.loadAndServe())
           : Optional.empty();
     } catch (IOException | RuntimeException e) {
       LoggerFactory.getLogger(StandInNameServer.class).warn("cannot answer probes", e);
@@ -87,7 +89,7 @@ public final class StandInNameServer {
     return Optional.empty();
   }
 
-  private static boolean runs(NetworkedContainer container) {
+  private static boolean isRunning(NetworkedContainer container) {
     return ProcessHandle.of(container.pid()).isPresent();
   }
 

@@ -2,8 +2,8 @@ package io.skep.agent.network;
 
 import io.skep.agent.ContainerProcesses;
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.KernelReading.TablePlace;
 import io.skep.agent.network.Mesh.PublishedPort;
+import io.skep.agent.network.RulesSnapshot.TableRef;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.io.IOException;
 import java.util.HashMap;
@@ -16,21 +16,21 @@ import java.util.Set;
  * is down. Changes only nftables tables, and only after a failure. Not thread-safe.
  */
 final class StandInRules {
-  private final StandInState left;
-  private final Map<Long, List<String>> names;
+  private final StandInState saved;
+  private final Map<Long, List<String>> dnsRules;
   private final StaleConnections stale = new StaleConnections();
-  private NetworkState written;
+  private NetworkState applied;
 
   /**
    * Starts from the rules that the daemon left.
    *
    * @param state the state that those rules reflect
-   * @param names the rules that redirect each container's DNS queries, by PID
+   * @param dnsRules the rules that redirect each container's DNS queries, by PID
    */
-  StandInRules(StandInState left, NetworkState state, Map<Long, List<String>> names) {
-    this.left = left;
-    this.names = names;
-    this.written = state;
+  StandInRules(StandInState saved, NetworkState state, Map<Long, List<String>> dnsRules) {
+    this.saved = saved;
+    this.dnsRules = dnsRules;
+    this.applied = state;
   }
 
   /**
@@ -39,48 +39,48 @@ final class StandInRules {
    * @throws IOException with the error of {@code nft} if the host's table could not be written
    */
   void write(NetworkState state) throws IOException, InterruptedException {
-    Peer self = state.nodes().get(left.self());
+    Peer self = state.nodes().get(saved.self());
     if (self == null || self.address().isEmpty()) {
       return;
     }
     NodeLayout layout =
         NodeLayout.find(state, network -> !network.isEncrypted() || !self.tunnelKey().isEmpty());
-    Endpoints before = new Endpoints(written);
+    Endpoints before = new Endpoints(applied);
     Endpoints after = new Endpoints(state);
-    Map<TablePlace, Ruleset> old = tables(before, self, layout);
+    Map<TableRef, Ruleset> old = tables(before, self, layout);
     Map<Long, Set<String>> namespaces = namespaces(layout);
-    StringBuilder inside = new StringBuilder();
-    for (Map.Entry<TablePlace, Ruleset> each : tables(after, self, layout).entrySet()) {
-      TablePlace place = each.getKey();
-      if (each.getValue().equals(old.get(place))) {
+    StringBuilder containerScript = new StringBuilder();
+    for (Map.Entry<TableRef, Ruleset> each : tables(after, self, layout).entrySet()) {
+      TableRef ref = each.getKey();
+      if (each.getValue().equals(old.get(ref))) {
         continue;
       }
-      String script = place.write(each.getValue().whole()) + "\n";
-      if (place.pid() == 0) {
+      String script = ref.loadCommand(each.getValue().replaceScript()) + "\n";
+      if (ref.pid() == 0) {
         String errors = Shell.run(script).errors();
         if (!errors.isEmpty()) {
           throw new IOException(errors);
         }
-      } else if (namespaces.containsKey(place.pid())) {
-        inside.append(script);
+      } else if (namespaces.containsKey(ref.pid())) {
+        containerScript.append(script);
       }
     }
-    var _ = Shell.run(inside.toString()); // Errors are ignored: containers may exit.
-    Connections earlier = Connections.NONE.next(before, left.containers());
-    earlier.next(after, left.containers()).forgetSince(earlier, namespaces, stale);
-    written = state;
+    var _ = Shell.run(containerScript.toString()); // Errors are ignored: containers may exit.
+    ConnectionTargets earlier = ConnectionTargets.NONE.next(before, saved.containers());
+    earlier.next(after, saved.containers()).flushStale(earlier, namespaces, stale);
+    applied = state;
   }
 
-  private Map<TablePlace, Ruleset> tables(Endpoints endpoints, Peer self, NodeLayout layout) {
-    Set<PublishedPort> ports = Mesh.ports(endpoints.state());
-    return WantedNetworks.of(
+  private Map<TableRef, Ruleset> tables(Endpoints endpoints, Peer self, NodeLayout layout) {
+    Set<PublishedPort> ports = Mesh.publishedPorts(endpoints.state());
+    return DesiredNetworks.of(
             endpoints,
             self,
             "",
             layout,
-            left.containers(),
-            names,
-            port -> ports.contains(port) && left.mayTake(port))
+            saved.containers(),
+            dnsRules,
+            port -> ports.contains(port) && saved.canUsePort(port))
         .tables();
   }
 
@@ -88,9 +88,9 @@ final class StandInRules {
   private Map<Long, Set<String>> namespaces(NodeLayout layout) {
     ContainerProcesses processes = new ContainerProcesses();
     Map<Long, Set<String>> namespaces = new HashMap<>();
-    for (NetworkedContainer each : left.containers()) {
+    for (NetworkedContainer each : saved.containers()) {
       if (processes.find(each.id(), each.pid()).isPresent()) {
-        namespaces.put(each.pid(), Overlays.of(each));
+        namespaces.put(each.pid(), Overlays.networkIds(each));
       }
     }
     namespaces.put(layout.gateways().pid(), layout.gateways().ids());

@@ -55,16 +55,16 @@ record StandInState(
             List.copyOf(state.tasks().values()),
             List.of()),
         containers,
-        taken.stream().map(StandInState::name).collect(Collectors.toSet()));
+        taken.stream().map(StandInState::portKey).collect(Collectors.toSet()));
   }
 
-  private static String name(PublishedPort port) {
+  private static String portKey(PublishedPort port) {
     return port.number() + "/" + port.protocol() + " " + port.scope().blocks();
   }
 
   /** Whether a port is not used by another program on this node. */
-  boolean mayTake(PublishedPort port) {
-    return !takenPorts.contains(name(port));
+  boolean canUsePort(PublishedPort port) {
+    return !takenPorts.contains(portKey(port));
   }
 
   void write() throws IOException {

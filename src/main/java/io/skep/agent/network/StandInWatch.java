@@ -18,28 +18,29 @@ final class StandInWatch {
   /**
    * Watches on a background thread until this process exits.
    *
-   * @param nameRules the rules that redirect each container's DNS queries, by PID
-   * @param names receives the new endpoints whenever the detected failures change
+   * @param dnsRules the rules that redirect each container's DNS queries, by PID
+   * @param updateDns receives the new endpoints whenever the detected failures change
    */
   static void start(
-      WatchedTasks tasks, Map<Long, List<String>> nameRules, Consumer<Endpoints> names) {
-    Thread.ofPlatform().daemon().name("watch").start(() -> run(tasks, nameRules, names));
+      WatchedTasks tasks, Map<Long, List<String>> dnsRules, Consumer<Endpoints> updateDns) {
+    Thread.ofPlatform().daemon().name("watch").start(() -> run(tasks, dnsRules, updateDns));
   }
 
   private static void run(
-      WatchedTasks tasks, Map<Long, List<String>> nameRules, Consumer<Endpoints> names) {
+      WatchedTasks tasks, Map<Long, List<String>> dnsRules, Consumer<Endpoints> updateDns) {
     try {
-      StandInState left = StandInState.read();
-      NetworkState all = NetworkState.NONE.with(left.swarm());
-      NetworkState state = all.node(left.self()).map(all::reachableFrom).orElse(all);
-      StandInRules rules = new StandInRules(left, state, nameRules);
+      StandInState saved = StandInState.read();
+      NetworkState leaderState = NetworkState.NONE.with(saved.swarm());
+      NetworkState state =
+          leaderState.node(saved.self()).map(leaderState::reachableFrom).orElse(leaderState);
+      StandInRules rules = new StandInRules(saved, state, dnsRules);
       PeerProbes peers =
-          new PeerProbes(left.self(), new UdpTaskProber(System::nanoTime), _ -> false);
-      Losses applied = Losses.NONE;
+          new PeerProbes(saved.self(), new UdpTaskProber(System::nanoTime), _ -> false);
+      DetectedFailures applied = DetectedFailures.NONE;
       while (true) {
-        Losses losses = peers.look(state, tasks.current());
-        if (!losses.equals(applied) && apply(losses.applyTo(state), rules, names)) {
-          applied = losses;
+        DetectedFailures failures = peers.poll(state, tasks.current());
+        if (!failures.equals(applied) && apply(failures.applyTo(state), rules, updateDns)) {
+          applied = failures;
         }
         Thread.sleep(PeerProbes.INTERVAL);
       }
@@ -50,11 +51,12 @@ final class StandInWatch {
     }
   }
 
-  private static boolean apply(NetworkState now, StandInRules rules, Consumer<Endpoints> names)
+  private static boolean apply(
+      NetworkState state, StandInRules rules, Consumer<Endpoints> updateDns)
       throws InterruptedException {
     try {
-      names.accept(new Endpoints(now));
-      rules.write(now);
+      updateDns.accept(new Endpoints(state));
+      rules.write(state);
       return true;
     } catch (IOException | RuntimeException e) {
       LOG.warn("cannot take ended tasks out of this host's rules: {}", e.toString());

@@ -5,7 +5,7 @@ import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.netlink.ContainerSockets;
 import io.skep.agent.network.Mesh.PublishedPort;
-import io.skep.agent.network.MeshClient.Arrival;
+import io.skep.agent.network.MeshProbeClient.Arrival;
 import io.skep.model.spec.PortConfig;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
@@ -47,14 +47,14 @@ final class TaskProbes implements AutoCloseable {
   private final NetworkState state;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Closeable> sockets = new ArrayList<>();
-  private final List<TaskEnd> ends = new ArrayList<>();
+  private final List<TaskEnd> endpoints = new ArrayList<>();
   private final List<Arrival> arrivals = new ArrayList<>();
   private final Set<NetworkedContainer> used = new HashSet<>();
 
   /** The container that sends the probes in each network, by network ID. */
   private final Map<String, NetworkedContainer> clients = new HashMap<>();
 
-  private @Nullable MeshClient outside;
+  private @Nullable MeshProbeClient meshClient;
 
   TaskProbes(Peer self, NetworkState state) {
     this.self = self;
@@ -64,22 +64,23 @@ final class TaskProbes implements AutoCloseable {
   /** Starts echo servers in some of these containers, and returns their endpoints. */
   List<TaskEnd> open(List<NetworkedContainer> running) throws IOException, InterruptedException {
     // A container with CAP_NET_ADMIN may have its own firewall, so it is a last resort.
-    Map<Boolean, List<NetworkedContainer>> byRights =
+    Map<Boolean, List<NetworkedContainer>> byNetAdmin =
         running.stream()
             .filter(container -> isReady(container, state))
             .sorted(Comparator.comparing(NetworkedContainer::name))
             .collect(Collectors.partitioningBy(each -> Requirements.mayChangeNetwork(each.pid())));
-    List<NetworkedContainer> plain = byRights.getOrDefault(false, List.of());
-    List<NetworkedContainer> all = new ArrayList<>(plain);
-    all.addAll(byRights.getOrDefault(true, List.of()));
-    all.forEach(this::behindMesh);
-    all.forEach(container -> inNetworks(container, id -> !clients.containsKey(id)));
-    plain.forEach(container -> inNetworks(container, id -> !container.equals(clients.get(id))));
-    if (!Mesh.ports(state).isEmpty()) {
-      outside = new MeshClient();
-      outside.connect(self.number(), arrivals);
+    List<NetworkedContainer> unprivileged = byNetAdmin.getOrDefault(false, List.of());
+    List<NetworkedContainer> all = new ArrayList<>(unprivileged);
+    all.addAll(byNetAdmin.getOrDefault(true, List.of()));
+    all.forEach(this::listenBehindMesh);
+    all.forEach(container -> listenInNetworks(container, id -> !clients.containsKey(id)));
+    unprivileged.forEach(
+        container -> listenInNetworks(container, id -> !container.equals(clients.get(id))));
+    if (!Mesh.publishedPorts(state).isEmpty()) {
+      meshClient = new MeshProbeClient();
+      meshClient.connect(self.number(), arrivals);
     }
-    return List.copyOf(ends);
+    return List.copyOf(endpoints);
   }
 
   private static boolean isReady(NetworkedContainer container, NetworkState state) {
@@ -94,14 +95,15 @@ final class TaskProbes implements AutoCloseable {
         : container.name().replace("." + container.task(), "");
   }
 
-  private void inNetworks(NetworkedContainer container, Predicate<String> chosen) {
-    for (String network : Overlays.of(container).stream().filter(chosen).sorted().toList()) {
+  private void listenInNetworks(NetworkedContainer container, Predicate<String> filter) {
+    for (String network :
+        Overlays.networkIds(container).stream().filter(filter).sorted().toList()) {
       String address = container.addresses().getOrDefault(network, "");
       for (String protocol : List.of("tcp", "udp")) {
         listen(container, protocol, address)
             .ifPresent(
                 port -> {
-                  ends.add(
+                  endpoints.add(
                       new TaskEnd(self.id(), name(container), network, address, protocol, port));
                   clients.putIfAbsent(network, container);
                 });
@@ -110,7 +112,7 @@ final class TaskProbes implements AutoCloseable {
   }
 
   /** Listens behind only the first published port of each protocol, in one task per service. */
-  private void behindMesh(NetworkedContainer container) {
+  private void listenBehindMesh(NetworkedContainer container) {
     TaskEndpoint task = state.tasks().get(container.task());
     ServiceEndpoint service = task == null ? null : state.services().get(task.service());
     String address = container.addresses().get(NetworkEngine.MESH);
@@ -124,16 +126,18 @@ final class TaskProbes implements AutoCloseable {
               .filter(each -> each.publishedPort() > 0 && each.targetPort() > 0)
               .findFirst()
               .orElse(null);
-      if (port == null || arrivals.size() >= TaskEnd.MOST_PER_NODE / 2) {
+      if (port == null || arrivals.size() >= TaskEnd.MAX_PER_NODE / 2) {
         continue;
       }
       int published = (int) port.publishedPort();
-      if (ends.stream()
-          .noneMatch(end -> end.port() == published && end.protocol().equals(protocol))) {
+      if (endpoints.stream()
+          .noneMatch(
+              endpoint -> endpoint.port() == published && endpoint.protocol().equals(protocol))) {
         listen(container, protocol, address)
             .ifPresent(
                 socket -> {
-                  ends.add(new TaskEnd(self.id(), name(container), "", "", protocol, published));
+                  endpoints.add(
+                      new TaskEnd(self.id(), name(container), "", "", protocol, published));
                   arrivals.add(
                       new Arrival(protocol, published, address, (int) port.targetPort(), socket));
                 });
@@ -143,15 +147,15 @@ final class TaskProbes implements AutoCloseable {
 
   /** Returns the port; empty at the limit, or if the container has ended or has its own stack. */
   private OptionalInt listen(NetworkedContainer container, String protocol, String address) {
-    if (ends.size() >= TaskEnd.MOST_PER_NODE) {
+    if (endpoints.size() >= TaskEnd.MAX_PER_NODE) {
       return OptionalInt.empty();
     }
     try {
       NetworkChannel socket =
-          ContainerSockets.open(container.pid(), () -> Echoes.listen(protocol, address));
+          ContainerSockets.open(container.pid(), () -> EchoProbe.listen(protocol, address));
       sockets.add(socket);
       used.add(container);
-      threads.execute(() -> Echoes.serve(socket, threads));
+      threads.execute(() -> EchoProbe.serve(socket, threads));
       return OptionalInt.of(((InetSocketAddress) socket.getLocalAddress()).getPort());
     } catch (IOException e) {
       LOG.debug("container {} takes no probes", container.name(), e);
@@ -161,59 +165,62 @@ final class TaskProbes implements AutoCloseable {
 
   /** Starts probing all targets concurrently. A result is empty if the probe succeeded. */
   List<CompletableFuture<Optional<TaskEnd.Lost>>> probe(List<TaskEnd> targets) {
-    PacketSizes sizes = state.sizes();
+    PacketSizes sizes = state.packetSizes();
     return targets.stream()
-        .map(end -> CompletableFuture.supplyAsync(() -> attempt(end, sizes), threads))
+        .map(endpoint -> CompletableFuture.supplyAsync(() -> attempt(endpoint, sizes), threads))
         .toList();
   }
 
-  private Optional<TaskEnd.Lost> attempt(TaskEnd end, PacketSizes sizes) {
-    NetworkedContainer client = clients.get(end.network());
-    OverlayNetwork network = state.networks().get(end.network());
-    Peer node = state.nodes().get(end.node());
-    MeshClient mesh = outside;
-    boolean encrypted = Tunnel.hasMesh(state.networks().values());
-    if (end.behindMesh()
+  private Optional<TaskEnd.Lost> attempt(TaskEnd endpoint, PacketSizes sizes) {
+    NetworkedContainer client = clients.get(endpoint.network());
+    OverlayNetwork network = state.networks().get(endpoint.network());
+    Peer node = state.nodes().get(endpoint.node());
+    MeshProbeClient mesh = meshClient;
+    boolean encrypted = Tunnel.carriesMesh(state.networks().values());
+    if (endpoint.behindMesh()
         && mesh != null
         && node != null
-        && !Tunnel.underlay(node, encrypted).isEmpty()) {
-      InetSocketAddress to = MeshClient.calling(node.number(), end.port());
-      return attempt(end, "", mesh.pid(), MeshClient.ADDRESS, to, Mesh.mtu(state));
+        && !Tunnel.underlayAddress(node, encrypted).isEmpty()) {
+      InetSocketAddress to = MeshProbeClient.nodeAddress(node.number(), endpoint.port());
+      return attempt(endpoint, "", mesh.pid(), MeshProbeClient.ADDRESS, to, Mesh.mtu(state));
     }
     if (client == null || network == null) {
       return Optional.empty();
     }
-    InetSocketAddress to = new InetSocketAddress(InetAddress.ofLiteral(end.address()), end.port());
-    String from = client.addresses().getOrDefault(end.network(), "");
-    return attempt(end, name(client), client.pid(), from, to, sizes.inside(network));
+    InetSocketAddress to =
+        new InetSocketAddress(InetAddress.ofLiteral(endpoint.address()), endpoint.port());
+    String from = client.addresses().getOrDefault(endpoint.network(), "");
+    return attempt(endpoint, name(client), client.pid(), from, to, sizes.containerMtu(network));
   }
 
   private static Optional<TaskEnd.Lost> attempt(
-      TaskEnd end, String client, long pid, String from, InetSocketAddress to, int mtu) {
-    Echoes.Outcome outcome;
+      TaskEnd endpoint, String client, long pid, String from, InetSocketAddress to, int mtu) {
+    EchoProbe.Outcome outcome;
     try {
       outcome =
-          Echoes.send(
-              ContainerSockets.open(pid, () -> Echoes.client(end.protocol(), from)), to, mtu);
+          EchoProbe.send(
+              ContainerSockets.open(pid, () -> EchoProbe.openClient(endpoint.protocol(), from)),
+              to,
+              mtu);
     } catch (IOException e) {
-      outcome = Echoes.Outcome.NOTHING;
+      outcome = EchoProbe.Outcome.NOTHING;
     }
-    return outcome == Echoes.Outcome.ALL
+    return outcome == EchoProbe.Outcome.ALL
         ? Optional.empty()
-        : Optional.of(new TaskEnd.Lost(end, client, outcome == Echoes.Outcome.SMALL));
+        : Optional.of(new TaskEnd.Lost(endpoint, client, outcome == EchoProbe.Outcome.SMALL));
   }
 
   /** Returns the names of the probed containers that have stopped since, or are stopping. */
-  List<String> ended(NetworkState now) {
+  List<String> stoppedContainers(NetworkState current) {
     return used.stream()
-        .filter(container -> !isReady(container, now))
+        .filter(container -> !isReady(container, current))
         .map(TaskProbes::name)
         .toList();
   }
 
   @Override
   public void close() {
-    try (MeshClient _ = outside) {
+    try (MeshProbeClient _ = meshClient) {
       for (Closeable socket : sockets) {
         socket.close();
       }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Deletes conntrack entries, so that the next packets of those connections are routed afresh. */
 final class TrackedConnections {
-  static final int UDP = 17;
+  static final int IPPROTO_UDP = 17;
 
   private static final Logger LOG = LoggerFactory.getLogger(TrackedConnections.class);
 
@@ -23,25 +23,25 @@ final class TrackedConnections {
   private static final int IPCTNL_MSG_CT_GET = 1;
   private static final int IPCTNL_MSG_CT_DELETE = 2;
   private static final int IPCTNL_MSG_CT_GET_STATS = 5;
-  private static final int GET = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
-  private static final int DELETE = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE;
-  private static final int GET_COUNT = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET_STATS;
-  private static final int HEADER = 4;
+  private static final int TYPE_GET = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
+  private static final int TYPE_DELETE = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE;
+  private static final int TYPE_GET_STATS = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET_STATS;
+  private static final int NFGENMSG_BYTES = 4;
   private static final int NFGEN_FAMILY_OFFSET = 0;
-  private static final int COUNT = 1;
-  private static final int ORIGINAL = 1;
-  private static final int REPLY = 2;
-  private static final int STATUS = 3;
-  private static final int ZONE = 18;
-  private static final int ADDRESSES = 1;
-  private static final int SOURCE = 1;
-  private static final int SOURCE6 = 3;
-  private static final int TRANSPORT = 2;
-  private static final int PROTOCOL = 1;
-  private static final int SOURCE_PORT = 2;
-  private static final int DESTINATION_PORT = 3;
-  private static final int SEEN_REPLY = 0x2;
-  private static final int TRANSLATED = 0x30;
+  private static final int CTA_STATS_GLOBAL_ENTRIES = 1;
+  private static final int CTA_TUPLE_ORIG = 1;
+  private static final int CTA_TUPLE_REPLY = 2;
+  private static final int CTA_STATUS = 3;
+  private static final int CTA_ZONE = 18;
+  private static final int CTA_TUPLE_IP = 1;
+  private static final int CTA_IP_V4_SRC = 1;
+  private static final int CTA_IP_V6_SRC = 3;
+  private static final int CTA_TUPLE_PROTO = 2;
+  private static final int CTA_PROTO_NUM = 1;
+  private static final int CTA_PROTO_SRC_PORT = 2;
+  private static final int CTA_PROTO_DST_PORT = 3;
+  private static final int IPS_SEEN_REPLY = 0x2;
+  private static final int IPS_NAT_MASK = 0x30;
 
   private TrackedConnections() {}
 
@@ -50,33 +50,38 @@ final class TrackedConnections {
    *
    * @param server the source address of replies, which is the destination after DNAT
    * @param serverPort the source port of replies
-   * @param port the destination port before DNAT
+   * @param originalPort the destination port before DNAT
    * @param translated whether NAT has changed an address or port
    */
   record Connection(
       int protocol,
       InetAddress server,
       int serverPort,
-      int port,
+      int originalPort,
       boolean answered,
       boolean translated) {}
 
   /** Deletes the matching entries in the namespace of a process, or of this thread if pid is 0. */
-  static void forget(long pid, Predicate<Connection> chosen) {
-    try (Netlink kernel = Netlink.open(pid, Netlink.NETFILTER)) {
+  static void flush(long pid, Predicate<Connection> filter) {
+    try (Netlink kernel = Netlink.open(pid, Netlink.NETLINK_NETFILTER)) {
       // Counts first, as even an empty dump walks the table of all namespaces.
       AtomicLong count = new AtomicLong(1);
-      kernel.ask(
-          new NetlinkRequest().message(GET_COUNT, 0, new byte[HEADER]),
-          body -> count.set(NetlinkAttributes.behind(HEADER, body).get(COUNT).networkNumber()));
+      kernel.query(
+          new NetlinkRequest().message(TYPE_GET_STATS, 0, new byte[NFGENMSG_BYTES]),
+          body ->
+              count.set(
+                  NetlinkAttributes.afterHeader(NFGENMSG_BYTES, body)
+                      .get(CTA_STATS_GLOBAL_ENTRIES)
+                      .bigEndian()));
       List<NetlinkRequest> deletions = new ArrayList<>();
       if (count.get() > 0) {
-        kernel.ask(
-            new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]),
+        kernel.query(
+            new NetlinkRequest()
+                .message(TYPE_GET, NetlinkRequest.NLM_F_DUMP, new byte[NFGENMSG_BYTES]),
             body -> {
-              NetlinkAttributes entry = NetlinkAttributes.behind(HEADER, body);
-              if (chosen.test(connection(entry))) {
-                deletions.add(deletion(body.get(NFGEN_FAMILY_OFFSET), entry));
+              NetlinkAttributes entry = NetlinkAttributes.afterHeader(NFGENMSG_BYTES, body);
+              if (filter.test(parse(entry))) {
+                deletions.add(deleteRequest(body.get(NFGEN_FAMILY_OFFSET), entry));
               }
             });
       }
@@ -86,29 +91,32 @@ final class TrackedConnections {
     }
   }
 
-  private static Connection connection(NetlinkAttributes entry) {
-    NetlinkAttributes transport = entry.get(ORIGINAL).get(TRANSPORT);
-    NetlinkAttributes addresses = entry.get(REPLY).get(ADDRESSES);
-    NetlinkAttributes ipv4 = addresses.get(SOURCE);
-    long status = entry.get(STATUS).networkNumber();
+  private static Connection parse(NetlinkAttributes entry) {
+    NetlinkAttributes transport = entry.get(CTA_TUPLE_ORIG).get(CTA_TUPLE_PROTO);
+    NetlinkAttributes addresses = entry.get(CTA_TUPLE_REPLY).get(CTA_TUPLE_IP);
+    NetlinkAttributes ipv4 = addresses.get(CTA_IP_V4_SRC);
+    long status = entry.get(CTA_STATUS).bigEndian();
     return new Connection(
-        (int) transport.get(PROTOCOL).networkNumber(),
-        (ipv4.isEmpty() ? addresses.get(SOURCE6) : ipv4).address(),
-        (int) entry.get(REPLY).get(TRANSPORT).get(SOURCE_PORT).networkNumber(),
-        (int) transport.get(DESTINATION_PORT).networkNumber(),
-        (status & SEEN_REPLY) != 0,
-        (status & TRANSLATED) != 0);
+        (int) transport.get(CTA_PROTO_NUM).bigEndian(),
+        (ipv4.isEmpty() ? addresses.get(CTA_IP_V6_SRC) : ipv4).address(),
+        (int) entry.get(CTA_TUPLE_REPLY).get(CTA_TUPLE_PROTO).get(CTA_PROTO_SRC_PORT).bigEndian(),
+        (int) transport.get(CTA_PROTO_DST_PORT).bigEndian(),
+        (status & IPS_SEEN_REPLY) != 0,
+        (status & IPS_NAT_MASK) != 0);
   }
 
-  private static NetlinkRequest deletion(byte family, NetlinkAttributes entry) {
-    NetlinkRequest request = new NetlinkRequest().message(DELETE, 0, new byte[] {family, 0, 0, 0});
-    request.nested(ORIGINAL, entry.get(ORIGINAL).bytes());
-    return entry.get(ZONE).isEmpty() ? request : request.attribute(ZONE, entry.get(ZONE).bytes());
+  private static NetlinkRequest deleteRequest(byte family, NetlinkAttributes entry) {
+    NetlinkRequest request =
+        new NetlinkRequest().message(TYPE_DELETE, 0, new byte[] {family, 0, 0, 0});
+    request.nested(CTA_TUPLE_ORIG, entry.get(CTA_TUPLE_ORIG).bytes());
+    return entry.get(CTA_ZONE).isEmpty()
+        ? request
+        : request.attribute(CTA_ZONE, entry.get(CTA_ZONE).bytes());
   }
 
   private static void delete(Netlink kernel, NetlinkRequest deletion) {
     try {
-      kernel.ask(deletion, none -> {});
+      kernel.query(deletion, none -> {});
     } catch (IOException e) {
       LOG.trace("a connection has ended by itself", e);
     }

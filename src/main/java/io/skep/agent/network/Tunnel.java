@@ -23,27 +23,27 @@ record Tunnel(
   static final Tunnel NONE = new Tunnel("", 0, 0, false, new TreeMap<>());
 
   /** Another node: its address in the tunnel, and its WireGuard endpoint as {@code HOST:PORT}. */
-  record Remote(String inside, String outside) {}
+  record Remote(String tunnelAddress, String endpoint) {}
 
   static Tunnel of(Collection<Peer> nodes, Peer self, int vxlanPort, int mtu, boolean keepAlive) {
     int port = OverlayNames.tunnelPort(vxlanPort);
     SortedMap<String, Remote> remotes = new TreeMap<>();
     for (Peer peer : nodes) {
-      if (!peer.id().equals(self.id()) && !underlay(peer, true).isEmpty()) {
+      if (!peer.id().equals(self.id()) && !underlayAddress(peer, true).isEmpty()) {
         String host = peer.address().contains(":") ? "[" + peer.address() + "]" : peer.address();
-        remotes.put(peer.tunnelKey(), new Remote(underlay(peer, true), host + ":" + port));
+        remotes.put(peer.tunnelKey(), new Remote(underlayAddress(peer, true), host + ":" + port));
       }
     }
     return new Tunnel(MeshAddresses.tunnel(self.number()), port, mtu, keepAlive, remotes);
   }
 
   /** Whether the routing mesh uses the tunnel, because the ingress network is encrypted. */
-  static boolean hasMesh(Collection<OverlayNetwork> networks) {
+  static boolean carriesMesh(Collection<OverlayNetwork> networks) {
     return networks.stream().anyMatch(network -> network.ingress() && network.isEncrypted());
   }
 
   /** Returns the address at which a node receives a network's VXLAN packets; empty if it cannot. */
-  static String underlay(Peer peer, boolean encrypted) {
+  static String underlayAddress(Peer peer, boolean encrypted) {
     if (!encrypted || peer.address().isEmpty()) {
       return peer.address();
     }

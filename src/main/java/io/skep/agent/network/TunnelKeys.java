@@ -19,16 +19,16 @@ import java.util.List;
  * lives as long as the device, so that connections survive a restart of the daemon. WireGuard
  * itself rotates session keys every two minutes.
  *
- * @param secret in base64; empty if this node cannot encrypt
- * @param open in base64; empty if this node cannot encrypt
- * @param missing why the node cannot encrypt; empty if it can
+ * @param privateKey in base64; empty if this node cannot encrypt
+ * @param publicKey in base64; empty if this node cannot encrypt
+ * @param unavailableReason why the node cannot encrypt; empty if it can
  */
-record TunnelKeys(String secret, String open, String missing) {
+record TunnelKeys(String privateKey, String publicKey, String unavailableReason) {
   private static final String NO_DEVICE =
       "this node lacks WireGuard in its kernel, or wireguard-go and /dev/net/tun";
   private static final int KEY_BYTES = 32;
 
-  private static final String FIND =
+  private static final String READ_KEYS_SCRIPT =
       """
       key=$(wg show DEVICE private-key 2>/dev/null)
       [ -n "$key" ] && [ "$key" != '(none)' ] || key=$(wg genkey)
@@ -40,21 +40,21 @@ record TunnelKeys(String secret, String open, String missing) {
   /** Reads the keys of the existing device, or generates new ones. */
   static TunnelKeys find() {
     if (!Requirements.isInstalled("wg")) {
-      return without("this node lacks the program wg (Debian: wireguard-tools)");
+      return unavailable("this node lacks the program wg (Debian: wireguard-tools)");
     }
-    try (Netlink kernel = Netlink.open(0, Netlink.ROUTE)) {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
       if (Links.read(kernel).named(Tunnel.DEVICE).isEmpty()) {
-        return canMakeDevice(kernel) ? generate() : without(NO_DEVICE);
+        return canCreateDevice(kernel) ? generate() : unavailable(NO_DEVICE);
       }
-      List<String> keys = Shell.run(FIND).text().lines().toList();
+      List<String> keys = Shell.run(READ_KEYS_SCRIPT).text().lines().toList();
       return keys.size() == 2
           ? new TunnelKeys(keys.getFirst(), keys.getLast(), "")
-          : without(NO_DEVICE);
+          : unavailable(NO_DEVICE);
     } catch (IOException e) {
-      return without("this node cannot look for WireGuard: " + e.getMessage());
+      return unavailable("this node cannot look for WireGuard: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return without("this node is being stopped");
+      return unavailable("this node is being stopped");
     }
   }
 
@@ -62,34 +62,34 @@ record TunnelKeys(String secret, String open, String missing) {
   static TunnelKeys generate() {
     try {
       KeyPair pair = KeyPairGenerator.getInstance("X25519").generateKeyPair();
-      return new TunnelKeys(text(pair.getPrivate()), text(pair.getPublic()), "");
+      return new TunnelKeys(rawBase64(pair.getPrivate()), rawBase64(pair.getPublic()), "");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("X25519 is not available in this JDK", e);
     }
   }
 
   /** Returns the raw key in base64. Both encodings of RFC 8410 end with it. */
-  private static String text(Key key) {
+  private static String rawBase64(Key key) {
     byte[] encoded = key.getEncoded();
     return Base64.getEncoder()
         .encodeToString(Arrays.copyOfRange(encoded, encoded.length - KEY_BYTES, encoded.length));
   }
 
-  private static boolean canMakeDevice(Netlink kernel) throws IOException {
-    if (TunnelAlignment.addToKernel(kernel)) {
+  private static boolean canCreateDevice(Netlink kernel) throws IOException {
+    if (TunnelReconciler.addToKernel(kernel)) {
       kernel.remove(LinkChanges.delete(Links.index(kernel, Tunnel.DEVICE)));
       return true;
     }
     return Requirements.isInstalled("wireguard-go") && Files.exists(Path.of("/dev/net/tun"));
   }
 
-  private static TunnelKeys without(String missing) {
-    return new TunnelKeys("", "", missing);
+  private static TunnelKeys unavailable(String unavailableReason) {
+    return new TunnelKeys("", "", unavailableReason);
   }
 
   /** Omits the private key. */
   @Override
   public String toString() {
-    return "TunnelKeys[open=" + open + ", missing=" + missing + "]";
+    return "TunnelKeys[open=" + publicKey + ", missing=" + unavailableReason + "]";
   }
 }

@@ -23,16 +23,16 @@ final class TunnelProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TunnelProbes.class);
 
   /** If the daemon is killed, this table stays until the next start. It affects only probes. */
-  static final String NAME = "skep_probe";
+  static final String TABLE_NAME = "skep_probe";
 
-  private static final String TABLE = "inet " + NAME;
+  private static final String TABLE = "inet " + TABLE_NAME;
 
   /** The first four bytes of a probe, "skep". No WireGuard message begins with them. */
-  private static final int BEGINNING = 0x736b6570;
+  private static final int MAGIC = 0x736b6570;
 
-  private static final int TRIES = 5;
-  private static final Duration PAUSE = Duration.ofMillis(50);
-  private static final Pattern HEARD =
+  private static final int PROBES_PER_NODE = 5;
+  private static final Duration SEND_INTERVAL = Duration.ofMillis(50);
+  private static final Pattern NONZERO_COUNTER =
       Pattern.compile("counter packets [1-9].* comment \"([^\"]+)\"");
 
   private final Peer self;
@@ -60,8 +60,8 @@ final class TunnelProbes implements AutoCloseable {
           udp dport %d @th,64,32 %d jump senders
         }
         """
-            .formatted(port, BEGINNING);
-    String table = rules.build(TABLE, "", hook).whole();
+            .formatted(port, MAGIC);
+    String table = rules.build(TABLE, "", hook).replaceScript();
     String errors = Shell.run("nft -f - <<'END'\n" + table + "END\n").errors();
     if (!errors.isEmpty()) {
       throw new IllegalStateException(errors);
@@ -71,7 +71,7 @@ final class TunnelProbes implements AutoCloseable {
   /** Sends several probes to each of these nodes, because some may be lost. */
   void send(Collection<String> nodes) throws IOException, InterruptedException {
     byte[] data =
-        ByteBuffer.allocate(2 * Integer.BYTES).putInt(BEGINNING).putInt(self.number()).array();
+        ByteBuffer.allocate(2 * Integer.BYTES).putInt(MAGIC).putInt(self.number()).array();
     List<DatagramPacket> probes =
         others.stream()
             .filter(peer -> nodes.contains(peer.id()))
@@ -79,9 +79,9 @@ final class TunnelProbes implements AutoCloseable {
             .map(address -> new DatagramPacket(data, data.length, address, port))
             .toList();
     try (DatagramSocket socket = new DatagramSocket()) {
-      for (int i = 0; i < TRIES; i++) {
+      for (int i = 0; i < PROBES_PER_NODE; i++) {
         probes.forEach(probe -> send(socket, probe));
-        Thread.sleep(PAUSE);
+        Thread.sleep(SEND_INTERVAL);
       }
     }
   }
@@ -96,9 +96,9 @@ final class TunnelProbes implements AutoCloseable {
   }
 
   /** The IDs of the nodes whose probes have arrived. */
-  List<String> heard() throws InterruptedException {
+  List<String> senders() throws InterruptedException {
     String rules = Shell.run("nft list chain " + TABLE + " senders").text();
-    return HEARD.matcher(rules).results().map(found -> found.group(1)).toList();
+    return NONZERO_COUNTER.matcher(rules).results().map(found -> found.group(1)).toList();
   }
 
   static void removeTable() throws InterruptedException {

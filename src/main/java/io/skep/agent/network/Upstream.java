@@ -19,28 +19,28 @@ import org.slf4j.LoggerFactory;
 
 /** Forwards DNS queries to upstream servers, and returns their responses unchanged. */
 final class Upstream {
-  static final int LIMIT_MILLIS = 2_000;
+  static final int TIMEOUT_MILLIS = 2_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Upstream.class);
-  private static final Path CONFIG = Path.of("/etc/resolv.conf");
+  private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   private static final int PORT = 53;
 
   /** Four times the largest UDP response that servers usually send. */
-  private static final int LARGEST = 16_384;
+  private static final int RECEIVE_BUFFER_BYTES = 16_384;
 
-  List<String> ofHost() {
-    return listed(CONFIG);
+  List<String> hostServers() {
+    return readServers(RESOLV_CONF);
   }
 
   /** Returns the host's servers that a container can reach, even behind systemd-resolved. */
-  List<String> beyondHost() {
-    return Stream.of(CONFIG, Path.of("/run/systemd/resolve/resolv.conf"))
-        .flatMap(file -> listed(file).stream())
+  List<String> nonLoopbackServers() {
+    return Stream.of(RESOLV_CONF, Path.of("/run/systemd/resolve/resolv.conf"))
+        .flatMap(file -> readServers(file).stream())
         .filter(server -> !server.startsWith("127."))
         .toList();
   }
 
-  private static List<String> listed(Path file) {
+  private static List<String> readServers(Path file) {
     try {
       return Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
           .map(line -> line.strip().split("\\s+"))
@@ -55,13 +55,13 @@ final class Upstream {
   }
 
   /** Returns the response of the first server that gives one; an empty array if none does. */
-  byte[] ask(List<String> servers, byte[] query, boolean overTcp) {
+  byte[] forward(List<String> servers, byte[] query, boolean overTcp) {
     for (String server : servers) {
       InetSocketAddress address = new InetSocketAddress(server, PORT);
       try {
         return overTcp
-            ? overTcp(new Socket(), address, query, LIMIT_MILLIS)
-            : overUdp(new DatagramSocket(), address, query, LIMIT_MILLIS);
+            ? queryTcp(new Socket(), address, query, TIMEOUT_MILLIS)
+            : queryUdp(new DatagramSocket(), address, query, TIMEOUT_MILLIS);
       } catch (IOException e) {
         LOG.debug("name server {}: {}", server, e.toString());
       }
@@ -70,28 +70,29 @@ final class Upstream {
   }
 
   /** Queries a server through the socket, and closes the socket. */
-  static byte[] overUdp(DatagramSocket socket, InetSocketAddress server, byte[] query, int millis)
+  static byte[] queryUdp(
+      DatagramSocket socket, InetSocketAddress server, byte[] query, int timeoutMillis)
       throws IOException {
     try (socket) {
-      socket.setSoTimeout(millis);
+      socket.setSoTimeout(timeoutMillis);
       socket.connect(server);
       socket.send(new DatagramPacket(query, query.length));
-      byte[] space = new byte[LARGEST];
-      DatagramPacket answer = new DatagramPacket(space, space.length);
+      byte[] buffer = new byte[RECEIVE_BUFFER_BYTES];
+      DatagramPacket answer = new DatagramPacket(buffer, buffer.length);
       do {
         socket.receive(answer);
-      } while (answer.getLength() < 2 || space[0] != query[0] || space[1] != query[1]);
-      return Arrays.copyOf(space, answer.getLength());
+      } while (answer.getLength() < 2 || buffer[0] != query[0] || buffer[1] != query[1]);
+      return Arrays.copyOf(buffer, answer.getLength());
     }
   }
 
   /** Queries a server through the socket, and closes the socket. */
-  static byte[] overTcp(Socket socket, InetSocketAddress server, byte[] query, int millis)
+  static byte[] queryTcp(Socket socket, InetSocketAddress server, byte[] query, int timeoutMillis)
       throws IOException {
     try (socket) {
-      socket.connect(server, millis);
-      socket.setSoTimeout(millis);
-      socket.getOutputStream().write(framed(query));
+      socket.connect(server, timeoutMillis);
+      socket.setSoTimeout(timeoutMillis);
+      socket.getOutputStream().write(withLengthPrefix(query));
       DataInputStream input = new DataInputStream(socket.getInputStream());
       byte[] answer = new byte[input.readUnsignedShort()];
       input.readFully(answer);
@@ -100,7 +101,7 @@ final class Upstream {
   }
 
   /** Prefixes a message with its length, as DNS over TCP requires. */
-  static byte[] framed(byte[] message) {
+  static byte[] withLengthPrefix(byte[] message) {
     return ByteBuffer.allocate(message.length + 2)
         .putShort((short) message.length)
         .put(message)

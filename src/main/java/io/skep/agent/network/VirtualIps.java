@@ -23,18 +23,18 @@ final class VirtualIps {
    * Source ports of connections that a gateway has DNATed, for a container too new to have its own
    * rules. They are above the kernel's ephemeral range.
    */
-  static final String EARLY_PORTS = "61440-62463";
+  static final String GATEWAY_NAT_PORTS = "61440-62463";
 
   /** The chosen task's number is put in the conntrack mark, from a base that others hardly use. */
-  private static final int FIRST_TASK = 0x5300_0000;
+  private static final int FIRST_TASK_MARK = 0x5300_0000;
 
   /**
    * There is one chain per number of tasks. They are created in blocks, so that most changes need
    * only {@link ElementChanges}.
    */
-  private static final int BLOCK = 16;
+  private static final int CHAINS_PER_BLOCK = 16;
 
-  private static final String DECLARED =
+  private static final String SETS_AND_MAPS =
       """
       map vips { type ipv4_addr : verdict; }
       map vips6 { type ipv6_addr : verdict; }
@@ -51,7 +51,7 @@ final class VirtualIps {
    * <p>Hooks jump to {@code translate} twice, because during an update of the maps a packet can
    * draw the number of a task that is gone by the next rule.
    */
-  private static final String COMMON =
+  private static final String COMMON_CHAINS =
       """
       chain translate {
       tcp flags & (syn|ack) != syn return
@@ -74,8 +74,8 @@ final class VirtualIps {
       """;
 
   /** Leaves rejecting UDP to the gateway; in the container, each {@code sendto} would fail. */
-  private static final String OF_CONTAINER =
-      COMMON
+  private static final String CONTAINER_CHAINS =
+      COMMON_CHAINS
           + """
           chain choose { type nat hook output priority -101;
           jump names
@@ -90,10 +90,10 @@ final class VirtualIps {
           ct state new jump unserved
           }
           """
-              .formatted(InnerResolver.NO_REFUSAL);
+              .formatted(InnerResolver.DROP_UNREACHABLE_RULE);
 
-  private static final String OF_GATEWAYS =
-      COMMON
+  private static final String GATEWAY_CHAINS =
+      COMMON_CHAINS
           + """
           chain passing { type filter hook forward priority 0; policy drop;
           jump unserved
@@ -108,42 +108,43 @@ final class VirtualIps {
           icmpv6 type nd-redirect drop
           }
           """
-              .formatted(EARLY_PORTS);
+              .formatted(GATEWAY_NAT_PORTS);
 
   private final Endpoints endpoints;
-  private final Map<Set<String>, Ruleset> services = new HashMap<>();
-  private final Map<Members, Ruleset> tables = new HashMap<>();
+  private final Map<Set<String>, Ruleset> serviceRules = new HashMap<>();
+  private final Map<TableKey, Ruleset> tables = new HashMap<>();
 
   /** Containers with an equal key share a table. */
-  private record Members(Set<String> networks, List<String> names) {}
+  private record TableKey(Set<String> networks, List<String> dnsRules) {}
 
   VirtualIps(Endpoints endpoints) {
     this.endpoints = endpoints;
   }
 
   /** Returns the table for a container in these networks, including its DNS redirect rules. */
-  Ruleset ofContainer(Set<String> networks, List<String> names) {
+  Ruleset containerTable(Set<String> networks, List<String> dnsRules) {
     return tables.computeIfAbsent(
-        new Members(networks, names), key -> services(networks).with("names", names, OF_CONTAINER));
+        new TableKey(networks, dnsRules),
+        key -> serviceRules(networks).with("names", dnsRules, CONTAINER_CHAINS));
   }
 
   /**
    * Returns the gateways' table, which serves new containers until they have their own. The client
    * keeps its address; {@link Shortcuts} recognize replies by port, and return them to the gateway.
    */
-  Ruleset ofGateways(Gateways gateways) {
-    List<String> within =
+  Ruleset gatewayTable(Gateways gateways) {
+    List<String> sameBridgeRules =
         gateways.networks().stream()
             .map(
                 each ->
                     "iifname \"%1$s\" oifname \"%1$s\" accept"
                         .formatted(OverlayNames.bridge(each.vxlan())))
             .toList();
-    return services(gateways.ids()).with("within", within, OF_GATEWAYS);
+    return serviceRules(gateways.ids()).with("within", sameBridgeRules, GATEWAY_CHAINS);
   }
 
-  private Ruleset services(Set<String> networks) {
-    return services.computeIfAbsent(networks, this::build);
+  private Ruleset serviceRules(Set<String> networks) {
+    return serviceRules.computeIfAbsent(networks, this::build);
   }
 
   private Ruleset build(Set<String> networks) {
@@ -154,11 +155,11 @@ final class VirtualIps {
           .forEach(
               (network, vip) -> {
                 if (networks.contains(network)) {
-                  List<String> tasks = endpoints.of(service.id(), network);
-                  add(table, "", vip, tasks);
+                  List<String> tasks = endpoints.readyAddresses(service.id(), network);
+                  addVirtualIp(table, "", vip, tasks);
                   String vip6 = endpoints.ipv6(network, vip);
                   if (!vip6.isEmpty()) {
-                    add(
+                    addVirtualIp(
                         table,
                         "6",
                         vip6,
@@ -167,32 +168,32 @@ final class VirtualIps {
                 }
               });
     }
-    return table.build(TABLE, DECLARED, "");
+    return table.build(TABLE, SETS_AND_MAPS, "");
   }
 
-  private static void add(Ruleset.Builder table, String version, String vip, List<String> tasks) {
-    if (!table.has(chain(version, Math.max(1, tasks.size())))) {
-      int first = Math.max(0, tasks.size() - 1) / BLOCK * BLOCK + 1;
-      for (int count = first; count < first + BLOCK; count++) {
-        String chain = chain(version, count);
-        table.rule(chain, "ct mark set numgen random mod " + count + " offset " + FIRST_TASK);
+  private static void addVirtualIp(
+      Ruleset.Builder table, String suffix, String vip, List<String> tasks) {
+    if (!table.hasChain(chainName(suffix, Math.max(1, tasks.size())))) {
+      int first = Math.max(0, tasks.size() - 1) / CHAINS_PER_BLOCK * CHAINS_PER_BLOCK + 1;
+      for (int count = first; count < first + CHAINS_PER_BLOCK; count++) {
+        String chain = chainName(suffix, count);
+        table.rule(chain, "ct mark set numgen random mod " + count + " offset " + FIRST_TASK_MARK);
         table.rule(
-            chain,
-            "dnat ip" + version + " to ip" + version + " daddr . ct mark map @tasks" + version);
+            chain, "dnat ip" + suffix + " to ip" + suffix + " daddr . ct mark map @tasks" + suffix);
       }
     }
     if (tasks.isEmpty()) {
-      table.element("idle" + version, vip);
+      table.element("idle" + suffix, vip);
       return;
     }
-    String map = "tasks" + version;
+    String map = "tasks" + suffix;
     for (int i = 0; i < tasks.size(); i++) {
-      table.element(map, vip + " . " + (FIRST_TASK + i), tasks.get(i));
+      table.element(map, vip + " . " + (FIRST_TASK_MARK + i), tasks.get(i));
     }
-    table.element("vips" + version, vip, "goto " + chain(version, tasks.size()));
+    table.element("vips" + suffix, vip, "goto " + chainName(suffix, tasks.size()));
   }
 
-  private static String chain(String version, int count) {
-    return "one" + version + "_of_" + count;
+  private static String chainName(String suffix, int count) {
+    return "one" + suffix + "_of_" + count;
   }
 }

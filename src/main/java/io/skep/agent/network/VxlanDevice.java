@@ -43,28 +43,28 @@ record VxlanDevice(
 
   /** The MTU to set. IPv6 needs at least 1280; the IPv4 routes then carry the lower real MTU. */
   int deviceMtu() {
-    return hasIpv6() ? Math.max(mtu, PacketSizes.LEAST_FOR_IPV6) : mtu;
+    return hasIpv6() ? Math.max(mtu, PacketSizes.IPV6_MIN_MTU) : mtu;
   }
 
-  Links.Vxlan vxlan(int port) {
-    return new Links.Vxlan(id, port, local);
+  Links.Vxlan vxlan(int vxlanPort) {
+    return new Links.Vxlan(id, vxlanPort, local);
   }
 
-  boolean hasFrameOf(VxlanDevice other) {
-    return bare().equals(other.bare());
+  boolean equalsIgnoringEntries(VxlanDevice other) {
+    return withoutEntries().equals(other.withoutEntries());
   }
 
-  private VxlanDevice bare() {
-    return with(Map.of(), Map.of());
+  private VxlanDevice withoutEntries() {
+    return withEntries(Map.of(), Map.of());
   }
 
-  private VxlanDevice with(Map<String, String> remotes, Map<String, String> neighbours) {
+  private VxlanDevice withEntries(Map<String, String> remotes, Map<String, String> neighbours) {
     return new VxlanDevice(name, id, local, mtu, master, mac, addresses, remotes, neighbours);
   }
 
   /** Returns a copy with only those entries that the other device does not have. */
   VxlanDevice without(VxlanDevice other) {
-    return with(
+    return withEntries(
         Ruleset.without(remotes, other.remotes), Ruleset.without(neighbours, other.neighbours));
   }
 
@@ -72,15 +72,15 @@ record VxlanDevice(
   Set<Neighbour> entries(int index) {
     Set<Neighbour> entries = new HashSet<>();
     remotes.forEach(
-        (each, node) -> {
-          entries.add(new Neighbour(Neighbour.Table.VXLAN, index, each, node));
+        (entryMac, node) -> {
+          entries.add(new Neighbour(Neighbour.Table.VXLAN, index, entryMac, node));
           if (!master.isEmpty()) {
-            entries.add(new Neighbour(Neighbour.Table.BRIDGE, index, each, ""));
+            entries.add(new Neighbour(Neighbour.Table.BRIDGE, index, entryMac, ""));
           }
         });
     neighbours.forEach(
-        (address, each) ->
-            entries.add(new Neighbour(Neighbour.Table.ADDRESSES, index, each, address)));
+        (address, entryMac) ->
+            entries.add(new Neighbour(Neighbour.Table.ADDRESSES, index, entryMac, address)));
     return entries;
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.ContainerProcesses;
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,58 +23,67 @@ final class WatchedTasks {
   private static final Duration LINGER = Duration.ofMinutes(2);
 
   private final ContainerProcesses host = new ContainerProcesses();
-  private Map<String, Seen> processes;
-  private long looked;
-  private long lastRunning;
+  private Map<String, ContainerProcess> processes;
+  private long lastRefreshNanos;
+  private long lastRunningNanos;
 
-  private WatchedTasks(Map<String, Seen> processes) {
+  private WatchedTasks(Map<String, ContainerProcess> processes) {
     this.processes = processes;
-    this.lastRunning = System.nanoTime();
-    this.looked = lastRunning - PeerProbes.INTERVAL.toNanos();
+    this.lastRunningNanos = System.nanoTime();
+    this.lastRefreshNanos = lastRunningNanos - PeerProbes.INTERVAL.toNanos();
   }
 
   /** Returns the content of the file. An empty address means any. */
-  static String text(int port, String local, Map<String, Seen> processes) {
-    StringBuilder text = new StringBuilder(port + " " + local + "\n");
+  static String format(int port, String address, Map<String, ContainerProcess> processes) {
+    StringBuilder text = new StringBuilder(port + " " + address + "\n");
     processes.forEach(
-        (task, seen) ->
-            text.append(task + " " + seen.container() + " " + seen.pid() + " " + seen.started())
+        (task, process) ->
+            text.append(
+                    task
+                        + " "
+                        + process.container()
+                        + " "
+                        + process.pid()
+                        + " "
+                        + process.startTicks())
                 .append('\n'));
     return text.toString();
   }
 
   /** Reads the file, and answers probes in the background until this process exits. */
-  static WatchedTasks answer() throws IOException, InterruptedException {
+  static WatchedTasks loadAndServe() throws IOException, InterruptedException {
     List<String> lines = Files.readAllLines(FILE);
-    Map<String, Seen> processes = new HashMap<>();
+    Map<String, ContainerProcess> processes = new HashMap<>();
     for (String line : lines.subList(1, lines.size())) {
-      String[] words = line.split(" ", -1);
+      String[] fields = line.split(" ", -1);
       processes.put(
-          words[0], new Seen(words[1], Long.parseLong(words[2]), Long.parseLong(words[3])));
+          fields[0],
+          new ContainerProcess(fields[1], Long.parseLong(fields[2]), Long.parseLong(fields[3])));
     }
     WatchedTasks tasks = new WatchedTasks(processes);
-    String[] place = lines.getFirst().split(" ", -1);
+    String[] portAndAddress = lines.getFirst().split(" ", -1);
     ProbeResponder responder =
-        ProbeResponder.start(place[1], Integer.parseInt(place[0]), tasks::current);
+        ProbeResponder.start(
+            portAndAddress[1], Integer.parseInt(portAndAddress[0]), tasks::current);
     Runtime.getRuntime().addShutdownHook(new Thread(responder::close));
     return tasks;
   }
 
   /** Returns the processes by task ID, refreshed at most once per probe interval. */
-  synchronized Map<String, Seen> current() {
+  synchronized Map<String, ContainerProcess> current() {
     long now = System.nanoTime();
-    if (now - looked >= PeerProbes.INTERVAL.toNanos()) {
-      looked = now;
+    if (now - lastRefreshNanos >= PeerProbes.INTERVAL.toNanos()) {
+      lastRefreshNanos = now;
       processes = host.refresh(processes);
-      if (processes.values().stream().anyMatch(Seen::runs)) {
-        lastRunning = now;
+      if (processes.values().stream().anyMatch(ContainerProcess::isRunning)) {
+        lastRunningNanos = now;
       }
     }
     return processes;
   }
 
   /** Whether a task is running, or has ended so recently that other nodes may still ask. */
-  synchronized boolean areOfInterest() {
-    return !current().isEmpty() && System.nanoTime() - lastRunning < LINGER.toNanos();
+  synchronized boolean isStillNeeded() {
+    return !current().isEmpty() && System.nanoTime() - lastRunningNanos < LINGER.toNanos();
   }
 }

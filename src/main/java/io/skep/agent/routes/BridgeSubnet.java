@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class BridgeSubnet {
   /** The engine's pools when {@code default-address-pools} is not set. */
-  private static final List<Pool> USUAL =
+  private static final List<Pool> DEFAULT_POOLS =
       List.of(
           new Pool("172.17.0.0/16", 16),
           new Pool("172.18.0.0/15", 16),
@@ -26,23 +26,28 @@ public final class BridgeSubnet {
           new Pool("172.24.0.0/13", 16),
           new Pool("192.168.0.0/16", 20));
 
-  private static final int MOST_CANDIDATES = 1024;
-  private static final int NARROWEST = 30;
+  private static final int MAX_CANDIDATES = 1024;
+  private static final int MAX_PREFIX_LENGTH = 30;
 
-  private record Pool(String base, int size) {
+  private record Pool(String base, int prefixLength) {
     Stream<Prefix> subnets() {
       return Prefix.parse(base).stream()
-          .filter(all -> all.ipv4() && all.bits() <= size && size <= NARROWEST)
+          .filter(
+              all -> all.ipv4() && all.bits() <= prefixLength && prefixLength <= MAX_PREFIX_LENGTH)
           .flatMap(
               all ->
-                  LongStream.range(0, Math.min(1L << (size - all.bits()), MOST_CANDIDATES))
-                      .mapToObj(n -> Ipv4Block.text(first(all) + (n << (32 - size))) + "/" + size)
+                  LongStream.range(0, Math.min(1L << (prefixLength - all.bits()), MAX_CANDIDATES))
+                      .mapToObj(
+                          n ->
+                              Ipv4Block.text(firstAddress(all) + (n << (32 - prefixLength)))
+                                  + "/"
+                                  + prefixLength)
                       .flatMap(text -> Prefix.parse(text).stream()));
     }
   }
 
   /** A bridge's subnet, the host's address in it, and whether it shadows part of a route. */
-  public record Choice(String subnet, String gateway, boolean hides) {}
+  public record Choice(String subnet, String gateway, boolean shadowsRoute) {}
 
   private BridgeSubnet() {}
 
@@ -52,45 +57,46 @@ public final class BridgeSubnet {
    *
    * @param pools {@code DefaultAddressPools} from the engine's {@code GET /info}
    * @param used the subnets of the engine's networks, and the host's routes and peers
-   * @param earlier the bridge's previous subnet, which wins a tie; or empty
+   * @param previousSubnet the bridge's previous subnet, which wins a tie; or empty
    */
-  public static Optional<Choice> choose(JsonNode pools, List<HostRoute> used, String earlier) {
+  public static Optional<Choice> choose(
+      JsonNode pools, List<HostRoute> used, String previousSubnet) {
     List<Pool> configured =
         pools
             .valueStream()
             .map(each -> new Pool(each.path("Base").asText(), each.path("Size").asInt()))
             .toList();
-    List<Prefix> held = new ArrayList<>();
+    List<Prefix> onLink = new ArrayList<>();
     List<Prefix> routed = new ArrayList<>();
     for (HostRoute route : used) {
-      Prefix.parse(route.subnet()).ifPresent((route.onLink() ? held : routed)::add);
+      Prefix.parse(route.subnet()).ifPresent((route.onLink() ? onLink : routed)::add);
     }
-    Optional<Prefix> before = Prefix.parse(earlier);
-    record Ranked(Prefix subnet, int harm) {}
-    return (configured.isEmpty() ? USUAL : configured)
+    Optional<Prefix> preferred = Prefix.parse(previousSubnet);
+    record Ranked(Prefix subnet, int overlapBits) {}
+    return (configured.isEmpty() ? DEFAULT_POOLS : configured)
         .stream()
             .flatMap(Pool::subnets)
-            .limit(MOST_CANDIDATES)
-            .filter(subnet -> held.stream().noneMatch(subnet::overlaps))
-            .map(subnet -> new Ranked(subnet, narrowestHidden(subnet, routed)))
+            .limit(MAX_CANDIDATES)
+            .filter(subnet -> onLink.stream().noneMatch(subnet::overlaps))
+            .map(subnet -> new Ranked(subnet, longestOverlap(subnet, routed)))
             .min(
-                Comparator.comparingInt(Ranked::harm)
-                    .thenComparing(each -> !before.equals(Optional.of(each.subnet()))))
-            .map(best -> choice(best.subnet(), best.harm() > 0));
+                Comparator.comparingInt(Ranked::overlapBits)
+                    .thenComparing(each -> !preferred.equals(Optional.of(each.subnet()))))
+            .map(best -> choice(best.subnet(), best.overlapBits() > 0));
   }
 
   /** The longest prefix length among the routes that the subnet overlaps; 0 if none. */
-  private static int narrowestHidden(Prefix subnet, List<Prefix> routed) {
+  private static int longestOverlap(Prefix subnet, List<Prefix> routed) {
     return routed.stream().filter(subnet::overlaps).mapToInt(Prefix::bits).max().orElse(0);
   }
 
-  private static Choice choice(Prefix subnet, boolean hides) {
-    long first = first(subnet);
+  private static Choice choice(Prefix subnet, boolean shadowsRoute) {
+    long first = firstAddress(subnet);
     return new Choice(
-        Ipv4Block.text(first) + "/" + subnet.bits(), Ipv4Block.text(first + 1), hides);
+        Ipv4Block.text(first) + "/" + subnet.bits(), Ipv4Block.text(first + 1), shadowsRoute);
   }
 
-  private static long first(Prefix subnet) {
+  private static long firstAddress(Prefix subnet) {
     return subnet.value().longValue() << (32 - subnet.bits());
   }
 }

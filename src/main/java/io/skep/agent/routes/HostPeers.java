@@ -26,7 +26,7 @@ final class HostPeers {
           "/proc/net/tcp",
           "/proc/net/tcp6");
 
-  private static final int MOST_LINES = 20_000;
+  private static final int MAX_LINES = 20_000;
   private static final Pattern NAME_SERVER = Pattern.compile("\\s*nameserver\\s+([0-9.]+)(\\s|$)");
 
   /** Captures the remote address of an established connection; Java's are IPv4-mapped. */
@@ -37,10 +37,10 @@ final class HostPeers {
   private HostPeers() {}
 
   static List<HostRoute> read() {
-    return of(FILES.stream().flatMap(file -> lines(file).stream()).toList());
+    return parse(FILES.stream().flatMap(file -> lines(file).stream()).toList());
   }
 
-  static List<HostRoute> of(List<String> lines) {
+  static List<HostRoute> parse(List<String> lines) {
     return lines.stream()
         .flatMap(line -> address(line).stream())
         .distinct()
@@ -62,7 +62,7 @@ final class HostPeers {
 
   private static List<String> lines(String file) {
     try (Stream<String> lines = Files.lines(Path.of(file), StandardCharsets.ISO_8859_1)) {
-      return lines.limit(MOST_LINES).toList();
+      return lines.limit(MAX_LINES).toList();
     } catch (IOException | UncheckedIOException e) {
       return List.of(); // Not every host has systemd-resolved or IPv6.
     }

@@ -23,38 +23,38 @@ public final class HostRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(HostRoutes.class);
 
   /** A limit, because a router may hold the full internet table of a million routes. */
-  private static final int MOST_ROUTES = 20_000;
+  private static final int MAX_ROUTES = 20_000;
 
   /** The main IPv4 routing table, which is cheap to poll. */
   private static final Path MAIN_TABLE = Path.of("/proc/net/route");
 
-  private static final int MOST_BYTES = 1 << 16;
-  private static final Duration LOOK = Duration.ofSeconds(3);
+  private static final int MAX_TABLE_BYTES = 1 << 16;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-  private final SteadyRoutes steady = new SteadyRoutes();
-  private final long began = System.nanoTime();
+  private final RouteDamper damper = new RouteDamper();
+  private final long startNanos = System.nanoTime();
 
   /** Returns the routes to report; the supplier fetches the engine's {@code GET /networks}. */
   public synchronized List<HostRoute> read(Supplier<JsonNode> networks) {
     // Query the engine last, so that it lists any bridge whose route has just appeared.
-    List<HostRoute> present = new ArrayList<>(ofHost());
-    present.addAll(RouteTable.ofEngine(networks.get()));
-    return steady.report(present, Duration.ofNanos(System.nanoTime() - began));
+    List<HostRoute> current = new ArrayList<>(kernelRoutes());
+    current.addAll(RouteTable.ofEngine(networks.get()));
+    return damper.report(current, Duration.ofNanos(System.nanoTime() - startNanos));
   }
 
   /** Returns the host's current routes, and the addresses of the peers that it talks to. */
-  public static List<HostRoute> reached() {
-    List<HostRoute> all = new ArrayList<>(ofHost());
+  public static List<HostRoute> routesAndPeers() {
+    List<HostRoute> all = new ArrayList<>(kernelRoutes());
     all.addAll(HostPeers.read());
     return all;
   }
 
   /** Reads all routing tables, not only the main one, because a VPN often has its own. */
-  private static List<HostRoute> ofHost() {
+  private static List<HostRoute> kernelRoutes() {
     try {
       Map<Integer, String> devices = new HashMap<>();
       Links.read(0).byName().forEach((name, link) -> devices.put(link.index(), name));
-      return RouteTable.ofHost(Route.first(MOST_ROUTES), devices);
+      return RouteTable.ofHost(Route.readUpTo(MAX_ROUTES), devices);
     } catch (IOException e) {
       LOG.debug("cannot list the routes of this host", e);
       return List.of();
@@ -62,18 +62,18 @@ public final class HostRoutes {
   }
 
   /** Starts a thread that reports each change of the main table, until it is interrupted. */
-  public static Thread watch(Runnable changed) {
-    return Thread.ofVirtual().name("host-routes").start(() -> poll(changed));
+  public static Thread watch(Runnable onChange) {
+    return Thread.ofVirtual().name("host-routes").start(() -> poll(onChange));
   }
 
-  private static void poll(Runnable changed) {
+  private static void poll(Runnable onChange) {
     try {
       byte[] before = mainTable();
       while (true) {
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL);
         byte[] now = mainTable();
         if (!Arrays.equals(before, now)) {
-          changed.run();
+          onChange.run();
         }
         before = now;
       }
@@ -84,7 +84,7 @@ public final class HostRoutes {
 
   private static byte[] mainTable() throws IOException {
     try (InputStream table = Files.newInputStream(MAIN_TABLE)) {
-      return table.readNBytes(MOST_BYTES);
+      return table.readNBytes(MAX_TABLE_BYTES);
     }
   }
 }

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 /** Extracts the subnets that overlay networks must avoid from kernel and engine listings. */
 final class RouteTable {
   /** Shorter prefixes act as a default route, such as the two /1 routes that a VPN adds. */
-  private static final int WIDEST = 7;
+  private static final int MIN_PREFIX_LENGTH = 7;
 
-  private static final Pattern OWN_DEVICE = Pattern.compile("(ov|vx)[0-9]+|vxm|skep.*");
+  private static final Pattern SKEP_DEVICE = Pattern.compile("(ov|vx)[0-9]+|vxm|skep.*");
 
   /** Loopback, link-local and multicast addresses, and those of the routing mesh. */
   private static final List<Prefix> RESERVED =
@@ -40,40 +40,42 @@ final class RouteTable {
         .filter(each -> !each.path("Driver").asText().equals("overlay"))
         .filter(each -> !OverlayNames.isOverlay(bridge(each)))
         .flatMap(each -> each.at("/IPAM/Config").valueStream())
-        .map(pool -> HostRoute.inEngine(pool.path("Subnet").asText()))
-        .filter(RouteTable::matters)
+        .map(pool -> HostRoute.forEngineNetwork(pool.path("Subnet").asText()))
+        .filter(RouteTable::isRelevant)
         .toList();
   }
 
   private static String bridge(JsonNode network) {
-    return network.path("Options").path(OverlayNames.BRIDGE).asText();
+    return network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText();
   }
 
   /** Returns the host's routed subnets, plus its own IPv4 addresses outside on-link ones. */
-  static List<HostRoute> ofHost(List<Route> all, Map<Integer, String> devices) {
+  static List<HostRoute> ofHost(List<Route> all, Map<Integer, String> deviceNames) {
     List<HostRoute> routes = new ArrayList<>();
-    List<HostRoute> own = new ArrayList<>();
+    List<HostRoute> localAddresses = new ArrayList<>();
     for (Route each : all) {
-      String device = devices.getOrDefault(each.device(), "");
+      String device = deviceNames.getOrDefault(each.device(), "");
       HostRoute route =
           new HostRoute(each.to().toString(), device, each.kind() != Route.Kind.ORDINARY);
       if (each.kind() != Route.Kind.BLACKHOLE
           && !device.isEmpty()
-          && !OWN_DEVICE.matcher(device).matches()
-          && matters(route)) {
-        (each.kind() == Route.Kind.LOCAL ? own : routes).add(route);
+          && !SKEP_DEVICE.matcher(device).matches()
+          && isRelevant(route)) {
+        (each.kind() == Route.Kind.LOCAL ? localAddresses : routes).add(route);
       }
     }
-    List<Prefix> links = routes.stream().filter(HostRoute::onLink).map(RouteTable::prefix).toList();
-    own.removeIf(each -> !prefix(each).ipv4());
-    own.removeIf(each -> links.stream().anyMatch(link -> link.contains(prefix(each))));
-    routes.addAll(own);
+    List<Prefix> onLinkSubnets =
+        routes.stream().filter(HostRoute::onLink).map(RouteTable::prefix).toList();
+    localAddresses.removeIf(each -> !prefix(each).ipv4());
+    localAddresses.removeIf(
+        each -> onLinkSubnets.stream().anyMatch(link -> link.contains(prefix(each))));
+    routes.addAll(localAddresses);
     return routes;
   }
 
-  private static boolean matters(HostRoute route) {
+  private static boolean isRelevant(HostRoute route) {
     return Prefix.parse(route.subnet())
-        .filter(prefix -> prefix.bits() >= WIDEST)
+        .filter(prefix -> prefix.bits() >= MIN_PREFIX_LENGTH)
         .filter(prefix -> RESERVED.stream().noneMatch(reserved -> reserved.contains(prefix)))
         .isPresent();
   }

@@ -11,7 +11,7 @@ import io.skep.agent.session.LinkUpdate.Open;
 import io.skep.agent.session.LinkUpdate.RoleReceived;
 import io.skep.agent.session.LinkUpdate.Timer;
 import io.skep.protocol.AgentMessage;
-import io.skep.protocol.AgentMessage.Dispatched;
+import io.skep.protocol.AgentMessage.DispatcherChanged;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.protocol.ManagerCalls;
@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
 public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(AgentLink.class);
 
-  public sealed interface Message permits Lead, Follow, Know, Discovered, Report, LinkUpdate {}
+  public sealed interface Message
+      permits Lead, Follow, ManagersKnown, Discovered, Report, LinkUpdate {}
 
   /** This node leads, and this is its dispatcher. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
@@ -51,7 +52,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   public record Follow() implements Message {}
 
   /** The managers as stored on this node, or as known from Raft. */
-  public record Know(Frame.Managers managers) implements Message {}
+  public record ManagersKnown(Frame.Managers managers) implements Message {}
 
   /** More manager addresses to try, because the known ones do not respond. */
   public record Discovered(List<String> addresses) implements Message {}
@@ -60,28 +61,28 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   public record Report(Frame.Neighbours neighbours) implements Message {}
 
   /** How long to wait for better information when a manager names a doubtful leader. */
-  private static final Duration DOUBT = Duration.ofSeconds(1);
+  private static final Duration DOUBTFUL_LEADER_DELAY = Duration.ofSeconds(1);
 
   /** How long to stay connected to a manager that neither leads nor knows the leader. */
-  private static final Duration LOBBY = Duration.ofSeconds(4);
+  private static final Duration NO_LEADER_TIMEOUT = Duration.ofSeconds(4);
 
   private final ActorRef<AgentMessage> agent;
   private final ManagerCalls calls;
   private final TaskLogs logs;
   private final LinkListener listener;
   private final LinkSettings settings;
-  private final Jitter pauses;
+  private final JitteredBackoff backoff;
   private final TimerScheduler<Message> timers;
   private final KnownManagers known;
 
   private final StandbySessions standby = new StandbySessions();
   private Frame.Pace pace = Frame.Pace.NORMAL;
-  private boolean standsBy;
+  private boolean wantsStandby;
   private boolean wasRegistered;
-  private boolean leads;
+  private boolean isLeader;
 
   /** Whether the connected manager named itself as the leader in its latest message. */
-  private boolean confirmed;
+  private boolean leaderConfirmed;
 
   private long attempt;
   private @Nullable String manager;
@@ -106,7 +107,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     this.logs = logs;
     this.listener = listener;
     this.settings = settings;
-    this.pauses = new Jitter(settings.retryFirst(), settings.retryMost(), random);
+    this.backoff =
+        new JitteredBackoff(settings.initialRetryDelay(), settings.maxRetryDelay(), random);
   }
 
   /**
@@ -138,20 +140,22 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Lead.class, this::onLead)
-        .onMessage(Follow.class, follow -> did(this::follow))
-        .onMessage(Know.class, it -> learn(it.managers(), known.learn(it.managers())))
+        .onMessage(Follow.class, follow -> handle(this::follow))
+        .onMessage(
+            ManagersKnown.class, it -> updateManagers(it.managers(), known.learn(it.managers())))
         .onMessage(Open.class, this::onOpen)
         .onMessage(Live.class, this::onLive)
         .onMessage(ManagersReceived.class, this::onManagers)
         .onMessage(RoleReceived.class, it -> onRole(it.role()))
         .onMessage(ClocksReceived.class, this::onClocks)
-        .onMessage(AssignmentsReceived.class, it -> did(() -> ordered(it.session())))
-        .onMessage(LinkUpdate.PaceReceived.class, it -> did(() -> pace(it.pace())))
-        .onMessage(LinkUpdate.TunnelWanted.class, it -> did(() -> listener.tunnel(it.tunnel())))
-        .onMessage(Discovered.class, it -> did(() -> known.discover(it.addresses())))
-        .onMessage(LinkUpdate.CellReceived.class, it -> did(() -> listener.cell(it.cell())))
-        .onMessage(LinkUpdate.StandByWanted.class, it -> did(this::standByWanted))
-        .onMessage(LinkUpdate.Overheard.class, it -> onOverheard(it.managers()))
+        .onMessage(AssignmentsReceived.class, it -> handle(() -> onAssignments(it.session())))
+        .onMessage(LinkUpdate.PaceReceived.class, it -> handle(() -> setPace(it.pace())))
+        .onMessage(
+            LinkUpdate.TunnelRequested.class, it -> handle(() -> listener.tunnel(it.tunnel())))
+        .onMessage(Discovered.class, it -> handle(() -> known.setDiscovered(it.addresses())))
+        .onMessage(LinkUpdate.CellReceived.class, it -> handle(() -> listener.cell(it.cell())))
+        .onMessage(LinkUpdate.StandbyRequested.class, it -> handle(this::onStandbyRequested))
+        .onMessage(LinkUpdate.StandbyManagersReceived.class, it -> onStandbyManagers(it.managers()))
         .onMessage(Report.class, this::onReport)
         .onMessage(Failed.class, this::onFailed)
         .onMessage(Ended.class, this::onEnded)
@@ -160,85 +164,85 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   private Behavior<Message> onLead(Lead lead) {
-    leads = true;
-    pace(Frame.Pace.NORMAL);
-    drop("this node leads");
+    isLeader = true;
+    setPace(Frame.Pace.NORMAL);
+    disconnect("this node leads");
     timers.cancel(Timer.RETRY);
-    agent.tell(new Dispatched(lead.dispatcher()));
+    agent.tell(new DispatcherChanged(lead.dispatcher()));
     return this;
   }
 
   private void follow() {
-    if (leads) {
-      leads = false;
-      callSoon();
+    if (isLeader) {
+      isLeader = false;
+      scheduleReconnect();
     }
   }
 
-  private Behavior<Message> learn(Frame.Managers managers, boolean news) {
-    if (news) {
+  private Behavior<Message> updateManagers(Frame.Managers managers, boolean changed) {
+    if (changed) {
       listener.managers(managers);
-      standBySoon(false);
+      scheduleStandby(false);
     }
     Optional<String> leader = known.leader();
-    if (!leads && leader.isPresent() && !leader.get().equals(manager)) {
+    if (!isLeader && leader.isPresent() && !leader.get().equals(manager)) {
       // The manager that this node is connected to is not the leader.
-      drop(leader.get() + " leads");
+      disconnect(leader.get() + " leads");
     }
     // Skip the retry delay for the first attempt, or if a standby session with the leader is open.
     // Otherwise the delay spreads out the agents that lost the same manager.
-    if (!leads && manager == null && (attempt == 0 || leader.filter(standby::has).isPresent())) {
+    if (!isLeader && manager == null && (attempt == 0 || leader.filter(standby::has).isPresent())) {
       timers.cancel(Timer.RETRY);
-      return call();
+      return connectToNext();
     }
-    if (!leads && manager == null && !timers.isTimerActive(Timer.RETRY)) {
-      callSoon();
+    if (!isLeader && manager == null && !timers.isTimerActive(Timer.RETRY)) {
+      scheduleReconnect();
     }
     return this;
   }
 
-  private Behavior<Message> onOverheard(Frame.Managers said) {
-    return known.isSuccession(said) ? learn(said, known.learn(said)) : this;
+  private Behavior<Message> onStandbyManagers(Frame.Managers managers) {
+    return known.namesNewLeader(managers) ? updateManagers(managers, known.learn(managers)) : this;
   }
 
-  private void standByWanted() {
-    standsBy = true;
-    standBySoon(false);
+  private void onStandbyRequested() {
+    wantsStandby = true;
+    scheduleStandby(false);
   }
 
-  private void standBySoon(boolean again) {
-    if (standsBy && !timers.isTimerActive(Timer.STAND_BY)) {
-      timers.startSingleTimer(Timer.STAND_BY, pauses.beforeStandingBy(pace, again));
+  private void scheduleStandby(boolean isRetry) {
+    if (wantsStandby && !timers.isTimerActive(Timer.STAND_BY)) {
+      timers.startSingleTimer(Timer.STAND_BY, backoff.beforeStandby(pace, isRetry));
     }
   }
 
   /** Opens the standby sessions, but only after registration, which is more urgent. */
-  private void standBy() {
+  private void openStandbySessions() {
     if (wasRegistered && manager != null) {
-      standby.keepWith(known.besides(manager), this::connect);
+      standby.reconcile(known.othersThan(manager), this::connect);
     } else {
-      standBySoon(false);
+      scheduleStandby(false);
     }
   }
 
-  private Behavior<Message> onManagers(ManagersReceived said) {
-    if (!said.session().equals(session)) {
+  private Behavior<Message> onManagers(ManagersReceived message) {
+    if (!message.session().equals(session)) {
       return this;
     }
-    confirmed = manager != null && manager.equals(said.managers().leader());
-    known.referredBy(confirmed || said.managers().leader() == null ? null : manager);
-    if (!confirmed && !timers.isTimerActive(Timer.LOBBY)) {
-      timers.startSingleTimer(Timer.LOBBY, pace.times(LOBBY));
+    leaderConfirmed = manager != null && manager.equals(message.managers().leader());
+    known.setReferrer(leaderConfirmed || message.managers().leader() == null ? null : manager);
+    if (!leaderConfirmed && !timers.isTimerActive(Timer.NO_LEADER)) {
+      timers.startSingleTimer(Timer.NO_LEADER, pace.scale(NO_LEADER_TIMEOUT));
     }
-    if (known.doubts(said.managers())) {
-      timers.startSingleTimer(Timer.DOUBT, DOUBT);
+    if (known.checkDoubtful(message.managers())) {
+      timers.startSingleTimer(Timer.DOUBTFUL_LEADER, DOUBTFUL_LEADER_DELAY);
     }
-    return learn(said.managers(), known.hear(said.managers()));
+    return updateManagers(message.managers(), known.learnFromSession(message.managers()));
   }
 
-  private Behavior<Message> onRole(Frame.Role said) {
-    listener.role(said.role());
-    listener.policy(said.policy());
+  private Behavior<Message> onRole(Frame.Role frame) {
+    listener.role(frame.role());
+    listener.policy(frame.policy());
     return this;
   }
 
@@ -249,41 +253,41 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     return this;
   }
 
-  private Behavior<Message> onClocks(ClocksReceived said) {
-    if (said.session().equals(session)) {
-      listener.clocks(said.clocks().apart());
+  private Behavior<Message> onClocks(ClocksReceived message) {
+    if (message.session().equals(session)) {
+      listener.clocks(message.clocks().apart());
     }
     return this;
   }
 
-  private void pace(Frame.Pace next) {
+  private void setPace(Frame.Pace next) {
     if (!next.equals(pace)) {
       pace = next;
-      agent.tell(new AgentMessage.Paced(next));
+      agent.tell(new AgentMessage.PaceChanged(next));
       listener.pace(next);
     }
     if (next.equals(Frame.Pace.NORMAL)) {
-      standsBy = false;
+      wantsStandby = false;
       timers.cancel(Timer.STAND_BY);
-      standby.keepWith(List.of(), this::connect);
+      standby.reconcile(List.of(), this::connect);
     }
   }
 
   private Behavior<Message> onTimer(Timer timer) {
     return switch (timer) {
-      case RETRY -> call();
-      case DOUBT -> did(this::believe);
-      case LOBBY -> did(this::giveUpWaiting);
-      case STAND_BY -> did(this::standBy);
+      case RETRY -> connectToNext();
+      case DOUBTFUL_LEADER -> handle(this::acceptDoubtfulLeader);
+      case NO_LEADER -> handle(this::onNoLeaderTimeout);
+      case STAND_BY -> handle(this::openStandbySessions);
     };
   }
 
-  private void believe() {
-    known.forgive();
+  private void acceptDoubtfulLeader() {
+    known.acceptDoubtful();
     Optional<String> leader = known.leader();
-    if (!leads && leader.isPresent() && !leader.get().equals(manager)) {
-      drop(leader.get() + " is said to lead");
-      callSoon();
+    if (!isLeader && leader.isPresent() && !leader.get().equals(manager)) {
+      disconnect(leader.get() + " is said to lead");
+      scheduleReconnect();
     }
   }
 
@@ -291,38 +295,38 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
    * Disconnects from a manager that has not named a leader, even if it was the leader before,
    * because it may be cut off from the others or still be replaying its log.
    */
-  private void giveUpWaiting() {
-    if (session != null && !(confirmed && known.leads(manager))) {
-      known.fail(manager);
-      drop("it knows no leader");
-      callSoon();
+  private void onNoLeaderTimeout() {
+    if (session != null && !(leaderConfirmed && known.isLeader(manager))) {
+      known.markUnreachable(manager);
+      disconnect("it knows no leader");
+      scheduleReconnect();
     }
   }
 
-  private void drop(String why) {
+  private void disconnect(String reason) {
     ActorRef<DispatcherMessage> before = session;
     session = null;
     manager = null;
-    confirmed = false;
-    timers.cancel(Timer.LOBBY);
+    leaderConfirmed = false;
+    timers.cancel(Timer.NO_LEADER);
     attempt++;
     if (before != null) {
-      before.tell(new End(why));
+      before.tell(new End(reason));
     }
   }
 
-  private void callSoon() {
+  private void scheduleReconnect() {
     timers.startSingleTimer(
         Timer.RETRY,
         wasRegistered
-            ? pauses.afterSession(pace)
-            : pauses.next(known.leader().isPresent() ? Frame.Pace.NORMAL : pace));
+            ? backoff.afterLeaderLoss(pace)
+            : backoff.next(known.leader().isPresent() ? Frame.Pace.NORMAL : pace));
     wasRegistered = false;
   }
 
-  private Behavior<Message> call() {
+  private Behavior<Message> connectToNext() {
     Optional<String> next = known.next();
-    if (leads || manager != null || next.isEmpty()) {
+    if (isLeader || manager != null || next.isEmpty()) {
       return this;
     }
     attempt++;
@@ -332,7 +336,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       connect(next.get(), attempt);
     } else {
       wasRegistered = false;
-      session.tell(new LinkEvent.Adopt());
+      session.tell(new LinkEvent.Activate());
     }
     return this;
   }
@@ -340,21 +344,21 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private void connect(String to, long number) {
     ActorRef<Message> self = getContext().getSelf();
     calls
-        .session(
+        .openSession(
             to,
-            pace.times(settings.silence()),
-            RemoteDispatcher.frames(getContext().getSystem(), self, number))
+            pace.scale(settings.silenceTimeout()),
+            RemoteDispatcher.sessionEndpoint(getContext().getSystem(), self, number))
         .whenComplete(
-            (done, why) -> {
-              if (why != null) {
-                self.tell(new Failed(number, String.valueOf(why.getMessage())));
+            (done, error) -> {
+              if (error != null) {
+                self.tell(new Failed(number, String.valueOf(error.getMessage())));
               }
             });
   }
 
   private Behavior<Message> onOpen(Open open) {
-    boolean own = open.attempt() == attempt;
-    String to = own ? manager : standby.settle(open.attempt()).orElse(null);
+    boolean isMainSession = open.attempt() == attempt;
+    String to = isMainSession ? manager : standby.finishAttempt(open.attempt()).orElse(null);
     if (to == null) {
       open.out().end();
       return this;
@@ -370,12 +374,12 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
                     settings,
                     new LogStreams(logs, calls, getContext().getSystem()),
                     pace,
-                    !own));
+                    !isMainSession));
     getContext().watchWith(opened, new Ended(opened));
-    if (own) {
+    if (isMainSession) {
       session = opened;
     } else {
-      standby.opened(to, opened);
+      standby.add(to, opened);
     }
     open.replyTo().tell(opened);
     return this;
@@ -383,37 +387,37 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   private Behavior<Message> onLive(Live live) {
     if (live.session().equals(session)) {
-      timers.startSingleTimer(Timer.LOBBY, pace.times(LOBBY));
-      agent.tell(new Dispatched(live.session()));
+      timers.startSingleTimer(Timer.NO_LEADER, pace.scale(NO_LEADER_TIMEOUT));
+      agent.tell(new DispatcherChanged(live.session()));
     }
     return this;
   }
 
-  private void ordered(ActorRef<DispatcherMessage> by) {
-    if (by.equals(session)) {
-      timers.cancel(Timer.LOBBY);
+  private void onAssignments(ActorRef<DispatcherMessage> sender) {
+    if (sender.equals(session)) {
+      timers.cancel(Timer.NO_LEADER);
       if (!wasRegistered) {
-        standBySoon(true);
+        scheduleStandby(true);
       }
-      pauses.reset();
+      backoff.reset();
       wasRegistered = true;
-      known.trust();
+      known.discardDoubtful();
     }
   }
 
-  private Behavior<Message> did(Runnable what) {
-    what.run();
+  private Behavior<Message> handle(Runnable action) {
+    action.run();
     return this;
   }
 
   private Behavior<Message> onFailed(Failed failed) {
     if (failed.attempt() == attempt && manager != null) {
-      LOG.debug("cannot reach manager {}: {}", manager, failed.why());
-      known.lose();
-      listener.notReached(failed.why());
-      lost();
-    } else if (standby.settle(failed.attempt()).isPresent()) {
-      standBySoon(true);
+      LOG.debug("cannot reach manager {}: {}", manager, failed.reason());
+      known.markSessionLost();
+      listener.notReached(failed.reason());
+      onConnectionLost();
+    } else if (standby.finishAttempt(failed.attempt()).isPresent()) {
+      scheduleStandby(true);
     }
     return this;
   }
@@ -421,19 +425,19 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private Behavior<Message> onEnded(Ended ended) {
     if (ended.session().equals(session)) {
       session = null;
-      known.lose();
+      known.markSessionLost();
       listener.disconnected();
-      lost();
-    } else if (standby.ended(ended.session())) {
-      standBySoon(true);
+      onConnectionLost();
+    } else if (standby.remove(ended.session())) {
+      scheduleStandby(true);
     }
     return this;
   }
 
-  private void lost() {
-    known.fail(manager);
-    drop("not reached");
-    callSoon();
-    pauses.failed();
+  private void onConnectionLost() {
+    known.markUnreachable(manager);
+    disconnect("not reached");
+    scheduleReconnect();
+    backoff.recordFailure();
   }
 }

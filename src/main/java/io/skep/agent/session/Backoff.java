@@ -4,21 +4,21 @@ import java.time.Duration;
 
 /** Exponential backoff: delays that double from an initial value up to a maximum. */
 public final class Backoff {
-  private static final int ENOUGH = 16;
+  private static final int MAX_DOUBLINGS = 16;
 
-  private final Duration first;
-  private final Duration most;
+  private final Duration initialDelay;
+  private final Duration maxDelay;
   private int failures;
 
-  public Backoff(Duration first, Duration most) {
-    this.first = first;
-    this.most = most;
+  public Backoff(Duration initialDelay, Duration maxDelay) {
+    this.initialDelay = initialDelay;
+    this.maxDelay = maxDelay;
   }
 
   public Duration next() {
-    Duration pause = first.multipliedBy(1L << Math.min(failures, ENOUGH));
+    Duration delay = initialDelay.multipliedBy(1L << Math.min(failures, MAX_DOUBLINGS));
     failures++;
-    return pause.compareTo(most) > 0 ? most : pause;
+    return delay.compareTo(maxDelay) > 0 ? maxDelay : delay;
   }
 
   public void reset() {

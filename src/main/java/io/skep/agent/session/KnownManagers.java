@@ -9,91 +9,97 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the managers' addresses, and picks the one to connect to next. Not thread-safe. */
 final class KnownManagers {
   private final String self;
-  private Frame.Managers last = new Frame.Managers(0, null, null, List.of());
-  private @Nullable String failed;
+  private Frame.Managers current = new Frame.Managers(0, null, null, List.of());
+  private @Nullable String unreachable;
   private @Nullable String referrer;
-  private Frame.@Nullable Managers doubted;
-  private boolean lost;
+  private Frame.@Nullable Managers doubtfulUpdate;
+  private boolean sessionLost;
   private List<String> discovered = List.of();
-  private int turn = -1;
+  private int roundRobinIndex = -1;
 
   KnownManagers(String self) {
     this.self = self;
   }
 
   /** Applies new information unless it is outdated; returns whether anything changed. */
-  boolean learn(Frame.Managers told) {
-    Frame.Managers said = withOthers(told);
-    boolean news = !isOlder(said) && !said.equals(last);
-    if (news) {
-      if (said.leader() != null && said.term() > last.term()) {
-        failed = null;
+  boolean learn(Frame.Managers received) {
+    Frame.Managers update = withKnownManagers(received);
+    boolean changed = !isOlder(update) && !update.equals(current);
+    if (changed) {
+      if (update.leader() != null && update.term() > current.term()) {
+        unreachable = null;
       }
-      last = said;
+      current = update;
     }
-    return news;
+    return changed;
   }
 
   /** Retains the known managers if the sender lists none, as it does before reading its log. */
-  private Frame.Managers withOthers(Frame.Managers told) {
-    return told.managers().stream().allMatch(self::equals)
+  private Frame.Managers withKnownManagers(Frame.Managers received) {
+    return received.managers().stream().allMatch(self::equals)
         ? new Frame.Managers(
-            told.term(), told.leader(), told.gossip(), last.managers(), last.ids(), told.defaults())
-        : told;
+            received.term(),
+            received.leader(),
+            received.gossip(),
+            current.managers(),
+            current.ids(),
+            received.defaults())
+        : received;
   }
 
   /** Like {@link #learn}, but after a lost session an identical update counts as a change. */
-  boolean hear(Frame.Managers said) {
-    boolean again = lost && !isOlder(said);
-    lost = false;
-    return learn(said) || again;
+  boolean learnFromSession(Frame.Managers update) {
+    boolean reconnected = sessionLost && !isOlder(update);
+    sessionLost = false;
+    return learn(update) || reconnected;
   }
 
-  private boolean isOlder(Frame.Managers said) {
-    return said.term() < last.term()
-        || (said.term() == last.term() && said.leader() == null && last.leader() != null);
+  private boolean isOlder(Frame.Managers update) {
+    return update.term() < current.term()
+        || (update.term() == current.term() && update.leader() == null && current.leader() != null);
   }
 
   /** Whether the update names the leader of a later term, or the first of the current term. */
-  boolean isSuccession(Frame.Managers said) {
-    return said.leader() != null
-        && (said.term() > last.term() || (said.term() == last.term() && last.leader() == null));
+  boolean namesNewLeader(Frame.Managers update) {
+    return update.leader() != null
+        && (update.term() > current.term()
+            || (update.term() == current.term() && current.leader() == null));
   }
 
   /** The managers other than this node and the given one. */
-  List<String> besides(@Nullable String manager) {
-    return last.managers().stream()
+  List<String> othersThan(@Nullable String manager) {
+    return current.managers().stream()
         .filter(each -> !each.equals(self) && !each.equals(manager))
         .toList();
   }
 
   /** Sets additional addresses to try, replacing those discovered before. */
-  void discover(List<String> addresses) {
+  void setDiscovered(List<String> addresses) {
     discovered = addresses;
   }
 
   /** Records a manager that responded and named another manager as the leader. */
-  void referredBy(@Nullable String manager) {
+  void setReferrer(@Nullable String manager) {
     referrer = manager;
   }
 
-  void lose() {
-    lost = true;
+  void markSessionLost() {
+    sessionLost = true;
   }
 
   /** The leader's address; empty if unknown, this node, or unreachable at the last attempt. */
   Optional<String> leader() {
-    return Optional.ofNullable(last.leader())
-        .filter(each -> !each.equals(self) && !each.equals(failed));
+    return Optional.ofNullable(current.leader())
+        .filter(each -> !each.equals(self) && !each.equals(unreachable));
   }
 
-  boolean leads(@Nullable String manager) {
-    return manager != null && manager.equals(last.leader());
+  boolean isLeader(@Nullable String manager) {
+    return manager != null && manager.equals(current.leader());
   }
 
   /** Records that a manager is unreachable, so that others are asked for the leader first. */
-  void fail(@Nullable String manager) {
-    failed = manager;
+  void markUnreachable(@Nullable String manager) {
+    unreachable = manager;
   }
 
   /**
@@ -101,25 +107,26 @@ final class KnownManagers {
    * doubtful if it was unreachable or its term is older than the known one. Such an update may come
    * from a partitioned manager, but may also be right.
    */
-  boolean doubts(Frame.Managers said) {
-    boolean doubtful = said.leader() != null && (said.leader().equals(failed) || isOlder(said));
-    doubted = doubtful ? said : null;
+  boolean checkDoubtful(Frame.Managers update) {
+    boolean doubtful =
+        update.leader() != null && (update.leader().equals(unreachable) || isOlder(update));
+    doubtfulUpdate = doubtful ? update : null;
     return doubtful;
   }
 
   /** Accepts the doubtful leader, because no better information has arrived. */
-  void forgive() {
-    failed = null;
-    Frame.Managers said = doubted;
-    if (said != null) {
-      last = withOthers(said);
-      doubted = null;
+  void acceptDoubtful() {
+    unreachable = null;
+    Frame.Managers update = doubtfulUpdate;
+    if (update != null) {
+      current = withKnownManagers(update);
+      doubtfulUpdate = null;
     }
   }
 
   /** Discards the doubtful update, once the connected manager has proved to be the leader. */
-  void trust() {
-    doubted = null;
+  void discardDoubtful() {
+    doubtfulUpdate = null;
   }
 
   /**
@@ -132,13 +139,13 @@ final class KnownManagers {
     if (leader.isPresent()) {
       return leader;
     }
-    String back = referrer;
+    String fallback = referrer;
     referrer = null;
-    if (back != null && !back.equals(failed)) {
-      return Optional.of(back);
+    if (fallback != null && !fallback.equals(unreachable)) {
+      return Optional.of(fallback);
     }
-    List<String> others = new ArrayList<>(last.managers());
-    String named = last.leader();
+    List<String> others = new ArrayList<>(current.managers());
+    String named = current.leader();
     if (named != null && !others.contains(named)) {
       others.add(named);
     }
@@ -147,11 +154,11 @@ final class KnownManagers {
     if (others.isEmpty()) {
       return Optional.empty();
     }
-    turn++;
-    String next = others.get(turn % others.size());
-    if (next.equals(failed) && others.size() > 1) {
-      turn++;
-      next = others.get(turn % others.size());
+    roundRobinIndex++;
+    String next = others.get(roundRobinIndex % others.size());
+    if (next.equals(unreachable) && others.size() > 1) {
+      roundRobinIndex++;
+      next = others.get(roundRobinIndex % others.size());
     }
     return Optional.of(next);
   }

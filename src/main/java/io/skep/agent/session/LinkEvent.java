@@ -6,14 +6,14 @@ import io.skep.protocol.FrameStream;
 
 /** Messages to the actor of a session with a manager, other than those from the agent. */
 sealed interface LinkEvent extends DispatcherMessage {
-  record Wire(FrameStream.Event event) implements LinkEvent {}
+  record ConnectionEvent(FrameStream.Event event) implements LinkEvent {}
 
   record Send(Frame frame) implements LinkEvent {}
 
   /** Promotes an idle standby session to be the agent's active session. */
-  record Adopt() implements LinkEvent {}
+  record Activate() implements LinkEvent {}
 
-  record End(String why) implements LinkEvent {}
+  record End(String reason) implements LinkEvent {}
 
   /** Timers: SILENT fires when nothing was received for too long, IDLE when nothing was sent. */
   enum Tick implements LinkEvent {

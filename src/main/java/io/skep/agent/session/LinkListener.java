@@ -16,13 +16,13 @@ public interface LinkListener {
   void role(String role);
 
   /** Follows each {@link #role}, with a value that changes when the certificate policy does. */
-  default void policy(@Nullable String mark) {}
+  default void policy(@Nullable String policyVersion) {}
 
   /** The nodes whose clocks are wrong, as seen by the leader. Valid until {@link #disconnected}. */
-  void clocks(List<Frame.Clock> apart);
+  void clocks(List<Frame.Clock> skewed);
 
   /** A manager could not be reached; the next one will be tried. */
-  void notReached(String why);
+  void notReached(String reason);
 
   /** The session with the leader was lost, so what it sent may be outdated. */
   void disconnected();
@@ -31,7 +31,7 @@ public interface LinkListener {
   default void pace(Frame.Pace pace) {}
 
   /** A manager requests a tunnel to this node's engine. */
-  default void tunnel(Frame.Tunnel wanted) {}
+  default void tunnel(Frame.Tunnel request) {}
 
   /** This node is not in the managers' gossip group (cell), so it should report its peers. */
   default void cell(Frame.Cell cell) {}

@@ -26,28 +26,28 @@ sealed interface LinkUpdate extends AgentLink.Message {
   /** The manager has sent assignments, so it leads. */
   record AssignmentsReceived(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
 
-  record Failed(long attempt, String why) implements LinkUpdate {}
+  record Failed(long attempt, String reason) implements LinkUpdate {}
 
   record Ended(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
 
   enum Timer implements LinkUpdate {
     RETRY,
-    DOUBT,
-    LOBBY,
+    DOUBTFUL_LEADER,
+    NO_LEADER,
     STAND_BY
   }
 
   /** A session has started with, or changed to, this factor on heartbeat intervals. */
   record PaceReceived(Frame.Pace pace) implements LinkUpdate {}
 
-  record TunnelWanted(Frame.Tunnel tunnel) implements LinkUpdate {}
+  record TunnelRequested(Frame.Tunnel tunnel) implements LinkUpdate {}
 
   /** The leader has assigned this node to a gossip group (cell). */
   record CellReceived(Frame.Cell cell) implements LinkUpdate {}
 
   /** The manager asks the agent to keep idle standby sessions with the other managers. */
-  record StandByWanted() implements LinkUpdate {}
+  record StandbyRequested() implements LinkUpdate {}
 
   /** The list of managers and the leader, as received over a standby session. */
-  record Overheard(Frame.Managers managers) implements LinkUpdate {}
+  record StandbyManagersReceived(Frame.Managers managers) implements LinkUpdate {}
 }

@@ -27,15 +27,15 @@ final class LogStreams {
   private static final Logger LOG = LoggerFactory.getLogger(LogStreams.class);
 
   /** For a log without output, because an idle connection would be closed. */
-  private static final Duration QUIET = Duration.ofSeconds(10);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   /** Per session. A client that reads the logs of many tasks uses one stream for each. */
-  private static final int MOST = 10_000;
+  private static final int MAX_STREAMS = 10_000;
 
   private final TaskLogs logs;
   private final ManagerCalls calls;
   private final Materializer materializer;
-  private final Map<String, Running> running = new ConcurrentHashMap<>();
+  private final Map<String, ActiveStream> running = new ConcurrentHashMap<>();
 
   LogStreams(TaskLogs logs, ManagerCalls calls, ActorSystem<?> system) {
     this.logs = logs;
@@ -43,9 +43,9 @@ final class LogStreams {
     this.materializer = Materializer.matFromSystem(system);
   }
 
-  void open(String manager, Frame.Logs wanted) {
-    if (running.size() >= MOST) {
-      LOG.warn("already sending {} logs; refused that of task {}", MOST, wanted.task());
+  void open(String manager, Frame.Logs request) {
+    if (running.size() >= MAX_STREAMS) {
+      LOG.warn("already sending {} logs; refused that of task {}", MAX_STREAMS, request.task());
       return;
     }
     // Avoids preMaterialize, whose result Pekko cancels if connecting takes more than 5 s.
@@ -53,28 +53,28 @@ final class LogStreams {
         ByteBatches.source()
             .toMat(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.both())
             .run(materializer);
-    Running stream = new Running(queue.first());
-    running.put(wanted.id(), stream);
+    ActiveStream stream = new ActiveStream(queue.first());
+    running.put(request.id(), stream);
     calls
-        .logs(
+        .sendLog(
             manager,
-            wanted.id(),
+            request.id(),
             Source.fromPublisher(queue.second())
-                .map(batch -> wanted.deflate() ? LogProtocol.deflated(batch) : batch)
-                .keepAlive(QUIET, LogProtocol::nothing))
+                .map(batch -> request.deflate() ? LogProtocol.deflate(batch) : batch)
+                .keepAlive(KEEP_ALIVE_INTERVAL, LogProtocol::keepalive))
         .whenComplete(
-            (done, why) -> {
-              if (why != null) {
-                LOG.debug("the manager did not accept log {}", wanted.id(), why);
+            (done, error) -> {
+              if (error != null) {
+                LOG.debug("the manager did not accept log {}", request.id(), error);
               }
-              close(wanted.id());
+              close(request.id());
             });
-    queue.first().whenEnded(() -> close(wanted.id()));
-    stream.read(logs.open(wanted.task(), wanted.options(), stream));
+    queue.first().whenEnded(() -> close(request.id()));
+    stream.setReader(logs.open(request.task(), request.options(), stream));
   }
 
   void close(String id) {
-    Running stream = running.remove(id);
+    ActiveStream stream = running.remove(id);
     if (stream != null) {
       stream.stop();
     }
@@ -84,12 +84,12 @@ final class LogStreams {
     running.keySet().forEach(this::close);
   }
 
-  private static final class Running implements TaskLogs.Sink {
+  private static final class ActiveStream implements TaskLogs.Sink {
     private final ByteBatches out;
     private @Nullable AutoCloseable reader;
     private boolean stopped;
 
-    Running(ByteBatches out) {
+    ActiveStream(ByteBatches out) {
       this.out = out;
     }
 
@@ -104,22 +104,22 @@ final class LogStreams {
       out.complete();
     }
 
-    synchronized void read(AutoCloseable from) {
-      reader = from;
+    synchronized void setReader(AutoCloseable source) {
+      reader = source;
       if (stopped) {
-        close(from);
+        close(source);
       }
     }
 
     void stop() {
-      AutoCloseable from;
+      AutoCloseable source;
       synchronized (this) {
         stopped = true;
-        from = reader;
+        source = reader;
       }
       out.complete();
-      if (from != null) {
-        close(from);
+      if (source != null) {
+        close(source);
       }
     }
 

@@ -1,8 +1,8 @@
 package io.skep.agent.session;
 
+import io.skep.agent.session.LinkEvent.ConnectionEvent;
 import io.skep.agent.session.LinkEvent.End;
 import io.skep.agent.session.LinkEvent.Tick;
-import io.skep.agent.session.LinkEvent.Wire;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.ReportsStored;
 import io.skep.protocol.AssignmentAssembler;
@@ -50,7 +50,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteDispatcher.class);
 
   /** A heartbeat is sent when nothing else was sent for this long. */
-  private static final Duration IDLE = Duration.ofSeconds(2);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
   private final String manager;
   private final FrameStream.Out out;
@@ -59,12 +59,12 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private final LinkSettings settings;
   private final LogStreams logs;
   private final TimerScheduler<DispatcherMessage> timers;
-  private final AssignmentAssembler parts = new AssignmentAssembler();
-  private boolean live;
+  private final AssignmentAssembler assembler = new AssignmentAssembler();
+  private boolean hasReceived;
   private Frame.Pace pace;
 
   /** In a standby session, the latest state-bearing frame of each type; otherwise null. */
-  private @Nullable Map<Class<?>, Frame> held;
+  private @Nullable Map<Class<?>, Frame> standbyFrames;
 
   private RemoteDispatcher(
       ActorContext<DispatcherMessage> context,
@@ -75,11 +75,11 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
       LogStreams logs,
-      Frame.Pace last,
-      boolean standsBy) {
+      Frame.Pace previousPace,
+      boolean isStandby) {
     super(context);
-    this.held = standsBy ? new LinkedHashMap<>() : null;
-    this.pace = last;
+    this.standbyFrames = isStandby ? new LinkedHashMap<>() : null;
+    this.pace = previousPace;
     this.timers = timers;
     this.manager = manager;
     this.out = out;
@@ -87,15 +87,15 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     this.link = link;
     this.settings = settings;
     this.logs = logs;
-    heard();
-    spoke();
+    resetSilenceTimer();
+    resetHeartbeatTimer();
   }
 
   /**
    * Creates the actor of one session.
    *
-   * @param last the previous session's pace, which applies until the first frame arrives
-   * @param standsBy whether this is a standby session, which forwards only the list of managers
+   * @param previousPace the previous session's pace, which applies until the first frame arrives
+   * @param isStandby whether this is a standby session, which forwards only the list of managers
    *     until it is activated for a failover
    */
   static Behavior<DispatcherMessage> create(
@@ -105,19 +105,27 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
       LogStreams logs,
-      Frame.Pace last,
-      boolean standsBy) {
+      Frame.Pace previousPace,
+      boolean isStandby) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new RemoteDispatcher(
-                        context, timers, manager, out, agent, link, settings, logs, last,
-                        standsBy)));
+                        context,
+                        timers,
+                        manager,
+                        out,
+                        agent,
+                        link,
+                        settings,
+                        logs,
+                        previousPace,
+                        isStandby)));
   }
 
   /** The agent's end of a connection attempt. Once open, it asks the link for an actor. */
-  static SessionActor<DispatcherMessage> frames(
+  static SessionActor<DispatcherMessage> sessionEndpoint(
       ActorSystem<?> system, ActorRef<AgentLink.Message> link, long attempt) {
     return new SessionActor<DispatcherMessage>(
         out ->
@@ -125,22 +133,22 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
                 link,
                 (ActorRef<ActorRef<DispatcherMessage>> replyTo) ->
                     new LinkUpdate.Open(attempt, out, replyTo),
-                FrameStream.OPENING,
+                FrameStream.OPEN_TIMEOUT,
                 system.scheduler()),
-        Wire::new);
+        ConnectionEvent::new);
   }
 
   @Override
   public Receive<DispatcherMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Wire.class, wire -> onWire(wire.event()))
+        .onMessage(ConnectionEvent.class, wire -> onConnectionEvent(wire.event()))
         .onMessage(
             Register.class,
-            it -> send(new Frame.Register(it.node(), it.description(), it.lacking())))
+            it -> send(new Frame.Register(it.node(), it.description(), it.needPayloads())))
         .onMessage(Describe.class, it -> send(new Frame.Describe(it.description())))
         .onMessage(Heartbeat.class, it -> send(new Frame.Heartbeat(true, it.at(), it.conditions())))
         .onMessage(
-            DispatcherMessage.Unwell.class,
+            DispatcherMessage.Unhealthy.class,
             it -> send(new Frame.Heartbeat(false, null, it.conditions())))
         .onMessage(Reports.class, it -> send(new Frame.Reports(it.batch(), it.reports())))
         .onMessage(
@@ -151,18 +159,19 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Leave.class, it -> send(new Frame.Leave(false)))
         .onMessage(Stopping.class, it -> send(new Frame.Stop()))
         .onMessage(LinkEvent.Send.class, it -> send(it.frame()))
-        .onMessage(LinkEvent.Adopt.class, it -> adopt())
+        .onMessage(LinkEvent.Activate.class, it -> activate())
         .onMessage(Tick.class, this::onTick)
-        .onMessage(End.class, end -> end(end.why()))
-        .onSignal(PostStop.class, signal -> closed())
+        .onMessage(End.class, end -> end(end.reason()))
+        .onSignal(PostStop.class, signal -> onStopped())
         .build();
   }
 
-  private Behavior<DispatcherMessage> onWire(FrameStream.Event event) {
+  private Behavior<DispatcherMessage> onConnectionEvent(FrameStream.Event event) {
     return switch (event) {
       case Opened opened -> acknowledged(this, opened.done());
       case Received(Frame frame, Runnable done) ->
-          acknowledged(held == null ? onFrame(frame) : hold(held, frame), done);
+          acknowledged(
+              standbyFrames == null ? onFrame(frame) : onStandbyFrame(standbyFrames, frame), done);
       case Closed closed -> end(closed.why());
     };
   }
@@ -173,8 +182,8 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     return next;
   }
 
-  private Behavior<DispatcherMessage> hold(Map<Class<?>, Frame> states, Frame frame) {
-    heard();
+  private Behavior<DispatcherMessage> onStandbyFrame(Map<Class<?>, Frame> states, Frame frame) {
+    resetSilenceTimer();
     switch (frame) {
       case Frame.Pace _,
           Frame.StandBy _,
@@ -188,20 +197,20 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       }
     }
     if (frame instanceof Frame.Managers managers) {
-      link.tell(new LinkUpdate.Overheard(managers));
+      link.tell(new LinkUpdate.StandbyManagersReceived(managers));
     }
     if (frame instanceof Frame.Pace next) {
       pace = next;
-      heard();
+      resetSilenceTimer();
       return send(next);
     }
     return this;
   }
 
   /** Activates a standby session, and replays the saved frames as if they had just arrived. */
-  private Behavior<DispatcherMessage> adopt() {
-    Map<Class<?>, Frame> states = held == null ? Map.of() : held;
-    held = null;
+  private Behavior<DispatcherMessage> activate() {
+    Map<Class<?>, Frame> states = standbyFrames == null ? Map.of() : standbyFrames;
+    standbyFrames = null;
     link.tell(new LinkUpdate.PaceReceived(pace));
     for (Frame frame : states.values()) {
       if (onFrame(frame) != this) {
@@ -212,70 +221,70 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> onFrame(Frame frame) {
-    heard();
-    if (!live) {
-      live = true;
-      keep(frame instanceof Frame.Pace first ? first : Frame.Pace.NORMAL);
+    resetSilenceTimer();
+    if (!hasReceived) {
+      hasReceived = true;
+      setPace(frame instanceof Frame.Pace first ? first : Frame.Pace.NORMAL);
       link.tell(new LinkUpdate.Live(getContext().getSelf()));
     }
     switch (frame) {
       case Frame.Assign part -> {
-        return onPart(part);
+        return onAssignmentPart(part);
       }
       case Frame.Pace next -> {
-        keep(next);
+        setPace(next);
         return send(next);
       }
       case Frame.Networks networks -> agent.tell(new AgentMessage.Networks(networks.update()));
       case Frame.Stored stored -> agent.tell(new ReportsStored(stored.batch()));
-      case Frame.Again again -> agent.tell(new AgentMessage.Again(getContext().getSelf()));
+      case Frame.Again again -> agent.tell(new AgentMessage.RegisterAgain(getContext().getSelf()));
       case Frame.Managers managers ->
           link.tell(new LinkUpdate.ManagersReceived(getContext().getSelf(), managers));
       case Frame.Role role -> link.tell(new LinkUpdate.RoleReceived(role));
       case Frame.Clocks clocks ->
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
       case Frame.Cell cell -> link.tell(new LinkUpdate.CellReceived(cell));
-      case Frame.StandBy _ -> link.tell(new LinkUpdate.StandByWanted());
-      case Frame.Logs wanted -> logs.open(manager, wanted);
-      case Frame.Tunnel wanted -> link.tell(new LinkUpdate.TunnelWanted(wanted));
+      case Frame.StandBy _ -> link.tell(new LinkUpdate.StandbyRequested());
+      case Frame.Logs request -> logs.open(manager, request);
+      case Frame.Tunnel request -> link.tell(new LinkUpdate.TunnelRequested(request));
       case Frame.LogsEnd ended -> logs.close(ended.id());
       case Frame.Ask ask ->
           agent.tell(new AgentMessage.Ask(ask.id(), ask.question(), getContext().getSelf()));
       case Frame.Heartbeat heartbeat -> {
         // Any frame resets the silence timer, and a heartbeat carries nothing else.
       }
-      case Frame.Register f -> notTheirs(f);
-      case Frame.Describe f -> notTheirs(f);
-      case Frame.Reports f -> notTheirs(f);
-      case Frame.NetworksApplied f -> notTheirs(f);
-      case Frame.Answer f -> notTheirs(f);
-      case Frame.Leave f -> notTheirs(f);
-      case Frame.Neighbours f -> notTheirs(f);
-      case Frame.Stop f -> notTheirs(f);
+      case Frame.Register f -> warnUnexpected(f);
+      case Frame.Describe f -> warnUnexpected(f);
+      case Frame.Reports f -> warnUnexpected(f);
+      case Frame.NetworksApplied f -> warnUnexpected(f);
+      case Frame.Answer f -> warnUnexpected(f);
+      case Frame.Leave f -> warnUnexpected(f);
+      case Frame.Neighbours f -> warnUnexpected(f);
+      case Frame.Stop f -> warnUnexpected(f);
     }
     return this;
   }
 
-  private void keep(Frame.Pace next) {
+  private void setPace(Frame.Pace next) {
     if (!next.equals(pace)) {
       pace = next;
       link.tell(new LinkUpdate.PaceReceived(next));
-      heard();
-      spoke();
+      resetSilenceTimer();
+      resetHeartbeatTimer();
     }
   }
 
-  private void notTheirs(Frame frame) {
+  private void warnUnexpected(Frame frame) {
     LOG.warn("manager {} sent {}, which agents send", manager, frame.getClass());
   }
 
-  private Behavior<DispatcherMessage> onPart(Frame.Assign part) {
+  private Behavior<DispatcherMessage> onAssignmentPart(Frame.Assign part) {
     try {
-      parts
+      assembler
           .add(part)
           .ifPresent(
-              order -> {
-                agent.tell(order);
+              assignments -> {
+                agent.tell(assignments);
                 link.tell(new LinkUpdate.AssignmentsReceived(getContext().getSelf()));
               });
       return this;
@@ -285,33 +294,33 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> send(Frame frame) {
-    spoke();
+    resetHeartbeatTimer();
     return out.send(frame) ? this : end("takes no more");
   }
 
   private Behavior<DispatcherMessage> onTick(Tick tick) {
     return switch (tick) {
       case IDLE -> send(new Frame.Heartbeat(false));
-      case SILENT -> end("silent for " + pace.times(settings.silence()).toMillis() + " ms");
+      case SILENT -> end("silent for " + pace.scale(settings.silenceTimeout()).toMillis() + " ms");
     };
   }
 
-  private void heard() {
-    timers.startSingleTimer(Tick.SILENT, pace.times(settings.silence()));
+  private void resetSilenceTimer() {
+    timers.startSingleTimer(Tick.SILENT, pace.scale(settings.silenceTimeout()));
   }
 
-  private void spoke() {
-    timers.startSingleTimer(Tick.IDLE, pace.times(IDLE));
+  private void resetHeartbeatTimer() {
+    timers.startSingleTimer(Tick.IDLE, pace.scale(HEARTBEAT_INTERVAL));
   }
 
-  private Behavior<DispatcherMessage> end(String why) {
+  private Behavior<DispatcherMessage> end(String reason) {
     // While no manager responds, an attempt ends about every second; don't flood the log.
-    Level level = live ? Level.INFO : Level.DEBUG;
-    LOG.atLevel(level).log("the session with manager {} ends: {}", manager, why);
+    Level level = hasReceived ? Level.INFO : Level.DEBUG;
+    LOG.atLevel(level).log("the session with manager {} ends: {}", manager, reason);
     return Behaviors.stopped();
   }
 
-  private Behavior<DispatcherMessage> closed() {
+  private Behavior<DispatcherMessage> onStopped() {
     out.end();
     logs.closeAll();
     return this;

@@ -16,38 +16,38 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class StandbySessions {
   /** Managers by attempt number, which is negative so as not to collide with the main link's. */
-  private final Map<Long, String> calling = new HashMap<>();
+  private final Map<Long, String> connecting = new HashMap<>();
 
   private final Map<String, ActorRef<DispatcherMessage>> open = new HashMap<>();
   private long attempt;
 
   /** Keeps sessions with exactly these managers; the callback takes address and attempt. */
-  void keepWith(Collection<String> managers, ObjLongConsumer<String> call) {
-    calling.values().retainAll(managers);
+  void reconcile(Collection<String> managers, ObjLongConsumer<String> connect) {
+    connecting.values().retainAll(managers);
     for (String manager : Set.copyOf(open.keySet())) {
       if (!managers.contains(manager)) {
         take(manager).ifPresent(session -> session.tell(new LinkEvent.End("no longer needed")));
       }
     }
     for (String manager : managers) {
-      if (!open.containsKey(manager) && !calling.containsValue(manager)) {
-        calling.put(--attempt, manager);
-        call.accept(manager, attempt);
+      if (!open.containsKey(manager) && !connecting.containsValue(manager)) {
+        connecting.put(--attempt, manager);
+        connect.accept(manager, attempt);
       }
     }
   }
 
   /** Removes a pending attempt and returns its manager; empty if it is no longer pending. */
-  Optional<String> settle(long number) {
-    return Optional.ofNullable(calling.remove(number));
+  Optional<String> finishAttempt(long number) {
+    return Optional.ofNullable(connecting.remove(number));
   }
 
-  void opened(String manager, ActorRef<DispatcherMessage> session) {
+  void add(String manager, ActorRef<DispatcherMessage> session) {
     open.put(manager, session);
   }
 
   /** Removes a session that has ended; returns whether it was a standby session. */
-  boolean ended(ActorRef<DispatcherMessage> session) {
+  boolean remove(ActorRef<DispatcherMessage> session) {
     return open.values().remove(session);
   }
 
@@ -57,7 +57,7 @@ final class StandbySessions {
 
   /** Removes and returns the session with a manager, and abandons any pending attempt. */
   Optional<ActorRef<DispatcherMessage>> take(String manager) {
-    calling.values().remove(manager);
+    connecting.values().remove(manager);
     return Optional.ofNullable(open.remove(manager));
   }
 }

@@ -13,8 +13,8 @@ final class BrokenLink extends IOException {
   }
 
   /** Whether the failure, or any of its causes, is of this type. */
-  static boolean explains(Throwable failure) {
+  static boolean isCauseOf(Throwable failure) {
     return failure instanceof BrokenLink
-        || (failure.getCause() != null && explains(failure.getCause()));
+        || (failure.getCause() != null && isCauseOf(failure.getCause()));
   }
 }

@@ -23,9 +23,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * more records follow. An empty record is a keep-alive.
  */
 public final class EncryptedStreams {
-  private static final int SALT = 16;
-  private static final int TEXT = Integer.BYTES + 1;
-  private static final int ROOM = AesGcm.LARGEST - 1;
+  private static final int SALT_BYTES = 16;
+  private static final int HEADER_BYTES = Integer.BYTES + 1;
+  private static final int MAX_PAYLOAD_BYTES = AesGcm.MAX_MESSAGE_BYTES - 1;
   private static final byte MORE = 0;
   private static final byte END = 1;
 
@@ -35,20 +35,21 @@ public final class EncryptedStreams {
   private final AtomicLong written = new AtomicLong();
 
   /** Exchanges salts, blocking up to the socket's timeout. The ends must differ in role. */
-  public EncryptedStreams(Socket socket, byte[] key, boolean sends) throws IOException {
-    byte[] own = new byte[SALT];
-    new SecureRandom().nextBytes(own);
-    byte[] other = new byte[SALT];
+  public EncryptedStreams(Socket socket, byte[] key, boolean isSender) throws IOException {
+    byte[] ownSalt = new byte[SALT_BYTES];
+    new SecureRandom().nextBytes(ownSalt);
+    byte[] peerSalt = new byte[SALT_BYTES];
     this.socket = socket;
-    put(own, SALT);
-    take(other, SALT);
-    this.writer = new Writer(cipher(key, sends, own, other));
-    this.reader = new Reader(cipher(key, !sends, other, own));
+    writeToSocket(ownSalt, SALT_BYTES);
+    readFromSocket(peerSalt, SALT_BYTES);
+    this.writer = new Writer(cipher(key, isSender, ownSalt, peerSalt));
+    this.reader = new Reader(cipher(key, !isSender, peerSalt, ownSalt));
   }
 
-  private static AesGcm cipher(byte[] key, boolean sends, byte[] writes, byte[] reads) {
+  private static AesGcm cipher(byte[] key, boolean isSender, byte[] writerSalt, byte[] readerSalt) {
     try (Sha256 hash = Sha256.create()) {
-      for (byte[] part : List.of(key, new byte[] {(byte) (sends ? 1 : 0)}, writes, reads)) {
+      for (byte[] part :
+          List.of(key, new byte[] {(byte) (isSender ? 1 : 0)}, writerSalt, readerSalt)) {
         hash.update(part, 0, part.length);
       }
       return AesGcm.create(hash.digest());
@@ -102,13 +103,16 @@ public final class EncryptedStreams {
   }
 
   /** Grows a buffer on demand, because most connections to an engine carry very little data. */
-  private static byte[] atLeast(byte[] buffer, int size) {
+  private static byte[] ensureCapacity(byte[] buffer, int size) {
     return buffer.length >= size
         ? buffer
-        : Arrays.copyOf(buffer, Math.clamp(2L * buffer.length, size, TEXT + ROOM + AesGcm.TAG));
+        : Arrays.copyOf(
+            buffer,
+            Math.clamp(
+                2L * buffer.length, size, HEADER_BYTES + MAX_PAYLOAD_BYTES + AesGcm.TAG_BYTES));
   }
 
-  private void put(byte[] bytes, int length) throws BrokenLink {
+  private void writeToSocket(byte[] bytes, int length) throws BrokenLink {
     try {
       socket.getOutputStream().write(bytes, 0, length);
     } catch (IOException e) {
@@ -116,7 +120,7 @@ public final class EncryptedStreams {
     }
   }
 
-  private void take(byte[] bytes, int length) throws BrokenLink {
+  private void readFromSocket(byte[] bytes, int length) throws BrokenLink {
     int read;
     try {
       read = socket.getInputStream().readNBytes(bytes, 0, length);
@@ -130,7 +134,7 @@ public final class EncryptedStreams {
 
   private final class Writer extends OutputStream {
     private final ReentrantLock lock = new ReentrantLock();
-    private byte[] record = new byte[TEXT + AesGcm.TAG];
+    private byte[] record = new byte[HEADER_BYTES + AesGcm.TAG_BYTES];
     private final AesGcm cipher;
     private int length;
     private boolean ended;
@@ -153,12 +157,12 @@ public final class EncryptedStreams {
           throw new IOException("the link's output is closed");
         }
         for (int done = 0; done < count; ) {
-          int part = Math.min(count - done, ROOM - length);
-          record = atLeast(record, TEXT + length + part + AesGcm.TAG);
-          System.arraycopy(bytes, offset + done, record, TEXT + length, part);
+          int part = Math.min(count - done, MAX_PAYLOAD_BYTES - length);
+          record = ensureCapacity(record, HEADER_BYTES + length + part + AesGcm.TAG_BYTES);
+          System.arraycopy(bytes, offset + done, record, HEADER_BYTES + length, part);
           length += part;
           done += part;
-          if (length == ROOM) {
+          if (length == MAX_PAYLOAD_BYTES) {
             send(MORE);
           }
         }
@@ -177,32 +181,32 @@ public final class EncryptedStreams {
       drain(END);
     }
 
-    private void drain(byte mark) throws IOException {
+    private void drain(byte flag) throws IOException {
       lock.lock();
       try {
-        if (!ended && (length > 0 || mark == END)) {
-          ended = mark == END;
-          send(mark);
+        if (!ended && (length > 0 || flag == END)) {
+          ended = flag == END;
+          send(flag);
         }
       } finally {
         lock.unlock();
       }
     }
 
-    private void send(byte mark) throws IOException {
-      int data = length;
+    private void send(byte flag) throws IOException {
+      int payloadBytes = length;
       length = 0;
-      ByteBuffer.wrap(record).putInt(data).put(mark);
-      cipher.seal(record, Integer.BYTES, 1 + data);
-      put(record, TEXT + data + AesGcm.TAG);
-      written.addAndGet(data);
+      ByteBuffer.wrap(record).putInt(payloadBytes).put(flag);
+      cipher.seal(record, Integer.BYTES, 1 + payloadBytes);
+      writeToSocket(record, HEADER_BYTES + payloadBytes + AesGcm.TAG_BYTES);
+      written.addAndGet(payloadBytes);
     }
   }
 
   private final class Reader extends InputStream {
     private byte[] record = new byte[Integer.BYTES];
     private final AesGcm cipher;
-    private int at;
+    private int position;
     private int end;
     private boolean ended;
 
@@ -212,7 +216,7 @@ public final class EncryptedStreams {
 
     @Override
     public synchronized int read() throws IOException {
-      return fill() ? record[at++] & 0xff : -1;
+      return fill() ? record[position++] & 0xff : -1;
     }
 
     @Override
@@ -221,34 +225,34 @@ public final class EncryptedStreams {
       if (count == 0 || !fill()) {
         return count == 0 ? 0 : -1;
       }
-      int part = Math.min(count, end - at);
-      System.arraycopy(record, at, bytes, offset, part);
-      at += part;
+      int part = Math.min(count, end - position);
+      System.arraycopy(record, position, bytes, offset, part);
+      position += part;
       return part;
     }
 
     @Override
     public synchronized int available() {
-      return end - at;
+      return end - position;
     }
 
     private boolean fill() throws IOException {
-      while (at == end && !ended) {
-        take(record, Integer.BYTES);
-        int data = ByteBuffer.wrap(record).getInt();
-        if (data < 0 || data > ROOM) {
+      while (position == end && !ended) {
+        readFromSocket(record, Integer.BYTES);
+        int payloadBytes = ByteBuffer.wrap(record).getInt();
+        if (payloadBytes < 0 || payloadBytes > MAX_PAYLOAD_BYTES) {
           throw damaged();
         }
-        record = atLeast(record, 1 + data + AesGcm.TAG);
-        take(record, 1 + data + AesGcm.TAG);
-        if (!cipher.open(record, 0, 1 + data)) {
+        record = ensureCapacity(record, 1 + payloadBytes + AesGcm.TAG_BYTES);
+        readFromSocket(record, 1 + payloadBytes + AesGcm.TAG_BYTES);
+        if (!cipher.open(record, 0, 1 + payloadBytes)) {
           throw damaged();
         }
         ended = record[0] == END;
-        at = 1;
-        end = 1 + data;
+        position = 1;
+        end = 1 + payloadBytes;
       }
-      return at < end;
+      return position < end;
     }
 
     private static BrokenLink damaged() {

@@ -19,15 +19,15 @@ import java.util.concurrent.locks.LockSupport;
  * leaves nothing behind. Thread-safe.
  */
 public final class NodeTransfers implements AutoCloseable {
-  static final int MOST = 16;
+  static final int MAX_TRANSFERS = 16;
 
   /** How long a response waits for the transfer to finish before it reports progress. */
-  private static final Duration WAIT = Duration.ofMillis(500);
+  private static final Duration RESPONSE_WAIT = Duration.ofMillis(500);
 
   private static final Duration TICK = Duration.ofSeconds(5);
 
   /** For how many ticks a transfer continues, and its result is retained, without a poll. */
-  private static final int LEASE = 6;
+  private static final int LEASE_TICKS = 6;
 
   @FunctionalInterface
   public interface Dialer {
@@ -37,8 +37,8 @@ public final class NodeTransfers implements AutoCloseable {
 
   private final Dialer dialer;
   private final List<Carrier<?>> carriers;
-  private final Map<String, TransferEnd> ends = new HashMap<>();
-  private final Map<String, Integer> unasked = new HashMap<>();
+  private final Map<String, TransferEnd> transfers = new HashMap<>();
+  private final Map<String, Integer> ticksSincePoll = new HashMap<>();
 
   public NodeTransfers(Dialer dialer, List<Carrier<?>> carriers) {
     this.dialer = dialer;
@@ -51,30 +51,30 @@ public final class NodeTransfers implements AutoCloseable {
   }
 
   /** Starts the transfer if it is new, renews its lease and reports progress. Non-blocking. */
-  public synchronized CompletableFuture<AgentAnswer> answer(AgentQuestion.Transfer order) {
-    String id = order.ticket().id();
-    if (!ends.containsKey(id)) {
+  public synchronized CompletableFuture<AgentAnswer> answer(AgentQuestion.Transfer request) {
+    String id = request.ticket().id();
+    if (!transfers.containsKey(id)) {
       Carrier<?> carrier =
           carriers.stream()
-              .filter(it -> it.kind().isInstance(order.cargo()))
+              .filter(it -> it.kind().isInstance(request.cargo()))
               .findAny()
               .orElse(null);
-      if (carrier == null || running().size() >= MOST) {
-        String why = carrier == null ? "it has no way to do that" : "it has too many transfers";
+      if (carrier == null || running().size() >= MAX_TRANSFERS) {
+        String reason = carrier == null ? "it has no way to do that" : "it has too many transfers";
         return CompletableFuture.completedFuture(
-            new AgentAnswer.Transferred(0, 0, 0, true, why, carrier != null));
+            new AgentAnswer.Transferred(0, 0, 0, true, reason, carrier != null));
       }
-      start(new TransferEnd(order), carrier);
+      start(new TransferEnd(request), carrier);
     }
-    unasked.put(id, 0);
-    TransferEnd end = ends.getOrDefault(id, new TransferEnd(order));
+    ticksSincePoll.put(id, 0);
+    TransferEnd end = transfers.getOrDefault(id, new TransferEnd(request));
     return end.ended()
-        .completeOnTimeout(false, WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, RESPONSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenApply(_ -> end.state());
   }
 
-  public synchronized AgentAnswer cancel(AgentQuestion.CancelTransfer order) {
-    TransferEnd end = ends.get(order.id());
+  public synchronized AgentAnswer cancel(AgentQuestion.CancelTransfer request) {
+    TransferEnd end = transfers.get(request.id());
     if (end != null) {
       end.cancel("it is no longer needed, or the other node has failed or is away");
     }
@@ -82,52 +82,54 @@ public final class NodeTransfers implements AutoCloseable {
   }
 
   private List<TransferEnd> running() {
-    return ends.values().stream().filter(end -> !end.ended().isDone()).toList();
+    return transfers.values().stream().filter(end -> !end.ended().isDone()).toList();
   }
 
   private void start(TransferEnd end, Carrier<?> carrier) {
-    AgentQuestion.Transfer order = end.order();
+    AgentQuestion.Transfer request = end.request();
     // A new incoming transfer supersedes those that write to the same destination.
-    List<TransferEnd> earlier =
+    List<TransferEnd> superseded =
         running().stream()
-            .filter(other -> !order.sends() && !other.order().sends())
-            .filter(other -> other.order().cargo().place().equals(order.cargo().place()))
+            .filter(other -> !request.sends() && !other.request().sends())
+            .filter(
+                other ->
+                    other.request().cargo().destination().equals(request.cargo().destination()))
             .toList();
-    earlier.forEach(other -> other.cancel("a later transfer has taken its place"));
-    ends.put(order.ticket().id(), end);
+    superseded.forEach(other -> other.cancel("a later transfer has taken its place"));
+    transfers.put(request.ticket().id(), end);
     Thread.ofPlatform()
         .daemon()
         .name("skep-transfer")
         .start(
             () -> {
-              earlier.forEach(other -> other.ended().join());
+              superseded.forEach(other -> other.ended().join());
               end.run(dialer, carrier);
             });
-    Thread.ofVirtual().name("transfer-lease").start(() -> watch(end));
+    Thread.ofVirtual().name("transfer-lease").start(() -> superviseLease(end));
   }
 
-  private void watch(TransferEnd end) {
-    while (isKept(end)) {
+  private void superviseLease(TransferEnd end) {
+    while (tickLease(end)) {
       LockSupport.parkNanos(TICK.toNanos());
       Thread.startVirtualThread(end::keepAlive);
     }
   }
 
-  private synchronized boolean isKept(TransferEnd end) {
-    String id = end.order().ticket().id();
-    if (unasked.merge(id, 1, Integer::sum) <= LEASE) {
+  private synchronized boolean tickLease(TransferEnd end) {
+    String id = end.request().ticket().id();
+    if (ticksSincePoll.merge(id, 1, Integer::sum) <= LEASE_TICKS) {
       return true;
     }
     end.cancel("the leader has stopped asking for it");
     if (end.ended().isDone()) {
-      ends.remove(id);
-      unasked.remove(id);
+      transfers.remove(id);
+      ticksSincePoll.remove(id);
     }
-    return ends.containsKey(id);
+    return transfers.containsKey(id);
   }
 
   @Override
   public synchronized void close() {
-    ends.values().forEach(end -> end.cancel("the daemon stops"));
+    transfers.values().forEach(end -> end.cancel("the daemon stops"));
   }
 }

@@ -23,23 +23,23 @@ final class TransferEnd implements Link {
   private static final Logger LOG = LoggerFactory.getLogger(TransferEnd.class);
 
   /** How long the peer may send nothing; an idle peer sends a {@link #keepAlive}. */
-  private static final Duration SILENCE = Duration.ofSeconds(45);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(45);
 
-  private final AgentQuestion.Transfer order;
+  private final AgentQuestion.Transfer request;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private volatile @Nullable Thread thread;
   private volatile @Nullable Socket socket;
   private volatile @Nullable EncryptedStreams streams;
-  private volatile long done;
-  private volatile long total;
+  private volatile long doneBytes;
+  private volatile long totalBytes;
 
-  TransferEnd(AgentQuestion.Transfer order) {
-    this.order = order;
+  TransferEnd(AgentQuestion.Transfer request) {
+    this.request = request;
   }
 
-  AgentQuestion.Transfer order() {
-    return order;
+  AgentQuestion.Transfer request() {
+    return request;
   }
 
   /** Completes when the carrier has returned. */
@@ -50,25 +50,26 @@ final class TransferEnd implements Link {
   /** Connects and runs the carrier on the calling thread. */
   <C extends Cargo> void run(NodeTransfers.Dialer dialer, Carrier<C> carrier) {
     thread = Thread.currentThread();
-    boolean whole = false;
+    boolean succeeded = false;
     if (failure.get() != null) {
       Thread.currentThread().interrupt(); // Already cancelled: don't wait at the relay.
     }
-    try (Socket opened = dialer.dial(order.ticket())) {
+    try (Socket opened = dialer.dial(request.ticket())) {
       socket = opened;
-      opened.setSoTimeout((int) SILENCE.toMillis());
+      opened.setSoTimeout((int) READ_TIMEOUT.toMillis());
       if (failure.get() == null) {
-        byte[] key = Base64.getDecoder().decode(order.ticket().key());
-        carry(new EncryptedStreams(opened, key, order.sends()), carrier);
-        whole = true;
+        byte[] key = Base64.getDecoder().decode(request.ticket().key());
+        runCarrier(new EncryptedStreams(opened, key, request.sends()), carrier);
+        succeeded = true;
       }
     } catch (IOException | RuntimeException e) {
-      String relay = order.ticket().relay();
-      String step = relay.equals(Ticket.OWN) ? "" : "cannot reach the manager at " + relay + ": ";
-      fail(socket == null ? new BrokenLink(step + e.getMessage()) : e);
+      String relay = request.ticket().relay();
+      String errorPrefix =
+          relay.equals(Ticket.LOCAL_RELAY) ? "" : "cannot reach the manager at " + relay + ": ";
+      fail(socket == null ? new BrokenLink(errorPrefix + e.getMessage()) : e);
     } finally {
       thread = null;
-      if (!whole) {
+      if (!succeeded) {
         fail(new IOException("its daemon has failed; see its log"));
       }
       Optional.ofNullable(streams).ifPresent(EncryptedStreams::free);
@@ -76,11 +77,11 @@ final class TransferEnd implements Link {
     }
   }
 
-  private <C extends Cargo> void carry(EncryptedStreams opened, Carrier<C> carrier)
+  private <C extends Cargo> void runCarrier(EncryptedStreams opened, Carrier<C> carrier)
       throws IOException {
     streams = opened;
-    C cargo = carrier.kind().cast(order.cargo());
-    if (order.sends()) {
+    C cargo = carrier.kind().cast(request.cargo());
+    if (request.sends()) {
       carrier.send(cargo, this);
     } else {
       carrier.receive(cargo, this);
@@ -88,19 +89,19 @@ final class TransferEnd implements Link {
     opened.finish();
   }
 
-  private void fail(Throwable why) {
-    if (failure.compareAndSet(null, why)) {
-      LOG.warn("the transfer of {} has failed: {}", order.cargo(), why.toString());
+  private void fail(Throwable cause) {
+    if (failure.compareAndSet(null, cause)) {
+      LOG.warn("the transfer of {} has failed: {}", request.cargo(), cause.toString());
     }
   }
 
   /** Aborts the transfer, unless it has finished. Does not wait for its thread. */
-  void cancel(String why) {
+  void cancel(String reason) {
     if (!ended.isDone()) {
-      fail(new BrokenLink(why));
+      fail(new BrokenLink(reason));
       Optional.ofNullable(thread).ifPresent(Thread::interrupt);
       try (Socket _ = socket) {
-        LOG.debug("closing the connection of {}", order.ticket());
+        LOG.debug("closing the connection of {}", request.ticket());
       } catch (IOException e) {
         LOG.debug("it was closed already", e);
       }
@@ -120,16 +121,16 @@ final class TransferEnd implements Link {
   }
 
   AgentAnswer.Transferred state() {
-    boolean over = ended.isDone();
-    Throwable why = over ? failure.get() : null;
+    boolean finished = ended.isDone();
+    Throwable error = finished ? failure.get() : null;
     EncryptedStreams open = streams;
     return new AgentAnswer.Transferred(
-        done,
-        total,
+        doneBytes,
+        totalBytes,
         open == null ? 0 : open.written(),
-        over,
-        why == null ? "" : Objects.requireNonNullElse(why.getMessage(), why.toString()),
-        why != null && BrokenLink.explains(why));
+        finished,
+        error == null ? "" : Objects.requireNonNullElse(error.getMessage(), error.toString()),
+        error != null && BrokenLink.isCauseOf(error));
   }
 
   @Override
@@ -144,7 +145,7 @@ final class TransferEnd implements Link {
 
   @Override
   public void progress(long doneNow, long totalNow) {
-    done = doneNow;
-    total = totalNow;
+    doneBytes = doneNow;
+    totalBytes = totalNow;
   }
 }

@@ -19,40 +19,40 @@ import java.util.stream.Stream;
 
 /** Measures the load, memory and disks of the whole host. Thread-safe. */
 public final class HostMeter {
-  private final Path proc;
+  private final Path procDirectory;
 
   /** Allows one read at a time, so that a hung disk does not block a thread per request. */
-  private final Semaphore turn = new Semaphore(1);
+  private final Semaphore readPermit = new Semaphore(1);
 
-  public HostMeter(Path proc) {
-    this.proc = proc;
+  public HostMeter(Path procDirectory) {
+    this.procDirectory = procDirectory;
   }
 
   /** Measures the host and the file systems of the given directories, each once. Blocks. */
   public AgentAnswer read(List<Path> directories) throws InterruptedException {
-    if (!turn.tryAcquire(1, TimeUnit.SECONDS)) {
+    if (!readPermit.tryAcquire(1, TimeUnit.SECONDS)) {
       return new AgentAnswer.Unable("one of its disks does not answer");
     }
     try {
-      String memory = Files.readString(proc.resolve("meminfo"));
-      long total = bytes(memory, "MemTotal");
+      String meminfo = Files.readString(procDirectory.resolve("meminfo"));
+      long total = bytes(meminfo, "MemTotal");
       return new HostLoad(
-          Stream.of(Files.readString(proc.resolve("loadavg")).split(" ", -1))
+          Stream.of(Files.readString(procDirectory.resolve("loadavg")).split(" ", -1))
               .limit(3)
               .map(Double::valueOf)
               .toList(),
-          total - bytes(memory, "MemAvailable"),
+          total - bytes(meminfo, "MemAvailable"),
           total,
           disks(directories));
     } catch (IOException | NumberFormatException e) {
       return new AgentAnswer.Unable("it cannot read its load: " + e.getMessage());
     } finally {
-      turn.release();
+      readPermit.release();
     }
   }
 
-  private static long bytes(String memory, String name) throws IOException {
-    Matcher line = Pattern.compile(name + ": *(\\d+) kB").matcher(memory);
+  private static long bytes(String meminfo, String name) throws IOException {
+    Matcher line = Pattern.compile(name + ": *(\\d+) kB").matcher(meminfo);
     if (!line.find()) {
       throw new IOException("meminfo lacks " + name);
     }

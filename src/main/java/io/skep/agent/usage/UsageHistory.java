@@ -19,36 +19,38 @@ import java.util.function.Function;
  */
 final class UsageHistory {
   /** Each slot takes 6 kB. */
-  private static final int MOST_SLOTS = 1000;
+  private static final int MAX_SLOTS = 1000;
 
   record Key(String service, long slot) {}
 
-  private record Kept(String task, UsageRing ring) {}
+  private record SlotHistory(String task, UsageRing ring) {}
 
   private final long interval;
 
   /** Ordered from least to most recently sampled. */
-  private final SequencedMap<Key, Kept> slots = new LinkedHashMap<>();
+  private final SequencedMap<Key, SlotHistory> slots = new LinkedHashMap<>();
 
   UsageHistory(Duration interval) {
     this.interval = interval.toMillis();
   }
 
   synchronized void add(Key key, String task, long tick, float cores, float bytes) {
-    Kept old = slots.get(key);
+    SlotHistory old = slots.get(key);
     UsageRing ring = old == null ? new UsageRing(tick) : old.ring();
     ring.add(tick, cores, bytes);
-    slots.putLast(key, new Kept(task, ring));
-    if (slots.size() > MOST_SLOTS) {
+    slots.putLast(key, new SlotHistory(task, ring));
+    if (slots.size() > MAX_SLOTS) {
       slots.pollFirstEntry();
     }
   }
 
   /** Removes the slots without recent samples, and those sampled before the clock went back. */
-  synchronized void tidy(long tick) {
+  synchronized void evictStale(long tick) {
     slots
         .values()
-        .removeIf(each -> each.ring().last() > tick || each.ring().last() < tick - UsageRing.TICKS);
+        .removeIf(
+            each ->
+                each.ring().lastTick() > tick || each.ring().lastTick() < tick - UsageRing.TICKS);
   }
 
   /**
@@ -57,32 +59,32 @@ final class UsageHistory {
    * @param now this node's time in milliseconds; if the manager's differs by whole intervals, the
    *     samples are shifted to match
    */
-  synchronized UsageReport report(AgentQuestion.ReadUsage asked, long now) {
-    long end = asked.end() + (now - asked.now()) / interval * interval;
-    long oldest = Math.floorDiv(end - asked.points() * asked.step(), interval);
+  synchronized UsageReport report(AgentQuestion.ReadUsage query, long now) {
+    long end = query.end() + (now - query.now()) / interval * interval;
+    long oldest = Math.floorDiv(end - query.points() * query.step(), interval);
     Function<UsageRing, UsageReport.Points> points =
-        ring -> ring.points(interval, end, asked.step(), asked.points());
-    Set<String> named = Set.copyOf(asked.services());
+        ring -> ring.points(interval, end, query.step(), query.points());
+    Set<String> requested = Set.copyOf(query.services());
     UsageRing total = new UsageRing(oldest);
     Map<String, UsageRing> services = new TreeMap<>();
     List<UsageReport.Series> series = new ArrayList<>();
     slots
         .reversed()
         .forEach(
-            (key, kept) -> {
-              boolean isNamed = named.contains(key.service());
-              if (kept.ring().last() <= oldest || (asked.slots() > 0 && !isNamed)) {
+            (key, history) -> {
+              boolean isRequested = requested.contains(key.service());
+              if (history.ring().lastTick() <= oldest || (query.slots() > 0 && !isRequested)) {
                 return;
               }
-              total.addAll(kept.ring());
-              if (asked.slots() == 0) {
+              total.addAll(history.ring());
+              if (query.slots() == 0) {
                 services
-                    .computeIfAbsent(isNamed ? key.service() : "", _ -> new UsageRing(oldest))
-                    .addAll(kept.ring());
-              } else if (series.size() < asked.slots()) {
+                    .computeIfAbsent(isRequested ? key.service() : "", _ -> new UsageRing(oldest))
+                    .addAll(history.ring());
+              } else if (series.size() < query.slots()) {
                 series.add(
                     new UsageReport.Series(
-                        key.service(), key.slot(), kept.task(), points.apply(kept.ring())));
+                        key.service(), key.slot(), history.task(), points.apply(history.ring())));
               }
             });
     services.forEach(

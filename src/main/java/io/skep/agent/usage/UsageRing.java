@@ -12,44 +12,44 @@ final class UsageRing {
   /** In cores; NaN marks a tick without a sample. */
   private final float[] cpu = new float[TICKS];
 
-  private final float[] memory = new float[TICKS];
-  private long last;
+  private final float[] memoryBytes = new float[TICKS];
+  private long lastTick;
 
   UsageRing(long tick) {
-    this.last = tick;
+    this.lastTick = tick;
     Arrays.fill(cpu, Float.NaN);
   }
 
-  long last() {
-    return last;
+  long lastTick() {
+    return lastTick;
   }
 
   /** Adds a sample to whatever other tasks have already used in the same tick. */
   void add(long tick, float cores, float bytes) {
-    for (long skipped = Math.max(last, tick - TICKS) + 1; skipped <= tick; skipped++) {
-      cpu[place(skipped)] = Float.NaN;
+    for (long skipped = Math.max(lastTick, tick - TICKS) + 1; skipped <= tick; skipped++) {
+      cpu[index(skipped)] = Float.NaN;
     }
-    last = Math.max(last, tick);
-    if (tick > last - TICKS) {
-      boolean more = has(tick);
-      cpu[place(tick)] = cores + (more ? cpu[place(tick)] : 0);
-      memory[place(tick)] = bytes + (more ? memory[place(tick)] : 0);
+    lastTick = Math.max(lastTick, tick);
+    if (tick > lastTick - TICKS) {
+      boolean hasSample = has(tick);
+      cpu[index(tick)] = cores + (hasSample ? cpu[index(tick)] : 0);
+      memoryBytes[index(tick)] = bytes + (hasSample ? memoryBytes[index(tick)] : 0);
     }
   }
 
   void addAll(UsageRing other) {
-    for (long tick = other.last - TICKS + 1; tick <= other.last; tick++) {
+    for (long tick = other.lastTick - TICKS + 1; tick <= other.lastTick; tick++) {
       if (other.has(tick)) {
-        add(tick, other.cpu[place(tick)], other.memory[place(tick)]);
+        add(tick, other.cpu[index(tick)], other.memoryBytes[index(tick)]);
       }
     }
   }
 
   private boolean has(long tick) {
-    return tick <= last && tick > last - TICKS && !Float.isNaN(cpu[place(tick)]);
+    return tick <= lastTick && tick > lastTick - TICKS && !Float.isNaN(cpu[index(tick)]);
   }
 
-  private static int place(long tick) {
+  private static int index(long tick) {
     return Math.floorMod(tick, TICKS);
   }
 
@@ -64,19 +64,19 @@ final class UsageRing {
     List<Long> bytes = new ArrayList<>();
     for (long to = end - (count - 1) * step; to <= end; to += step) {
       double cores = 0;
-      float most = -1;
+      float peakBytes = -1;
       int samples = 0;
-      long until = Math.min(last, Math.ceilDiv(to, interval));
-      long first = Math.max(last - TICKS, Math.floorDiv(to - step, interval)) + 1;
+      long until = Math.min(lastTick, Math.ceilDiv(to, interval));
+      long first = Math.max(lastTick - TICKS, Math.floorDiv(to - step, interval)) + 1;
       for (long tick = first; tick <= until; tick++) {
         if (has(tick)) {
-          cores += cpu[place(tick)];
-          most = Math.max(most, memory[place(tick)]);
+          cores += cpu[index(tick)];
+          peakBytes = Math.max(peakBytes, memoryBytes[index(tick)]);
           samples++;
         }
       }
       microCpus.add(samples == 0 ? -1 : Math.round(1e6 * cores / samples));
-      bytes.add((long) most);
+      bytes.add((long) peakBytes);
     }
     return new UsageReport.Points(microCpus, bytes);
   }

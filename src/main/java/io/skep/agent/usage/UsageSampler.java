@@ -30,19 +30,19 @@ public final class UsageSampler {
   private static final Logger LOG = LoggerFactory.getLogger(UsageSampler.class);
 
   /** Ticks between samples that need the engine's API, because cgroup files are unreadable. */
-  private static final int COSTLY_TICKS = 6;
+  private static final int ENGINE_POLL_TICKS = 6;
 
-  private record Reading(Instant time, long tick, ContainerUsage usage) {}
+  private record Sample(Instant time, long tick, ContainerUsage usage) {}
 
   /** A task. The container ID is null unless it runs, and the sample null until the first. */
-  private record Followed(
-      UsageHistory.Key key, @Nullable String container, @Nullable Reading last) {}
+  private record TrackedTask(
+      UsageHistory.Key key, @Nullable String container, @Nullable Sample last) {}
 
   private final UsageSettings settings;
   private final Function<String, Optional<ContainerUsage>> engine;
   private final InstantSource clock;
   private final UsageHistory history;
-  private final Map<TaskId, Followed> tasks = new ConcurrentHashMap<>();
+  private final Map<TaskId, TrackedTask> tasks = new ConcurrentHashMap<>();
   private final AtomicBoolean sampling = new AtomicBoolean();
 
   /** The function returns a container's usage from the engine, given the container's ID. */
@@ -60,27 +60,27 @@ public final class UsageSampler {
     return settings;
   }
 
-  /** Registers a task, which is sampled once it is {@link #reported} as running. */
-  public void assigned(AssignedTask task) {
+  /** Registers a task, which is sampled once it is {@link #onStatus} as running. */
+  public void onAssigned(AssignedTask task) {
     tasks.putIfAbsent(
         task.id(),
-        new Followed(new UsageHistory.Key(task.serviceId().value(), task.slot()), null, null));
+        new TrackedTask(new UsageHistory.Key(task.serviceId().value(), task.slot()), null, null));
   }
 
   /** Records a task's status. If the status is new, a running container has just started. */
-  public void reported(TaskId id, TaskStatus status, boolean fresh) {
+  public void onStatus(TaskId id, TaskStatus status, boolean isNew) {
     TaskState state = status.state();
     ContainerStatus container = status.containerStatus();
     if (state != null && state.isTerminal()) {
       forget(id);
     } else if (container != null && container.pid() != 0) {
       Instant now = clock.instant();
-      Reading start = fresh ? new Reading(now, tick(now), new ContainerUsage(0, 0, false)) : null;
+      Sample start = isNew ? new Sample(now, tick(now), new ContainerUsage(0, 0, false)) : null;
       tasks.computeIfPresent(
           id,
           (_, old) ->
               old.container() == null
-                  ? new Followed(old.key(), container.containerId(), start)
+                  ? new TrackedTask(old.key(), container.containerId(), start)
                   : old);
     }
   }
@@ -104,46 +104,47 @@ public final class UsageSampler {
     }
     try {
       long tick = tick(clock.instant());
-      history.tidy(tick);
+      history.evictStale(tick);
       tasks.forEach((id, task) -> sample(id, task, tick));
     } finally {
       sampling.set(false);
     }
   }
 
-  private void sample(TaskId id, Followed task, long tick) {
-    Reading last = task.last();
+  private void sample(TaskId id, TrackedTask task, long tick) {
+    Sample last = task.last();
     String container = task.container();
-    long pause = last != null && last.usage().costly() ? COSTLY_TICKS : 1;
-    if (container == null || (last != null && tick >= last.tick() && tick < last.tick() + pause)) {
+    long ticksBetween = last != null && last.usage().costly() ? ENGINE_POLL_TICKS : 1;
+    if (container == null
+        || (last != null && tick >= last.tick() && tick < last.tick() + ticksBetween)) {
       return;
     }
     try {
       engine
           .apply(container)
-          .ifPresent(usage -> took(id, task, new Reading(clock.instant(), tick, usage)));
+          .ifPresent(usage -> recordSample(id, task, new Sample(clock.instant(), tick, usage)));
     } catch (EngineException e) {
       LOG.debug("no usage of task {}: {}", id, e.getMessage());
     }
   }
 
-  private void took(TaskId id, Followed task, Reading now) {
-    tasks.replace(id, task, new Followed(task.key(), task.container(), now));
-    Reading last = task.last();
+  private void recordSample(TaskId id, TrackedTask task, Sample now) {
+    tasks.replace(id, task, new TrackedTask(task.key(), task.container(), now));
+    Sample last = task.last();
     if (last == null || !now.time().isAfter(last.time())) {
       return;
     }
     // A task that has just started used nothing earlier in the interval, so average over all of it.
-    long span = Math.max(Duration.between(last.time(), now.time()).toNanos(), shortestSpan(last));
+    long span = Math.max(Duration.between(last.time(), now.time()).toNanos(), minSpanNanos(last));
     float cores = (float) Math.max(0, now.usage().cpuNanos() - last.usage().cpuNanos()) / span;
-    for (long tick = Math.max(last.tick(), now.tick() - 2 * COSTLY_TICKS) + 1;
+    for (long tick = Math.max(last.tick(), now.tick() - 2 * ENGINE_POLL_TICKS) + 1;
         tick <= now.tick();
         tick++) {
       history.add(task.key(), id.value(), tick, cores, (float) now.usage().memoryBytes());
     }
   }
 
-  private long shortestSpan(Reading last) {
+  private long minSpanNanos(Sample last) {
     return last.usage().cpuNanos() == 0 ? settings.interval().toNanos() : 1;
   }
 

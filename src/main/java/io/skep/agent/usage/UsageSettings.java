@@ -14,8 +14,8 @@ public record UsageSettings(boolean enabled, Duration interval) {
     }
   }
 
-  public static UsageSettings of(Config all) {
+  public static UsageSettings of(Config config) {
     return new UsageSettings(
-        all.getBoolean("skep.usage.enabled"), all.getDuration("skep.usage.interval"));
+        config.getBoolean("skep.usage.enabled"), config.getDuration("skep.usage.interval"));
   }
 }

@@ -17,11 +17,11 @@ final class DriverDescriptions {
   private static final Logger LOG = LoggerFactory.getLogger(DriverDescriptions.class);
 
   /** Short, so that a hung driver does not delay the node's description for long. */
-  private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
   private final VolumeDrivers drivers;
-  private final Map<String, CsiInfo> known = new ConcurrentHashMap<>();
-  private final Map<String, String> troubles = new ConcurrentHashMap<>();
+  private final Map<String, CsiInfo> infos = new ConcurrentHashMap<>();
+  private final Map<String, String> errors = new ConcurrentHashMap<>();
 
   DriverDescriptions(VolumeDrivers drivers) {
     this.drivers = drivers;
@@ -31,34 +31,34 @@ final class DriverDescriptions {
   List<CsiInfo> read() {
     try {
       List<String> names = drivers.names();
-      known.keySet().retainAll(names);
-      troubles.keySet().retainAll(names);
-      names.forEach(this::ask);
+      infos.keySet().retainAll(names);
+      errors.keySet().retainAll(names);
+      names.forEach(this::query);
     } catch (DriverException e) {
       LOG.debug("cannot list the drivers of volumes: {}", e.getMessage());
     }
-    return List.copyOf(new TreeMap<>(known).values());
+    return List.copyOf(new TreeMap<>(infos).values());
   }
 
-  private void ask(String name) {
-    try (VolumeDriver driver = drivers.open(name, System.nanoTime() + LIMIT.toNanos())) {
-      known.put(name, driver.describe());
-      troubles.remove(name);
+  private void query(String name) {
+    try (VolumeDriver driver = drivers.open(name, System.nanoTime() + QUERY_TIMEOUT.toNanos())) {
+      infos.put(name, driver.describe());
+      errors.remove(name);
     } catch (DriverException e) {
-      String words = e.words(List.of());
-      if (!words.equals(troubles.put(name, words))) {
-        LOG.warn("{}", words);
+      String message = e.redactedMessage(List.of());
+      if (!message.equals(errors.put(name, message))) {
+        LOG.warn("{}", message);
       }
     }
   }
 
   /** Returns the errors of the drivers whose last query failed. */
-  List<String> troubles() {
-    return List.copyOf(new TreeMap<>(troubles).values());
+  List<String> errors() {
+    return List.copyOf(new TreeMap<>(errors).values());
   }
 
   /** Whether some driver has never responded, for example because it is still starting. */
-  boolean lacksOne() {
-    return !known.keySet().containsAll(troubles.keySet());
+  boolean hasPendingDriver() {
+    return !infos.keySet().containsAll(errors.keySet());
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.agent.volume;
 
 import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import io.skep.agent.csi.VolumeDriver;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.csi.grpc.GrpcDriver;
@@ -15,23 +15,23 @@ import java.util.stream.Stream;
 
 /** The CSI drivers on this host: those configured by socket path, and the engine's plugins. */
 public record HostDrivers(Engine engine, VolumeSettings settings) implements VolumeDrivers {
-  private static final String NODE = "docker.csinode/1.0";
-  private static final String CONTROLLER = "docker.csicontroller/1.0";
+  private static final String CSI_NODE_TYPE = "docker.csinode/1.0";
+  private static final String CSI_CONTROLLER_TYPE = "docker.csicontroller/1.0";
 
   @Override
   public List<String> names() {
     return Stream.concat(
             settings.drivers().keySet().stream(),
             plugins().stream()
-                .filter(plugin -> plugin.enabled() && plugin.types().contains(NODE))
+                .filter(plugin -> plugin.enabled() && plugin.types().contains(CSI_NODE_TYPE))
                 .map(EnginePlugin::name))
         .toList();
   }
 
   @Override
-  public List<DriverPlace> pluginPlaces() {
+  public List<DriverPaths> pluginPaths() {
     return plugins().stream()
-        .filter(plugin -> plugin.enabled() && plugin.types().contains(NODE))
+        .filter(plugin -> plugin.enabled() && plugin.types().contains(CSI_NODE_TYPE))
         .map(plugin -> ofPlugin(plugin.name()))
         .toList();
   }
@@ -41,7 +41,7 @@ public record HostDrivers(Engine engine, VolumeSettings settings) implements Vol
       return engine.plugins();
     } catch (EngineException e) {
       if (e.isTemporary()) {
-        throw new DriverException("the engine does not list its plugins: " + e.words());
+        throw new DriverException("the engine does not list its plugins: " + e.message());
       }
       return List.of();
     }
@@ -53,37 +53,37 @@ public record HostDrivers(Engine engine, VolumeSettings settings) implements Vol
         settings.drivers().entrySet().stream()
             .filter(each -> CsiInfo.sameDriver(each.getKey(), name))
             .findFirst()
-            .map(each -> DriverPlace.ofSocket(each.getKey(), each.getValue(), settings.folder()))
+            .map(each -> DriverPaths.ofSocket(each.getKey(), each.getValue(), settings.folder()))
             .orElseGet(() -> ofPlugin(name)),
         deadline);
   }
 
-  private DriverPlace ofPlugin(String name) {
+  private DriverPaths ofPlugin(String name) {
     EnginePlugin plugin =
         plugins().stream()
             .filter(each -> each.isNamed(name))
             .findFirst()
-            .orElseThrow(() -> missing(name, "is not installed"));
-    if (!plugin.types().contains(NODE) && !plugin.types().contains(CONTROLLER)) {
-      throw missing(name, "is no CSI plugin");
+            .orElseThrow(() -> unavailable(name, "is not installed"));
+    if (!plugin.types().contains(CSI_NODE_TYPE) && !plugin.types().contains(CSI_CONTROLLER_TYPE)) {
+      throw unavailable(name, "is no CSI plugin");
     }
     if (!plugin.enabled()) {
-      throw missing(name, "is disabled");
+      throw unavailable(name, "is disabled");
     }
     try {
       String propagated = plugin.propagatedMount();
-      return DriverPlace.ofPlugin(
+      return DriverPaths.ofPlugin(
           plugin.name(),
           plugin.socket(),
           Path.of(
               propagated == null || !propagated.startsWith("/") ? "/data/published" : propagated),
           Path.of(engine.dataRoot(), "plugins", plugin.id()));
     } catch (EngineException e) {
-      throw new DriverException("the engine does not tell its data root: " + e.words());
+      throw new DriverException("the engine does not tell its data root: " + e.message());
     }
   }
 
-  private DriverException missing(String name, String why) {
+  private DriverException unavailable(String name, String problem) {
     String host;
     try {
       host = String.valueOf(engine.describe().hostname());
@@ -95,7 +95,7 @@ public record HostDrivers(Engine engine, VolumeSettings settings) implements Vol
         "driver %s %s on %s (%s; every manager needs it, and each node that mounts the volume)"
             .formatted(
                 name,
-                why,
+                problem,
                 host,
                 known.isEmpty() ? "it has no CSI driver" : "it has " + String.join(", ", known)));
   }

@@ -40,12 +40,12 @@ public final class NodeVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
 
   /** Generous, because a first mount may have to create or check a file system. */
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration DRIVER_TIMEOUT = Duration.ofMinutes(2);
 
   /** Short, so that a node that was frozen does not start a task whose volume has moved. */
-  private static final Duration PERMIT = Duration.ofSeconds(10);
+  private static final Duration PERMIT_DURATION = Duration.ofSeconds(10);
 
-  private static final int REMEMBERED = 10_000;
+  private static final int MAX_TRACKED_VOLUMES = 10_000;
   private static final AgentAnswer DONE = new AgentAnswer.VolumeWork("");
   private static final AgentAnswer OUTDATED = new AgentAnswer.Unable("the question is outdated");
 
@@ -53,19 +53,19 @@ public final class NodeVolumes {
   private final VolumeUsers users;
   private final InstantSource clock;
   private final DriverDescriptions descriptions;
-  private final Map<VolumeId, Local> volumes = new LinkedHashMap<>();
+  private final Map<VolumeId, VolumeState> volumes = new LinkedHashMap<>();
 
   /** The tasks whose containers are being created or started right now. */
   private final Map<TaskId, Set<VolumeId>> starting = new HashMap<>();
 
-  private static final class Local {
+  private static final class VolumeState {
     long version;
     boolean busy;
     @Nullable VolumeHandle handle;
     @Nullable Permit permit;
   }
 
-  private record Permit(Map<TaskId, VolumeDriver.Mounted> mounts, Instant until) {}
+  private record Permit(Map<TaskId, VolumeDriver.Mounted> mounts, Instant expiresAt) {}
 
   public NodeVolumes(VolumeDrivers drivers, Engine engine, InstantSource clock) {
     this.drivers = drivers;
@@ -80,75 +80,77 @@ public final class NodeVolumes {
   }
 
   /** Whether a driver has not responded yet, so that a later description may include it. */
-  public boolean awaitsDriver() {
-    return descriptions.lacksOne();
+  public boolean hasPendingDriver() {
+    return descriptions.hasPendingDriver();
   }
 
   /** Returns the errors of this node's drivers; empty if all respond. */
-  public List<String> troubles() {
-    return descriptions.troubles();
+  public List<String> errors() {
+    return descriptions.errors();
   }
 
   /** Mounts a volume, and permits its tasks to start within the next few seconds. */
-  public AgentAnswer mount(AgentQuestion.MountVolume asked) {
-    VolumeHandle handle = asked.volume();
-    return alone(
+  public AgentAnswer mount(AgentQuestion.MountVolume request) {
+    VolumeHandle handle = request.volume();
+    return runExclusively(
         handle,
-        asked.version(),
+        request.version(),
         _ -> {},
-        local -> {
-          Map<TaskId, VolumeDriver.Mounted> mounts = mounts(asked);
+        state -> {
+          Map<TaskId, VolumeDriver.Mounted> mounts = mountForTasks(request);
           synchronized (this) {
-            local.handle = handle;
-            if (local.version > asked.version()) {
+            state.handle = handle;
+            if (state.version > request.version()) {
               return OUTDATED;
             }
-            local.permit = new Permit(mounts, clock.instant().plus(PERMIT));
+            state.permit = new Permit(mounts, clock.instant().plus(PERMIT_DURATION));
             return DONE;
           }
         });
   }
 
-  private Map<TaskId, VolumeDriver.Mounted> mounts(AgentQuestion.MountVolume asked) {
-    VolumeHandle handle = asked.volume();
-    Map<Boolean, VolumeDriver.Mounted> byWriting = new HashMap<>();
+  private Map<TaskId, VolumeDriver.Mounted> mountForTasks(AgentQuestion.MountVolume request) {
+    VolumeHandle handle = request.volume();
+    Map<Boolean, VolumeDriver.Mounted> byWritable = new HashMap<>();
     Map<TaskId, VolumeDriver.Mounted> mounts = new HashMap<>();
-    try (VolumeDriver driver = open(handle, LIMIT)) {
-      for (TaskId task : asked.tasks()) {
-        boolean writes = asked.writers().contains(task) || !handle.mode().mountsReadersApart();
-        mounts.put(task, byWriting.computeIfAbsent(writes, _ -> driver.mount(handle, writes)));
+    try (VolumeDriver driver = open(handle, DRIVER_TIMEOUT)) {
+      for (TaskId task : request.tasks()) {
+        boolean writes =
+            request.writers().contains(task) || !handle.mode().mountsReadersSeparately();
+        mounts.put(task, byWritable.computeIfAbsent(writes, _ -> driver.mount(handle, writes)));
       }
     }
     return mounts;
   }
 
   /** Confirms that tasks can no longer use a volume; unmounts it if the request is for all. */
-  public AgentAnswer unmount(AgentQuestion.UnmountVolume asked, NodeId self) {
-    VolumeHandle handle = asked.volume();
-    Predicate<TaskId> concerned = task -> asked.tasks().isEmpty() || asked.tasks().contains(task);
-    return alone(
+  public AgentAnswer unmount(AgentQuestion.UnmountVolume request, NodeId ownNodeId) {
+    VolumeHandle handle = request.volume();
+    Predicate<TaskId> isAffected =
+        task -> request.tasks().isEmpty() || request.tasks().contains(task);
+    return runExclusively(
         handle,
-        asked.version(),
-        local ->
-            Optional.ofNullable(local.permit)
-                .ifPresent(it -> it.mounts().keySet().removeIf(concerned)),
-        local -> {
-          if (isStarting(handle.id(), concerned)) {
+        request.version(),
+        state ->
+            Optional.ofNullable(state.permit)
+                .ifPresent(it -> it.mounts().keySet().removeIf(isAffected)),
+        state -> {
+          if (isStarting(handle.id(), isAffected)) {
             return new AgentAnswer.Unable("a container is starting with the volume");
           }
-          AgentAnswer obstacle = users.obstacle(asked, self, concerned).orElse(null);
-          if (obstacle != null) {
-            return obstacle;
+          AgentAnswer refusal = users.checkRelease(request, ownNodeId, isAffected).orElse(null);
+          if (refusal != null) {
+            return refusal;
           }
-          if (asked.tasks().isEmpty()) {
-            try (VolumeDriver driver = open(handle, LIMIT)) {
+          if (request.tasks().isEmpty()) {
+            try (VolumeDriver driver = open(handle, DRIVER_TIMEOUT)) {
               driver.unmount(handle);
             }
             synchronized (this) {
-              local.handle = null;
+              state.handle = null;
             }
-          } else if (asked.writer() && handle.mode().mountsReadersApart()) {
-            try (VolumeDriver driver = open(handle, LIMIT)) {
+          } else if (request.writer() && handle.mode().mountsReadersSeparately()) {
+            try (VolumeDriver driver = open(handle, DRIVER_TIMEOUT)) {
               driver.unmountWriter(handle);
             }
           }
@@ -156,64 +158,67 @@ public final class NodeVolumes {
         });
   }
 
-  private VolumeDriver open(VolumeHandle handle, Duration limit) {
-    return drivers.open(handle.driver(), System.nanoTime() + limit.toNanos());
+  private VolumeDriver open(VolumeHandle handle, Duration timeout) {
+    return drivers.open(handle.driver(), System.nanoTime() + timeout.toNanos());
   }
 
   /**
    * Runs the work unless the request is outdated or the volume is busy. The consumer runs first,
    * under the lock, even if the volume is busy.
    */
-  private AgentAnswer alone(
-      VolumeHandle handle, long version, Consumer<Local> first, Function<Local, AgentAnswer> work) {
-    Local local;
+  private AgentAnswer runExclusively(
+      VolumeHandle handle,
+      long version,
+      Consumer<VolumeState> onAccepted,
+      Function<VolumeState, AgentAnswer> work) {
+    VolumeState state;
     synchronized (this) {
-      if (volumes.size() > REMEMBERED) {
+      if (volumes.size() > MAX_TRACKED_VOLUMES) {
         volumes.values().removeIf(each -> each.handle == null && !each.busy);
       }
-      local = volumes.computeIfAbsent(handle.id(), _ -> new Local());
-      if (version < local.version) {
+      state = volumes.computeIfAbsent(handle.id(), _ -> new VolumeState());
+      if (version < state.version) {
         return OUTDATED;
       }
-      local.version = version;
-      first.accept(local);
-      if (local.busy) {
+      state.version = version;
+      onAccepted.accept(state);
+      if (state.busy) {
         return new AgentAnswer.VolumeWork(
             "driver " + handle.driver() + " has not finished the last call yet");
       }
-      local.busy = true;
+      state.busy = true;
     }
     try {
-      return work.apply(local);
+      return work.apply(state);
     } catch (DriverException e) {
-      return new AgentAnswer.VolumeWork(e.words(handle.secrets().values()));
+      return new AgentAnswer.VolumeWork(e.redactedMessage(handle.secrets().values()));
     } catch (EngineException e) {
-      return new AgentAnswer.VolumeWork("the engine does not answer: " + e.words());
+      return new AgentAnswer.VolumeWork("the engine does not answer: " + e.message());
     } finally {
       synchronized (this) {
-        local.busy = false;
+        state.busy = false;
       }
     }
   }
 
-  private synchronized boolean isStarting(VolumeId volume, Predicate<TaskId> concerned) {
+  private synchronized boolean isStarting(VolumeId volume, Predicate<TaskId> isAffected) {
     return starting.entrySet().stream()
-        .anyMatch(each -> concerned.test(each.getKey()) && each.getValue().contains(volume));
+        .anyMatch(each -> isAffected.test(each.getKey()) && each.getValue().contains(volume));
   }
 
   /**
-   * Returns the mounts of a task, and protects them from unmounting until {@link #started}.
+   * Returns the mounts of a task, and protects them from unmounting until {@link #endStart}.
    *
    * @return empty if the task has no valid permit for one of its volumes
    */
-  public synchronized Optional<Map<VolumeId, VolumeDriver.Mounted>> starting(AssignedTask task) {
+  public synchronized Optional<Map<VolumeId, VolumeDriver.Mounted>> beginStart(AssignedTask task) {
     Map<VolumeId, VolumeDriver.Mounted> mounts = new HashMap<>();
-    for (TaskVolume each : task.met().volumes()) {
-      Local local = volumes.get(each.id());
-      Permit permit = local == null ? null : local.permit;
+    for (TaskVolume each : task.dependencies().volumes()) {
+      VolumeState state = volumes.get(each.id());
+      Permit permit = state == null ? null : state.permit;
       if (permit == null
           || !permit.mounts().containsKey(task.id())
-          || clock.instant().isAfter(permit.until())) {
+          || clock.instant().isAfter(permit.expiresAt())) {
         return Optional.empty();
       }
       mounts.put(each.id(), permit.mounts().get(task.id()));
@@ -223,7 +228,7 @@ public final class NodeVolumes {
   }
 
   /** Ends the attempt to start a task, whether or not it succeeded. */
-  public synchronized void started(TaskId task) {
+  public synchronized void endStart(TaskId task) {
     starting.remove(task);
   }
 
@@ -234,12 +239,12 @@ public final class NodeVolumes {
       mounted = volumes.values().stream().flatMap(each -> Stream.ofNullable(each.handle)).toList();
       volumes.clear();
     }
-    long deadline = System.nanoTime() + PERMIT.toNanos();
+    long deadline = System.nanoTime() + PERMIT_DURATION.toNanos();
     for (VolumeHandle handle : mounted) {
       try (VolumeDriver driver = drivers.open(handle.driver(), deadline)) {
         driver.unmount(handle);
       } catch (DriverException e) {
-        LOG.warn("{} stays mounted: {}", handle, e.words(handle.secrets().values()));
+        LOG.warn("{} stays mounted: {}", handle, e.redactedMessage(handle.secrets().values()));
       }
     }
   }

@@ -25,13 +25,13 @@ public record VolumeMounts(List<TaskVolume> volumes, Map<VolumeId, VolumeDriver.
     List<Mount> mounts = new ArrayList<>();
     List<DeviceLabel.Mapping> devices = new ArrayList<>(request.devices().mappings());
     // Match by position, not by target, because templates in the targets are already expanded.
-    var next = volumes.iterator();
+    var remaining = volumes.iterator();
     for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
       if (!ClusterMount.TYPE.equals(mount.type())) {
         mounts.add(mount);
         continue;
       }
-      VolumeDriver.Mounted source = Objects.requireNonNull(mounted.get(next.next().id()));
+      VolumeDriver.Mounted source = Objects.requireNonNull(mounted.get(remaining.next().id()));
       String target = String.valueOf(mount.target());
       if (source.isDevice()) {
         devices.add(new DeviceLabel.Mapping(source.path(), target, mount.readOnly() ? "r" : "rw"));
@@ -39,12 +39,12 @@ public record VolumeMounts(List<TaskVolume> volumes, Map<VolumeId, VolumeDriver.
         mounts.add(Mount.bind(source.path(), target, mount.readOnly()));
       }
     }
-    return request.with(
-        spec.expanded(spec.hostname(), spec.env(), mounts),
+    return request.withSpecAndDevices(
+        spec.withExpandedTemplates(spec.hostname(), spec.env(), mounts),
         new DeviceLabel(devices, request.devices().cdiNames()));
   }
 
-  public boolean areIntact() {
-    return mounted.values().stream().allMatch(VolumeDriver.Mounted::isIntact);
+  public boolean areAllMounted() {
+    return mounted.values().stream().allMatch(VolumeDriver.Mounted::isStillMounted);
   }
 }

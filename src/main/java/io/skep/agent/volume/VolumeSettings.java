@@ -17,16 +17,16 @@ public record VolumeSettings(Map<String, Path> drivers, Path folder) {
       Pattern.compile("([a-zA-Z0-9][a-zA-Z0-9_.-]*)=(?:unix://)?(/[^\\x00]+)");
 
   /** Parses the settings; an invalid value causes an {@link IllegalArgumentException}. */
-  public static VolumeSettings of(Config all) {
+  public static VolumeSettings of(Config config) {
     Map<String, Path> drivers = new TreeMap<>();
-    for (String entry : all.getStringList("skep.volumes.drivers")) {
+    for (String entry : config.getStringList("skep.volumes.drivers")) {
       var parts = ENTRY.matcher(entry);
       if (!parts.matches() || drivers.put(parts.group(1), Path.of(parts.group(2))) != null) {
         throw new IllegalArgumentException(
             "skep.volumes.drivers: " + entry + " (expected: NAME=/PATH/OF/SOCKET, each name once)");
       }
     }
-    String folder = all.getString("skep.volumes.folder");
+    String folder = config.getString("skep.volumes.folder");
     if (!folder.startsWith("/")) {
       throw new IllegalArgumentException(
           "skep.volumes.folder: " + folder + " (expected: an absolute path)");

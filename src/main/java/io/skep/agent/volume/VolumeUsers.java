@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 /** Finds the containers on this host's engine that mount a cluster volume. */
 record VolumeUsers(Engine engine) {
   /** The default stop grace period, because the service's own is not known here. */
-  private static final Duration GRACE = Duration.ofSeconds(10);
+  private static final Duration STOP_GRACE_PERIOD = Duration.ofSeconds(10);
 
   /**
    * Returns a refusal if a container prevents the volume from being released.
@@ -26,35 +26,35 @@ record VolumeUsers(Engine engine) {
    * request that seemed lost. If this host has rejoined under a new node ID, also stops the
    * containers of the old node that held the volume, because nothing else would.
    */
-  Optional<AgentAnswer> obstacle(
-      AgentQuestion.UnmountVolume asked, NodeId self, Predicate<TaskId> concerned) {
-    AgentAnswer obstacle = null;
-    for (ContainerView container : of(asked.volume().id(), concerned)) {
+  Optional<AgentAnswer> checkRelease(
+      AgentQuestion.UnmountVolume request, NodeId self, Predicate<TaskId> isAffected) {
+    AgentAnswer refusal = null;
+    for (ContainerView container : containersUsing(request.volume().id(), isAffected)) {
       String node = container.labels().getOrDefault(TaskLabels.NODE_ID, "");
-      if (!container.started()) {
+      if (!container.wasStarted()) {
         engine.remove(container.id());
       } else if (node.equals(self.value())) {
-        obstacle = new AgentAnswer.Unable("a container still uses the volume");
-      } else if (node.equals(asked.holder().value())) {
-        engine.stop(container.id(), GRACE);
+        refusal = new AgentAnswer.Unable("a container still uses the volume");
+      } else if (node.equals(request.holder().value())) {
+        engine.stop(container.id(), STOP_GRACE_PERIOD);
       } else {
-        obstacle =
+        refusal =
             new AgentAnswer.VolumeWork(
                 "container %s of an earlier node of this host still uses it; stop that container"
                     .formatted(container.name()));
       }
     }
-    return Optional.ofNullable(obstacle);
+    return Optional.ofNullable(refusal);
   }
 
-  private List<ContainerView> of(VolumeId volume, Predicate<TaskId> concerned) {
+  private List<ContainerView> containersUsing(VolumeId volume, Predicate<TaskId> isAffected) {
     return engine.list(Collections.singletonMap(TaskLabels.VOLUMES, null)).stream()
         .filter(each -> each.labels().getOrDefault(TaskLabels.VOLUMES, "").contains(volume.value()))
         .filter(
             each ->
-                concerned.test(new TaskId(each.labels().getOrDefault(TaskLabels.TASK_ID, "none"))))
+                isAffected.test(new TaskId(each.labels().getOrDefault(TaskLabels.TASK_ID, "none"))))
         .flatMap(each -> engine.inspect(each.id()).stream())
-        .filter(each -> !each.started() || each.phase() == ContainerView.Phase.RUNNING)
+        .filter(each -> !each.wasStarted() || each.phase() == ContainerView.Phase.RUNNING)
         .toList();
   }
 }

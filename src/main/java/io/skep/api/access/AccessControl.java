@@ -33,9 +33,9 @@ import java.util.function.Supplier;
  */
 public final class AccessControl implements RequestFilter {
   /** The header that passes the client's credential fingerprint to the container-create handler. */
-  public static final String CREDENTIAL = "Skep-Credential";
+  public static final String CREDENTIAL_HEADER = "Skep-Credential";
 
-  private static final int LARGEST_PUBLIC_BODY = 4096;
+  private static final int MAX_PUBLIC_BODY_BYTES = 4096;
 
   private final SwarmLifecycle lifecycle;
   private final Gate gate;
@@ -64,13 +64,13 @@ public final class AccessControl implements RequestFilter {
 
   @Override
   public void apply(IncomingRequest request) throws IOException {
-    request.name(null);
+    request.setApproval(null);
     RouteRule rule = RouteRule.of(request.head().method(), request.target());
     if (rule.scope() == Scope.PUBLIC) {
-      requireSmall(request);
+      requireSmallBody(request);
       return;
     }
-    boolean isContainer =
+    boolean fromContainer =
         request.peer().container() && !Identities.hasToken(request.head().headers());
     authenticate(request);
     if (rule.scope() == Scope.LOCAL
@@ -80,7 +80,7 @@ public final class AccessControl implements RequestFilter {
           403,
           "authorization denied: links are for users of the socket; open /ui at the TLS port");
     }
-    if (isContainer && (rule.scope() == Scope.LOCAL || rule.scope() == Scope.APPROVAL)) {
+    if (fromContainer && (rule.scope() == Scope.LOCAL || rule.scope() == Scope.APPROVAL)) {
       throw refuse(
           request,
           403,
@@ -88,12 +88,12 @@ public final class AccessControl implements RequestFilter {
               + (request.principal().isTask() ? "tasks" : "containers"));
     }
     boolean trusted = identities.isTrusted(request.principal());
-    if (VolumeScope.concerns(request.target())) {
+    if (VolumeScope.isVolumePath(request.target())) {
       volumes.decide(request, trusted ? Rights.ALL : identities.rights(request.principal()));
       rule = RouteRule.of(request);
     }
     if (!trusted && request.principal().isTask() && gate.isWorker() && rule.worksOnWorkers()) {
-      rights(request, rule).authorizeOnWorker();
+      authorizer(request, rule).authorizeOnWorker();
       references.resolve(request);
       return;
     }
@@ -102,36 +102,36 @@ public final class AccessControl implements RequestFilter {
       references.resolve(request);
       return;
     }
-    RequestTarget sent = request.target();
-    TaskContainer container = container(request, rule, swarm).orElse(null);
+    RequestTarget originalTarget = request.target();
+    TaskContainer container = findTaskContainer(request, rule, swarm).orElse(null);
     if (!trusted) {
-      RequestActions wanted =
-          rights(request, rule).authorize(gate, swarm, container, tasks.engines()::isLocal);
-      approvals.require(request, rule, swarm, wanted);
+      RequestActions actions =
+          authorizer(request, rule).authorize(gate, swarm, container, tasks.engines()::isLocal);
+      approvals.require(request, rule, swarm, actions);
     } else if (identities.policy().ca() != null
         && rule.kind() != Kind.ACCESS
-        && ApprovalFilter.concerns(rule)) {
+        && ApprovalFilter.appliesTo(rule)) {
       // Catch up with the leader first, except for networks and for dry runs that accept stale
       // data, because local networks and such dry runs must work without a leader.
-      boolean isStale =
-          ApprovalFilter.isDry(request, rule) && Gate.takesStale(request.head().headers());
-      if (rule.kind().isShared() && rule.kind() != Kind.NETWORK && !isStale) {
+      boolean acceptsStale =
+          ApprovalFilter.isDryRun(request, rule) && Gate.acceptsStale(request.head().headers());
+      if (rule.kind().isShared() && rule.kind() != Kind.NETWORK && !acceptsStale) {
         ApiException.await(Gate.upToDate(lifecycle));
       }
       approvals.require(
           request, rule, swarm, RequestReaders.read(request, rule, swarm, container, Rights.ALL));
     }
     if (rule.scope() == Scope.APPROVAL) {
-      ApprovalFilter.putInLine(request, rule);
+      ApprovalFilter.queueDecision(request, rule);
     }
-    Optional<ApiResponse> toCompose =
-        compose.answer(
+    Optional<ApiResponse> composeResponse =
+        compose.intercept(
             request,
-            sent,
+            originalTarget,
             swarm.view(),
             () -> trusted ? Rights.ALL : identities.rights(request.principal()));
-    if (toCompose.isPresent()) {
-      request.answerWith(toCompose.get());
+    if (composeResponse.isPresent()) {
+      request.respondWith(composeResponse.get());
       return;
     }
     if (rule.scope() != Scope.CONTAINER) {
@@ -140,7 +140,7 @@ public final class AccessControl implements RequestFilter {
       references.resolve(request);
     }
     if (container != null || !trusted) {
-      log.entering(
+      log.recordContainerAccess(
           request,
           rule,
           container,
@@ -152,47 +152,48 @@ public final class AccessControl implements RequestFilter {
     }
   }
 
-  private static void requireSmall(IncomingRequest request) throws IOException {
+  private static void requireSmallBody(IncomingRequest request) throws IOException {
     if (!request.peer().local()
         && !(BodyFraming.of(request.head()) instanceof BodyFraming.Length(long bytes)
-            && bytes <= LARGEST_PUBLIC_BODY)) {
+            && bytes <= MAX_PUBLIC_BODY_BYTES)) {
       throw new ApiException(413, "http: request body too large");
     }
   }
 
   private void authenticate(IncomingRequest request) {
     Headers headers = request.head().headers();
-    Supplier<Optional<Principal>> proof = () -> identities.authenticate(request.peer(), headers);
-    Optional<Principal> client = proof.get();
+    Supplier<Optional<Principal>> lookup = () -> identities.authenticate(request.peer(), headers);
+    Optional<Principal> client = lookup.get();
     if (client.filter(identities::isTrusted).isEmpty()) {
       // Catch up with the leader, so that a grant or revocation on any manager applies immediately.
       ApiException.await(Gate.upToDate(lifecycle));
-      client = proof.get();
+      client = lookup.get();
     }
-    Principal known = client.orElseThrow(() -> refuse(request, 401, log.whyUnknown(request)));
-    request.actAs(known);
+    Principal principal =
+        client.orElseThrow(() -> refuse(request, 401, log.unauthorizedMessage(request)));
+    request.actAs(principal);
     String credential = Identities.credential(request.peer(), headers);
     if (request.target().segments().equals(List.of("containers", "create"))) {
-      request.setHeader(CREDENTIAL, credential);
+      request.setHeader(CREDENTIAL_HEADER, credential);
     }
     if (!credential.isEmpty()) {
-      request.continueWhile(() -> proof.get().isPresent());
+      request.continueWhile(() -> lookup.get().isPresent());
     }
   }
 
   /** Returns the task container that the request targets; empty if it targets none. */
-  private Optional<TaskContainer> container(
+  private Optional<TaskContainer> findTaskContainer(
       IncomingRequest request, RouteRule rule, ActiveSwarm swarm) {
     return switch (rule.scope()) {
-      case CONTAINER -> names.task(swarm.view().current(), rule.asked(request.target()));
-      case EXEC -> tasks.exec(request.principal(), rule.asked(request.target()));
+      case CONTAINER -> names.task(swarm.view().current(), rule.objectName(request.target()));
+      case EXEC -> tasks.findExec(request.principal(), rule.objectName(request.target()));
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS, ALL, OBJECT, DEPLOYMENT, APPROVAL ->
           Optional.empty();
     };
   }
 
-  private ClientRights rights(IncomingRequest request, RouteRule rule) {
-    return new ClientRights(
+  private RequestAuthorizer authorizer(IncomingRequest request, RouteRule rule) {
+    return new RequestAuthorizer(
         request,
         rule,
         () -> identities.rights(request.principal()),
@@ -200,7 +201,7 @@ public final class AccessControl implements RequestFilter {
   }
 
   private ApiException refuse(IncomingRequest request, int status, String reason) {
-    log.refused(request, reason);
+    log.recordRefusal(request, reason);
     return new ApiException(status, reason);
   }
 }

@@ -12,7 +12,7 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Router;
-import io.skep.api.record.Bodies;
+import io.skep.api.record.AuditDetails;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.audit.record.RecordIntake;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  * container access (exec, attach, copy, kill) and requests for approval.
  */
 public final class AccessLog {
-  private static final String PATH = InternalRequest.PREFIX + "access";
-  private static final String NEEDED =
+  private static final String PATH = InternalRequest.PATH_PREFIX + "access";
+  private static final String CREDENTIAL_REQUIRED =
       "a valid token or client certificate is needed; see 'skep access --help'";
-  private static final int LONGEST = 300;
+  private static final int MAX_TEXT_LENGTH = 300;
 
   /** The message to the leader: one of a denial, a container access or an approval request. */
   private record Note(
@@ -54,9 +54,9 @@ public final class AccessLog {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Approved approved) {}
 
   /** Limits the refusals in flight, because unauthenticated clients can cause them. */
-  private final Semaphore refusals = new Semaphore(16);
+  private final Semaphore refusalPermits = new Semaphore(16);
 
-  private final FormerCredentials former = new FormerCredentials();
+  private final ExpiredCredentials expiredCredentials = new ExpiredCredentials();
   private final Gate gate;
 
   public AccessLog(Gate gate) {
@@ -65,41 +65,41 @@ public final class AccessLog {
 
   /** Adds the internal route on which the leader receives the messages of other managers. */
   public void addTo(Router.Builder routes) {
-    routes.post(PATH, gate.leading(this::write));
+    routes.post(PATH, gate.onLeader(this::write));
   }
 
   /** Records a denied request asynchronously. Drops the record if too many are in flight. */
-  void refused(IncomingRequest request, String reason) {
+  void recordRefusal(IncomingRequest request, String reason) {
     // The dashboard sends this request to find out whether to show its sign-in page.
-    boolean asksWhoItIs =
-        reason.equals(NEEDED)
+    boolean isSignInProbe =
+        reason.equals(CREDENTIAL_REQUIRED)
             && request.sentPath().equals("/skep/v1/access/self")
             && request.head().headers().value("Authorization").isEmpty();
-    if (!asksWhoItIs && refusals.tryAcquire()) {
+    if (!isSignInProbe && refusalPermits.tryAcquire()) {
       // Record the path as sent, not with resolved IDs: the client can read its own refusals, and
       // must not learn the IDs of objects that it may not read.
-      String asked = cut(request.head().method() + " " + request.sentPath());
-      send(request, new Note(asked, cut(reason), null, null, null))
-          .whenComplete((done, failure) -> refusals.release());
+      String requestLine = sanitize(request.head().method() + " " + request.sentPath());
+      send(request, new Note(requestLine, sanitize(reason), null, null, null))
+          .whenComplete((done, failure) -> refusalPermits.release());
     }
   }
 
   /** Returns the 401 message, which says so if the credential has expired or was revoked. */
-  String whyUnknown(IncomingRequest request) {
+  String unauthorizedMessage(IncomingRequest request) {
     try {
-      return former
+      return expiredCredentials
           .explain(gate.manager(), request.peer(), request.head().headers(), Instant.now())
-          .map(why -> why + ": " + NEEDED)
-          .orElse(NEEDED);
+          .map(why -> why + ": " + CREDENTIAL_REQUIRED)
+          .orElse(CREDENTIAL_REQUIRED);
     } catch (ApiException noManager) {
       return gate.isWorker()
           ? "this node is a worker, which takes no tokens or certificates"
-          : NEEDED + ". This node cannot check it now: " + noManager.words();
+          : CREDENTIAL_REQUIRED + ". This node cannot check it now: " + noManager.message();
     }
   }
 
   /** Returns the kind of container access that the route gives, or "" if it gives none. */
-  private static String entry(RouteRule rule) {
+  private static String accessKind(RouteRule rule) {
     return switch (rule.method() + " " + rule.operation()) {
       case "POST exec" -> "exec";
       case "POST attach", "GET ws" -> "attach";
@@ -118,41 +118,42 @@ public final class AccessLog {
    * and may need access while the swarm is broken. The node's own request log records their access.
    * While an unfinished upgrade holds that log back, a reachable leader is tried for one second.
    *
-   * @param here this node
-   * @param atHome whether the client is an admin of the container's host
+   * @param localNode this node
+   * @param isHostAdmin whether the client is an admin of the container's host
    */
-  void entering(
+  void recordContainerAccess(
       IncomingRequest request,
       RouteRule rule,
       @Nullable TaskContainer container,
-      Optional<NodeId> here,
-      boolean atHome)
+      Optional<NodeId> localNode,
+      boolean isHostAdmin)
       throws IOException {
-    if (entry(rule).isEmpty()) {
+    if (accessKind(rule).isEmpty()) {
       return;
     }
     ActiveSwarm swarm = gate.manager();
-    boolean current = swarm.view().current().allows(Feature.REQUEST_RECORDS);
-    if (atHome && (current || swarm.leader().stale().isPresent())) {
+    boolean hasRequestRecords = swarm.view().current().allows(Feature.REQUEST_RECORDS);
+    if (isHostAdmin && (hasRequestRecords || swarm.leader().staleReason().isPresent())) {
       return;
     }
-    ContainerEntered entered = describe(request, rule, container, here, current);
+    ContainerEntered entered = describe(request, rule, container, localNode, hasRequestRecords);
     CompletableFuture<Void> written =
         send(
                 request,
                 new Note(
-                    words(request),
+                    requestLine(request),
                     null,
                     entered,
                     null,
-                    ApprovalHeader.consent(request.head().headers())))
+                    ApprovalHeader.authorizingApproval(request.head().headers())))
             .toCompletableFuture();
     try {
-      ApiException.await(atHome ? written.completeOnTimeout(null, 1, TimeUnit.SECONDS) : written);
+      ApiException.await(
+          isHostAdmin ? written.completeOnTimeout(null, 1, TimeUnit.SECONDS) : written);
       request.markRecorded();
-    } catch (ApiException unwritten) {
-      if (!atHome) {
-        throw unwritten;
+    } catch (ApiException failure) {
+      if (!isHostAdmin) {
+        throw failure;
       }
     }
   }
@@ -162,18 +163,18 @@ public final class AccessLog {
       IncomingRequest request,
       RouteRule rule,
       @Nullable TaskContainer container,
-      Optional<NodeId> here,
-      boolean current)
+      Optional<NodeId> localNode,
+      boolean hasRequestRecords)
       throws IOException {
-    String action = entry(rule);
+    String action = accessKind(rule);
     ExecConfig exec = action.equals("exec") ? ExecConfig.of(request) : null;
     List<String> command =
         exec != null
             ? Objects.requireNonNullElse(exec.cmd(), List.of())
             : request.query().all(action.equals("kill") ? "signal" : "path");
-    String name = container == null ? rule.asked(request.target()) : container.name();
+    String name = container == null ? rule.objectName(request.target()) : container.name();
     String service = container == null ? "" : OneOff.owner(container.task().serviceId()).value();
-    if (!current) {
+    if (!hasRequestRecords) {
       return new ContainerEntered(action, name, service, command);
     }
     return new ContainerEntered(
@@ -181,24 +182,26 @@ public final class AccessLog {
         name,
         service,
         command,
-        exec == null ? List.of() : Bodies.ofExec(request.json()),
+        exec == null ? List.of() : AuditDetails.ofExec(request.json()),
         container == null ? "" : name.substring(name.lastIndexOf('.') + 1),
-        (container == null ? here : Optional.of(container.node())).map(NodeId::value).orElse(null),
+        (container == null ? localNode : Optional.of(container.node()))
+            .map(NodeId::value)
+            .orElse(null),
         Instant.now(),
         null);
   }
 
-  CompletionStage<Void> asked(IncomingRequest request, ApprovalRequested asked) {
-    return send(request, new Note(words(request), null, null, asked, null));
+  CompletionStage<Void> recordApprovalRequest(IncomingRequest request, ApprovalRequested asked) {
+    return send(request, new Note(requestLine(request), null, null, asked, null));
   }
 
-  private static String words(IncomingRequest request) {
-    return cut(request.head().method() + " " + request.target().path());
+  private static String requestLine(IncomingRequest request) {
+    return sanitize(request.head().method() + " " + request.target().path());
   }
 
   /** Truncates untrusted text and replaces control characters, because terminals will show it. */
-  private static String cut(String text) {
-    return text.substring(0, Math.min(LONGEST, text.length())).replaceAll("\\p{Cc}", "?");
+  private static String sanitize(String text) {
+    return text.substring(0, Math.min(MAX_TEXT_LENGTH, text.length())).replaceAll("\\p{Cc}", "?");
   }
 
   private CompletionStage<Void> send(IncomingRequest request, Note note) {
@@ -221,7 +224,7 @@ public final class AccessLog {
       return CompletableFuture.completedFuture(ApiResponse.empty(204));
     }
     if (note.entered() != null && !swarm.view().current().allows(Feature.EXEC_RECORDS)) {
-      noteEarly(swarm, meta, note.entered());
+      recordAsRefusal(swarm, meta, note.entered());
     }
     return (note.entered() != null
             ? swarm.commands().exec(entityOf(swarm, note.entered()), note.entered(), meta)
@@ -237,15 +240,16 @@ public final class AccessLog {
   }
 
   /** Records the access as a refused command, because storage format 1 has no event for it. */
-  private static void noteEarly(ActiveSwarm swarm, Meta meta, ContainerEntered entered) {
-    String what = cut((entered.action() + " " + String.join(" ", entered.command())).strip());
+  private static void recordAsRefusal(ActiveSwarm swarm, Meta meta, ContainerEntered entered) {
+    String summary =
+        sanitize((entered.action() + " " + String.join(" ", entered.command())).strip());
     swarm
         .refusals()
         .refused(
             meta,
             EntityKind.EXEC,
-            cut(entered.container()),
+            sanitize(entered.container()),
             "the record of '%s', which may have run: it needs 'skep upgrade finish'"
-                .formatted(what));
+                .formatted(summary));
   }
 }

@@ -38,7 +38,7 @@ import java.util.function.Function;
 /** {@code /skep/v1/access}: shows and changes the access policy (roles, grants, credentials). */
 public final class AccessRoutes {
   private static final String PATH = "/skep/v1/access";
-  private static final long MOST_SECONDS = Duration.ofDays(3650).toSeconds();
+  private static final long MAX_TTL_SECONDS = Duration.ofDays(3650).toSeconds();
 
   private final Gate gate;
 
@@ -47,26 +47,28 @@ public final class AccessRoutes {
   }
 
   /** Adds the routes that the leader answers. */
-  public void addChanges(Router.Builder routes) {
+  public void addWriteRoutes(Router.Builder routes) {
     routes.post(
         PATH + "/enable",
-        change(
-            (request, answer) -> {
+        writeHandler(
+            (request, response) -> {
               RootCa ca = RootCa.create(request.receivedAt(), new SecureRandom());
               return new AccessEnabled(ca.certificate(), gate.manager().secrets().seal(ca.key()));
             }));
-    routes.post(PATH + "/rotate-ca", change(this::rotateCa));
-    routes.post(PATH + "/roles", change((request, answer) -> PolicyRequests.role(request.json())));
+    routes.post(PATH + "/rotate-ca", writeHandler(this::rotateCa));
     routes.post(
-        PATH + "/grants", change((request, answer) -> PolicyRequests.grant(request.json())));
+        PATH + "/roles", writeHandler((request, response) -> PolicyRequests.role(request.json())));
+    routes.post(
+        PATH + "/grants",
+        writeHandler((request, response) -> PolicyRequests.grant(request.json())));
     routes.post(
         PATH + "/protection",
-        change((request, answer) -> PolicyRequests.protection(request.json())));
-    routes.post(PATH + "/credentials", change(this::issue));
+        writeHandler((request, response) -> PolicyRequests.protection(request.json())));
+    routes.post(PATH + "/credentials", writeHandler(this::issueCredential));
     routes.delete(
         PATH + "/credentials/{id}",
-        change((request, answer) -> new CredentialRevoked(request.variable("id"))));
-    new ApprovalRoutes(gate).addChanges(routes);
+        writeHandler((request, response) -> new CredentialRevoked(request.variable("id"))));
+    new ApprovalRoutes(gate).addWriteRoutes(routes);
   }
 
   /** Adds the leader's internal route, which only other managers can reach. */
@@ -75,11 +77,11 @@ public final class AccessRoutes {
   }
 
   /** Adds the routes that each manager answers itself. */
-  public void addViews(Router.Builder routes, Identities identities) {
-    routes.get(PATH, view(request -> json(policy())));
+  public void addReadRoutes(Router.Builder routes, Identities identities) {
+    routes.get(PATH, readHandler(request -> json(policy())));
     routes.get(
         PATH + "/self",
-        view(
+        readHandler(
             request ->
                 Json.object()
                     .put("subject", request.principal().subject())
@@ -88,24 +90,25 @@ public final class AccessRoutes {
                         identities.rights(request.principal()).rules().stream()
                             .map(Rule::toString)
                             .toList())));
-    new ApprovalRoutes(gate).addViews(routes, identities);
+    new ApprovalRoutes(gate).addReadRoutes(routes, identities);
   }
 
   private Policy policy() {
     return gate.manager().view().current().policy();
   }
 
-  private Handler view(Function<ApiRequest, JsonNode> answer) {
-    return gate.viewing(
-        request -> CompletableFuture.completedFuture(ApiResponse.json(200, answer.apply(request))));
+  private Handler readHandler(Function<ApiRequest, JsonNode> response) {
+    return gate.localRead(
+        request ->
+            CompletableFuture.completedFuture(ApiResponse.json(200, response.apply(request))));
   }
 
   /** Commits the event that the function builds; the function may add fields to the response. */
-  private Handler change(BiFunction<ApiRequest, ObjectNode, AccessEvent> change) {
-    return gate.leading(
+  private Handler writeHandler(BiFunction<ApiRequest, ObjectNode, AccessEvent> change) {
+    return gate.onLeader(
         request -> {
           ActiveSwarm swarm = gate.manager();
-          ObjectNode answer = Json.object();
+          ObjectNode response = Json.object();
           return Mutations.run(
               swarm,
               request,
@@ -114,13 +117,13 @@ public final class AccessRoutes {
               () ->
                   swarm
                       .commands()
-                      .access(change.apply(request, answer), ErrorResponses.meta(request))
+                      .access(change.apply(request, response), ErrorResponses.meta(request))
                       .thenAccept(ErrorResponses::requireDone)
-                      .thenApply(done -> ApiResponse.json(200, answer)));
+                      .thenApply(done -> ApiResponse.json(200, response)));
         });
   }
 
-  private AccessEvent rotateCa(ApiRequest request, ObjectNode answer) {
+  private AccessEvent rotateCa(ApiRequest request, ObjectNode response) {
     List<String> holders =
         policy().certificates().stream()
             .filter(each -> request.receivedAt().isBefore(each.expiresAt()))
@@ -135,46 +138,54 @@ public final class AccessRoutes {
               .formatted(String.join(", ", holders)));
     }
     RootCa ca = RootCa.create(request.receivedAt(), new SecureRandom());
-    answer.put("ca", ca.certificate()).putPOJO("revoked", holders);
+    response.put("ca", ca.certificate()).putPOJO("revoked", holders);
     return new ClientCaReplaced(ca.certificate(), gate.manager().secrets().seal(ca.key()));
   }
 
-  private AccessEvent issue(ApiRequest request, ObjectNode answer) {
-    JsonNode asked = request.json();
+  private AccessEvent issueCredential(ApiRequest request, ObjectNode response) {
+    JsonNode body = request.json();
     AccessEnabled ca = policy().ca();
     if (ca == null) {
       throw new ApiException(400, "access control is off: run 'skep access enable'");
     }
-    long seconds = asked.path("ttlSeconds").asLong();
-    if (seconds < 1 || seconds > MOST_SECONDS) {
+    long seconds = body.path("ttlSeconds").asLong();
+    if (seconds < 1 || seconds > MAX_TTL_SECONDS) {
       throw new ApiException(
           400,
-          "ttlSeconds: %s (expected: 1 to %d)".formatted(asked.path("ttlSeconds"), MOST_SECONDS));
+          "ttlSeconds: %s (expected: 1 to %d)".formatted(body.path("ttlSeconds"), MAX_TTL_SECONDS));
     }
     String id = gate.manager().ids().next();
-    String subject = asked.path("subject").asText();
-    Instant end = request.receivedAt().plusSeconds(seconds);
-    answer.put("id", id).put("expires", end.toString()).put("ca", ca.certificate());
-    if (!asked.has("request")) {
+    String subject = body.path("subject").asText();
+    Instant expiresAt = request.receivedAt().plusSeconds(seconds);
+    response.put("id", id).put("expires", expiresAt.toString()).put("ca", ca.certificate());
+    if (!body.has("request")) {
       String token = Tokens.create();
-      answer.put("token", token);
-      return new CredentialIssued(id, subject, "token", Tokens.fingerprint(token), end);
+      response.put("token", token);
+      return new CredentialIssued(id, subject, "token", Tokens.fingerprint(token), expiresAt);
     }
     try {
       String certificate =
-          CertificateAuthority.of(ca.certificate(), ClientCaKey.of(gate.manager(), ca))
+          CertificateAuthority.of(ca.certificate(), ClientCaKey.decrypt(gate.manager(), ca))
               .signForApi(
-                  asked.path("request").asText(), subject, List.of(), request.receivedAt(), end);
-      answer.put("certificate", certificate);
+                  body.path("request").asText(),
+                  subject,
+                  List.of(),
+                  request.receivedAt(),
+                  expiresAt);
+      response.put("certificate", certificate);
       return new CredentialIssued(
-          id, subject, "certificate", Tokens.fingerprint(Pem.first(certificate)), end);
+          id,
+          subject,
+          "certificate",
+          Tokens.fingerprint(Pem.firstCertificate(certificate)),
+          expiresAt);
     } catch (PkiException e) {
       throw new ApiException(400, String.valueOf(e.getMessage()));
     }
   }
 
   private static ObjectNode json(Policy policy) {
-    Map<String, List<Rule>> roles = new TreeMap<>(Policy.BUILT_IN);
+    Map<String, List<Rule>> roles = new TreeMap<>(Policy.BUILT_IN_ROLES);
     roles.putAll(policy.roles());
     AccessEnabled ca = policy.ca();
     ObjectNode json =

@@ -9,7 +9,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.ApprovalHeader.Use;
 import io.skep.api.http.IncomingRequest;
-import io.skep.api.record.Recording;
+import io.skep.api.record.RecordingMode;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.AccessEvent.ApprovalReturned;
@@ -32,17 +32,17 @@ import org.slf4j.LoggerFactory;
  */
 record ApprovalFilter(ApprovalLog log) {
   private static final Logger LOG = LoggerFactory.getLogger(ApprovalFilter.class);
-  private static final int DIGITS = 32;
-  private static final int UNAVAILABLE = 503;
+  private static final int ID_LENGTH = 32;
+  private static final int SERVICE_UNAVAILABLE = 503;
 
   /** Whether the route can need approval. Reads and the follow-up calls of an exec never do. */
-  static boolean concerns(RouteRule rule) {
+  static boolean appliesTo(RouteRule rule) {
     return rule.scope() == Scope.CONTAINER
-        ? rule.recording() == Recording.ENTRY
+        ? rule.recording() == RecordingMode.ENTRY
         : rule.kind().isShared() && rule.scope() != Scope.SOME && !rule.method().equals("GET");
   }
 
-  static boolean isDry(IncomingRequest request, RouteRule rule) {
+  static boolean isDryRun(IncomingRequest request, RouteRule rule) {
     return rule.scope() != Scope.CONTAINER
         && rule.kind() == Kind.SERVICE
         && rule.method().equals("POST")
@@ -53,62 +53,65 @@ record ApprovalFilter(ApprovalLog log) {
    * Returns normally if the request needs no approval or has one. Otherwise records a request for
    * approval and throws 403. A dry run is only marked with a header that says approval is missing.
    */
-  void require(IncomingRequest request, RouteRule rule, ActiveSwarm swarm, RequestActions wanted)
+  void require(IncomingRequest request, RouteRule rule, ActiveSwarm swarm, RequestActions actions)
       throws IOException {
     Policy policy = swarm.view().current().policy();
     AccessEnabled ca = policy.ca();
-    if (ca == null || !concerns(rule)) {
+    if (ca == null || !appliesTo(rule)) {
       return;
     }
-    List<Action> needed =
+    List<Action> protectedActions =
         policy.approvalsFor(
-            storable(wanted.actions(), swarm), () -> Labelled.all(swarm.view().current()));
-    if (needed.isEmpty() || wanted.effect() == Effect.HARMLESS) {
+            storableActions(actions.actions(), swarm),
+            () -> LabelledObject.all(swarm.view().current()));
+    if (protectedActions.isEmpty() || actions.effect() == Effect.HARMLESS) {
       return;
     }
-    if (isDry(request, rule)) {
-      if (wanted.unchanged() == null && !isApproved(request, swarm, ca, wanted)) {
-        request.setHeader(ApprovalHeader.LACKING, "true");
+    if (isDryRun(request, rule)) {
+      if (actions.noOpResponse() == null && !isApproved(request, swarm, ca, actions)) {
+        request.setHeader(ApprovalHeader.MISSING_HEADER, "true");
       }
       return;
     }
-    if (wanted.unchanged() != null) {
-      request.answerWith(wanted.unchanged().get());
+    if (actions.noOpResponse() != null) {
+      request.respondWith(actions.noOpResponse().get());
       return;
     }
-    String id = id(swarm, ca, wanted.identity(request, request.target().rawQuery()), wanted);
-    Approval known = policy.approval(id, Instant.now()).orElse(null);
-    boolean ends = swarm.view().current().allows(Feature.APPROVAL_ENDS);
-    if (known == null || known.state() != Approval.State.APPROVED) {
+    String id =
+        approvalId(
+            swarm, ca, actions.approvalIdentity(request, request.target().rawQuery()), actions);
+    Approval approval = policy.approval(id, Instant.now()).orElse(null);
+    boolean isSingleUse = swarm.view().current().allows(Feature.APPROVAL_ENDS);
+    if (approval == null || approval.state() != Approval.State.APPROVED) {
       ApiException.await(
           log.write(
               request,
               new ApprovalRequested(
                   id,
                   request.principal().subject(),
-                  wanted.words(request).replaceAll("\\p{Cc}", " "),
-                  needed,
+                  actions.summary(request).replaceAll("\\p{Cc}", " "),
+                  protectedActions,
                   Instant.now(),
-                  ends ? wanted.changes() : null)));
+                  isSingleUse ? actions.changes() : null)));
       throw new ApiException(
           403,
           "this needs a second person, who runs 'skep access approve %s'; then repeat the command%s"
-              .formatted(id, known == null ? "" : earlier(known)));
+              .formatted(id, approval == null ? "" : previousOutcome(approval)));
     }
-    if (ends) {
-      Approved approved = new Approved(id, Objects.requireNonNull(known.approver()));
+    if (isSingleUse) {
+      Approved approved = new Approved(id, Objects.requireNonNull(approval.approver()));
       boolean isLogged =
-          (rule.recording() == Recording.EVENTS || rule.recording() == Recording.EITHER)
-              && wanted.effect() != Effect.OF_ENGINE;
+          (rule.recording() == RecordingMode.EVENTS || rule.recording() == RecordingMode.EITHER)
+              && actions.effect() != Effect.BY_ENGINE;
       if (!isLogged) {
-        useInAdvance(request, id, swarm);
+        consumeInAdvance(request, id, swarm);
       }
-      request.name(new ApprovalHeader(isLogged ? Use.ON_SUCCESS : Use.IN_ADVANCE, approved));
+      request.setApproval(new ApprovalHeader(isLogged ? Use.ON_SUCCESS : Use.IN_ADVANCE, approved));
     }
   }
 
   /** Drops cluster-volume actions during an upgrade, because older nodes lack that kind. */
-  private static List<Action> storable(List<Action> actions, ActiveSwarm swarm) {
+  private static List<Action> storableActions(List<Action> actions, ActiveSwarm swarm) {
     return swarm.view().current().allows(Feature.CLUSTER_VOLUMES)
         ? actions
         : actions.stream().filter(each -> each.kind() != Kind.CLUSTER_VOLUME).toList();
@@ -118,43 +121,46 @@ record ApprovalFilter(ApprovalLog log) {
    * Returns the ID of the approval that a request needs. An open approval covers only the changes
    * that it lists, so the request gets a different ID if it would now change more.
    */
-  private static String id(
-      ActiveSwarm swarm, AccessEnabled ca, String identity, RequestActions wanted) {
-    String usual = id(swarm, ca, identity);
-    String other = id(swarm, ca, identity + "\n" + wanted.detail());
+  private static String approvalId(
+      ActiveSwarm swarm, AccessEnabled ca, String identity, RequestActions actions) {
+    String baseId = approvalId(swarm, ca, identity);
+    String alternateId = approvalId(swarm, ca, identity + "\n" + actions.description());
     Policy policy = swarm.view().current().policy();
     boolean changesMore =
         policy
-            .approval(usual, Instant.now())
+            .approval(baseId, Instant.now())
             .filter(Approval::isOpen)
-            .map(known -> known.asked().changes())
-            .filter(listed -> !Set.copyOf(listed).containsAll(wanted.changes()))
+            .map(approval -> approval.asked().changes())
+            .filter(listed -> !Set.copyOf(listed).containsAll(actions.changes()))
             .isPresent();
-    return changesMore || policy.approval(other, Instant.now()).filter(Approval::isOpen).isPresent()
-        ? other
-        : usual;
+    return changesMore
+            || policy.approval(alternateId, Instant.now()).filter(Approval::isOpen).isPresent()
+        ? alternateId
+        : baseId;
   }
 
   /** Hashes the request with the CA key, so that the ID reveals nothing about the body. */
-  private static String id(ActiveSwarm swarm, AccessEnabled ca, String identity) {
-    return Tokens.fingerprint(ClientCaKey.of(swarm, ca) + identity).substring(0, DIGITS);
+  private static String approvalId(ActiveSwarm swarm, AccessEnabled ca, String identity) {
+    return Tokens.fingerprint(ClientCaKey.decrypt(swarm, ca) + identity).substring(0, ID_LENGTH);
   }
 
   /** Whether the same request without {@code dryRun} has been approved. */
   private static boolean isApproved(
-      IncomingRequest request, ActiveSwarm swarm, AccessEnabled ca, RequestActions wanted)
+      IncomingRequest request, ActiveSwarm swarm, AccessEnabled ca, RequestActions actions)
       throws IOException {
-    String dry = request.target().rawQuery();
-    for (String real :
+    String dryRunQuery = request.target().rawQuery();
+    for (String realQuery :
         List.of(
-            dry.replaceAll("(^|&)(dryRun|reveal)=[^&]*", "").replaceFirst("^&", ""),
-            dry.replace("dryRun=true", "dryRun=false"))) {
+            dryRunQuery.replaceAll("(^|&)(dryRun|reveal)=[^&]*", "").replaceFirst("^&", ""),
+            dryRunQuery.replace("dryRun=true", "dryRun=false"))) {
       if (swarm
           .view()
           .current()
           .policy()
-          .approval(id(swarm, ca, wanted.identity(request, real), wanted), Instant.now())
-          .filter(known -> known.state() == Approval.State.APPROVED)
+          .approval(
+              approvalId(swarm, ca, actions.approvalIdentity(request, realQuery), actions),
+              Instant.now())
+          .filter(approval -> approval.state() == Approval.State.APPROVED)
           .isPresent()) {
         return true;
       }
@@ -163,16 +169,16 @@ record ApprovalFilter(ApprovalLog log) {
   }
 
   /** Makes an approve, reject or withdraw request wait for any request using that approval. */
-  static void putInLine(IncomingRequest request, RouteRule rule) {
-    String id = rule.asked(request.target());
+  static void queueDecision(IncomingRequest request, RouteRule rule) {
+    String id = rule.objectName(request.target());
     if (id.matches("[0-9a-f]{1,64}")) {
-      request.name(
+      request.setApproval(
           new ApprovalHeader(Use.DECISION, new Approved(id, request.principal().subject())));
     }
   }
 
   /** Returns a message suffix that says how the previous approval of the request ended. */
-  private static String earlier(Approval approval) {
+  private static String previousOutcome(Approval approval) {
     return switch (approval.state()) {
       case PENDING, APPROVED -> "";
       case USED -> " (its last approval is used up)";
@@ -191,30 +197,30 @@ record ApprovalFilter(ApprovalLog log) {
    * Consumes the approval before the request runs, because the event log will not show whether the
    * engine carried it out. The approval is restored only if the request clearly failed.
    */
-  private void useInAdvance(IncomingRequest request, String id, ActiveSwarm swarm) {
+  private void consumeInAdvance(IncomingRequest request, String id, ActiveSwarm swarm) {
     String attempt = swarm.ids().next();
     try {
       ApiException.await(log.write(request, new ApprovalUsed(id, attempt, Instant.now())));
-    } catch (ApiException unknown) {
-      if (unknown.status() == UNAVAILABLE) {
-        giveBack(request, id, attempt);
+    } catch (ApiException e) {
+      if (e.status() == SERVICE_UNAVAILABLE) {
+        restoreApproval(request, id, attempt);
       }
-      throw unknown;
+      throw e;
     }
     request.onOutcome(
         (status, body) -> {
           // A status above 500 (a gateway error) leaves open whether the engine got the request.
           if (status >= 400 && status <= 500) {
-            giveBack(request, id, attempt);
+            restoreApproval(request, id, attempt);
           }
         });
   }
 
-  private void giveBack(IncomingRequest request, String id, String attempt) {
+  private void restoreApproval(IncomingRequest request, String id, String attempt) {
     try {
       ApiException.await(log.write(request, new ApprovalReturned(id, attempt)));
-    } catch (ApiException lost) {
-      LOG.warn("the approval {} may stay used up although its request failed", id, lost);
+    } catch (ApiException e) {
+      LOG.warn("the approval {} may stay used up although its request failed", id, e);
     }
   }
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Has the leader store that an approval was requested, used, or restored after a failure. */
-record ApprovalLog(Gate gate, AccessLog requests) {
-  private static final String PATH = InternalRequest.PREFIX + "approval";
+record ApprovalLog(Gate gate, AccessLog accessLog) {
+  private static final String PATH = InternalRequest.PATH_PREFIX + "approval";
 
   /** The message to the leader. Exactly one of {@code used} and {@code returned} is set. */
   private record Step(
@@ -26,27 +26,27 @@ record ApprovalLog(Gate gate, AccessLog requests) {
 
   /** Adds the internal route on which the leader receives the messages of other managers. */
   static void addTo(Router.Builder routes, Gate gate) {
-    routes.post(PATH, gate.leading(request -> store(gate, request)));
+    routes.post(PATH, gate.onLeader(request -> store(gate, request)));
   }
 
-  CompletionStage<Void> write(IncomingRequest request, ApprovalRequested asked) {
-    return requests.asked(request, asked);
+  CompletionStage<Void> write(IncomingRequest request, ApprovalRequested requested) {
+    return accessLog.recordApprovalRequest(request, requested);
   }
 
   CompletionStage<Void> write(IncomingRequest request, ApprovalUsed used) {
-    return send(request, new Step(words(request), used, null));
+    return send(request, new Step(requestLine(request), used, null));
   }
 
   CompletionStage<Void> write(IncomingRequest request, ApprovalReturned returned) {
-    return send(request, new Step(words(request), null, returned));
+    return send(request, new Step(requestLine(request), null, returned));
   }
 
-  private static String words(IncomingRequest request) {
+  private static String requestLine(IncomingRequest request) {
     return request.head().method() + " " + request.target().path();
   }
 
   private CompletionStage<Void> send(IncomingRequest request, Step step) {
-    return InternalRequest.send(gate, request.principal(), PATH, step, here -> store(gate, here));
+    return InternalRequest.send(gate, request.principal(), PATH, step, local -> store(gate, local));
   }
 
   private static CompletionStage<ApiResponse> store(Gate gate, ApiRequest request) {

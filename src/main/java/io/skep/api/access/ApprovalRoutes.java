@@ -32,29 +32,33 @@ record ApprovalRoutes(Gate gate) {
   private static final String PATH = "/skep/v1/access/approvals";
 
   /** Adds the routes that the leader answers. */
-  void addChanges(Router.Builder routes) {
+  void addWriteRoutes(Router.Builder routes) {
     routes.post(
         PATH + "/{id}",
-        step(it -> new RequestApproved(it.variable("id"), who(it), it.receivedAt())));
+        decisionHandler(
+            it -> new RequestApproved(it.variable("id"), subject(it), it.receivedAt())));
     routes.post(
         PATH + "/{id}/reject",
-        step(it -> new RequestRejected(it.variable("id"), who(it), reason(it), it.receivedAt())));
+        decisionHandler(
+            it ->
+                new RequestRejected(it.variable("id"), subject(it), reason(it), it.receivedAt())));
     routes.delete(
         PATH + "/{id}",
-        step(it -> new ApprovalWithdrawn(it.variable("id"), who(it), it.receivedAt())));
+        decisionHandler(
+            it -> new ApprovalWithdrawn(it.variable("id"), subject(it), it.receivedAt())));
   }
 
   /** Adds the route that each manager answers itself. */
-  void addViews(Router.Builder routes, Identities identities) {
+  void addReadRoutes(Router.Builder routes, Identities identities) {
     routes.get(
         PATH,
-        gate.viewing(
+        gate.localRead(
             request ->
                 CompletableFuture.completedFuture(
                     ApiResponse.json(200, list(request, identities.rights(request.principal()))))));
   }
 
-  private static String who(ApiRequest request) {
+  private static String subject(ApiRequest request) {
     return request.principal().subject();
   }
 
@@ -66,8 +70,8 @@ record ApprovalRoutes(Gate gate) {
     return reason.asText("");
   }
 
-  private Handler step(Function<ApiRequest, AccessEvent> step) {
-    return gate.leading(
+  private Handler decisionHandler(Function<ApiRequest, AccessEvent> toEvent) {
+    return gate.onLeader(
         request -> {
           ActiveSwarm swarm = gate.manager();
           String id = request.variable("id");
@@ -79,13 +83,14 @@ record ApprovalRoutes(Gate gate) {
               () ->
                   swarm
                       .commands()
-                      .access(step.apply(request), ErrorResponses.meta(request))
+                      .access(toEvent.apply(request), ErrorResponses.meta(request))
                       .thenAccept(ErrorResponses::requireDone)
                       .thenApply(
                           done -> {
-                            Approval now = swarm.view().current().policy().approvals().get(id);
+                            Approval approval = swarm.view().current().policy().approvals().get(id);
                             return ApiResponse.json(
-                                200, now == null ? Json.object().put("id", id) : json(now));
+                                200,
+                                approval == null ? Json.object().put("id", id) : json(approval));
                           }));
         });
   }
@@ -99,8 +104,8 @@ record ApprovalRoutes(Gate gate) {
             .filter(each -> each.isOpen() || request.query().flag("all"))
             .sorted(Comparator.comparing(each -> each.asked().time()))
             .toList()) {
-      boolean isOwn = each.asked().subject().equals(who(request));
-      if (isOwn || each.asked().actions().stream().allMatch(rights::allow)) {
+      boolean isOwn = each.asked().subject().equals(subject(request));
+      if (isOwn || each.asked().actions().stream().allMatch(rights::allows)) {
         boolean isPerson = !request.principal().isTask();
         list.add(
             json(each)

@@ -9,9 +9,9 @@ final class ClientCaKey {
   private ClientCaKey() {}
 
   /** Throws {@link ApiException} 409 if the key was encrypted by another swarm. */
-  static String of(ActiveSwarm swarm, AccessEnabled ca) {
+  static String decrypt(ActiveSwarm swarm, AccessEnabled ca) {
     try {
-      return swarm.secrets().open(ca.key());
+      return swarm.secrets().decrypt(ca.key());
     } catch (IllegalStateException sealedByAnother) {
       throw new ApiException(
           409,

@@ -38,45 +38,47 @@ public final class Identities {
 
   private final SwarmLifecycle lifecycle;
   private final Sessions sessions;
-  private final Path marker;
+  private final Path enabledMarker;
   private final Map<Principal, String> taskRoles = new ConcurrentHashMap<>();
 
   /**
    * Creates the authenticator.
    *
-   * @param marker a file whose existence means that access control is on; needed while the manager
-   *     is locked or still replaying its log, and so does not know the policy
+   * @param enabledMarker a file whose existence means that access control is on; needed while the
+   *     manager is locked or still replaying its log, and so does not know the policy
    */
-  public Identities(SwarmLifecycle lifecycle, Sessions sessions, Path marker) {
+  public Identities(SwarmLifecycle lifecycle, Sessions sessions, Path enabledMarker) {
     this.lifecycle = lifecycle;
     this.sessions = sessions;
-    this.marker = marker;
+    this.enabledMarker = enabledMarker;
   }
 
   /** Creates the marker file as soon as the view shows that access control is on. */
-  public void follow(LiveView live) {
-    mark(live.listen(ViewListener.of(Set.of(EntityKind.ACCESS), (view, events) -> mark(view))));
+  public void watchPolicy(LiveView live) {
+    writeMarker(
+        live.addListener(
+            ViewListener.of(Set.of(EntityKind.ACCESS), (view, events) -> writeMarker(view))));
   }
 
-  private void mark(SwarmView view) {
+  private void writeMarker(SwarmView view) {
     try {
-      if (view.policy().ca() != null && Files.notExists(marker)) {
-        AtomicFile.replace(marker, new byte[0], AtomicFile.PRIVATE);
+      if (view.policy().ca() != null && Files.notExists(enabledMarker)) {
+        AtomicFile.replace(enabledMarker, new byte[0], AtomicFile.PRIVATE);
       }
     } catch (IOException e) {
       LOG.error(
           "could not write {}: during the next start, all users of the socket are admins",
-          marker,
+          enabledMarker,
           e);
     }
   }
 
   /** Grants a local task a role, even with access control off. A null role means all rights. */
-  public void admit(Principal task, @Nullable String role) {
+  public void grantTaskRole(Principal task, @Nullable String role) {
     taskRoles.put(task, role == null ? ADMIN : role);
   }
 
-  public void dismiss(Principal task) {
+  public void revokeTaskRole(Principal task) {
     taskRoles.remove(task);
   }
 
@@ -97,7 +99,7 @@ public final class Identities {
         || ADMIN.equals(taskRoles.get(client))
         || (Set.of("user", "tcp").contains(client.kind())
             && policy().ca() == null
-            && Files.notExists(marker));
+            && Files.notExists(enabledMarker));
   }
 
   /** Returns the rights that an authenticated client has now. */
@@ -117,23 +119,25 @@ public final class Identities {
 
   /** Returns the client's identity, by token before certificate; empty if it is not valid. */
   Optional<Principal> authenticate(ApiPeer peer, Headers headers) {
-    Optional<String> token = token(headers);
+    Optional<String> token = tokenFingerprint(headers);
     if (token.isPresent()) {
-      return sessions.find(token.get()).or(() -> holder("token", token.get()));
+      return sessions.find(token.get()).or(() -> findHolder("token", token.get()));
     }
     X509Certificate certificate = peer.certificate();
     if (certificate != null) {
       // Reject cross-origin requests, because a browser sends its certificate for any page.
-      boolean foreign =
+      boolean isCrossOrigin =
           headers
               .values("Origin")
               .anyMatch(origin -> !origin.equals("https://" + headers.value("Host").orElse("")));
-      return foreign ? Optional.empty() : holder("certificate", Tokens.fingerprint(certificate));
+      return isCrossOrigin
+          ? Optional.empty()
+          : findHolder("certificate", Tokens.fingerprint(certificate));
     }
     if (!peer.credential().isEmpty()) {
       return sessions
           .find(peer.credential())
-          .or(() -> holder(peer.principal().kind(), peer.credential()))
+          .or(() -> findHolder(peer.principal().kind(), peer.credential()))
           .filter(peer.principal()::equals);
     }
     return Optional.of(peer.principal())
@@ -145,23 +149,23 @@ public final class Identities {
 
   /** Returns the fingerprint of the credential that {@link #authenticate} uses; "" for none. */
   static String credential(ApiPeer peer, Headers headers) {
-    return token(headers)
+    return tokenFingerprint(headers)
         .or(() -> Optional.ofNullable(peer.certificate()).map(Tokens::fingerprint))
         .orElse(peer.credential());
   }
 
   static boolean hasToken(Headers headers) {
-    return token(headers).isPresent();
+    return tokenFingerprint(headers).isPresent();
   }
 
-  private static Optional<String> token(Headers headers) {
+  private static Optional<String> tokenFingerprint(Headers headers) {
     return headers
         .value("Authorization")
         .filter(value -> value.startsWith(BEARER + Tokens.PREFIX))
         .map(value -> Tokens.fingerprint(value.substring(BEARER.length())));
   }
 
-  private Optional<Principal> holder(String type, String fingerprint) {
+  private Optional<Principal> findHolder(String type, String fingerprint) {
     return Optional.ofNullable(policy().credentials().get(fingerprint))
         .filter(each -> each.type().equals(type) && Instant.now().isBefore(each.expiresAt()))
         .map(each -> new Principal(type, each.subject()));

@@ -2,7 +2,7 @@ package io.skep.api.access;
 
 import io.skep.access.Action;
 import io.skep.access.Kind;
-import io.skep.access.Needs;
+import io.skep.access.RequiredActions;
 import io.skep.access.Verb;
 import io.skep.api.access.RequestActions.Effect;
 import io.skep.api.http.ApiException;
@@ -22,70 +22,84 @@ import java.util.List;
 final class ObjectRequests {
   private ObjectRequests() {}
 
-  static RequestActions updateNode(RequestContext it) throws IOException {
-    Labelled node = it.pinObjectToUpdate();
-    NodeSpec old = ObjectLookup.node(it.view(), node.id()).value().spec();
-    NodeSpec sent = NodeRoutes.sentSpec(it.request().json());
-    return it.onUpdated(node, sent.labels())
-        .needing(Needs.toChange(old, sent))
-        .changing(AskedChanges.between(it.view(), old, sent))
+  static RequestActions updateNode(RequestContext context) throws IOException {
+    LabelledObject node = context.pinObjectToUpdate();
+    NodeSpec old = ObjectLookup.node(context.view(), node.id()).value().spec();
+    NodeSpec sent = NodeRoutes.parseSpec(context.request().json());
+    return context
+        .onUpdated(node, sent.labels())
+        .requiring(RequiredActions.toChange(old, sent))
+        .withChanges(ChangeDescriptions.between(context.view(), old, sent))
         .harmlessIf(old.equals(sent));
   }
 
   /** Needs read access to all services, because a move may stop, and its errors name, any task. */
-  static RequestActions moveData(RequestContext it) throws IOException {
-    return it.on(it.pinObject())
-        .needing(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
-        .describedAs("move local volumes: " + it.request().body().utf8String());
+  static RequestActions moveData(RequestContext context) throws IOException {
+    return context
+        .on(context.pinObject())
+        .requiring(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
+        .describedAs("move local volumes: " + context.request().body().utf8String());
   }
 
-  static RequestActions updateSwarm(RequestContext it) throws IOException {
-    return it.request().body().isEmpty()
-        ? RequestReaders.plain(it)
-        : it.onAll().changing(AskedChanges.ofSwarm(it.view(), it.request()));
+  static RequestActions updateSwarm(RequestContext context) throws IOException {
+    return context.request().body().isEmpty()
+        ? RequestReaders.plain(context)
+        : context
+            .onAll()
+            .withChanges(ChangeDescriptions.ofSwarm(context.view(), context.request()));
   }
 
-  static RequestActions createNetwork(RequestContext it) throws IOException {
-    NetworkRequest sent = DockerMapper.read(it.request().json(), NetworkRequest.class);
+  static RequestActions createNetwork(RequestContext context) throws IOException {
+    NetworkRequest sent = DockerMapper.read(context.request().json(), NetworkRequest.class);
     NetworkSpec spec = sent.spec();
-    RequestActions verbs = it.onNew(String.valueOf(spec.name()), spec.labels());
-    return sent.spans()
-        ? verbs.needing(Needs.toChange(spec))
-        : verbs.needing(Needs.toChangeLocalNetwork(spec.labels())).with(Effect.OF_ENGINE);
+    RequestActions routeActions = context.onNew(String.valueOf(spec.name()), spec.labels());
+    return sent.hasSwarmScope()
+        ? routeActions.requiring(RequiredActions.toChange(spec))
+        : routeActions
+            .requiring(RequiredActions.toChangeLocalNetwork(spec.labels()))
+            .withEffect(Effect.BY_ENGINE);
   }
 
-  static RequestActions removeNetwork(RequestContext it) {
+  static RequestActions removeNetwork(RequestContext context) {
     try {
-      Labelled network = it.pinObject();
-      return it.on(network)
-          .needing(Needs.toChange(NetworkRoutes.find(it.view(), network.id()).value().spec()));
+      LabelledObject network = context.pinObject();
+      return context
+          .on(network)
+          .requiring(
+              RequiredActions.toChange(
+                  NetworkRoutes.find(context.view(), network.id()).value().spec()));
     } catch (ApiException missing) {
-      return it.onMissing(missing).needing(Needs.toChangeLocalNetwork(null));
+      return context.onMissing(missing).requiring(RequiredActions.toChangeLocalNetwork(null));
     }
   }
 
-  static RequestActions createPayload(RequestContext it, PayloadKind<?> kind) throws IOException {
-    PayloadSpec sent = kind.sentSpec(it.request().json());
-    PayloadSpec bare = new PayloadSpec(sent.name(), null, null, null);
-    PayloadSpec shown = sent.hasDriver() ? sent : bare.labelled(sent.labels());
-    return it.onNew(String.valueOf(sent.name()), sent.labels())
-        .needing(Needs.toChangeSecret(null, sent))
-        .changing(AskedChanges.between(it.view(), bare, shown));
+  static RequestActions createPayload(RequestContext context, PayloadKind<?> kind)
+      throws IOException {
+    PayloadSpec sent = kind.parseSpec(context.request().json());
+    PayloadSpec nameOnly = new PayloadSpec(sent.name(), null, null, null);
+    PayloadSpec described = sent.hasDriver() ? sent : nameOnly.withLabels(sent.labels());
+    return context
+        .onNew(String.valueOf(sent.name()), sent.labels())
+        .requiring(RequiredActions.toChangeSecret(null, sent))
+        .withChanges(ChangeDescriptions.between(context.view(), nameOnly, described));
   }
 
   /**
    * Only the labels of a secret or config can change. The approval names the object as the request
    * body does, although the handler may reject that name.
    */
-  static RequestActions updatePayload(RequestContext it, PayloadKind<?> kind) throws IOException {
-    Labelled found = it.pinObjectToUpdate();
-    PayloadSpec sent = kind.sentSpec(it.request().json());
-    PayloadSpec old = kind.find(it.view(), found.id()).value().spec();
-    PayloadSpec spec = old.labelled(sent.labels());
-    Labelled named = new Labelled(found.id(), String.valueOf(sent.name()), found.labels());
-    return it.onUpdated(named, spec.labels())
-        .needing(Needs.toChangeSecret(old, spec))
-        .changing(AskedChanges.between(it.view(), old, spec))
+  static RequestActions updatePayload(RequestContext context, PayloadKind<?> kind)
+      throws IOException {
+    LabelledObject found = context.pinObjectToUpdate();
+    PayloadSpec sent = kind.parseSpec(context.request().json());
+    PayloadSpec old = kind.find(context.view(), found.id()).value().spec();
+    PayloadSpec spec = old.withLabels(sent.labels());
+    LabelledObject named =
+        new LabelledObject(found.id(), String.valueOf(sent.name()), found.labels());
+    return context
+        .onUpdated(named, spec.labels())
+        .requiring(RequiredActions.toChangeSecret(old, spec))
+        .withChanges(ChangeDescriptions.between(context.view(), old, spec))
         .harmlessIf(old.equals(spec));
   }
 }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** Makes {@code docker inspect} and {@code docker ps} work for a client with limited rights. */
 record OwnObjects(SwarmView view, Rights rights) {
-  private static final Set<String> INSPECTED =
+  private static final Set<String> INSPECT_PATHS =
       Set.of(
           "containers",
           "images",
@@ -40,19 +40,19 @@ record OwnObjects(SwarmView view, Rights rights) {
           "configs");
 
   /** Filters that name another container, and so would reveal whether that container exists. */
-  private static final Set<String> RELATIVE = Set.of("before", "since");
+  private static final Set<String> RELATIVE_FILTERS = Set.of("before", "since");
 
   /**
    * Throws 404, in place of a denial, if the name belongs to an object of another kind that the
    * client may read. {@code docker inspect} tries one kind after another, and continues only on
    * 404.
    */
-  void passInspectOn(IncomingRequest request) {
+  void skipInspectedKind(IncomingRequest request) {
     List<String> path = request.target().segments();
     boolean inspects =
         request.head().method().equals("GET")
             && !path.isEmpty()
-            && INSPECTED.contains(path.getFirst())
+            && INSPECT_PATHS.contains(path.getFirst())
             && (path.size() == 2 || (path.size() == 3 && path.getLast().equals("json")));
     if (inspects && mayRead(path.get(1))) {
       throw new ApiException(
@@ -60,7 +60,7 @@ record OwnObjects(SwarmView view, Rights rights) {
     }
   }
 
-  private boolean mayRead(String asked) {
+  private boolean mayRead(String nameOrId) {
     return Stream.of(
                 Kind.SERVICE,
                 Kind.NODE,
@@ -68,15 +68,17 @@ record OwnObjects(SwarmView view, Rights rights) {
                 Kind.SECRET,
                 Kind.CONFIG,
                 Kind.CLUSTER_VOLUME)
-            .anyMatch(kind -> mayRead(kind, () -> Labelled.find(view, kind, asked).labels()))
+            .anyMatch(
+                kind -> mayRead(kind, () -> LabelledObject.find(view, kind, nameOrId).labels()))
         || mayRead(
-            Kind.SERVICE, () -> ReadableViews.labels(view, ObjectLookup.task(view, asked).value()));
+            Kind.SERVICE,
+            () -> ReadableViews.labels(view, ObjectLookup.task(view, nameOrId).value()));
   }
 
   private boolean mayRead(Kind kind, Supplier<Map<String, String>> labels) {
     try {
-      return rights.allow(new Action(Verb.READ, kind, labels.get()));
-    } catch (ApiException none) {
+      return rights.allows(new Action(Verb.READ, kind, labels.get()));
+    } catch (ApiException notFound) {
       return false;
     }
   }
@@ -84,11 +86,11 @@ record OwnObjects(SwarmView view, Rights rights) {
   /** Limits {@code docker ps} to the client's task containers, by adding an {@code id} filter. */
   void listOwnContainers(IncomingRequest request, Predicate<NodeId> isLocal) {
     Map<String, List<String>> filters = Filters.parse(request.query().text("filters"), 400);
-    if (RELATIVE.stream()
+    if (RELATIVE_FILTERS.stream()
         .anyMatch(name -> filters.containsKey(name) || !request.query().text(name).isEmpty())) {
       throw new ApiException(403, "authorization denied: before and since need read:container");
     }
-    List<String> asked = filters.getOrDefault("id", List.of(""));
+    List<String> idPrefixes = filters.getOrDefault("id", List.of(""));
     List<String> own =
         view.nodes().keySet().stream()
             .filter(isLocal)
@@ -96,11 +98,11 @@ record OwnObjects(SwarmView view, Rights rights) {
             .flatMap(task -> TaskContainer.of(view, task).stream())
             .filter(each -> mayRead(Kind.SERVICE, () -> ReadableViews.labels(view, each.task())))
             .map(TaskContainer::id)
-            .filter(id -> asked.stream().anyMatch(id::startsWith))
+            .filter(id -> idPrefixes.stream().anyMatch(id::startsWith))
             .sorted()
             .toList();
     if (own.isEmpty()) {
-      request.answerWith(ApiResponse.json(200, List.of()));
+      request.respondWith(ApiResponse.json(200, List.of()));
       return;
     }
     ObjectNode limited = Json.object();

@@ -37,44 +37,48 @@ final class PolicyRequests {
   }
 
   /** Returns the route's permissions, with the raw body as the description for the approver. */
-  static RequestActions any(RequestContext it) throws IOException {
-    return it.onAll().describedAs(it.request().body().utf8String());
+  static RequestActions anyChange(RequestContext context) throws IOException {
+    return context.onAll().describedAs(context.request().body().utf8String());
   }
 
-  static RequestActions ofBody(RequestContext it, Function<JsonNode, AccessEvent> change)
+  static RequestActions ofBody(RequestContext context, Function<JsonNode, AccessEvent> change)
       throws IOException {
-    return it.request().body().isEmpty() ? any(it) : of(it, change.apply(it.request().json()));
+    return context.request().body().isEmpty()
+        ? anyChange(context)
+        : actionsFor(context, change.apply(context.request().json()));
   }
 
-  static RequestActions revoke(RequestContext it) throws IOException {
-    return of(it, new CredentialRevoked(it.asked()));
+  static RequestActions revoke(RequestContext context) throws IOException {
+    return actionsFor(context, new CredentialRevoked(context.nameOrId()));
   }
 
   /** Approving or rejecting a request needs the permissions that were recorded with it. */
-  static RequestActions decide(RequestContext it) {
-    return RequestActions.NONE.needing(approval(it).actions());
+  static RequestActions decide(RequestContext context) {
+    return RequestActions.NONE.requiring(approval(context).actions());
   }
 
   /** The requester may always withdraw; anyone else needs the permissions to decide. */
-  static RequestActions withdraw(RequestContext it) {
-    boolean isOwn = approval(it).subject().equals(it.request().principal().subject());
-    return isOwn ? RequestActions.NONE : decide(it);
+  static RequestActions withdraw(RequestContext context) {
+    boolean isOwn = approval(context).subject().equals(context.request().principal().subject());
+    return isOwn ? RequestActions.NONE : decide(context);
   }
 
-  private static ApprovalRequested approval(RequestContext it) {
-    String missing = "request not found, or expired (expected: all 32 digits of its ID)";
-    return it.view()
+  private static ApprovalRequested approval(RequestContext context) {
+    String notFoundMessage = "request not found, or expired (expected: all 32 digits of its ID)";
+    return context
+        .view()
         .policy()
-        .approval(it.asked(), Instant.now())
-        .orElseThrow(() -> new ApiException(404, missing))
+        .approval(context.nameOrId(), Instant.now())
+        .orElseThrow(() -> new ApiException(404, notFoundMessage))
         .asked();
   }
 
-  private static RequestActions of(RequestContext it, AccessEvent change) throws IOException {
-    Policy policy = it.view().policy();
+  private static RequestActions actionsFor(RequestContext context, AccessEvent change)
+      throws IOException {
+    Policy policy = context.view().policy();
     return isInForce(change, policy)
-        ? any(it).answeredBy(() -> ApiResponse.json(200, Json.object()))
-        : any(it).harmlessIf(policy.isOnlyTightenedBy(change));
+        ? anyChange(context).withNoOpResponse(() -> ApiResponse.json(200, Json.object()))
+        : anyChange(context).harmlessIf(policy.isOnlyTightenedBy(change));
   }
 
   /** Whether the policy already contains the change. */

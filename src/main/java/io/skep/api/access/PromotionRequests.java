@@ -21,45 +21,49 @@ import java.util.List;
 final class PromotionRequests {
   private PromotionRequests() {}
 
-  static RequestActions service(RequestContext it) throws IOException {
-    Labelled service = it.pinObjectToUpdate();
-    return it.on(service).changing(pinCanaries(it, List.of(new ServiceId(service.id()))));
+  static RequestActions service(RequestContext context) throws IOException {
+    LabelledObject service = context.pinObjectToUpdate();
+    return context
+        .on(service)
+        .withChanges(pinCanaries(context, List.of(new ServiceId(service.id()))));
   }
 
   /** Covers only those services of the stack that the client may read or update. */
-  static RequestActions stack(RequestContext it) throws IOException {
-    String stack = it.request().target().segments().reversed().get(1);
+  static RequestActions stack(RequestContext context) throws IOException {
+    String stack = context.request().target().segments().reversed().get(1);
     List<ServiceId> ids =
-        PromotionRoutes.waitingIn(it.view(), stack).stream()
+        PromotionRoutes.awaitingPromotion(context.view(), stack).stream()
             .filter(
                 id ->
-                    it.rights().allow(action(Verb.READ, it.view(), id))
-                        || it.rights().allow(action(Verb.UPDATE, it.view(), id)))
+                    context.rights().allows(action(Verb.READ, context.view(), id))
+                        || context.rights().allows(action(Verb.UPDATE, context.view(), id)))
             .toList();
     return RequestActions.NONE
-        .needing(ids.stream().map(id -> action(Verb.UPDATE, it.view(), id)).toList())
-        .changing(pinCanaries(it, ids));
+        .requiring(ids.stream().map(id -> action(Verb.UPDATE, context.view(), id)).toList())
+        .withChanges(pinCanaries(context, ids));
   }
 
   /** Puts the canaries' revisions into the body; returns how they differ from the old specs. */
-  private static List<String> pinCanaries(RequestContext it, List<ServiceId> ids)
+  private static List<String> pinCanaries(RequestContext context, List<ServiceId> ids)
       throws IOException {
     ObjectNode body = Json.object();
-    ObjectNode judged = body.putObject(PromotionRoutes.JUDGED);
+    ObjectNode revisions = body.putObject(PromotionRoutes.AUTHORIZED_REVISIONS_FIELD);
     List<String> changes = new ArrayList<>();
     for (ServiceId id : ids) {
-      Service service = it.view().service(id).orElseThrow().value();
+      Service service = context.view().service(id).orElseThrow().value();
       long revision = service.waitingCanaries().map(CanaryPhase::since).orElse(service.revision());
-      judged.put(id.value(), revision);
+      revisions.put(id.value(), revision);
       changes.add("promote revision " + revision + " of " + service.name());
-      changes.addAll(AskedChanges.between(it.view(), service.stable().spec(), service.spec()));
+      changes.addAll(
+          ChangeDescriptions.between(context.view(), service.stable().spec(), service.spec()));
     }
-    it.request().body(); // The original body must be read before it is replaced.
-    it.request().replaceBody(body);
+    context.request().body(); // The original body must be read before it is replaced.
+    context.request().replaceBody(body);
     return changes;
   }
 
   private static Action action(Verb verb, SwarmView view, ServiceId id) {
-    return new Action(verb, Kind.SERVICE, Labelled.find(view, Kind.SERVICE, id.value()).labels());
+    return new Action(
+        verb, Kind.SERVICE, LabelledObject.find(view, Kind.SERVICE, id.value()).labels());
   }
 }

@@ -19,43 +19,48 @@ import java.util.Map;
 
 /** Limits a rebalance request to the services that the client may update. */
 final class RebalanceRequest {
-  private static final Action OF_ALL = new Action(Verb.UPDATE, Kind.SERVICE);
+  private static final Action UPDATE_ALL_SERVICES = new Action(Verb.UPDATE, Kind.SERVICE);
 
   private RebalanceRequest() {}
 
   /** Also puts the services' IDs into the body, unless the client may update all services. */
-  static RequestActions read(RequestContext it) throws IOException {
-    RequestActions wanted = it.rights().allow(OF_ALL) ? it.onAll() : limited(it);
-    return wanted.describedAs(it.request().body().utf8String());
+  static RequestActions read(RequestContext context) throws IOException {
+    RequestActions actions =
+        context.rights().allows(UPDATE_ALL_SERVICES) ? context.onAll() : restrictToAllowed(context);
+    return actions.describedAs(context.request().body().utf8String());
   }
 
-  private static RequestActions limited(RequestContext it) throws IOException {
-    IncomingRequest request = it.request();
-    SwarmView view = it.view();
-    List<String> asked =
+  private static RequestActions restrictToAllowed(RequestContext context) throws IOException {
+    IncomingRequest request = context.request();
+    SwarmView view = context.view();
+    List<String> requestedNames =
         request.json().path("services").valueStream().map(JsonNode::asText).toList();
-    if (asked.isEmpty() && !view.allows(Feature.LIMITED_REBALANCE)) {
+    if (requestedNames.isEmpty() && !view.allows(Feature.LIMITED_REBALANCE)) {
       throw new ApiException(
           400, "services: none (expected: names, until the upgrade is finished)");
     }
     ObjectNode body = Json.object();
-    ArrayNode ids = body.putArray(asked.isEmpty() ? RebalanceRoutes.AMONG : "services");
+    ArrayNode ids =
+        body.putArray(
+            requestedNames.isEmpty() ? RebalanceRoutes.ALLOWED_SERVICES_FIELD : "services");
     Map<Action, String> needs = new LinkedHashMap<>();
     for (String name :
-        asked.isEmpty() ? view.serviceNames().keySet().stream().sorted().toList() : asked) {
-      Labelled service = Labelled.find(view, Kind.SERVICE, name);
+        requestedNames.isEmpty()
+            ? view.serviceNames().keySet().stream().sorted().toList()
+            : requestedNames) {
+      LabelledObject service = LabelledObject.find(view, Kind.SERVICE, name);
       Action update = new Action(Verb.UPDATE, Kind.SERVICE, service.labels());
-      boolean isAllowed = it.rights().allow(update);
-      if (isAllowed || !asked.isEmpty()) {
+      boolean isAllowed = context.rights().allows(update);
+      if (isAllowed || !requestedNames.isEmpty()) {
         ids.add(service.id());
         // Rebalancing skips a service that is protected by label, so that needs no approval.
-        if (!isAllowed || !view.policy().protectsServiceBy(service.labels())) {
+        if (!isAllowed || !view.policy().labelsRequireApproval(service.labels())) {
           needs.putIfAbsent(update, name);
         }
       }
     }
     request.replaceBody(body);
-    return RequestActions.NONE.needing(
+    return RequestActions.NONE.requiring(
         List.copyOf(needs.keySet()), action -> needs.getOrDefault(action, ""));
   }
 }

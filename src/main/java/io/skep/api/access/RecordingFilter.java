@@ -6,8 +6,8 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.record.Recorder;
-import io.skep.api.record.Recording;
+import io.skep.api.record.RecordingMode;
+import io.skep.api.record.RequestRecorder;
 import io.skep.audit.record.RequestLog;
 import java.io.IOException;
 import java.util.Set;
@@ -15,7 +15,7 @@ import java.util.Set;
 /** Runs the access filter, then records the request for auditing as {@code routes.txt} says. */
 public final class RecordingFilter implements RequestFilter {
   private final RequestFilter access;
-  private final Recorder recorder;
+  private final RequestRecorder recorder;
 
   public RecordingFilter(
       RequestFilter access,
@@ -25,7 +25,8 @@ public final class RecordingFilter implements RequestFilter {
       Sessions sessions) {
     this.access = access;
     this.recorder =
-        new Recorder(log, lifecycle, engine, token -> sessions.find(Tokens.fingerprint(token)));
+        new RequestRecorder(
+            log, lifecycle, engine, token -> sessions.find(Tokens.fingerprint(token)));
   }
 
   @Override
@@ -33,7 +34,7 @@ public final class RecordingFilter implements RequestFilter {
     access.apply(request);
     RouteRule rule = RouteRule.of(request);
     if (rule.kind() == Kind.HISTORY || request.target().path().startsWith("/skep/v1/why/")) {
-      recorder.beforeHistoryIsRead();
+      recorder.flush();
     }
     recorder.record(request, recording(rule, request.head().method(), request.target()));
   }
@@ -42,12 +43,12 @@ public final class RecordingFilter implements RequestFilter {
    * Returns how to record a request. Without a rule, a path with {@code ..} or an encoded slash is
    * never treated as a read, because the engine may route it differently than Skep.
    */
-  static Recording recording(RouteRule rule, String method, RequestTarget target) {
-    if (!rule.equals(RouteRule.OTHERWISE)) {
+  static RecordingMode recording(RouteRule rule, String method, RequestTarget target) {
+    if (!rule.equals(RouteRule.FALLBACK)) {
       return rule.recording();
     }
-    return Set.of("GET", "HEAD", "OPTIONS").contains(method) && RouteRule.isPlain(target)
-        ? Recording.READ
-        : Recording.REQUEST;
+    return Set.of("GET", "HEAD", "OPTIONS").contains(method) && RouteRule.hasUnambiguousPath(target)
+        ? RecordingMode.READ
+        : RecordingMode.REQUEST;
   }
 }

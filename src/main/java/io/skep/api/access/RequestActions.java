@@ -17,71 +17,73 @@ import org.jspecify.annotations.Nullable;
  * person must approve it. Built by one of the {@link RequestReaders}.
  *
  * @param needs the required actions, each with its object's name for a denial message, or ""
- * @param object the name of the request's target; empty for none
- * @param detail what the request would do; contains no secret content and no keys
+ * @param objectName the name of the request's target; empty for none
+ * @param description what the request would do; contains no secret content and no keys
  * @param changes the changes, one line each, without credentials
- * @param outcome the text that an approval is bound to; empty to bind it to the request body
- * @param unchanged supplies the response if the request changes nothing. The handler is then
+ * @param approvalKey the text that an approval is bound to; empty to bind it to the request body
+ * @param noOpResponse supplies the response if the request changes nothing. The handler is then
  *     skipped, because it would store the request anyway and might undo a concurrent change.
  */
 record RequestActions(
     Map<Action, String> needs,
-    String object,
-    String detail,
+    String objectName,
+    String description,
     List<String> changes,
-    String outcome,
+    String approvalKey,
     Effect effect,
-    @Nullable Supplier<ApiResponse> unchanged) {
-  static final RequestActions NONE = about("");
+    @Nullable Supplier<ApiResponse> noOpResponse) {
+  static final RequestActions NONE = forObject("");
 
   /** How carrying out the request affects its approval. */
   enum Effect {
     /** The route's default. */
-    USUAL,
+    DEFAULT,
     /** The Docker engine carries it out, so the event log will not show the result. */
-    OF_ENGINE,
+    BY_ENGINE,
     /** It only removes rights, or changes nothing, and so needs no approval. */
     HARMLESS
   }
 
-  static RequestActions about(String object) {
-    return new RequestActions(Map.of(), object, "", List.of(), "", Effect.USUAL, null);
+  static RequestActions forObject(String objectName) {
+    return new RequestActions(Map.of(), objectName, "", List.of(), "", Effect.DEFAULT, null);
   }
 
-  RequestActions needing(List<Action> more) {
-    return needing(more, _ -> "");
+  RequestActions requiring(List<Action> more) {
+    return requiring(more, _ -> "");
   }
 
-  RequestActions needing(List<Action> more, Function<Action, String> name) {
+  RequestActions requiring(List<Action> more, Function<Action, String> name) {
     Map<Action, String> all = new LinkedHashMap<>(needs);
     more.forEach(action -> all.computeIfAbsent(action, name));
-    return new RequestActions(all, object, detail, changes, outcome, effect, unchanged);
+    return new RequestActions(
+        all, objectName, description, changes, approvalKey, effect, noOpResponse);
   }
 
   /** Returns a copy with these changes, which also become the description. */
-  RequestActions changing(List<String> entries) {
-    String words = String.join(", ", entries);
-    return new RequestActions(needs, object, words, entries, outcome, effect, unchanged);
+  RequestActions withChanges(List<String> entries) {
+    String text = String.join(", ", entries);
+    return new RequestActions(needs, objectName, text, entries, approvalKey, effect, noOpResponse);
   }
 
-  RequestActions describedAs(String words) {
-    return new RequestActions(needs, object, words, changes, outcome, effect, unchanged);
+  RequestActions describedAs(String text) {
+    return new RequestActions(needs, objectName, text, changes, approvalKey, effect, noOpResponse);
   }
 
-  RequestActions identifiedBy(String text) {
-    return new RequestActions(needs, object, detail, changes, text, effect, unchanged);
+  RequestActions withApprovalKey(String text) {
+    return new RequestActions(needs, objectName, description, changes, text, effect, noOpResponse);
   }
 
-  RequestActions with(Effect other) {
-    return new RequestActions(needs, object, detail, changes, outcome, other, unchanged);
+  RequestActions withEffect(Effect other) {
+    return new RequestActions(
+        needs, objectName, description, changes, approvalKey, other, noOpResponse);
   }
 
   RequestActions harmlessIf(boolean isHarmless) {
-    return isHarmless ? with(Effect.HARMLESS) : this;
+    return isHarmless ? withEffect(Effect.HARMLESS) : this;
   }
 
-  RequestActions answeredBy(Supplier<ApiResponse> answer) {
-    return new RequestActions(needs, object, detail, changes, outcome, effect, answer);
+  RequestActions withNoOpResponse(Supplier<ApiResponse> answer) {
+    return new RequestActions(needs, objectName, description, changes, approvalKey, effect, answer);
   }
 
   List<Action> actions() {
@@ -95,14 +97,15 @@ record RequestActions(
   String nameOf(Action action, RouteRule rule) {
     String name = needs.getOrDefault(action, "");
     return name.isEmpty() && action.verb() == Verb.PRIVILEGED && action.kind() == rule.kind()
-        ? object
+        ? objectName
         : name;
   }
 
   /** Returns the one-line summary that the approver sees. */
-  String words(IncomingRequest request) {
-    String name = object.isEmpty() ? "" : " (" + object + ")";
-    return (request.head().method() + " " + request.target().path() + name + " " + detail).strip();
+  String summary(IncomingRequest request) {
+    String name = objectName.isEmpty() ? "" : " (" + objectName + ")";
+    return (request.head().method() + " " + request.target().path() + name + " " + description)
+        .strip();
   }
 
   /**
@@ -110,15 +113,15 @@ record RequestActions(
    * query. The format must not change between releases, because approvals are stored under its
    * digest.
    */
-  String identity(IncomingRequest request, String rawQuery) throws IOException {
+  String approvalIdentity(IncomingRequest request, String rawQuery) throws IOException {
     String body = request.head().method().equals("PUT") ? "" : request.body().utf8String();
     return String.join(
         "\n",
         request.principal().subject(),
         request.head().method(),
         request.target().path(),
-        object,
+        objectName,
         rawQuery.replaceAll("(^|&)version=\\d+", ""),
-        outcome.isEmpty() ? body : outcome);
+        approvalKey.isEmpty() ? body : approvalKey);
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The {@code on...} methods return the route's permissions for particular objects.
  *
  * @param container the task container that the request targets, if any
- * @param asked the object's name or ID in the path, as the client sent it
+ * @param nameOrId the object's name or ID in the path, as the client sent it
  */
 record RequestContext(
     IncomingRequest request,
@@ -26,15 +26,15 @@ record RequestContext(
     SwarmView view,
     Rights rights,
     @Nullable TaskContainer container,
-    String asked) {
+    String nameOrId) {
   /** Replaces the object's name in the path by its ID, so that the handler gets the same object. */
-  Labelled pinObject() {
-    return AskedObjects.pin(view, request, rule);
+  LabelledObject pinObject() {
+    return PathObjects.pin(view, request, rule);
   }
 
   /** Like {@link #pinObject}, but rejects a future version, which cannot have been authorized. */
-  Labelled pinObjectToUpdate() {
-    Labelled found = pinObject();
+  LabelledObject pinObjectToUpdate() {
+    LabelledObject found = pinObject();
     String version = request.query().text("version");
     if (!version.isEmpty()
         && (!version.matches("\\d{1,18}") || Long.parseLong(version) > view.index())) {
@@ -45,24 +45,24 @@ record RequestContext(
 
   /** For all objects of the route's kind. */
   RequestActions onAll() {
-    return RequestActions.NONE.needing(rule.actions(rule.kind(), null));
+    return RequestActions.NONE.requiring(rule.actions(rule.kind(), null));
   }
 
   /** For the object in the path. */
-  RequestActions on(Labelled found) {
+  RequestActions on(LabelledObject found) {
     return onUpdated(found, found.labels());
   }
 
   /** For the object in the path, with both its old and its new labels. */
-  RequestActions onUpdated(Labelled found, @Nullable Map<String, String> labels) {
-    return RequestActions.about(found.name())
-        .needing(rule.actions(rule.kind(), found.labels()), _ -> asked)
-        .needing(rule.actions(rule.kind(), Immutable.sortedOrEmpty(labels)), _ -> asked);
+  RequestActions onUpdated(LabelledObject found, @Nullable Map<String, String> labels) {
+    return RequestActions.forObject(found.name())
+        .requiring(rule.actions(rule.kind(), found.labels()), _ -> nameOrId)
+        .requiring(rule.actions(rule.kind(), Immutable.sortedOrEmpty(labels)), _ -> nameOrId);
   }
 
   /** For an object that the request creates. */
   RequestActions onNew(String name, @Nullable Map<String, String> labels) {
-    return RequestActions.about(name).needing(rule.actions(rule.kind(), labels), _ -> name);
+    return RequestActions.forObject(name).requiring(rule.actions(rule.kind(), labels), _ -> name);
   }
 
   /**
@@ -70,9 +70,9 @@ record RequestContext(
    * because the handler may still find a removed service or a local network.
    */
   RequestActions onMissing(ApiException missing) {
-    if (!onAll().actions().stream().allMatch(rights::allow)) {
+    if (!onAll().actions().stream().allMatch(rights::allows)) {
       throw missing;
     }
-    return onAll().with(RequestActions.Effect.OF_ENGINE);
+    return onAll().withEffect(RequestActions.Effect.BY_ENGINE);
   }
 }

@@ -4,7 +4,7 @@ import static java.util.Map.entry;
 
 import io.skep.access.Action;
 import io.skep.access.Kind;
-import io.skep.access.Needs;
+import io.skep.access.RequiredActions;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.access.RouteRule.Scope;
@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The readers that the access table, {@code routes.txt}, refers to by name. A reader determines the
- * actions (permissions) that a request needs, by the rules in {@link Needs}. It parses the request
- * with the same code as the handler, and replaces object names by the IDs that it has authorized.
+ * actions (permissions) that a request needs, by the rules in {@link RequiredActions}. It parses
+ * the request with the same code as the handler, and replaces object names by the IDs that it has
+ * authorized.
  */
 final class RequestReaders {
   @FunctionalInterface
@@ -41,43 +42,52 @@ final class RequestReaders {
           entry("promote-service", PromotionRequests::service),
           entry("promote-stack", PromotionRequests::stack),
           entry("rebalance", RebalanceRequest::read),
-          entry("run-command", EntryRequests::run),
-          entry("exec-command", EntryRequests::exec),
+          entry("run-command", ContainerAccessRequests::run),
+          entry("exec-command", ContainerAccessRequests::exec),
           entry("update-node", ObjectRequests::updateNode),
           entry("move-data", ObjectRequests::moveData),
-          entry("cancel-move", it -> plain(it).with(RequestActions.Effect.HARMLESS)),
-          entry("start-empty", it -> repair(it, "start with empty volumes")),
-          entry("return-data", it -> repair(it, "return to an older copy of its data")),
           entry(
-              "restore-data", it -> repair(it, "turn to volumes that were restored from a backup")),
-          entry("accept-loss", it -> repair(it, "go on without the data that it has lost")),
+              "cancel-move", context -> plain(context).withEffect(RequestActions.Effect.HARMLESS)),
+          entry("start-empty", context -> dataRepair(context, "start with empty volumes")),
+          entry(
+              "return-data", context -> dataRepair(context, "return to an older copy of its data")),
+          entry(
+              "restore-data",
+              context -> dataRepair(context, "turn to volumes that were restored from a backup")),
+          entry(
+              "accept-loss",
+              context -> dataRepair(context, "go on without the data that it has lost")),
           entry(
               "prune-data",
-              it ->
-                  plain(it)
-                      .needing(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
-                      .describedAs("remove old copies: " + it.request().body().utf8String())),
+              context ->
+                  plain(context)
+                      .requiring(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
+                      .describedAs("remove old copies: " + context.request().body().utf8String())),
           entry("update-swarm", ObjectRequests::updateSwarm),
           entry("create-network", ObjectRequests::createNetwork),
           entry("remove-network", ObjectRequests::removeNetwork),
-          entry("create-secret", it -> ObjectRequests.createPayload(it, new SecretKind())),
-          entry("update-secret", it -> ObjectRequests.updatePayload(it, new SecretKind())),
-          entry("create-config", it -> ObjectRequests.createPayload(it, new ConfigKind())),
-          entry("update-config", it -> ObjectRequests.updatePayload(it, new ConfigKind())),
+          entry(
+              "create-secret", context -> ObjectRequests.createPayload(context, new SecretKind())),
+          entry(
+              "update-secret", context -> ObjectRequests.updatePayload(context, new SecretKind())),
+          entry(
+              "create-config", context -> ObjectRequests.createPayload(context, new ConfigKind())),
+          entry(
+              "update-config", context -> ObjectRequests.updatePayload(context, new ConfigKind())),
           entry("create-volume", VolumeRequests::create),
           entry("update-volume", VolumeRequests::update),
           entry("remove-volume", VolumeRequests::remove),
           entry("release-volume", VolumeRequests::release),
           entry("deploy", DeploymentRequests::deploy),
           entry("undo", DeploymentRequests::undo),
-          entry("stop", it -> DeploymentRequests.operation(it, Operation.STOP)),
-          entry("start", it -> DeploymentRequests.operation(it, Operation.START)),
-          entry("restart", it -> DeploymentRequests.operation(it, Operation.RESTART)),
+          entry("stop", context -> DeploymentRequests.operation(context, Operation.STOP)),
+          entry("start", context -> DeploymentRequests.operation(context, Operation.START)),
+          entry("restart", context -> DeploymentRequests.operation(context, Operation.RESTART)),
           entry("cancel", DeploymentRequests::cancel),
-          entry("change-policy", PolicyRequests::any),
-          entry("define-role", it -> PolicyRequests.ofBody(it, PolicyRequests::role)),
-          entry("grant", it -> PolicyRequests.ofBody(it, PolicyRequests::grant)),
-          entry("protect", it -> PolicyRequests.ofBody(it, PolicyRequests::protection)),
+          entry("change-policy", PolicyRequests::anyChange),
+          entry("define-role", context -> PolicyRequests.ofBody(context, PolicyRequests::role)),
+          entry("grant", context -> PolicyRequests.ofBody(context, PolicyRequests::grant)),
+          entry("protect", context -> PolicyRequests.ofBody(context, PolicyRequests::protection)),
           entry("revoke", PolicyRequests::revoke),
           entry("withdraw", PolicyRequests::withdraw));
 
@@ -97,32 +107,37 @@ final class RequestReaders {
       request.body(); // Before taking the view, because a client can delay its body.
     }
     SwarmView view = swarm.view().current();
-    String asked = rule.asked(request.target());
+    String nameOrId = rule.objectName(request.target());
     return rule.reader()
-        .read(new RequestContext(request, rule, swarm, view, rights, container, asked));
+        .read(new RequestContext(request, rule, swarm, view, rights, container, nameOrId));
   }
 
   /** The reader for routes whose permissions depend only on the rule and the path, not the body. */
-  static RequestActions plain(RequestContext it) throws IOException {
-    return switch (it.rule().scope()) {
+  static RequestActions plain(RequestContext context) throws IOException {
+    return switch (context.rule().scope()) {
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> RequestActions.NONE;
-      case ALL -> it.onAll().describedAs(it.request().target().rawQuery());
-      case OBJECT -> it.rule().method().equals("GET") ? inspect(it) : it.on(it.pinObject());
-      case CONTAINER, EXEC -> EntryRequests.container(it);
-      case DEPLOYMENT -> DeploymentRequests.output(it);
-      case APPROVAL -> PolicyRequests.decide(it);
+      case ALL -> context.onAll().describedAs(context.request().target().rawQuery());
+      case OBJECT ->
+          context.rule().method().equals("GET")
+              ? inspect(context)
+              : context.on(context.pinObject());
+      case CONTAINER, EXEC -> ContainerAccessRequests.container(context);
+      case DEPLOYMENT -> DeploymentRequests.output(context);
+      case APPROVAL -> PolicyRequests.decide(context);
     };
   }
 
-  private static RequestActions inspect(RequestContext it) {
+  private static RequestActions inspect(RequestContext context) {
     try {
-      return it.on(it.pinObject());
+      return context.on(context.pinObject());
     } catch (ApiException missing) {
-      return it.onMissing(missing);
+      return context.onMissing(missing);
     }
   }
 
-  private static RequestActions repair(RequestContext it, String words) throws IOException {
-    return plain(it).describedAs((words + " " + it.request().body().utf8String()).strip());
+  private static RequestActions dataRepair(RequestContext context, String description)
+      throws IOException {
+    return plain(context)
+        .describedAs((description + " " + context.request().body().utf8String()).strip());
   }
 }

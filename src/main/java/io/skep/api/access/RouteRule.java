@@ -1,16 +1,16 @@
 package io.skep.api.access;
 
 import io.skep.access.Action;
+import io.skep.access.HistoryVisibility;
 import io.skep.access.Kind;
-import io.skep.access.Needs;
+import io.skep.access.RequiredActions;
 import io.skep.access.Rights;
 import io.skep.access.Rule;
-import io.skep.access.Sight;
 import io.skep.access.Verb;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.RoutePattern;
-import io.skep.api.record.Recording;
+import io.skep.api.record.RecordingMode;
 import io.skep.api.volume.VolumeScope;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,12 +37,12 @@ record RouteRule(
     Scope scope,
     List<Verb> verbs,
     Kind kind,
-    Recording recording,
+    RecordingMode recording,
     RequestReaders.Reader reader) {
-  static final List<RouteRule> ALL = read();
+  static final List<RouteRule> ALL = readTable();
 
   /** The rule for all paths without a row. */
-  static final RouteRule OTHERWISE = parse("* /{path*} all privileged:host request plain");
+  static final RouteRule FALLBACK = parse("* /{path*} all privileged:host request plain");
 
   /** The objects for which the client must have the rule's verbs. */
   enum Scope {
@@ -81,7 +81,8 @@ record RouteRule(
   /** Returns a request's rule. For a volume request, {@link VolumeScope} must have run first. */
   static RouteRule of(IncomingRequest request) {
     RouteRule rule = of(request.head().method(), request.target());
-    return VolumeScope.concerns(request.target()) && VolumeScope.isCluster(request.head().headers())
+    return VolumeScope.isVolumePath(request.target())
+            && VolumeScope.isCluster(request.head().headers())
         ? ofClusterVolumes(request.head().method(), request.target())
         : rule;
   }
@@ -96,11 +97,11 @@ record RouteRule(
     return rules
         .filter(rule -> rule.method.equals(method) && rule.path.match(segments).isPresent())
         .findFirst()
-        .orElse(OTHERWISE);
+        .orElse(FALLBACK);
   }
 
   /** Whether an engine, which routes by the decoded path, sees the same segments as Skep. */
-  static boolean isPlain(RequestTarget target) {
+  static boolean hasUnambiguousPath(RequestTarget target) {
     return target.path().startsWith("/")
         && target.segments().stream().noneMatch(each -> each.contains("/") || each.equals(".."));
   }
@@ -118,34 +119,35 @@ record RouteRule(
     if (scope == Scope.HISTORY) {
       // Two responses depend on further rights: "why" says whether the client may read a failed
       // task's output, and "undo" whether it may restore a secret that has a driver.
-      return !rights.allow(Sight.WHOLE_HISTORY)
-          || (path.segments().contains("why") && !rights.allow(new Action(Verb.LOGS, Kind.SERVICE)))
+      return !rights.allows(HistoryVisibility.READ_ALL_HISTORY)
+          || (path.segments().contains("why")
+              && !rights.allows(new Action(Verb.LOGS, Kind.SERVICE)))
           || (path.segments().contains("undo")
-              && !rights.allow(new Action(Verb.PRIVILEGED, Kind.SECRET)));
+              && !rights.allows(new Action(Verb.PRIVILEGED, Kind.SECRET)));
     }
     if (scope == Scope.LIST && kind == Kind.CLUSTER_VOLUME) {
       // Docker's volume list also has local volumes, and Skep's list names services.
       return !Stream.of(kind, Kind.VOLUME, Kind.SERVICE)
-          .allMatch(each -> rights.allow(new Action(Verb.READ, each)));
+          .allMatch(each -> rights.allows(new Action(Verb.READ, each)));
     }
     return scope == Scope.LIST
-        ? !rights.allow(new Action(Verb.READ, kind))
-        : operation().equals("swarm") && !rights.allow(Needs.TO_SEE_JOIN_TOKENS);
+        ? !rights.allows(new Action(Verb.READ, kind))
+        : operation().equals("swarm") && !rights.allows(RequiredActions.TO_SEE_JOIN_TOKENS);
   }
 
   /** Returns the verbs as actions on the objects with these labels; null stands for all objects. */
-  List<Action> actions(Kind of, @Nullable Map<String, String> labels) {
-    return verbs.stream().map(verb -> new Action(verb, of, labels)).toList();
+  List<Action> actions(Kind objectKind, @Nullable Map<String, String> labels) {
+    return verbs.stream().map(verb -> new Action(verb, objectKind, labels)).toList();
   }
 
   /** Returns the index of the path segment that names the object; -1 if there is none. */
-  int position() {
+  int objectSegment() {
     return Math.max(path.segments().indexOf("{id}"), path.segments().indexOf("{task}"));
   }
 
   /** Returns the object's name or ID as the client sent it; "" if the path names none. */
-  String asked(RequestTarget target) {
-    return position() < 0 ? "" : target.segments().get(position());
+  String objectName(RequestTarget target) {
+    return objectSegment() < 0 ? "" : target.segments().get(objectSegment());
   }
 
   /** The last segment of the path, such as {@code update}. */
@@ -153,7 +155,7 @@ record RouteRule(
     return path.segments().getLast();
   }
 
-  private static List<RouteRule> read() {
+  private static List<RouteRule> readTable() {
     try (InputStream in =
         Objects.requireNonNull(RouteRule.class.getResourceAsStream("routes.txt"))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
@@ -168,24 +170,24 @@ record RouteRule(
 
   /** Parses a row. A write without a reader needs all rights, because nothing inspects its body. */
   static RouteRule parse(String line) {
-    List<String> cells = List.of(line.split(" +"));
-    RequestReaders.Reader reader = RequestReaders.BY_NAME.get(cells.getLast());
+    List<String> columns = List.of(line.split(" +"));
+    RequestReaders.Reader reader = RequestReaders.BY_NAME.get(columns.getLast());
     if (reader == null) {
-      return Set.of("GET", "HEAD").contains(cells.getFirst())
+      return Set.of("GET", "HEAD").contains(columns.getFirst())
           ? parse(line + " plain")
-          : parse(cells.get(0) + " " + cells.get(1) + " all privileged:host request plain");
+          : parse(columns.get(0) + " " + columns.get(1) + " all privileged:host request plain");
     }
     Rule needs =
-        cells.size() > 5
-            ? Rule.parse(cells.get(3))
+        columns.size() > 5
+            ? Rule.parse(columns.get(3))
             : new Rule("", Set.of(), Set.of(Kind.ACCESS), Map.of());
     return new RouteRule(
-        cells.get(0),
-        RoutePattern.of(cells.get(1)),
-        Scope.valueOf(cells.get(2).toUpperCase(Locale.ROOT)),
+        columns.get(0),
+        RoutePattern.of(columns.get(1)),
+        Scope.valueOf(columns.get(2).toUpperCase(Locale.ROOT)),
         needs.verbs().stream().sorted().toList(),
         needs.kinds().iterator().next(),
-        Recording.parse(cells.get(cells.size() - 2)),
+        RecordingMode.parse(columns.get(columns.size() - 2)),
         reader);
   }
 }

@@ -33,12 +33,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
-  private static final Duration RENEWAL = Duration.ofHours(1);
-  private static final Duration VALID = Duration.ofDays(90);
+  private static final Duration RENEWAL_INTERVAL = Duration.ofHours(1);
+  private static final Duration VALIDITY = Duration.ofDays(90);
 
-  private record Made(AccessEnabled ca, Instant time, SSLContext context) {}
+  private record CachedContext(AccessEnabled ca, Instant time, SSLContext context) {}
 
-  private @Nullable Made last;
+  private @Nullable CachedContext cached;
   private final SwarmLifecycle lifecycle;
   private final Config settings;
 
@@ -56,14 +56,16 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
       return Optional.empty();
     }
     Instant now = Instant.now();
-    if (last == null || !last.ca().equals(ca) || now.isAfter(last.time().plus(RENEWAL))) {
+    if (cached == null
+        || !cached.ca().equals(ca)
+        || now.isAfter(cached.time().plus(RENEWAL_INTERVAL))) {
       try {
-        last = new Made(ca, now, create(swarm, ca, now));
+        cached = new CachedContext(ca, now, create(swarm, ca, now));
       } catch (IOException | PkiException | ApiException e) {
         LOG.error("no certificate for the API, see skep.tls: {}", e.toString());
       }
     }
-    return Optional.ofNullable(last).map(Made::context);
+    return Optional.ofNullable(cached).map(CachedContext::context);
   }
 
   private SSLContext create(ActiveSwarm swarm, AccessEnabled ca, Instant now) throws IOException {
@@ -88,10 +90,10 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
         .filter(address -> !address.isLinkLocalAddress())
         .forEach(address -> hosts.add(address.getHostAddress().replaceFirst("%.*", "")));
     hosts.remove("");
-    CertificateRequest own = CertificateRequest.create(new SecureRandom());
+    CertificateRequest csr = CertificateRequest.create(new SecureRandom());
     String chain =
-        CertificateAuthority.of(ca.certificate(), ClientCaKey.of(swarm, ca))
-            .signForApi(own.request(), "manager", hosts, now, now.plus(VALID));
-    return PemContext.forServer(ca.certificate(), chain, own.key());
+        CertificateAuthority.of(ca.certificate(), ClientCaKey.decrypt(swarm, ca))
+            .signForApi(csr.request(), "manager", hosts, now, now.plus(VALIDITY));
+    return PemContext.forServer(ca.certificate(), chain, csr.key());
   }
 }

@@ -2,8 +2,8 @@ package io.skep.api.access;
 
 import io.skep.access.Action;
 import io.skep.access.Kind;
-import io.skep.access.Needs;
-import io.skep.access.References;
+import io.skep.access.ReferenceResolver;
+import io.skep.access.RequiredActions;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.http.ApiException;
@@ -24,33 +24,34 @@ public final class ServiceAbilities {
   /** Returns a subset of scale, update, logs, exec and history. */
   public static List<String> of(SwarmView view, ServiceSpec spec, Rights rights) {
     Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
-    Predicate<Verb> may = verb -> rights.allow(new Action(verb, Kind.SERVICE, labels));
-    References references = new ViewReferences(view, rights);
+    Predicate<Verb> may = verb -> rights.allows(new Action(verb, Kind.SERVICE, labels));
+    ReferenceResolver references = new ViewReferences(view, rights);
     TaskSpec task = spec.taskTemplate();
-    List<String> all = new ArrayList<>();
+    List<String> abilities = new ArrayList<>();
     if (may.test(Verb.UPDATE)) {
-      all.add("scale");
-      if (allow(rights, () -> Needs.toDeploy(null, spec, references))) {
-        all.add("update");
+      abilities.add("scale");
+      if (allowsAll(rights, () -> RequiredActions.toDeploy(null, spec, references))) {
+        abilities.add("update");
       }
     }
     if (may.test(Verb.LOGS)) {
-      all.add("logs");
+      abilities.add("logs");
     }
     if (task != null
         && may.test(Verb.EXEC)
-        && allow(rights, () -> Needs.toEnter(spec, task, labels, false, references))) {
-      all.add("exec");
+        && allowsAll(
+            rights, () -> RequiredActions.toEnter(spec, task, labels, false, references))) {
+      abilities.add("exec");
     }
     // Whoever may read a service may read its history.
-    all.add("history");
-    return all;
+    abilities.add("history");
+    return abilities;
   }
 
-  private static boolean allow(Rights rights, Supplier<List<Action>> needs) {
+  private static boolean allowsAll(Rights rights, Supplier<List<Action>> needs) {
     try {
-      return needs.get().stream().allMatch(rights::allow);
-    } catch (ApiException namesWhatIsGone) {
+      return needs.get().stream().allMatch(rights::allows);
+    } catch (ApiException missingReference) {
       return false;
     }
   }

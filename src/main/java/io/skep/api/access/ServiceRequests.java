@@ -29,73 +29,78 @@ final class ServiceRequests {
 
   private ServiceRequests() {}
 
-  static RequestActions create(RequestContext it) throws IOException {
-    ApiRequest request = it.request().toApiRequest();
-    ServiceSpec sent = ServiceWrite.sentSpec(request);
-    ServiceWrite write = ServiceWrite.ofCreate(request, it.swarm(), it.view(), sent, "");
-    String name = Objects.requireNonNullElse(write.asked().name(), "");
-    RequestActions wanted =
-        of(it, write, it.onNew(name, write.asked().labels()))
-            .needing(forUnknownFields(it, request, write));
-    pinNetworks(it, sent);
-    return wanted;
+  static RequestActions create(RequestContext context) throws IOException {
+    ApiRequest request = context.request().toApiRequest();
+    ServiceSpec sent = ServiceWrite.parseSpec(request);
+    ServiceWrite write = ServiceWrite.ofCreate(request, context.swarm(), context.view(), sent, "");
+    String name = Objects.requireNonNullElse(write.requestedSpec().name(), "");
+    RequestActions actions =
+        actionsFor(context, write, context.onNew(name, write.requestedSpec().labels()))
+            .requiring(forUnknownFields(context, request, write));
+    pinNetworks(context, sent);
+    return actions;
   }
 
-  static RequestActions update(RequestContext it) throws IOException {
-    Labelled service = it.pinObjectToUpdate();
-    ApiRequest request = it.request().toApiRequest();
-    ServiceSpec sent = ServiceWrite.sentSpec(request);
-    var found = ObjectLookup.service(it.view(), service.id());
-    ServiceWrite write = ServiceWrite.ofUpdate(request, it.swarm(), it.view(), found, sent);
-    RequestActions wanted =
-        of(it, write, it.onUpdated(service, write.asked().labels()))
-            .needing(forUnknownFields(it, request, write));
+  static RequestActions update(RequestContext context) throws IOException {
+    LabelledObject service = context.pinObjectToUpdate();
+    ApiRequest request = context.request().toApiRequest();
+    ServiceSpec sent = ServiceWrite.parseSpec(request);
+    var found = ObjectLookup.service(context.view(), service.id());
+    ServiceWrite write =
+        ServiceWrite.ofUpdate(request, context.swarm(), context.view(), found, sent);
+    RequestActions actions =
+        actionsFor(context, write, context.onUpdated(service, write.requestedSpec().labels()))
+            .requiring(forUnknownFields(context, request, write));
     if (ServiceWrite.isRollback(request)) {
-      return asRollback(wanted);
+      return asRollback(actions);
     }
-    ServiceSpec pinned = pinNetworks(it, sent);
+    ServiceSpec pinned = pinNetworks(context, sent);
     if (!write.changesNothing()) {
-      return wanted;
+      return actions;
     }
-    return wanted
-        .changing(List.of())
-        .answeredBy(
+    return actions
+        .withChanges(List.of())
+        .withNoOpResponse(
             () -> {
-              ServiceChanges.checkUpdate(request, it.view(), service.id(), pinned);
-              return ServiceChanges.updated();
+              ServiceChanges.checkUpdate(request, context.view(), service.id(), pinned);
+              return ServiceChanges.updateResponse();
             });
   }
 
-  static RequestActions rollBack(RequestContext it) throws IOException {
-    Labelled service = it.pinObjectToUpdate();
-    ApiRequest request = it.request().toApiRequest();
+  static RequestActions rollBack(RequestContext context) throws IOException {
+    LabelledObject service = context.pinObjectToUpdate();
+    ApiRequest request = context.request().toApiRequest();
     Revision revision =
-        RevisionRoutes.revision(it.swarm(), service.id(), RevisionRoutes.number(request));
-    var found = ObjectLookup.service(it.view(), service.id());
-    ServiceWrite write = ServiceWrite.ofRollback(request, it.view(), found, revision);
-    return asRollback(of(it, write, it.onUpdated(service, write.asked().labels())));
+        RevisionRoutes.readRevision(
+            context.swarm(), service.id(), RevisionRoutes.parseRevisionNumber(request));
+    var found = ObjectLookup.service(context.view(), service.id());
+    ServiceWrite write = ServiceWrite.ofRollback(request, context.view(), found, revision);
+    return asRollback(
+        actionsFor(context, write, context.onUpdated(service, write.requestedSpec().labels())));
   }
 
-  private static RequestActions of(RequestContext it, ServiceWrite write, RequestActions verbs)
-      throws IOException {
+  private static RequestActions actionsFor(
+      RequestContext context, ServiceWrite write, RequestActions routeActions) throws IOException {
     Service old = write.old();
     List<String> changes =
-        AskedChanges.between(it.view(), old == null ? null : old.spec(), write.result(it.view()));
-    String same =
-        write.asked().runsToCompletion()
+        ChangeDescriptions.between(
+            context.view(), old == null ? null : old.spec(), write.effectiveSpec(context.view()));
+    String noChangeText =
+        write.requestedSpec().runsToCompletion()
             ? "the same spec, which runs the job again"
             : "the same spec, to store registry credentials or to resume its update";
-    ViewReferences references = new ViewReferences(it.view(), it.rights());
-    return verbs
-        .needing(write.needs(references), references.names(it))
-        .changing(changes.isEmpty() ? List.of(same) : changes)
-        .identifiedBy(identity(write.asked(), old));
+    ViewReferences references = new ViewReferences(context.view(), context.rights());
+    return routeActions
+        .requiring(write.requiredActions(references), references.denialNames(context))
+        .withChanges(changes.isEmpty() ? List.of(noChangeText) : changes)
+        .withApprovalKey(approvalKey(write.requestedSpec(), old));
   }
 
   private static List<Action> forUnknownFields(
-      RequestContext it, ApiRequest request, ServiceWrite write) {
-    return it.view().has(Default.UNKNOWN_FIELDS) && DockerMapper.hasUnknownField(request.json())
-        ? List.of(new Action(Verb.PRIVILEGED, Kind.SERVICE, write.asked().labels()))
+      RequestContext context, ApiRequest request, ServiceWrite write) {
+    return context.view().has(Default.UNKNOWN_FIELDS)
+            && DockerMapper.hasUnknownField(request.json())
+        ? List.of(new Action(Verb.PRIVILEGED, Kind.SERVICE, write.requestedSpec().labels()))
         : List.of();
   }
 
@@ -103,8 +108,8 @@ final class ServiceRequests {
    * Returns the text that an approval is bound to: the spec as JSON. Changed environment variables
    * are sorted by name, because {@code --env-add} shuffles them.
    */
-  private static String identity(ServiceSpec asked, @Nullable Service old) {
-    JsonNode spec = DockerMapper.tree(asked);
+  private static String approvalKey(ServiceSpec requested, @Nullable Service old) {
+    JsonNode spec = DockerMapper.tree(requested);
     if (old != null
         && spec.at(ENV) instanceof ArrayNode env
         && !env.equals(DockerMapper.tree(old.spec()).at(ENV))) {
@@ -115,14 +120,14 @@ final class ServiceRequests {
     return spec.toString();
   }
 
-  private static RequestActions asRollback(RequestActions wanted) {
-    return wanted.describedAs("a rollback: " + wanted.detail());
+  private static RequestActions asRollback(RequestActions actions) {
+    return actions.describedAs("a rollback: " + actions.description());
   }
 
   /** Rewrites the body with network IDs, so that the handler uses the authorized networks. */
-  private static ServiceSpec pinNetworks(RequestContext it, ServiceSpec sent) {
-    ServiceSpec pinned = ServiceNetworks.resolved(it.view(), sent);
-    it.request().replaceBody(DockerMapper.tree(pinned));
+  private static ServiceSpec pinNetworks(RequestContext context, ServiceSpec sent) {
+    ServiceSpec pinned = ServiceNetworks.resolve(context.view(), sent);
+    context.request().replaceBody(DockerMapper.tree(pinned));
     return pinned;
   }
 }

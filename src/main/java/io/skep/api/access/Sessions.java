@@ -11,9 +11,9 @@ import java.util.SequencedMap;
 
 /** The dashboard's one-time sign-in links and sessions, kept only in memory. Thread-safe. */
 public final class Sessions {
-  private static final Duration LINK = Duration.ofMinutes(5);
-  private static final Duration SESSION = Duration.ofHours(12);
-  private static final int MOST = 10_000;
+  private static final Duration LINK_TTL = Duration.ofMinutes(5);
+  private static final Duration SESSION_TTL = Duration.ofHours(12);
+  private static final int MAX_ENTRIES = 10_000;
 
   private record SignIn(Principal principal, List<String> groups, Instant expiresAt) {}
 
@@ -26,8 +26,8 @@ public final class Sessions {
   }
 
   /** Returns a code that can be redeemed for a session once, within five minutes. */
-  public synchronized String link(Principal principal, List<String> groups) {
-    return add(links, new SignIn(principal, groups, clock.instant().plus(LINK)));
+  public synchronized String createLink(Principal principal, List<String> groups) {
+    return add(links, new SignIn(principal, groups, clock.instant().plus(LINK_TTL)));
   }
 
   /** Returns a new session's token; empty if the code is wrong, used or expired. */
@@ -38,10 +38,11 @@ public final class Sessions {
             link ->
                 add(
                     sessions,
-                    new SignIn(link.principal(), link.groups(), clock.instant().plus(SESSION))));
+                    new SignIn(
+                        link.principal(), link.groups(), clock.instant().plus(SESSION_TTL))));
   }
 
-  public synchronized void end(Principal principal) {
+  public synchronized void signOut(Principal principal) {
     sessions.values().removeIf(each -> each.principal().equals(principal));
   }
 
@@ -66,7 +67,7 @@ public final class Sessions {
 
   private String add(SequencedMap<String, SignIn> all, SignIn signIn) {
     all.values().removeIf(each -> !isValid(each));
-    if (all.size() >= MOST) {
+    if (all.size() >= MAX_ENTRIES) {
       all.pollFirstEntry();
     }
     String token = Tokens.create();

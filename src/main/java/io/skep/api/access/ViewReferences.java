@@ -2,7 +2,7 @@ package io.skep.api.access;
 
 import io.skep.access.Action;
 import io.skep.access.Kind;
-import io.skep.access.References;
+import io.skep.access.ReferenceResolver;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.network.NetworkRoutes;
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param used collects the name of each resolved object, by the action needed to use it
  */
-record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
-    implements References {
+record ViewReferences(SwarmView view, Rights rights, Map<Action, ObjectName> used)
+    implements ReferenceResolver {
   /** An object's real name, and the name or ID that the client sent. */
-  record Named(String name, String asked) {}
+  record ObjectName(String name, String nameOrId) {}
 
   ViewReferences(SwarmView view, Rights rights) {
     this(view, rights, new HashMap<>());
@@ -43,21 +43,21 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
   @Override
   public NetworkSpec network(String target) {
     NetworkSpec spec = NetworkRoutes.find(view, target).value().spec();
-    note(Kind.NETWORK, spec.labels(), spec.name(), target);
+    remember(Kind.NETWORK, spec.labels(), spec.name(), target);
     return spec;
   }
 
   @Override
   public PayloadSpec secret(String id) {
     PayloadSpec spec = new SecretKind().find(view, id).value().spec();
-    note(Kind.SECRET, spec.labels(), spec.name(), id);
+    remember(Kind.SECRET, spec.labels(), spec.name(), id);
     return spec;
   }
 
   @Override
   public PayloadSpec config(String id) {
     PayloadSpec spec = new ConfigKind().find(view, id).value().spec();
-    note(Kind.CONFIG, spec.labels(), spec.name(), id);
+    remember(Kind.CONFIG, spec.labels(), spec.name(), id);
     return spec;
   }
 
@@ -67,20 +67,20 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
     List<VolumeSpec> found =
         all.selectedBy(mount).stream().map(id -> all.get(id).orElseThrow().spec()).toList();
     // Record the mount's source, because the client may not be allowed to know a group's members.
-    found.forEach(spec -> note(Kind.CLUSTER_VOLUME, spec.labels(), null, mount.source()));
+    found.forEach(spec -> remember(Kind.CLUSTER_VOLUME, spec.labels(), null, mount.source()));
     return found;
   }
 
   @Override
   public List<String> foreignVolumes(ServiceSpec spec) {
     return new LocalData(view)
-        .kept().inherited(spec).entrySet().stream()
+        .keptVolumes().inherited(spec).entrySet().stream()
             .filter(
                 volume ->
                     Stream.of(Verb.CREATE, Verb.UPDATE)
                         .noneMatch(
                             verb ->
-                                rights.allow(new Action(verb, Kind.SERVICE, volume.getValue()))))
+                                rights.allows(new Action(verb, Kind.SERVICE, volume.getValue()))))
             .map(Map.Entry::getKey)
             .toList();
   }
@@ -89,21 +89,21 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, Named> used)
    * Returns a function that names an action's object in a denial. It reveals the real name only if
    * the client may read the object, or has sent that name itself.
    */
-  Function<Action, String> names(RequestContext it) throws IOException {
-    String body = it.request().body().utf8String();
+  Function<Action, String> denialNames(RequestContext context) throws IOException {
+    String body = context.request().body().utf8String();
     return action -> {
-      Named named = used.getOrDefault(action, new Named("", ""));
-      boolean isKnown =
-          it.rights().allow(new Action(Verb.READ, action.kind(), action.labels()))
+      ObjectName named = used.getOrDefault(action, new ObjectName("", ""));
+      boolean mayReveal =
+          context.rights().allows(new Action(Verb.READ, action.kind(), action.labels()))
               || body.contains('"' + named.name() + '"');
-      return isKnown ? named.name() : named.asked();
+      return mayReveal ? named.name() : named.nameOrId();
     };
   }
 
-  private void note(
-      Kind kind, @Nullable Map<String, String> labels, @Nullable String name, String asked) {
+  private void remember(
+      Kind kind, @Nullable Map<String, String> labels, @Nullable String name, String nameOrId) {
     used.putIfAbsent(
         new Action(Verb.USE, kind, Immutable.sortedOrEmpty(labels)),
-        new Named(name == null ? asked : name, asked));
+        new ObjectName(name == null ? nameOrId : name, nameOrId));
   }
 }

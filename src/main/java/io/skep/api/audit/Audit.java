@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /** What the audit routes read: the event history, the state, and the last committed index. */
 public record Audit(EventHistory history, LiveView view, LongSupplier lastIndex) {
   /** Returns a copy whose reads throw an ApiException once the client has disconnected. */
-  Audit readFor(ApiRequest request) {
-    return new Audit(history.checkedBy(request::requireClient), view, lastIndex);
+  Audit forRequest(ApiRequest request) {
+    return new Audit(history.checkedBy(request::requireConnected), view, lastIndex);
   }
 }

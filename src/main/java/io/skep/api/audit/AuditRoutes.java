@@ -1,9 +1,9 @@
 package io.skep.api.audit;
 
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.HistoryLookup;
 import io.skep.api.gate.LostHistory;
-import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -12,12 +12,12 @@ import io.skep.api.http.Router;
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventJson;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.NamedObject;
-import io.skep.diagnosis.why.Inquiry;
-import io.skep.diagnosis.why.StackStory;
-import io.skep.diagnosis.why.Stories;
-import io.skep.diagnosis.why.Story;
+import io.skep.diagnosis.why.Diagnosis;
+import io.skep.diagnosis.why.Diagnostician;
+import io.skep.diagnosis.why.StackDiagnosis;
+import io.skep.diagnosis.why.WhyContext;
 import io.skep.model.EntityKind;
 import io.skep.model.display.Masking;
 import io.skep.state.LoggedEvent;
@@ -54,93 +54,98 @@ public final class AuditRoutes {
 
   private final Gate gate;
   private final Supplier<Optional<Audit>> audit;
-  private final Executor reader;
+  private final Executor diskExecutor;
 
   /** Creates the routes; {@code audit} supplies empty while there is no swarm. */
-  public AuditRoutes(SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit, Executor reader) {
+  public AuditRoutes(
+      SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit, Executor diskExecutor) {
     this.gate = new Gate(lifecycle);
     this.audit = audit;
-    this.reader = reader;
+    this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    new EventRoutes(gate, this::swarm, reader).addTo(routes);
-    return routes.get("/skep/v1/why/{kind}/{id}", gate.viewing(this::why));
+    new EventRoutes(gate, this::requireAudit, diskExecutor).addTo(routes);
+    return routes.get("/skep/v1/why/{kind}/{id}", gate.localRead(this::why));
   }
 
   private CompletionStage<ApiResponse> why(ApiRequest request) {
-    Audit source = swarm().readFor(request);
+    Audit source = requireAudit().forRequest(request);
     String kind = request.variable("kind");
     String id = request.variable("id");
     if (!KINDS.contains(kind)) {
       throw new ApiException(400, "kind: " + kind + " (expected: one of " + KINDS + ")");
     }
-    EventSight sight = Sights.of(request, gate.manager());
-    return CompletableFuture.supplyAsync(() -> why(request, source, sight, kind, id), reader);
+    EventVisibility visibility = ClientVisibility.of(request, gate.manager());
+    return CompletableFuture.supplyAsync(
+        () -> why(request, source, visibility, kind, id), diskExecutor);
   }
 
   private ApiResponse why(
-      ApiRequest request, Audit source, EventSight sight, String kind, String id) {
-    SwarmView now = source.view().current();
-    HistoryLookup lookup = new HistoryLookup(source.history(), now, sight::hasSeen);
+      ApiRequest request, Audit source, EventVisibility visibility, String kind, String id) {
+    SwarmView view = source.view().current();
+    HistoryLookup lookup = new HistoryLookup(source.history(), view, visibility::canSeeAnyEventOf);
     CauseChain causes = new CauseChain(source.history());
     // Treat a short number as an event index, not as an ID prefix.
     boolean isIndex = kind.equals("any") && id.matches("[0-9]{1,6}");
     Optional<NamedObject> object =
-        isIndex ? numbered(lookup, now, id) : lookup.find(CauseChain.kinds(kind), id);
-    Inquiry inquiry =
-        new Inquiry(
-            now,
+        isIndex ? findByNumericName(lookup, view, id) : lookup.find(CauseChain.kinds(kind), id);
+    WhyContext query =
+        new WhyContext(
+            view,
             request.receivedAt(),
             source.history(),
-            index -> source.history().before(source.view(), index),
-            sight,
+            index -> source.history().viewBefore(source.view(), index),
+            visibility,
             Masking.unless(request.query().flag("reveal")),
             gate.manager().limits());
-    boolean told = request.query().flag("told");
-    Optional<Story> stack =
-        kind.equals("stack") || (kind.equals("any") && !isIndex && (told || object.isEmpty()))
-            ? StackStory.of(inquiry, id, object)
+    boolean asStory = request.query().flag("told");
+    Optional<Diagnosis> stack =
+        kind.equals("stack") || (kind.equals("any") && !isIndex && (asStory || object.isEmpty()))
+            ? StackDiagnosis.of(query, id, object)
             : Optional.empty();
     if (stack.isPresent()) {
-      return told
-          ? ApiResponse.json(200, StoryJson.of(inquiry, stack.get()))
+      return asStory
+          ? ApiResponse.json(200, StoryJson.of(query, stack.get()))
           : events(stack.get().chain());
     }
     List<LoggedEvent> chain =
-        inquiry.visible(
+        query.visible(
             object
-                .map(it -> causes.chain(now, it))
-                .orElseGet(() -> causes.ofUnnamed(now, kind, id)));
+                .map(it -> causes.chain(view, it))
+                .orElseGet(() -> causes.ofUnnamed(view, kind, id)));
     if (chain.isEmpty()) {
-      throw LostHistory.notFound(now, kind + " " + id + " not found");
+      throw LostHistory.notFound(view, kind + " " + id + " not found");
     }
-    Stories stories = new Stories(inquiry);
-    ApiResponse answer =
-        told
+    Diagnostician stories = new Diagnostician(query);
+    ApiResponse response =
+        asStory
             ? ApiResponse.json(
                 200,
                 StoryJson.of(
-                    inquiry,
+                    query,
                     object
                         .map(it -> stories.of(it, chain))
                         .orElseGet(() -> stories.ofEvent(chain))))
             : events(chain);
-    return object.map(it -> lookup.noting(answer, it, id, earlier -> true)).orElse(answer);
+    return object
+        .map(it -> lookup.withPreviousIds(response, it, id, earlier -> true))
+        .orElse(response);
   }
 
   /** Returns the service or node whose name is this number, if there is one. */
-  private static Optional<NamedObject> numbered(HistoryLookup lookup, SwarmView now, String name) {
-    return now.serviceNamed(name).isPresent() || new DisplayNames(now).nodeNamed(name).isPresent()
+  private static Optional<NamedObject> findByNumericName(
+      HistoryLookup lookup, SwarmView view, String name) {
+    return view.serviceNamed(name).isPresent() || new DisplayNames(view).nodeNamed(name).isPresent()
         ? lookup.find(List.of(EntityKind.SERVICE, EntityKind.NODE), name)
         : Optional.empty();
   }
 
   private ApiResponse events(List<LoggedEvent> chain) {
-    return new HistoryLists(reader).array(chain.stream().map(EventJson::of).iterator());
+    return new HistoryLists(diskExecutor).array(chain.stream().map(EventJson::of).iterator());
   }
 
-  private Audit swarm() {
+  private Audit requireAudit() {
     return audit.get().orElseThrow(gate::noManager);
   }
 }

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
 import io.skep.access.Topic;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.HistoryLookup;
-import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -17,7 +17,7 @@ import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
 import io.skep.api.resource.LimitedReads;
 import io.skep.audit.difference.Difference;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.ViewDiff;
 import io.skep.model.EntityKind;
 import io.skep.model.display.Masking;
@@ -49,32 +49,34 @@ public final class DiffRoutes {
             .map(text -> AsOf.parseStart("from", text))
             .orElseThrow(
                 () -> new ApiException(400, "from: missing (expected: an index or a time)"));
-    Optional<AsOf> to = moment(request, "to");
-    return gate.start(from, request)
+    Optional<AsOf> to = parseAsOf(request, "to");
+    return gate.viewAtStart(from, request)
         .thenCombineAsync(
-            to.map(moment -> gate.view(moment, request))
+            to.map(asOf -> gate.view(asOf, request))
                 .orElseGet(() -> CompletableFuture.completedStage(gate.manager().view().current())),
             (earlier, later) -> ApiResponse.json(200, json(request, earlier, later)),
             Thread::startVirtualThread);
   }
 
-  private static Optional<AsOf> moment(ApiRequest request, String parameter) {
+  private static Optional<AsOf> parseAsOf(ApiRequest request, String parameter) {
     return request.query().value(parameter).map(text -> AsOf.parse(parameter, text));
   }
 
   private ObjectNode json(ApiRequest request, SwarmView earlier, SwarmView later) {
     ActiveSwarm swarm = gate.manager();
-    EventSight sight = Sights.of(request, swarm);
-    SwarmHistory history = swarm.history().readFor(request);
+    EventVisibility visibility = ClientVisibility.of(request, swarm);
+    SwarmHistory history = swarm.history().cancellableBy(request);
     List<HistoryLookup> lookups =
-        Stream.of(later, earlier).map(view -> Sights.lookup(history, view, sight)).toList();
-    Optional<String> service = id(request, EntityKind.SERVICE, lookups);
-    Optional<String> node = id(request, EntityKind.NODE, lookups);
-    boolean seesSettings = sight.sight().sees(Topic.of(Kind.SWARM, null));
+        Stream.of(later, earlier)
+            .map(view -> ClientVisibility.lookup(history, view, visibility))
+            .toList();
+    Optional<String> service = filterId(request, EntityKind.SERVICE, lookups);
+    Optional<String> node = filterId(request, EntityKind.NODE, lookups);
+    boolean seesSettings = visibility.sight().canSee(Topic.of(Kind.SWARM, null));
     List<ViewDiff.Change> changes =
         ViewDiff.of(
-                sight.view(earlier),
-                sight.view(later),
+                visibility.readableView(earlier),
+                visibility.readableView(later),
                 Masking.unless(request.query().flag("reveal")))
             .stream()
             .filter(change -> seesSettings || !change.kind().equals("swarm"))
@@ -83,14 +85,14 @@ public final class DiffRoutes {
     json.put("from", earlier.index()).put("to", later.index());
     ArrayNode all = json.putArray("changes");
     for (ViewDiff.Change change : changes) {
-      if (service.filter(id -> !change.concerns().contains(id)).isEmpty()
-          && node.filter(id -> !change.concerns().contains(id)).isEmpty()) {
+      if (service.filter(id -> !change.relatedIds().contains(id)).isEmpty()
+          && node.filter(id -> !change.relatedIds().contains(id)).isEmpty()) {
         all.addObject()
             .put("kind", change.kind())
             .put("id", change.id())
             .put("name", change.name())
             .put("how", change.how().name().toLowerCase(Locale.ROOT))
-            .put("changed", change.words())
+            .put("changed", change.summary())
             .set("differences", Difference.json(change.differences()));
       }
     }
@@ -98,7 +100,7 @@ public final class DiffRoutes {
   }
 
   /** Resolves the query's service or node in either view, because it may exist in only one. */
-  private static Optional<String> id(
+  private static Optional<String> filterId(
       ApiRequest request, EntityKind kind, List<HistoryLookup> lookups) {
     return request
         .query()

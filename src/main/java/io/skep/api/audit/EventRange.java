@@ -17,33 +17,34 @@ import java.util.function.Predicate;
 /** The events that the parameters {@code since} and {@code until} select; both are inclusive. */
 record EventRange(Optional<When> since, Optional<When> until) implements Predicate<LoggedEvent> {
   /** The clock skew between managers that is allowed for. */
-  private static final Duration APART = Duration.ofMinutes(1);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   /**
    * Parses the parameters.
    *
-   * @param last the index of the last event
+   * @param lastIndex the index of the last event
    * @throws ApiException 400 if a parameter is neither a time nor an index, or if {@code since} is
    *     a future event and {@code follow} is not set
    */
-  static EventRange of(ApiRequest request, long last) {
-    MomentText reader = new MomentText(request.receivedAt(), ZoneOffset.UTC);
-    Optional<When> since = read(request, "since", reader::parse);
+  static EventRange of(ApiRequest request, long lastIndex) {
+    MomentText parser = new MomentText(request.receivedAt(), ZoneOffset.UTC);
+    Optional<When> since = parseParameter(request, "since", parser::parse);
     if (since.orElse(null) instanceof When.Event(long index)
-        && index > last + 1
+        && index > lastIndex + 1
         && !request.query().flag("follow")) {
       throw new ApiException(
-          400, "since: event %d does not exist yet (expected: at most %d)".formatted(index, last));
+          400,
+          "since: event %d does not exist yet (expected: at most %d)".formatted(index, lastIndex));
     }
-    return new EventRange(since, read(request, "until", reader::parseEnd));
+    return new EventRange(since, parseParameter(request, "until", parser::parseEnd));
   }
 
-  private static Optional<When> read(
-      ApiRequest request, String parameter, Function<String, Optional<When>> reader) {
+  private static Optional<When> parseParameter(
+      ApiRequest request, String parameter, Function<String, Optional<When>> parser) {
     return request
         .query()
         .value(parameter)
-        .map(text -> reader.apply(text).orElseThrow(() -> AsOf.unreadable(parameter, text)));
+        .map(text -> parser.apply(text).orElseThrow(() -> AsOf.parseError(parameter, text)));
   }
 
   @Override
@@ -68,14 +69,16 @@ record EventRange(Optional<When> since, Optional<When> until) implements Predica
    * Returns the index after which to start reading; reads from disk. If {@code since} is a time,
    * starts somewhat earlier to allow for clock skew.
    */
-  long start(Audit source) {
-    long last = source.lastIndex().getAsLong();
+  long startIndex(Audit source) {
+    long lastIndex = source.lastIndex().getAsLong();
     return switch (since.orElse(null)) {
       case null -> 0;
-      case When.Event(long index) -> Math.clamp(index - 1, 0, last);
+      case When.Event(long index) -> Math.clamp(index - 1, 0, lastIndex);
       case When.Time time ->
-          EventTimes.lastUntil(
-              after -> source.history().after(after, 1), last, time.first().minus(APART));
+          EventTimes.lastIndexAt(
+              after -> source.history().after(after, 1),
+              lastIndex,
+              time.first().minus(MAX_CLOCK_SKEW));
     };
   }
 }

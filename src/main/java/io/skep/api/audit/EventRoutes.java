@@ -1,7 +1,7 @@
 package io.skep.api.audit;
 
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Sights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -11,8 +11,8 @@ import io.skep.api.http.Router;
 import io.skep.api.subscription.SubscriptionRoutes;
 import io.skep.audit.history.CloudEvents;
 import io.skep.audit.history.EventFilter;
-import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventTypes;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.SubscribedEvents;
 import io.skep.entity.subscription.Subscription;
 import io.skep.model.display.Masking;
@@ -33,31 +33,31 @@ import java.util.function.Supplier;
  */
 final class EventRoutes {
   /** The response header with the index of the last event scanned, whether it matched or not. */
-  private static final String CURSOR = "X-Skep-Cursor";
+  private static final String CURSOR_HEADER = "X-Skep-Cursor";
 
   private static final int DEFAULT_LIMIT = 100;
 
   private final Gate gate;
-  private final Supplier<Audit> swarm;
-  private final Executor reader;
+  private final Supplier<Audit> audit;
+  private final Executor diskExecutor;
 
   /** Creates the routes; the supplier throws {@link ApiException} if this is not a manager. */
-  EventRoutes(Gate gate, Supplier<Audit> swarm, Executor reader) {
+  EventRoutes(Gate gate, Supplier<Audit> audit, Executor diskExecutor) {
     this.gate = gate;
-    this.swarm = swarm;
-    this.reader = reader;
+    this.audit = audit;
+    this.diskExecutor = diskExecutor;
   }
 
   void addTo(Router.Builder routes) {
     routes
-        .get("/skep/v1/events", gate.viewing(this::events))
-        .get(SubscriptionRoutes.PATH + "/{id}/events", this::subscribed);
+        .get("/skep/v1/events", gate.localRead(this::events))
+        .get(SubscriptionRoutes.PATH + "/{id}/events", this::subscriptionEvents);
   }
 
   private CompletionStage<ApiResponse> events(ApiRequest request) {
-    Audit source = swarm.get().readFor(request);
+    Audit source = audit.get().forRequest(request);
     Query query = request.query();
-    Optional<String> cause = query.value("request");
+    Optional<String> requestId = query.value("request");
     EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
     EventFilter filter =
         new EventFilter(
@@ -67,75 +67,80 @@ final class EventRoutes {
                 query.value("principal"),
                 Optional.empty(),
                 Optional.empty(),
-                cause,
+                requestId,
                 part(query)),
             source.history());
     // The filter must see every event first, because it tracks which events caused which.
-    Predicate<LoggedEvent> wanted = filter.and(range).and(types(query));
+    Predicate<LoggedEvent> selector = filter.and(range).and(types(query));
     Optional<Long> after =
-        lastSeen(request)
-            .or(() -> query.value("after").map(this::after))
+        lastEventId(request)
+            .or(() -> query.value("after").map(this::parseIndex))
             .filter(index -> index > 0);
-    boolean bare = !query.text("format").equals("cloudevents");
+    boolean isPlainJson = !query.text("format").equals("cloudevents");
     return CompletableFuture.supplyAsync(
         () -> {
           // To find the effects of a request, scan from the start, so as not to miss the request.
-          long first = after.orElseGet(() -> cause.isPresent() ? 0 : range.start(source));
-          return answer(request, source, wanted, cause.isPresent() ? 0 : first, first, bare);
+          long first = after.orElseGet(() -> requestId.isPresent() ? 0 : range.startIndex(source));
+          return respond(
+              request, source, selector, requestId.isPresent() ? 0 : first, first, isPlainJson);
         },
-        reader);
+        diskExecutor);
   }
 
   /** Resumes after {@code Last-Event-ID}, or else after the subscription's stored cursor. */
-  private CompletionStage<ApiResponse> subscribed(ApiRequest request) {
-    return lastSeen(request)
+  private CompletionStage<ApiResponse> subscriptionEvents(ApiRequest request) {
+    return lastEventId(request)
         .map(CompletableFuture::completedStage)
         .orElseGet(() -> SubscriptionRoutes.cursor(gate, request))
-        .thenCompose(after -> gate.viewing(each -> unread(each, after)).handle(request));
+        .thenCompose(
+            after -> gate.localRead(each -> subscriptionEventsAfter(each, after)).handle(request));
   }
 
-  private CompletionStage<ApiResponse> unread(ApiRequest request, long after) {
-    Audit source = swarm.get().readFor(request);
+  private CompletionStage<ApiResponse> subscriptionEventsAfter(ApiRequest request, long after) {
+    Audit source = audit.get().forRequest(request);
     Subscription subscription =
         SubscriptionRoutes.find(source.view().current(), request.variable("id")).value();
-    Predicate<LoggedEvent> wanted =
+    Predicate<LoggedEvent> selector =
         new SubscribedEvents(subscription.spec().events(), source.history());
     return CompletableFuture.supplyAsync(
-        () -> answer(request, source, wanted, after, after, false), reader);
+        () -> respond(request, source, selector, after, after, false), diskExecutor);
   }
 
-  private ApiResponse answer(
+  private ApiResponse respond(
       ApiRequest request,
       Audit source,
-      Predicate<LoggedEvent> wanted,
-      long start,
+      Predicate<LoggedEvent> selector,
+      long scanAfter,
       long after,
-      boolean bare) {
+      boolean isPlainJson) {
     EventStream stream =
         new EventStream(
-            source, wanted, new EventSight(Sights.of(request), source.history()::eventsOf), reader);
-    boolean asBatch = accepts(request, CloudEvents.BATCH);
+            source,
+            selector,
+            new EventVisibility(ClientVisibility.of(request), source.history()::eventsOf),
+            diskExecutor);
+    boolean asBatch = accepts(request, CloudEvents.BATCH_MEDIA_TYPE);
     if (request.query().flag("told")) {
-      stream.telling(start, Masking.unless(request.query().flag("reveal")));
+      stream.withSummaries(scanAfter, Masking.unless(request.query().flag("reveal")));
     }
-    if (!bare || asBatch) {
-      stream.in(CloudEvents.of(source.view().current()));
+    if (!isPlainJson || asBatch) {
+      stream.asCloudEvents(CloudEvents.of(source.view().current()));
     }
     return asBatch
-        ? whole(stream.batch(start, after, limit(request.query())))
+        ? batchResponse(stream.batch(scanAfter, after, limit(request.query())))
         : ApiResponse.stream(
             200,
             Optional.of("text/event-stream"),
-            stream.from(start, after, request.query().flag("follow")));
+            stream.stream(scanAfter, after, request.query().flag("follow")));
   }
 
-  private static ApiResponse whole(EventStream.Batch batch) {
+  private static ApiResponse batchResponse(EventStream.Batch batch) {
     return new ApiResponse(
             200,
-            Optional.of(CloudEvents.BATCH),
+            Optional.of(CloudEvents.BATCH_MEDIA_TYPE),
             List.of(),
             new ApiResponse.Whole(Json.line(batch.events())))
-        .with(CURSOR, Long.toString(batch.last()));
+        .with(CURSOR_HEADER, Long.toString(batch.last()));
   }
 
   private static boolean accepts(ApiRequest request, String type) {
@@ -143,15 +148,17 @@ final class EventRoutes {
   }
 
   private int limit(Query query) {
-    long most = gate.manager().limits().most(Limit.PAGE_EVENTS);
-    String text = query.value("limit").orElse(Long.toString(Math.min(most, DEFAULT_LIMIT)));
-    if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > most) {
+    long maxEvents = gate.manager().limits().max(Limit.PAGE_EVENTS);
+    String text = query.value("limit").orElse(Long.toString(Math.min(maxEvents, DEFAULT_LIMIT)));
+    if (!text.matches("\\d{1,9}")
+        || Integer.parseInt(text) < 1
+        || Integer.parseInt(text) > maxEvents) {
       throw new ApiException(
           400,
           "limit: "
               + text
               + " (expected: a number from 1 to "
-              + most
+              + maxEvents
               + "; see the setting "
               + Limit.PAGE_EVENTS.setting()
               + ")");
@@ -167,19 +174,19 @@ final class EventRoutes {
     }
   }
 
-  private static EventFilter.Part part(Query query) {
+  private static EventFilter.Category part(Query query) {
     if (query.flag("refused")) {
-      return EventFilter.Part.REFUSED;
+      return EventFilter.Category.REFUSED;
     }
-    return query.flag("commands") ? EventFilter.Part.COMMANDS : EventFilter.Part.ALL;
+    return query.flag("commands") ? EventFilter.Category.COMMANDS : EventFilter.Category.ALL;
   }
 
   /** This header overrides {@code after}, because a browser reconnects with its original URL. */
-  private Optional<Long> lastSeen(ApiRequest request) {
-    return request.headers().value("Last-Event-ID").map(this::after);
+  private Optional<Long> lastEventId(ApiRequest request) {
+    return request.headers().value("Last-Event-ID").map(this::parseIndex);
   }
 
-  private long after(String text) {
+  private long parseIndex(String text) {
     if (!text.matches("\\d{1,18}")) {
       throw new ApiException(400, "after: " + text + " (expected: the index of an event)");
     }

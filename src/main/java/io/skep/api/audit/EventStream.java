@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.audit.history.CloudEvents;
 import io.skep.audit.history.EventJson;
-import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventSummary;
+import io.skep.audit.history.EventVisibility;
 import io.skep.model.display.Masking;
 import io.skep.model.limit.Size;
 import io.skep.state.LoggedEvent;
@@ -34,46 +34,50 @@ import org.jspecify.annotations.Nullable;
  * are not scanned again.
  */
 final class EventStream {
-  private static final int BATCH = 256;
+  private static final int READ_BATCH_SIZE = 256;
 
   /** The limit on events scanned for one batch; scanning this many takes a few seconds. */
-  private static final long MOST_READ = 100_000;
+  private static final long MAX_SCANNED_EVENTS = 100_000;
 
   /** The limit on the memory that one batch takes. */
-  private static final long MOST_BYTES = 16 << 20;
+  private static final long MAX_BATCH_BYTES = 16 << 20;
 
-  private static final Duration SILENCE = Duration.ofSeconds(15);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(15);
 
   /** Encoded events; {@code last} is the index of the last event scanned, matching or not. */
-  private record Piece(long last, ByteString text) {}
+  private record Chunk(long last, ByteString text) {}
 
   private final Audit audit;
   private final Predicate<LoggedEvent> filter;
-  private final EventSight sight;
-  private final Executor reader;
+  private final EventVisibility visibility;
+  private final Executor diskExecutor;
 
   /** The swarm's state before the next event, to resolve IDs to names; null without summaries. */
-  private @Nullable SwarmView told;
+  private @Nullable SwarmView summaryView;
 
   private Masking masking = Masking.ON;
   private @Nullable CloudEvents envelope;
 
-  EventStream(Audit audit, Predicate<LoggedEvent> filter, EventSight sight, Executor reader) {
+  EventStream(
+      Audit audit,
+      Predicate<LoggedEvent> filter,
+      EventVisibility visibility,
+      Executor diskExecutor) {
     this.audit = audit;
     this.filter = filter;
-    this.sight = sight;
-    this.reader = reader;
+    this.visibility = visibility;
+    this.diskExecutor = diskExecutor;
   }
 
   /** Adds a readable summary to each event after the given index; reads from disk. */
-  EventStream telling(long after, Masking credentials) {
-    masking = credentials;
-    told = audit.history().before(audit.view(), after + 1);
+  EventStream withSummaries(long after, Masking summaryMasking) {
+    masking = summaryMasking;
+    summaryView = audit.history().viewBefore(audit.view(), after + 1);
     return this;
   }
 
   /** Wraps each event as a CloudEvent. */
-  EventStream in(CloudEvents cloudEvents) {
+  EventStream asCloudEvents(CloudEvents cloudEvents) {
     envelope = cloudEvents;
     return this;
   }
@@ -81,22 +85,23 @@ final class EventStream {
   /**
    * Returns the events with an index greater than {@code after}.
    *
-   * @param start the index after which to begin scanning, for filters that need earlier events
+   * @param scanAfter the index after which to begin scanning, for filters that need earlier events
    * @param follow whether to wait for new events; otherwise the stream ends with the log
    */
-  Source<ByteString, NotUsed> from(long start, long after, boolean follow) {
+  Source<ByteString, NotUsed> stream(long scanAfter, long after, boolean follow) {
     long end = follow ? Long.MAX_VALUE : audit.lastIndex().getAsLong();
-    AtomicLong passed = new AtomicLong(after);
+    AtomicLong lastScanned = new AtomicLong(after);
     Source<ByteString, NotUsed> events =
-        Source.unfoldAsync(start, (Long index) -> next(index, after, end))
+        Source.unfoldAsync(scanAfter, (Long index) -> next(index, after, end))
             .map(
-                piece -> {
-                  passed.accumulateAndGet(piece.last(), Math::max);
-                  return piece.text();
+                chunk -> {
+                  lastScanned.accumulateAndGet(chunk.last(), Math::max);
+                  return chunk.text();
                 })
             .filter(ByteString::nonEmpty);
     return follow
-        ? events.keepAlive(SILENCE, () -> ByteString.fromString(id(passed.get())))
+        ? events.keepAlive(
+            KEEP_ALIVE_INTERVAL, () -> ByteString.fromString(idMessage(lastScanned.get())))
         : events;
   }
 
@@ -107,42 +112,42 @@ final class EventStream {
    * Returns up to {@code limit} events; reads from disk. The batch may be empty although more
    * events match, if the scan limit is reached first.
    */
-  Batch batch(long start, long after, int limit) {
+  Batch batch(long scanAfter, long after, int limit) {
     ArrayNode batch = JsonNodeFactory.instance.arrayNode();
-    long last = start;
+    long last = scanAfter;
     long bytes = 0;
     while (batch.size() < limit
-        && bytes < MOST_BYTES
-        && last - Math.max(start, after) < MOST_READ) {
-      List<LoggedEvent> events = audit.history().after(last, BATCH);
+        && bytes < MAX_BATCH_BYTES
+        && last - Math.max(scanAfter, after) < MAX_SCANNED_EVENTS) {
+      List<LoggedEvent> events = audit.history().after(last, READ_BATCH_SIZE);
       if (events.isEmpty()) {
         break;
       }
       for (LoggedEvent event : events) {
-        if (batch.size() == limit || bytes >= MOST_BYTES) {
+        if (batch.size() == limit || bytes >= MAX_BATCH_BYTES) {
           break;
         }
-        if (filter.test(event) && event.index() > after && sight.sees(event)) {
+        if (filter.test(event) && event.index() > after && visibility.canSee(event)) {
           batch.add(json(event));
           bytes += Size.of(batch.get(batch.size() - 1)).memory();
         }
-        told = told == null ? null : told.apply(event);
+        summaryView = summaryView == null ? null : summaryView.apply(event);
         last = event.index();
       }
     }
     return new Batch(batch, Math.max(last, after));
   }
 
-  private CompletionStage<Optional<Pair<Long, Piece>>> next(long index, long after, long end) {
+  private CompletionStage<Optional<Pair<Long, Chunk>>> next(long index, long after, long end) {
     if (index >= end) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return audit
         .view()
-        .reached(index + 1)
+        .whenReached(index + 1)
         .thenApplyAsync(
             view -> {
-              List<LoggedEvent> events = audit.history().after(index, BATCH);
+              List<LoggedEvent> events = audit.history().after(index, READ_BATCH_SIZE);
               long last = events.isEmpty() ? index + 1 : events.getLast().index();
               StringBuilder text = new StringBuilder();
               long written = after;
@@ -150,23 +155,23 @@ final class EventStream {
                 if (filter.test(event)
                     && event.index() > after
                     && event.index() <= end
-                    && sight.sees(event)) {
+                    && visibility.canSee(event)) {
                   write(text, event);
                   written = event.index();
                 }
-                told = told == null ? null : told.apply(event);
+                summaryView = summaryView == null ? null : summaryView.apply(event);
               }
               if (last >= end && written < end) {
-                text.append(id(end));
+                text.append(idMessage(end));
               }
-              Piece piece = new Piece(last, ByteString.fromString(text.toString()));
-              return Optional.of(Pair.create(last, piece));
+              Chunk chunk = new Chunk(last, ByteString.fromString(text.toString()));
+              return Optional.of(Pair.create(last, chunk));
             },
-            reader);
+            diskExecutor);
   }
 
   /** Returns a message with an ID and no data. */
-  private static String id(long index) {
+  private static String idMessage(long index) {
     return "id: " + index + "\n\n";
   }
 
@@ -175,12 +180,13 @@ final class EventStream {
     text.append("data: ").append(json(event)).append("\n\n");
   }
 
-  private ObjectNode json(LoggedEvent whole) {
-    LoggedEvent event = sight.shown(whole);
+  private ObjectNode json(LoggedEvent unredacted) {
+    LoggedEvent event = visibility.redact(unredacted);
     ObjectNode json =
-        told == null
+        summaryView == null
             ? EventJson.of(event)
-            : EventJson.of(event, EventSummary.of(sight.before(told, event), event, masking));
+            : EventJson.of(
+                event, EventSummary.of(visibility.baselineFor(summaryView, event), event, masking));
     return envelope == null ? json : envelope.wrap(event, json);
   }
 }

@@ -18,54 +18,59 @@ import org.apache.pekko.util.ByteString;
  * Builds JSON responses with a list that is read lazily from the event history. A large list is
  * streamed at the client's pace, so that it need not fit in memory.
  *
- * @param reader runs tasks that read from disk
+ * @param diskExecutor runs tasks that read from disk
  */
-public record HistoryLists(Executor reader) {
+public record HistoryLists(Executor diskExecutor) {
   private static final Optional<String> JSON = Optional.of("application/json");
   private static final ByteString COMMA = ByteString.fromString(",");
-  private static final long LARGE = 8 << 20;
+  private static final long MAX_BUFFERED_BYTES = 8 << 20;
 
   /** Returns a response with a JSON array; reads from disk. */
   ApiResponse array(Iterator<? extends JsonNode> elements) {
-    return answer(ByteString.fromString("["), elements, ByteString.fromString("]\n"));
+    return respond(ByteString.fromString("["), elements, ByteString.fromString("]\n"));
   }
 
   /** Returns a response with the object, and the array as its last field; reads from disk. */
-  public ApiResponse within(
+  public ApiResponse objectWithArray(
       ObjectNode object, String field, Iterator<? extends JsonNode> elements) {
-    ByteString end = ByteString.fromString("]}\n");
+    ByteString suffix = ByteString.fromString("]}\n");
     object.putArray(field);
-    return answer(Json.line(object).dropRight(end.size()), elements, end);
+    return respond(Json.line(object).dropRight(suffix.size()), elements, suffix);
   }
 
-  private ApiResponse answer(
-      ByteString start, Iterator<? extends JsonNode> elements, ByteString end) {
-    List<ByteString> pieces = new ArrayList<>(List.of(start));
-    for (long bytes = 0; bytes <= LARGE && elements.hasNext(); bytes += pieces.getLast().size()) {
-      ByteString element = encoded(elements.next());
-      pieces.add(pieces.size() == 1 ? element : COMMA.concat(element));
+  private ApiResponse respond(
+      ByteString prefix, Iterator<? extends JsonNode> elements, ByteString suffix) {
+    List<ByteString> chunks = new ArrayList<>(List.of(prefix));
+    for (long bytes = 0;
+        bytes <= MAX_BUFFERED_BYTES && elements.hasNext();
+        bytes += chunks.getLast().size()) {
+      ByteString element = encode(elements.next());
+      chunks.add(chunks.size() == 1 ? element : COMMA.concat(element));
     }
     if (!elements.hasNext()) {
-      ByteString all = pieces.stream().reduce(ByteString.emptyByteString(), ByteString::concat);
-      return new ApiResponse(200, JSON, List.of(), new ApiResponse.Whole(all.concat(end)));
+      ByteString all = chunks.stream().reduce(ByteString.emptyByteString(), ByteString::concat);
+      return new ApiResponse(200, JSON, List.of(), new ApiResponse.Whole(all.concat(suffix)));
     }
     return ApiResponse.stream(
-        200, JSON, Source.from(pieces).concat(rest(elements)).concat(Source.single(end)));
+        200,
+        JSON,
+        Source.from(chunks).concat(streamRemaining(elements)).concat(Source.single(suffix)));
   }
 
-  private Source<ByteString, ?> rest(Iterator<? extends JsonNode> elements) {
+  private Source<ByteString, ?> streamRemaining(Iterator<? extends JsonNode> elements) {
     return Source.unfoldAsync(
         elements,
-        rest ->
+        remaining ->
             CompletableFuture.supplyAsync(
                 () ->
-                    rest.hasNext()
-                        ? Optional.of(Pair.create(rest, COMMA.concat(encoded(rest.next()))))
+                    remaining.hasNext()
+                        ? Optional.of(
+                            Pair.create(remaining, COMMA.concat(encode(remaining.next()))))
                         : Optional.empty(),
-                reader));
+                diskExecutor));
   }
 
-  private static ByteString encoded(JsonNode element) {
+  private static ByteString encode(JsonNode element) {
     return Json.line(element).dropRight(1);
   }
 }

@@ -2,10 +2,10 @@ package io.skep.api.audit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.HistoryLookup;
 import io.skep.api.gate.LostHistory;
-import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -14,8 +14,8 @@ import io.skep.api.http.Router;
 import io.skep.api.resource.LimitedReads;
 import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.EventJson;
-import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventSummary;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.NamedObject;
 import io.skep.model.EmptiedEvent;
@@ -33,7 +33,7 @@ import java.util.concurrent.Executor;
 
 /** {@code GET /skep/v1/history/{kind}/{id}}: what happened to one object, the newest 500 events. */
 public final class HistoryRoutes {
-  private static final int MOST = 500;
+  private static final int MAX_EVENTS = 500;
 
   private static final List<EntityKind> KINDS =
       List.of(
@@ -49,11 +49,11 @@ public final class HistoryRoutes {
           EntityKind.SWARM);
 
   private final Gate gate;
-  private final Executor reader;
+  private final Executor diskExecutor;
 
-  public HistoryRoutes(Gate gate, Executor reader) {
+  public HistoryRoutes(Gate gate, Executor diskExecutor) {
     this.gate = gate;
-    this.reader = reader;
+    this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
@@ -62,56 +62,62 @@ public final class HistoryRoutes {
 
   private CompletionStage<ApiResponse> history(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
-    String word = request.variable("kind");
+    String kindName = request.variable("kind");
     EntityKind kind =
         KINDS.stream()
-            .filter(each -> each.toString().equals(word))
+            .filter(each -> each.toString().equals(kindName))
             .findFirst()
             .orElseThrow(
-                () -> new ApiException(400, "kind: " + word + " (expected: one of " + KINDS + ")"));
-    String asked = request.variable("id");
-    return CompletableFuture.supplyAsync(() -> history(swarm, request, kind, asked), reader);
+                () ->
+                    new ApiException(
+                        400, "kind: " + kindName + " (expected: one of " + KINDS + ")"));
+    String nameOrId = request.variable("id");
+    return CompletableFuture.supplyAsync(
+        () -> history(swarm, request, kind, nameOrId), diskExecutor);
   }
 
   private ApiResponse history(
-      ActiveSwarm swarm, ApiRequest request, EntityKind kind, String asked) {
-    SwarmHistory history = swarm.history().readFor(request);
+      ActiveSwarm swarm, ApiRequest request, EntityKind kind, String nameOrId) {
+    SwarmHistory history = swarm.history().cancellableBy(request);
     SwarmView view = swarm.view().current();
-    EventSight sight = Sights.of(request, swarm);
-    HistoryLookup lookup = Sights.lookup(history, view, sight);
-    NamedObject object = kind == EntityKind.SWARM ? null : lookup.object(kind, asked);
+    EventVisibility visibility = ClientVisibility.of(request, swarm);
+    HistoryLookup lookup = ClientVisibility.lookup(history, view, visibility);
+    NamedObject object = kind == EntityKind.SWARM ? null : lookup.object(kind, nameOrId);
     EntityEvents events =
         history.eventsOf(object == null ? kind.persistenceId("swarm") : object.persistenceId());
-    long last = lastSeen(events, sight);
+    long last = lastVisible(events, visibility);
     Summaries summaries =
-        new Summaries(swarm.view(), history, sight, Masking.unless(request.query().flag("reveal")));
+        new Summaries(
+            swarm.view(), history, visibility, Masking.unless(request.query().flag("reveal")));
     Iterator<ObjectNode> newest =
         events
-            .between(Math.max(1, last - MOST + 1), last)
+            .between(Math.max(1, last - MAX_EVENTS + 1), last)
             .map(LoggedEvents::of)
-            .filter(sight::sees)
-            .map(event -> summaries.json(sight.shown(event)))
+            .filter(visibility::canSee)
+            .map(event -> summaries.json(visibility.redact(event)))
             .iterator();
     if (!newest.hasNext()) {
-      throw LostHistory.notFound(view, kind + " " + asked + " not found");
+      throw LostHistory.notFound(view, kind + " " + nameOrId + " not found");
     }
-    ApiResponse answer = new HistoryLists(reader).array(newest);
+    ApiResponse response = new HistoryLists(diskExecutor).array(newest);
     return object == null
-        ? answer
-        : lookup.noting(answer, object, asked, each -> sight.hasSeen(each.persistenceId()));
+        ? response
+        : lookup.withPreviousIds(
+            response, object, nameOrId, each -> visibility.canSeeAnyEventOf(each.persistenceId()));
   }
 
   /**
    * Returns the sequence number of the last event that the client may see. For an object whose
    * labels moved it out of the client's rights, the visible history ends at that change.
    */
-  private static long lastSeen(EntityEvents events, EventSight sight) {
+  private static long lastVisible(EntityEvents events, EventVisibility visibility) {
     return events
         .backFrom(
-            events.last(),
+            events.lastSequenceNr(),
             1,
             event ->
-                Optional.of(event.sequenceNr()).filter(_ -> sight.sees(LoggedEvents.of(event))))
+                Optional.of(event.sequenceNr())
+                    .filter(_ -> visibility.canSee(LoggedEvents.of(event))))
         .findFirst()
         .orElse(0L);
   }
@@ -120,13 +126,13 @@ public final class HistoryRoutes {
   private static final class Summaries {
     private final LiveView live;
     private final SwarmHistory history;
-    private final EventSight sight;
+    private final EventVisibility visibility;
     private final Masking masking;
-    private SwarmView known = SwarmView.empty();
+    private SwarmView viewBefore = SwarmView.empty();
 
-    Summaries(LiveView live, SwarmHistory history, EventSight sight, Masking masking) {
+    Summaries(LiveView live, SwarmHistory history, EventVisibility visibility, Masking masking) {
       this.masking = masking;
-      this.sight = sight;
+      this.visibility = visibility;
       this.live = live;
       this.history = history;
     }
@@ -135,8 +141,11 @@ public final class HistoryRoutes {
       if (event.recorded().event() instanceof EmptiedEvent) {
         return EventJson.of(event, EventSummary.of(live.current(), event));
       }
-      known = live.at(event.index() - 1, known, after -> history.after(after, SwarmHistory.PAGE));
-      return EventJson.of(event, EventSummary.of(sight.before(known, event), event, masking));
+      viewBefore =
+          live.at(
+              event.index() - 1, viewBefore, after -> history.after(after, SwarmHistory.PAGE_SIZE));
+      return EventJson.of(
+          event, EventSummary.of(visibility.baselineFor(viewBefore, event), event, masking));
     }
   }
 }

@@ -34,65 +34,72 @@ import org.apache.pekko.util.ByteString;
  */
 public final class ProofRoutes {
   private static final String PREFIX = "/skep/v1/proof/";
-  private static final Duration BUILT = Duration.ofSeconds(10);
+  private static final Duration TREE_BUILD_TIMEOUT = Duration.ofSeconds(10);
 
   private final Gate gate;
   private final Supplier<Optional<EventTree>> tree;
-  private final Executor reader;
+  private final Executor diskExecutor;
 
   /** Creates the routes; {@code tree} supplies empty while this node is not a manager. */
   public ProofRoutes(
-      SwarmLifecycle lifecycle, Supplier<Optional<EventTree>> tree, Executor reader) {
+      SwarmLifecycle lifecycle, Supplier<Optional<EventTree>> tree, Executor diskExecutor) {
     this.gate = new Gate(lifecycle);
     this.tree = tree;
-    this.reader = reader;
+    this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes
-        .get(PREFIX + "key", request -> read(() -> text(tree().key() + "\n")))
-        .get(PREFIX + "checkpoint", signed((request, now) -> text(now.checkpoint())))
+        .get(PREFIX + "key", request -> readAsync(() -> text(tree().verifierKey() + "\n")))
+        .get(
+            PREFIX + "checkpoint",
+            withSignedTree((request, signedTree) -> text(signedTree.checkpoint())))
         .get(
             PREFIX + "add-checkpoint",
-            signed(
-                (request, now) -> text(now.forWitness(number("old", request.query().text("old"))))))
+            withSignedTree(
+                (request, signedTree) ->
+                    text(signedTree.witnessRequest(number("old", request.query().text("old"))))))
         .get(
             PREFIX + "events/{index}",
-            signed((request, now) -> text(now.proofOf(number("index", request.variable("index"))))))
-        .get(PREFIX + "tile/entries/{tile*}", tile((request, path) -> tree().entries(path)))
+            withSignedTree(
+                (request, signedTree) ->
+                    text(signedTree.inclusionProof(number("index", request.variable("index"))))))
+        .get(PREFIX + "tile/entries/{tile*}", tileHandler((request, path) -> tree().entries(path)))
         .get(
             PREFIX + "tile/{level}/{tile*}",
-            tile((request, path) -> tree().tile(level(request.variable("level")), path)))
-        .get("/skep/v1/export", signed((request, now) -> export(now.export())));
+            tileHandler((request, path) -> tree().tile(level(request.variable("level")), path)))
+        .get(
+            "/skep/v1/export",
+            withSignedTree((request, signedTree) -> export(signedTree.export())));
   }
 
   private EventTree tree() {
     return tree.get().orElseThrow(gate::noManager);
   }
 
-  private Handler signed(BiFunction<ApiRequest, SignedTree, ApiResponse> answer) {
+  private Handler withSignedTree(BiFunction<ApiRequest, SignedTree, ApiResponse> respond) {
     return request ->
         gate.upToDate(request)
             .exceptionally(withoutLeader -> null)
-            .thenCompose(known -> read(() -> answer.apply(request, signed())));
+            .thenCompose(ignored -> readAsync(() -> respond.apply(request, signedTree())));
   }
 
-  private SignedTree signed() {
+  private SignedTree signedTree() {
     try {
-      return tree().signed(BUILT);
+      return tree().awaitSigned(TREE_BUILD_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiException(503, "this manager is stopping");
     }
   }
 
-  private Handler tile(BiFunction<ApiRequest, TilePath, Optional<byte[]>> found) {
+  private Handler tileHandler(BiFunction<ApiRequest, TilePath, Optional<byte[]>> findTile) {
     return request ->
-        read(
+        readAsync(
             () -> {
               TilePath path = TilePath.parse(request.variable("tile"));
               byte[] bytes =
-                  found
+                  findTile
                       .apply(request, path)
                       .orElseThrow(() -> new ApiException(404, "the tree has no tile " + path));
               return new ApiResponse(
@@ -103,18 +110,18 @@ public final class ProofRoutes {
             });
   }
 
-  private CompletionStage<ApiResponse> read(Supplier<ApiResponse> answer) {
+  private CompletionStage<ApiResponse> readAsync(Supplier<ApiResponse> respond) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return answer.get();
+            return respond.get();
           } catch (IllegalArgumentException e) {
             throw new ApiException(400, String.valueOf(e.getMessage()));
           } catch (TreeUnavailableException e) {
             throw new ApiException(503, String.valueOf(e.getMessage()));
           }
         },
-        reader);
+        diskExecutor);
   }
 
   private static ApiResponse text(String text) {
@@ -127,12 +134,14 @@ public final class ProofRoutes {
         Optional.of("application/gzip"),
         Source.unfoldAsync(
             export,
-            rest ->
+            remaining ->
                 CompletableFuture.supplyAsync(
                     () ->
-                        rest.next()
-                            .map(bytes -> Pair.create(rest, ByteString.fromArrayUnsafe(bytes))),
-                    reader)));
+                        remaining
+                            .next()
+                            .map(
+                                bytes -> Pair.create(remaining, ByteString.fromArrayUnsafe(bytes))),
+                    diskExecutor)));
   }
 
   private static int level(String text) {

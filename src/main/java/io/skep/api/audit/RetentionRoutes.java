@@ -19,7 +19,7 @@ public final class RetentionRoutes {
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/retention", gate.reading(this::show));
+    return routes.get("/skep/v1/retention", gate.consistentRead(this::show));
   }
 
   private CompletionStage<ApiResponse> show(ApiRequest request) {

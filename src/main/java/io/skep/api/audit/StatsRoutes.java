@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.HistoryLookup;
-import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.NamedObject;
 import io.skep.audit.stats.Period;
 import io.skep.audit.stats.ServiceWeek;
@@ -40,24 +40,24 @@ import org.jspecify.annotations.Nullable;
 /** {@code GET /skep/v1/stats}: availability, restarts and updates of services, by week. */
 public final class StatsRoutes {
   /** Rounded out to whole weeks, this covers the current week and the three before it. */
-  private static final Duration DEFAULT = Duration.ofDays(21);
+  private static final Duration DEFAULT_PERIOD = Duration.ofDays(21);
 
   /** How far a client's clock may be ahead of this manager's. */
-  private static final Duration AHEAD = Duration.ofSeconds(5);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
 
-  private static final int WAITING = 16;
+  private static final int MAX_QUEUED_QUERIES = 16;
 
   /**
    * Runs one query at a time on a platform thread: scanning a long log is CPU-bound, and a virtual
    * thread that never blocks would starve the others.
    */
-  private static final ExecutorService READER =
+  private static final ExecutorService QUERY_EXECUTOR =
       new ThreadPoolExecutor(
           0,
           1,
           10,
           TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(WAITING),
+          new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
           Thread.ofPlatform().daemon().name("stats").factory());
 
   private final Gate gate;
@@ -70,28 +70,32 @@ public final class StatsRoutes {
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/stats", gate.viewing(this::stats));
+    return routes.get("/skep/v1/stats", gate.localRead(this::stats));
   }
 
   private CompletionStage<ApiResponse> stats(ApiRequest request) {
     Audit source = audit.get().orElseThrow(gate::noManager);
     EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
-    EventSight sight = Sights.of(request, gate.manager());
-    request.requireClient(); // Starts watching for a disconnect.
+    EventVisibility visibility = ClientVisibility.of(request, gate.manager());
+    request.requireConnected(); // Starts watching for a disconnect.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
-            request.requireClient();
-            Audit own = source.readFor(request);
+            request.requireConnected();
+            Audit cancellable = source.forRequest(request);
             return read(
-                own,
-                period(own, range, request.receivedAt()),
-                request.query().value("service").map(asked -> service(own, sight, asked)),
-                spec -> sight.sight().reads(Kind.SERVICE, spec.labels()));
+                cancellable,
+                period(cancellable, range, request.receivedAt()),
+                request
+                    .query()
+                    .value("service")
+                    .map(nameOrId -> resolveService(cancellable, visibility, nameOrId)),
+                spec -> visibility.sight().canSeeObject(Kind.SERVICE, spec.labels()));
           },
-          READER);
+          QUERY_EXECUTOR);
     } catch (RejectedExecutionException busy) {
-      throw new ApiException(503, WAITING + " other requests for statistics are waiting");
+      throw new ApiException(
+          503, MAX_QUEUED_QUERIES + " other requests for statistics are waiting");
     }
   }
 
@@ -106,38 +110,40 @@ public final class StatsRoutes {
         range
             .since()
             .map(when -> time(source, when, When.Time::first).orElse(now))
-            .orElse(until.minus(DEFAULT));
-    if (since.isAfter(until.plus(AHEAD))) {
+            .orElse(until.minus(DEFAULT_PERIOD));
+    if (since.isAfter(until.plus(MAX_CLOCK_SKEW))) {
       throw new ApiException(400, "since: %s (expected: a time before %s)".formatted(since, until));
     }
     return Period.of(since.isAfter(until) ? until : since, until, now);
   }
 
   /** Converts a time or an event index to an instant; empty if the event does not exist yet. */
-  private static Optional<Instant> time(Audit source, When when, Function<When.Time, Instant> end) {
+  private static Optional<Instant> time(
+      Audit source, When when, Function<When.Time, Instant> bound) {
     return switch (when) {
-      case When.Time time -> Optional.of(end.apply(time));
+      case When.Time time -> Optional.of(bound.apply(time));
       case When.Event(long index) ->
           source.history().get(Math.max(1, index)).map(event -> event.recorded().meta().time());
     };
   }
 
   /** Expands an ID prefix. A name stays, because it selects every service that has had it. */
-  private static String service(Audit source, EventSight sight, String asked) {
-    return new HistoryLookup(source.history(), source.view().current(), sight::hasSeen)
-        .find(List.of(EntityKind.SERVICE), asked)
-        .filter(found -> !found.name().equals(asked))
+  private static String resolveService(Audit source, EventVisibility visibility, String nameOrId) {
+    return new HistoryLookup(
+            source.history(), source.view().current(), visibility::canSeeAnyEventOf)
+        .find(List.of(EntityKind.SERVICE), nameOrId)
+        .filter(found -> !found.name().equals(nameOrId))
         .map(NamedObject::id)
-        .orElse(asked);
+        .orElse(nameOrId);
   }
 
   private static ApiResponse read(
-      Audit source, Period asked, Optional<String> service, Predicate<ServiceSpec> visible) {
+      Audit source, Period requested, Optional<String> service, Predicate<ServiceSpec> visible) {
     Horizon horizon = source.view().current().horizon();
-    Period period = asked.after(horizon);
+    Period period = requested.after(horizon);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("from", period.start().toString()).put("to", period.end().toString());
-    if (!period.equals(asked)) {
+    if (!period.equals(requested)) {
       json.put("horizon", horizon.time().toString());
     }
     ArrayNode weeks = json.putArray("weeks");

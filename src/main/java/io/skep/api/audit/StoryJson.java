@@ -8,10 +8,10 @@ import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.health.Verdicts;
 import io.skep.api.http.Json;
-import io.skep.api.output.TasksConcerned;
+import io.skep.api.output.RelatedTasks;
 import io.skep.audit.history.CauseReport;
-import io.skep.diagnosis.why.Inquiry;
-import io.skep.diagnosis.why.Story;
+import io.skep.diagnosis.why.Diagnosis;
+import io.skep.diagnosis.why.WhyContext;
 import io.skep.model.DeploymentId;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ import java.util.Optional;
 final class StoryJson {
   private StoryJson() {}
 
-  static ObjectNode of(Inquiry inquiry, Story story) {
+  static ObjectNode of(WhyContext query, Diagnosis story) {
     CauseReport report = story.report();
     ObjectNode json =
         Json.object()
@@ -30,16 +30,15 @@ final class StoryJson {
         .ifPresent(verdict -> json.set("health", Verdicts.json(verdict)));
     ArrayNode because = json.putArray("because");
     report
-        .because()
+        .causes()
         .forEach(
             line ->
                 because.addObject().put("time", line.time().toString()).put("text", line.text()));
-    story.next().forEach(json.putArray("next")::add);
-    Rights rights = inquiry.sight().sight().rights();
-    TasksConcerned.addTo(
-        json, inquiry.view(), story.chain(), inquiry.before(story.chain()), rights);
+    story.nextCommands().forEach(json.putArray("next")::add);
+    Rights rights = query.visibility().sight().rights();
+    RelatedTasks.addTo(json, query.view(), story.chain(), query.viewsBefore(story.chain()), rights);
     String id = story.chain().getFirst().id();
-    inquiry
+    query
         .view()
         .shared()
         .deployments()
@@ -50,7 +49,7 @@ final class StoryJson {
                 json.put("deployment", id)
                     .put(
                         "output",
-                        rights.allow(new Action(Verb.LOGS, Kind.SERVICE, it.labels()))
+                        rights.allows(new Action(Verb.LOGS, Kind.SERVICE, it.labels()))
                             ? "readable"
                             : "denied"));
     return json;

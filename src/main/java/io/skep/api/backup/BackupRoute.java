@@ -31,61 +31,66 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupRoute {
   /** A backup is retried, because the journal may delete a file while it is being copied. */
-  private static final int ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
-  private static final String STALE = "X-Skep-Stale";
+  private static final String STALE_HEADER = "X-Skep-Stale";
 
-  private final SwarmLifecycle host;
+  private final SwarmLifecycle lifecycle;
   private final Supplier<Optional<LiveBackup>> backups;
-  private final Runnable saved;
+  private final Runnable onSaved;
   private final Gate gate;
-  private final Executor reader;
+  private final Executor blockingExecutor;
 
   /** Creates the route; the callback runs when a client reports that it has stored a backup. */
   public BackupRoute(
-      SwarmLifecycle host,
+      SwarmLifecycle lifecycle,
       Supplier<Optional<LiveBackup>> backups,
-      Runnable saved,
-      Executor reader) {
-    this.saved = saved;
+      Runnable onSaved,
+      Executor blockingExecutor) {
+    this.onSaved = onSaved;
     this.backups = backups;
-    this.host = host;
-    this.gate = new Gate(host);
-    this.reader = reader;
+    this.lifecycle = lifecycle;
+    this.gate = new Gate(lifecycle);
+    this.blockingExecutor = blockingExecutor;
   }
 
   public void addTo(Router.Builder routes) {
     routes.post(
         "/skep/v1/backup",
         request ->
-            Gate.upToDate(host).handleAsync((known, behind) -> answer(request, behind), reader));
+            Gate.upToDate(lifecycle)
+                .handleAsync(
+                    (ignored, catchUpFailure) -> respond(request, catchUpFailure),
+                    blockingExecutor));
     routes.post(
         "/skep/v1/backup/saved",
-        _ -> CompletableFuture.runAsync(saved, reader).thenApply(_ -> ApiResponse.empty(204)));
+        _ ->
+            CompletableFuture.runAsync(onSaved, blockingExecutor)
+                .thenApply(_ -> ApiResponse.empty(204)));
   }
 
   /**
    * Responds with a backup. Catching up with the leader is tried even if stale data is allowed,
    * because it usually succeeds.
    *
-   * @param behind why catching up failed; null if it succeeded
+   * @param catchUpFailure why catching up failed; null if it succeeded
    */
-  private ApiResponse answer(ApiRequest request, @Nullable Throwable behind) {
+  private ApiResponse respond(ApiRequest request, @Nullable Throwable catchUpFailure) {
     List<RecipientStanzaWriter> recipients = recipients(request);
-    request.requireClient(); // Starts watching for a disconnect.
-    if (behind == null) {
-      return written(request, recipients);
+    request.requireConnected(); // Starts watching for a disconnect.
+    if (catchUpFailure == null) {
+      return backupWithRetries(request, recipients);
     }
-    Throwable cause = Failures.unwrap(behind);
-    if (request.headers().value(STALE).filter("allowed"::equalsIgnoreCase).isEmpty()) {
+    Throwable cause = Failures.unwrap(catchUpFailure);
+    if (request.headers().value(STALE_HEADER).filter("allowed"::equalsIgnoreCase).isEmpty()) {
       throw new ApiException(
           503,
           "no backup was made, as this manager may lack acknowledged changes (expected: a manager"
               + " in contact with the leader, or --allow-stale to save what this one has): "
-              + (cause instanceof ApiException refusal ? refusal.words() : cause));
+              + (cause instanceof ApiException refusal ? refusal.message() : cause));
     }
-    return written(request, recipients)
-        .with(STALE, "no leader has confirmed that this manager has all events");
+    return backupWithRetries(request, recipients)
+        .with(STALE_HEADER, "no leader has confirmed that this manager has all events");
   }
 
   private static List<RecipientStanzaWriter> recipients(ApiRequest request) {
@@ -108,17 +113,17 @@ public final class BackupRoute {
     return recipients;
   }
 
-  private synchronized ApiResponse written(
+  private synchronized ApiResponse backupWithRetries(
       ApiRequest request, List<RecipientStanzaWriter> recipients) {
     for (int attempt = 1; ; attempt++) {
       try {
-        return attempt(request, recipients);
+        return tryBackup(request, recipients);
       } catch (IOException | CopyFailedException | StoreFailedException e) {
-        if (attempt == ATTEMPTS) {
+        if (attempt == MAX_ATTEMPTS) {
           String why =
               backups
                   .get()
-                  .flatMap(backup -> backup.journal().databaseTrouble())
+                  .flatMap(backup -> backup.journal().databaseProblem())
                   .orElse(e.getMessage());
           throw new ApiException(503, "no backup was made: " + why);
         }
@@ -126,16 +131,16 @@ public final class BackupRoute {
     }
   }
 
-  private ApiResponse attempt(ApiRequest request, List<RecipientStanzaWriter> recipients)
+  private ApiResponse tryBackup(ApiRequest request, List<RecipientStanzaWriter> recipients)
       throws IOException {
-    request.requireClient();
+    request.requireConnected();
     var _ = gate.manager();
-    LiveBackup.Made made =
-        backups.get().orElseThrow(gate::noManager).write(recipients, request::requireClient);
+    LiveBackup.Result backupFile =
+        backups.get().orElseThrow(gate::noManager).write(recipients, request::requireConnected);
     return ApiResponse.stream(
             200,
             Optional.of("application/octet-stream"),
-            StreamConverters.fromInputStream(made::bytes))
-        .with("X-Skep-Events", Long.toString(made.last()));
+            StreamConverters.fromInputStream(backupFile::bytes))
+        .with("X-Skep-Events", Long.toString(backupFile.last()));
   }
 }

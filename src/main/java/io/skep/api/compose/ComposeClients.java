@@ -22,41 +22,44 @@ import java.util.function.Supplier;
  */
 public record ComposeClients(NodeEngines engines, EngineProxy engine) {
   /** The {@code User-Agent} prefix of Compose 2 and later, as a plugin or standalone. */
-  private static final String AGENT = "compose/";
+  private static final String USER_AGENT_PREFIX = "compose/";
 
   /** Compose 1's prefix. It is shown no tasks, because it reads labels by inspecting containers. */
-  private static final String FIRST_AGENT = "docker-compose/";
+  private static final String V1_USER_AGENT_PREFIX = "docker-compose/";
 
   /** Whether the client is Compose 2 or later, and the swarm's defaults show it stacks. */
-  static boolean isShownStacks(Headers headers, int defaults) {
-    return isFrom(AGENT, headers, defaults);
+  static boolean seesStacks(Headers headers, int defaultsVersion) {
+    return isFrom(USER_AGENT_PREFIX, headers, defaultsVersion);
   }
 
-  private static boolean isFrom(String agent, Headers headers, int defaults) {
-    return headers.value("User-Agent").orElse("").startsWith(agent)
-        && Default.COMPOSE_COMMANDS.isIn(defaults);
+  private static boolean isFrom(String userAgentPrefix, Headers headers, int defaultsVersion) {
+    return headers.value("User-Agent").orElse("").startsWith(userAgentPrefix)
+        && Default.COMPOSE_COMMANDS.isIn(defaultsVersion);
   }
 
   /** Returns the response to an authorized request; empty to pass the request on. */
-  public Optional<ApiResponse> answer(
-      IncomingRequest request, RequestTarget sent, LiveView live, Supplier<Rights> rights)
+  public Optional<ApiResponse> intercept(
+      IncomingRequest request,
+      RequestTarget targetBeforeRewrite,
+      LiveView live,
+      Supplier<Rights> rights)
       throws IOException {
     SwarmView view = live.current();
     Headers headers = request.head().headers();
-    boolean isShown = isShownStacks(headers, view.defaults());
-    if (!isShown && !isFrom(FIRST_AGENT, headers, view.defaults())) {
+    boolean seesStacks = seesStacks(headers, view.defaults());
+    if (!seesStacks && !isFrom(V1_USER_AGENT_PREFIX, headers, view.defaults())) {
       return Optional.empty();
     }
     ComposeStacks stacks = new ComposeStacks(view);
     if (stacks.services().isEmpty()) {
       return Optional.empty();
     }
-    if (isShown && sent.segments().equals(List.of("containers", "json"))) {
-      return new ProjectList(engines, engine, stacks, rights.get()).answer(sent);
+    if (seesStacks && targetBeforeRewrite.segments().equals(List.of("containers", "json"))) {
+      return new ProjectList(engines, engine, stacks, rights.get()).respond(targetBeforeRewrite);
     }
-    if (isShown && sent.segments().equals(List.of("events"))) {
-      return new ProjectEvents(live, rights.get()).answer(sent);
+    if (seesStacks && targetBeforeRewrite.segments().equals(List.of("events"))) {
+      return new ProjectEvents(live, rights.get()).respond(targetBeforeRewrite);
     }
-    return new ProjectChanges(engine, stacks, rights.get(), request, !isShown).refusal();
+    return new ProjectChanges(engine, stacks, rights.get(), request, !seesStacks).refusal();
   }
 }

@@ -37,7 +37,7 @@ record ProjectChanges(
     IncomingRequest request,
     boolean isCompose1) {
   /** Not 409, because Compose ignores a 409 for a volume or an image, and exits with 0. */
-  private static final int REFUSED = 403;
+  private static final int FORBIDDEN = 403;
 
   /** Returns the error response; empty to pass the request on. */
   Optional<ApiResponse> refusal() throws IOException {
@@ -45,26 +45,26 @@ record ProjectChanges(
     String method = request.head().method();
     if (method.equals("POST") && path.size() == 3 && path.getFirst().equals("containers")) {
       return ComposeChange.ofContainer(path.getLast())
-          .flatMap(change -> refuse(change, ofContainer(path.get(1))));
+          .flatMap(change -> refuse(change, projectOfContainer(path.get(1))));
     }
     if (isCompose1
         && method.equals("GET")
         && path.size() == 2
         && path.getFirst().equals("networks")) {
-      return refuse(ComposeChange.LIST_BY_COMPOSE_1, ofReplacedBridge(path.getLast()));
+      return refuse(ComposeChange.LIST_BY_COMPOSE_1, projectOfReplacedBridge(path.getLast()));
     }
     if (method.equals("DELETE") && path.size() == 2) {
-      return refuse(ComposeChange.REMOVE, ofRemoved(path.getFirst(), path.getLast()));
+      return refuse(ComposeChange.REMOVE, projectOfObject(path.getFirst(), path.getLast()));
     }
     return switch (method + " " + request.target().path()) {
-      case "POST /containers/create" -> ofNewContainer(request.json());
+      case "POST /containers/create" -> checkNewContainer(request.json());
       case "POST /networks/create" -> refuse(ComposeChange.CREATE, project(request.json()));
       case "POST /volumes/create" -> {
         // Only the stack's volumes are refused, because a one-off container may have its own.
         String name = request.json().path("Name").asText();
         yield refuse(
             ComposeChange.CREATE_VOLUME,
-            project(request.json()).filter(_ -> stacks.mounting(name).isPresent()));
+            project(request.json()).filter(_ -> stacks.stackMounting(name).isPresent()));
       }
       // Only "compose down" sends this query, and for a stack without containers it may send no
       // write that could be refused.
@@ -91,28 +91,28 @@ record ProjectChanges(
     return Optional.ofNullable(created.path("Labels").path(ComposeLabels.PROJECT).textValue());
   }
 
-  private Optional<String> ofContainer(String id) {
+  private Optional<String> projectOfContainer(String id) {
     return TaskContainer.withId(stacks.view(), id, _ -> false)
         .map(it -> ReadableViews.labels(stacks.view(), it.task()).get(ServiceSpec.STACK_LABEL))
         .or(
             () ->
                 new LocalContainers(engine)
                     .find(id)
-                    .filter(HostContainer::isOfCompose)
+                    .filter(HostContainer::isFromComposeUp)
                     .map(it -> it.label(ComposeLabels.PROJECT)));
   }
 
-  private Optional<String> ofRemoved(String kind, String name) {
+  private Optional<String> projectOfObject(String kind, String name) {
     return switch (kind) {
-      case "containers" -> ofContainer(name);
+      case "containers" -> projectOfContainer(name);
       case "networks" -> owner(kind, name);
-      case "volumes" -> owner(kind, name).or(() -> stacks.mounting(name));
+      case "volumes" -> owner(kind, name).or(() -> stacks.stackMounting(name));
       default -> Optional.empty();
     };
   }
 
   /** Returns the Compose project of a local network that has the same name as a swarm network. */
-  private Optional<String> ofReplacedBridge(String name) {
+  private Optional<String> projectOfReplacedBridge(String name) {
     return Optional.ofNullable(
             new LocalContainers(engine)
                 .labelsAt("/networks/" + UrlText.encode(name))
@@ -131,39 +131,39 @@ record ProjectChanges(
         .or(() -> Optional.ofNullable(labels.get(ServiceSpec.STACK_LABEL)));
   }
 
-  private Optional<ApiResponse> ofNewContainer(JsonNode container) {
-    Optional<String> stack = project(container).filter(stacks::has);
+  private Optional<ApiResponse> checkNewContainer(JsonNode container) {
+    Optional<String> stack = project(container).filter(stacks::hasStack);
     if (stack.isEmpty()
         || !container.path("Labels").path(ComposeLabels.ONE_OFF).asText().equals("True")) {
       return refuse(ComposeChange.CREATE, stack);
     }
-    boolean isShutOut =
+    boolean usesUnattachableNetwork =
         stacks.view().shared().networks().values().stream()
             .map(Versioned::value)
-            .filter(network -> network.spec().spans() && !network.spec().attachable())
+            .filter(network -> network.spec().spansSwarm() && !network.spec().attachable())
             .map(Network::name)
             .anyMatch(
                 name ->
                     container.at("/HostConfig/NetworkMode").asText().equals(name)
                         || container.at("/NetworkingConfig/EndpointsConfig").has(name));
-    return isShutOut ? refuse(ComposeChange.JOIN_NETWORK, stack) : Optional.empty();
+    return usesUnattachableNetwork ? refuse(ComposeChange.JOIN_NETWORK, stack) : Optional.empty();
   }
 
   private Optional<ApiResponse> refuse(ComposeChange change, Optional<String> project) {
     return project
-        .filter(stacks::has)
+        .filter(stacks::hasStack)
         .map(
             stack ->
-                change.isPartOfDown() && hasOldContainers(stack)
-                    ? change.refusal(stack, engine.client().address().toString())
-                    : change.refusal(stack))
-        .map(words -> ApiResponse.error(REFUSED, words));
+                change.isPartOfDown() && hasComposeContainers(stack)
+                    ? change.refusalMessage(stack, engine.client().address().toString())
+                    : change.refusalMessage(stack))
+        .map(message -> ApiResponse.error(FORBIDDEN, message));
   }
 
-  private boolean hasOldContainers(String stack) {
-    return rights.allow(new Action(Verb.READ, Kind.CONTAINER))
+  private boolean hasComposeContainers(String stack) {
+    return rights.allows(new Action(Verb.READ, Kind.CONTAINER))
         && new LocalContainers(engine)
-            .labelled(ComposeLabels.PROJECT + "=" + stack).stream()
-                .anyMatch(HostContainer::isOfCompose);
+            .withLabel(ComposeLabels.PROJECT + "=" + stack).stream()
+                .anyMatch(HostContainer::isFromComposeUp);
   }
 }

@@ -12,7 +12,7 @@ import io.skep.api.http.Query;
 import io.skep.api.http.RequestTarget;
 import io.skep.model.socket.LabelFilter;
 import io.skep.model.spec.ComposeLabels;
-import io.skep.orchestrator.FollowedSlots;
+import io.skep.orchestrator.ComposeEventTracker;
 import io.skep.state.ComposeStacks;
 import io.skep.state.LiveView;
 import java.time.Duration;
@@ -36,29 +36,29 @@ record ProjectEvents(LiveView live, Rights rights) {
    * Returns the event stream; empty unless the request filters for a stack's container events.
    * {@code docker compose events} does not filter by type, and so gets the engine's events.
    */
-  Optional<ApiResponse> answer(RequestTarget target) {
+  Optional<ApiResponse> respond(RequestTarget target) {
     Map<String, List<String>> filters =
         Filters.parse(Query.parse(target.rawQuery()).text("filters"), 400);
     return LabelFilter.of(filters)
         .value(ComposeLabels.PROJECT)
         .filter(_ -> List.of("container").equals(filters.get("type")))
-        .filter(new ComposeStacks(live.current())::has)
+        .filter(new ComposeStacks(live.current())::hasStack)
         .map(stack -> ApiResponse.stream(200, Optional.of("application/json"), events(stack)));
   }
 
   private Source<ByteString, ?> events(String stack) {
-    FollowedSlots slots =
-        new FollowedSlots(
-            stack, it -> rights.allow(new Action(Verb.READ, Kind.SERVICE, it.spec().labels())));
+    ComposeEventTracker slots =
+        new ComposeEventTracker(
+            stack, it -> rights.allows(new Action(Verb.READ, Kind.SERVICE, it.spec().labels())));
     // Discard the initial changes, because Compose has already listed the existing containers.
     var _ = slots.changes(live.current(), Instant.now());
     return Source.tick(POLL_INTERVAL, POLL_INTERVAL, live)
-        .takeWhile(_ -> !live.hasEnded())
+        .takeWhile(_ -> !live.isClosed())
         .mapConcat(_ -> slots.changes(live.current(), Instant.now()))
         .map(ProjectEvents::line);
   }
 
-  private static ByteString line(FollowedSlots.Change change) {
+  private static ByteString line(ComposeEventTracker.Change change) {
     Instant now = Instant.now();
     ObjectNode event =
         Json.object()

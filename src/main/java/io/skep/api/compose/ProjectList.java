@@ -49,10 +49,10 @@ import org.apache.pekko.util.ByteString;
  * has replaced. Methods block.
  */
 record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks, Rights rights) {
-  private static final int MAX_NODES_AT_ONCE = 16;
+  private static final int MAX_CONCURRENT_NODES = 16;
 
   /** Returns the list; empty unless Compose asks for a stack, or for all projects. */
-  Optional<ApiResponse> answer(RequestTarget target) {
+  Optional<ApiResponse> respond(RequestTarget target) {
     Query query = Query.parse(target.rawQuery());
     Map<String, List<String>> filters = Filters.parse(query.text("filters"), 400);
     LabelFilter labels = LabelFilter.of(filters);
@@ -65,29 +65,31 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
       return Optional.empty();
     }
     List<JsonNode> all = new ArrayList<>();
-    if (rights.allow(new Action(Verb.READ, Kind.CONTAINER))) {
+    if (rights.allows(new Action(Verb.READ, Kind.CONTAINER))) {
       all.addAll(plainContainers(target));
     }
     SwarmView view = stacks.view();
-    List<TaskContainer> asked =
+    List<TaskContainer> matching =
         services.stream()
             .filter(this::mayRead)
             .flatMap(service -> TaskContainer.current(view, service).stream())
-            .filter(each -> stacks.labels(each.task()).filter(labels::passes).isPresent())
+            .filter(each -> stacks.labels(each.task()).filter(labels::matches).isPresent())
             .toList();
-    List<TaskContainer> inReach =
-        asked.stream()
+    List<TaskContainer> reachable =
+        matching.stream()
             .filter(each -> view.node(each.node()).filter(it -> !it.value().isDown()).isPresent())
             .toList();
     // Fail, because an empty list would look like a project without containers or logs.
-    if (inReach.isEmpty() && !asked.isEmpty() && labels.value(ComposeLabels.PROJECT).isPresent()) {
+    if (reachable.isEmpty()
+        && !matching.isEmpty()
+        && labels.value(ComposeLabels.PROJECT).isPresent()) {
       throw new ApiException(
-          502, "the node of %s is down".formatted(stacks.shownName(asked.getFirst().task())));
+          502, "the node of %s is down".formatted(stacks.displayName(matching.getFirst().task())));
     }
-    inReach.stream().collect(Collectors.groupingBy(TaskContainer::node)).entrySet().stream()
+    reachable.stream().collect(Collectors.groupingBy(TaskContainer::node)).entrySet().stream()
         .gather(
             Gatherers.mapConcurrent(
-                MAX_NODES_AT_ONCE, on -> tasksOn(on.getKey(), on.getValue(), query.flag("all"))))
+                MAX_CONCURRENT_NODES, on -> tasksOn(on.getKey(), on.getValue(), query.flag("all"))))
         .forEach(all::addAll);
     return Optional.of(ApiResponse.json(200, all));
   }
@@ -95,7 +97,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
   private boolean mayRead(ServiceId id) {
     return stacks.view().service(id).stream()
         .map(service -> service.value().spec().labels())
-        .anyMatch(labels -> rights.allow(new Action(Verb.READ, Kind.SERVICE, labels)));
+        .anyMatch(labels -> rights.allows(new Action(Verb.READ, Kind.SERVICE, labels)));
   }
 
   private List<JsonNode> plainContainers(RequestTarget target) {
@@ -104,7 +106,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
         .stream()
         .filter(
             entry -> {
-              HostContainer container = LocalContainers.listed(entry);
+              HostContainer container = LocalContainers.fromListEntry(entry);
               return container.service().isEmpty()
                   && (container.running() || stacks.successorOf(container).isEmpty());
             })
@@ -112,14 +114,14 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
   }
 
   /** Queries the node's engine, because only the engine knows a container's health and uptime. */
-  private List<JsonNode> tasksOn(NodeId node, List<TaskContainer> tasks, boolean alsoStopped) {
+  private List<JsonNode> tasksOn(NodeId node, List<TaskContainer> tasks, boolean includeStopped) {
     String filters = Filters.encode(Map.of("id", tasks.stream().map(TaskContainer::id).toList()));
     List<JsonNode> listed =
         entries(
             EngineClient.call(
                 engines.of(node),
                 "GET",
-                "/containers/json?all=%s&filters=%s".formatted(alsoStopped, filters),
+                "/containers/json?all=%s&filters=%s".formatted(includeStopped, filters),
                 ByteString.emptyByteString()));
     return tasks.stream()
         .flatMap(
@@ -127,12 +129,12 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
                 listed.stream()
                     .filter(entry -> entry.path("Id").asText().equals(task.id()))
                     .limit(1)
-                    .map(entry -> shown((ObjectNode) entry, task.task())))
+                    .map(entry -> asComposeContainer((ObjectNode) entry, task.task())))
         .toList();
   }
 
-  private JsonNode shown(ObjectNode entry, Task task) {
-    entry.putArray("Names").add("/" + stacks.shownName(task));
+  private JsonNode asComposeContainer(ObjectNode entry, Task task) {
+    entry.putArray("Names").add("/" + stacks.displayName(task));
     ObjectNode labels = entry.withObject("/Labels", JsonNode.OverwriteMode.ALL, true);
     stacks.labels(task).orElseThrow().forEach(labels::put);
     ArrayNode ports = entry.withArray("/Ports", JsonNode.OverwriteMode.ALL, true);
@@ -152,21 +154,21 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
             !it.has("PublicPort")
                 && it.path("PrivatePort").asLong() == port.targetPort()
                 && it.path("Type").asText().equals(protocol));
-    for (String block : scope.blocks()) {
+    for (String cidr : scope.blocks()) {
       ports
           .addObject()
-          .put("IP", block.replaceFirst("/.*", ""))
+          .put("IP", cidr.replaceFirst("/.*", ""))
           .put("PrivatePort", port.targetPort())
           .put("PublicPort", port.publishedPort())
           .put("Type", protocol);
     }
   }
 
-  private static List<JsonNode> entries(EngineClient.Answer answer) {
+  private static List<JsonNode> entries(EngineClient.Answer response) {
     try {
-      JsonNode body = Json.tree(answer.body());
-      if (answer.head().status() != 200) {
-        throw new ApiException(answer.head().status(), body.path("message").asText());
+      JsonNode body = Json.tree(response.body());
+      if (response.head().status() != 200) {
+        throw new ApiException(response.head().status(), body.path("message").asText());
       }
       return body.valueStream().toList();
     } catch (IOException malformed) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
-import io.skep.api.proxy.MadeNetwork;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.model.spec.ComposeLabels;
 import io.skep.model.spec.ServiceSpec;
 import java.util.List;
@@ -16,20 +16,19 @@ import java.util.List;
  */
 public record ProjectNetworks(SwarmLifecycle lifecycle) {
   /** Wraps the handler of a route for networks. */
-  public Handler showing(String method, Handler handler) {
+  public Handler wrap(String method, Handler handler) {
     return request ->
-        method.equals("GET")
-                && ComposeClients.isShownStacks(request.headers(), lifecycle.defaults())
-            ? handler.handle(request).thenApply(ProjectNetworks::labelled)
+        method.equals("GET") && ComposeClients.seesStacks(request.headers(), lifecycle.defaults())
+            ? handler.handle(request).thenApply(ProjectNetworks::addComposeLabels)
             : handler.handle(request);
   }
 
-  private static ApiResponse labelled(ApiResponse answer) {
-    if (answer.status() != 200) {
-      return answer;
+  private static ApiResponse addComposeLabels(ApiResponse response) {
+    if (response.status() != 200) {
+      return response;
     }
-    JsonNode shown = MadeNetwork.tree(answer);
-    for (JsonNode network : shown.isArray() ? shown : List.of(shown)) {
+    JsonNode body = BackingNetworkJson.parseBody(response);
+    for (JsonNode network : body.isArray() ? body : List.of(body)) {
       String stack = network.path("Labels").path(ServiceSpec.STACK_LABEL).asText();
       String name = network.path("Name").asText();
       if (name.startsWith(stack + "_") && network.path("Labels") instanceof ObjectNode labels) {
@@ -37,6 +36,6 @@ public record ProjectNetworks(SwarmLifecycle lifecycle) {
         labels.put(ComposeLabels.NETWORK, name.substring(stack.length() + 1));
       }
     }
-    return ApiResponse.json(200, shown);
+    return ApiResponse.json(200, body);
   }
 }

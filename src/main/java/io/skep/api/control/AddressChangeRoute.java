@@ -33,10 +33,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The routes by which nodes report that the address of their host has changed. */
 public final class AddressChangeRoute {
-  public static final String ADDRESS = "/control/v1/address";
+  public static final String ADDRESS_PATH = "/control/v1/address";
 
-  /** A dry run of {@link #ADDRESS}: fails in the same cases, but changes nothing. */
-  public static final String CHECK = "/control/v1/address/check";
+  /** A dry run of {@link #ADDRESS_PATH}: fails in the same cases, but changes nothing. */
+  public static final String CHECK_PATH = "/control/v1/address/check";
 
   /** The status if another live host has this node's identity, as a cloned machine does. */
   public static final int DUPLICATE = 409;
@@ -57,7 +57,7 @@ public final class AddressChangeRoute {
     }
 
     /** Throws a {@link ControlException} unless all addresses are well-formed. */
-    Moved checked() {
+    Moved validate() {
       try {
         InetAddress.ofLiteral(String.valueOf(address));
         ControlClient.address(Objects.requireNonNullElse(raft, ""));
@@ -69,109 +69,116 @@ public final class AddressChangeRoute {
     }
   }
 
-  /** The response to {@link #ADDRESS}. */
+  /** The response to {@link #ADDRESS_PATH}. */
   public record Noted(boolean noted) {}
 
-  /** The response to {@link #CHECK}: whether the swarm has these addresses already. */
+  /** The response to {@link #CHECK_PATH}: whether the swarm has these addresses already. */
   public record Checked(boolean recorded) {}
 
   /** Decides whether the host that calls from an IP address may act as a node. */
-  public interface Hosts {
-    CompletionStage<SessionHolders.Outcome> judge(NodeId node, String from);
+  public interface HostVerifier {
+    CompletionStage<SessionHolders.Outcome> verify(NodeId node, String remoteAddress);
   }
 
-  private final LocalManager system;
+  private final LocalManager manager;
   private final SwarmState self;
-  private final Hosts hosts;
+  private final HostVerifier hostVerifier;
   private final InstantSource clock;
   private final IdSource ids;
 
   public AddressChangeRoute(
-      LocalManager system, SwarmState self, Hosts hosts, InstantSource clock, IdSource ids) {
-    this.system = system;
+      LocalManager manager,
+      SwarmState self,
+      HostVerifier hostVerifier,
+      InstantSource clock,
+      IdSource ids) {
+    this.manager = manager;
     this.self = self;
-    this.hosts = hosts;
+    this.hostVerifier = hostVerifier;
     this.clock = clock;
     this.ids = ids;
   }
 
   public ControlRoutes routes() {
     return ControlRoutes.none()
-        .with("POST", ADDRESS, Access.MEMBER, this::moved)
-        .with("POST", CHECK, Access.MEMBER, this::check);
+        .with("POST", ADDRESS_PATH, Access.MEMBER, this::changeAddress)
+        .with("POST", CHECK_PATH, Access.MEMBER, this::check);
   }
 
   /** Whether this manager's view and Raft group have these addresses for a node. */
-  public static boolean isRecorded(LocalManager system, NodeId id, Moved moved) {
-    Node node = system.view().current().node(id).map(Versioned::value).orElse(null);
-    if (node == null || !moved.address().equals(node.status().address())) {
+  public static boolean isRecorded(LocalManager manager, NodeId id, Moved addresses) {
+    Node node = manager.view().current().node(id).map(Versioned::value).orElse(null);
+    if (node == null || !addresses.address().equals(node.status().address())) {
       return false;
     }
-    ManagerStatus manages = node.managerStatus();
-    return manages == null
-        || (manages.address().equals(moved.control())
-            && system.managers().members().stream()
-                .noneMatch(it -> it.id().equals(id.value()) && !it.address().equals(moved.raft())));
+    ManagerStatus managerStatus = node.managerStatus();
+    return managerStatus == null
+        || (managerStatus.address().equals(addresses.control())
+            && manager.managers().members().stream()
+                .noneMatch(
+                    it -> it.id().equals(id.value()) && !it.address().equals(addresses.raft())));
   }
 
   private CompletionStage<HttpResponse> check(ControlRequest request) {
-    return permitted(request)
+    return verifiedAddresses(request)
         .thenApply(
-            moved ->
-                ControlJson.ok(new Checked(isRecorded(system, request.identity().node(), moved))));
+            addresses ->
+                ControlJson.ok(
+                    new Checked(isRecorded(manager, request.identity().node(), addresses))));
   }
 
-  private CompletionStage<HttpResponse> moved(ControlRequest request) {
-    return permitted(request)
-        .thenCompose(moved -> note(request.identity().node(), moved))
+  private CompletionStage<HttpResponse> changeAddress(ControlRequest request) {
+    return verifiedAddresses(request)
+        .thenCompose(addresses -> recordAddresses(request.identity().node(), addresses))
         .thenApply(done -> ControlJson.ok(new Noted(true)));
   }
 
   /** Returns the request's addresses; fails if another host may still be running as the node. */
-  private CompletionStage<Moved> permitted(ControlRequest request) {
-    if (!system.leads() || !system.managers().hasQuorum()) {
-      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+  private CompletionStage<Moved> verifiedAddresses(ControlRequest request) {
+    if (!manager.leads() || !manager.managers().hasQuorum()) {
+      throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
     NodeId id = request.identity().node();
     return request
         .json(Moved.class)
-        .thenApply(Moved::checked)
+        .thenApply(Moved::validate)
         .thenCompose(
-            moved ->
-                judge(id, moved, request.remoteAddress())
+            addresses ->
+                verify(id, addresses, request.remoteAddress())
                     .thenApply(
                         outcome ->
                             switch (outcome) {
-                              case ACCEPTED -> moved;
-                              case REFUSED -> throw refusal(UNDECIDED, id, moved);
-                              case DUPLICATE -> throw refusal(DUPLICATE, id, moved);
+                              case ACCEPTED -> addresses;
+                              case REFUSED -> throw refusal(UNDECIDED, id, addresses);
+                              case DUPLICATE -> throw refusal(DUPLICATE, id, addresses);
                             }));
   }
 
   /** Checks the caller; for the leader's own node ID by address, because it has no session. */
-  private CompletionStage<SessionHolders.Outcome> judge(NodeId id, Moved moved, String from) {
+  private CompletionStage<SessionHolders.Outcome> verify(
+      NodeId id, Moved addresses, String remoteAddress) {
     if (id.equals(self.nodeId())) {
       return CompletableFuture.completedStage(
-          moved.address().equals(self.advertiseAddress())
+          addresses.address().equals(self.advertiseAddress())
               ? SessionHolders.Outcome.ACCEPTED
               : SessionHolders.Outcome.DUPLICATE);
     }
-    return isRecorded(system, id, moved)
+    return isRecorded(manager, id, addresses)
         ? CompletableFuture.completedStage(SessionHolders.Outcome.ACCEPTED)
-        : hosts.judge(id, from);
+        : hostVerifier.verify(id, remoteAddress);
   }
 
-  private ControlException refusal(int status, NodeId id, Moved moved) {
+  private ControlException refusal(int status, NodeId id, Moved addresses) {
     return new ControlException(
         status,
         ("node %s cannot move to %s, because it still answers at %s. If the host at %2$s is a copy"
                 + " of that machine, run \"docker swarm leave --force\" on the copy, and join it as a"
                 + " new node. If it replaces that machine, switch the old one off first")
-            .formatted(id, moved.address(), node(id).status().address()));
+            .formatted(id, addresses.address(), node(id).status().address()));
   }
 
   private Node node(NodeId id) {
-    return system
+    return manager
         .view()
         .current()
         .node(id)
@@ -179,49 +186,51 @@ public final class AddressChangeRoute {
         .orElseThrow(() -> new ControlException(404, "node " + id + " not found"));
   }
 
-  private CompletionStage<Void> note(NodeId id, Moved moved) {
+  private CompletionStage<Void> recordAddresses(NodeId id, Moved addresses) {
     Node node = node(id);
-    ManagerStatus manages = node.managerStatus();
-    CompletionStage<Void> known = tell(id, new SetNodeAddress(moved.address()));
-    if (manages == null) {
-      return known;
+    ManagerStatus managerStatus = node.managerStatus();
+    CompletionStage<Void> addressSet = sendCommand(id, new SetNodeAddress(addresses.address()));
+    if (managerStatus == null) {
+      return addressSet;
     }
-    return known
-        .thenCompose(done -> system.managers().add(id.value(), moved.raft()))
-        .exceptionally(AddressChangeRoute::refuse)
+    return addressSet
+        .thenCompose(done -> manager.managers().add(id.value(), addresses.raft()))
+        .exceptionally(AddressChangeRoute::rethrow)
         .thenCompose(
             done ->
-                tell(
+                sendCommand(
                     id,
                     new SetManagerStatus(
                         new ManagerStatus(
-                            manages.leader(), manages.reachability(), moved.control()))));
+                            managerStatus.leader(),
+                            managerStatus.reachability(),
+                            addresses.control()))));
   }
 
-  private static Void refuse(Throwable failure) {
-    Throwable why = Failures.unwrap(failure);
-    throw why instanceof MembershipException refused
+  private static Void rethrow(Throwable failure) {
+    Throwable cause = Failures.unwrap(failure);
+    throw cause instanceof MembershipException refused
         ? new ControlException(503, String.valueOf(refused.getMessage()))
-        : new CompletionException(why);
+        : new CompletionException(cause);
   }
 
-  private CompletionStage<Void> tell(NodeId id, NodeCommand command) {
+  private CompletionStage<Void> sendCommand(NodeId id, NodeCommand command) {
     Meta meta =
         new Meta(clock.instant(), Principal.node(id), Cause.command(ids.next(), "another address"));
-    CompletableFuture<Void> noted = new CompletableFuture<>();
-    return system
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    return manager
         .commands()
         .node(id, command, meta)
         .thenCompose(
             commandResult -> {
               if (commandResult instanceof CommandResult.Done) {
-                noted.complete(null);
+                result.complete(null);
               } else {
-                noted.completeExceptionally(
+                result.completeExceptionally(
                     new ControlException(
                         503, "node " + id + " could not be updated: " + commandResult));
               }
-              return noted;
+              return result;
             });
   }
 }

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes by which nodes connect standalone (non-task) containers to swarm networks. */
 public final class ContainerAttachmentRoute {
-  public static final String ATTACH = "/control/v1/attach";
-  public static final String DETACH = "/control/v1/detach";
-  public static final String OBSERVE = "/control/v1/observe";
+  public static final String ATTACH_PATH = "/control/v1/attach";
+  public static final String DETACH_PATH = "/control/v1/detach";
+  public static final String OBSERVE_PATH = "/control/v1/observe";
 
   /**
    * A request to connect a container.
@@ -68,59 +68,63 @@ public final class ContainerAttachmentRoute {
 
   public record Detached(boolean done) {}
 
-  private final LocalManager system;
+  private final LocalManager manager;
   private final InstantSource clock;
   private final IdSource ids;
 
-  public ContainerAttachmentRoute(LocalManager system, InstantSource clock, IdSource ids) {
-    this.system = system;
+  public ContainerAttachmentRoute(LocalManager manager, InstantSource clock, IdSource ids) {
+    this.manager = manager;
     this.clock = clock;
     this.ids = ids;
   }
 
   public ControlRoutes routes() {
     return ControlRoutes.none()
-        .with("POST", ATTACH, Access.MEMBER, this::attach)
-        .with("POST", OBSERVE, Access.MEMBER, this::observe)
-        .with("POST", DETACH, Access.MEMBER, this::detach);
+        .with("POST", ATTACH_PATH, Access.MEMBER, this::attach)
+        .with("POST", OBSERVE_PATH, Access.MEMBER, this::observe)
+        .with("POST", DETACH_PATH, Access.MEMBER, this::detach);
   }
 
-  private NodeId sender(ControlRequest request) {
-    if (!system.leads() || !system.managers().hasQuorum()) {
-      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+  private NodeId callerIfLeading(ControlRequest request) {
+    if (!manager.leads() || !manager.managers().hasQuorum()) {
+      throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
     return request.identity().node();
   }
 
   private CompletionStage<HttpResponse> attach(ControlRequest request) {
-    NodeId node = sender(request);
-    return request.json(Attach.class).thenCompose(wanted -> attach(node, wanted));
+    NodeId node = callerIfLeading(request);
+    return request.json(Attach.class).thenCompose(attach -> attach(node, attach));
   }
 
-  private CompletionStage<HttpResponse> attach(NodeId node, Attach wanted) {
-    NetworkId id = find(wanted.network());
+  private CompletionStage<HttpResponse> attach(NodeId node, Attach attach) {
+    NetworkId id = find(attach.network());
     ContainerEndpoint endpoint =
         new ContainerEndpoint(
-            key(node, wanted.container()), node, wanted.name(), wanted.aliases(), wanted.address());
-    return tell(node, id, new AttachContainer(endpoint), "connect " + wanted.name())
-        .thenApply(done -> ControlJson.ok(attached(id, endpoint.container())));
+            endpointKey(node, attach.container()),
+            node,
+            attach.name(),
+            attach.aliases(),
+            attach.address());
+    return sendCommand(node, id, new AttachContainer(endpoint), "connect " + attach.name())
+        .thenApply(done -> ControlJson.ok(attachment(id, endpoint.container())));
   }
 
   /** Prefixes the node's ID, so that a node cannot change the containers of other nodes. */
-  private static String key(NodeId node, String container) {
+  private static String endpointKey(NodeId node, String container) {
     return node.value() + "." + container;
   }
 
   private NetworkId find(String network) {
     try {
-      return NetworkRoutes.find(system.view().current(), network).id();
+      return NetworkRoutes.find(manager.view().current(), network).id();
     } catch (ApiException e) {
       throw new ControlException(e.status(), "network " + network + " not found");
     }
   }
 
-  private OverlayAttachment attached(NetworkId id, String container) {
-    SwarmView view = system.view().current();
+  private OverlayAttachment attachment(NetworkId id, String container) {
+    SwarmView view = manager.view().current();
     Network network = Objects.requireNonNull(view.shared().networks().get(id)).value();
     ContainerEndpoint endpoint = network.containers().get(container);
     OverlayNetwork overlay = NetworkFeed.network(view, id).orElse(null);
@@ -132,40 +136,44 @@ public final class ContainerAttachmentRoute {
   }
 
   private CompletionStage<HttpResponse> observe(ControlRequest request) {
-    NodeId node = sender(request);
+    NodeId node = callerIfLeading(request);
     return request
         .json(Observe.class)
         .thenCompose(
-            seen ->
-                tell(
+            report ->
+                sendCommand(
                     node,
-                    new NetworkId(seen.network()),
-                    new ObserveContainer(key(node, seen.container()), seen.observed()),
-                    "report " + seen.observed().name()))
+                    new NetworkId(report.network()),
+                    new ObserveContainer(endpointKey(node, report.container()), report.observed()),
+                    "report " + report.observed().name()))
         .thenApply(done -> ControlJson.ok(new Observed(true)));
   }
 
   private CompletionStage<HttpResponse> detach(ControlRequest request) {
-    NodeId node = sender(request);
+    NodeId node = callerIfLeading(request);
     return request
         .json(Detach.class)
         .thenCompose(
-            gone ->
-                tell(
+            detach ->
+                sendCommand(
                     node,
-                    new NetworkId(gone.network()),
-                    new DetachContainer(key(node, gone.container())),
-                    "disconnect " + gone.container()))
+                    new NetworkId(detach.network()),
+                    new DetachContainer(endpointKey(node, detach.container())),
+                    "disconnect " + detach.container()))
         .thenApply(done -> ControlJson.ok(new Detached(true)));
   }
 
-  private CompletionStage<CommandResult> tell(
-      NodeId node, NetworkId id, NetworkCommand command, String words) {
-    Meta meta = new Meta(clock.instant(), Principal.node(node), Cause.command(ids.next(), words));
-    return system.commands().network(id, command, meta).thenApply(ContainerAttachmentRoute::done);
+  private CompletionStage<CommandResult> sendCommand(
+      NodeId node, NetworkId id, NetworkCommand command, String description) {
+    Meta meta =
+        new Meta(clock.instant(), Principal.node(node), Cause.command(ids.next(), description));
+    return manager
+        .commands()
+        .network(id, command, meta)
+        .thenApply(ContainerAttachmentRoute::requireDone);
   }
 
-  private static CommandResult done(CommandResult result) {
+  private static CommandResult requireDone(CommandResult result) {
     try {
       ErrorResponses.requireDone(result);
       return result;

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class ManagerPromotion {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerPromotion.class);
 
-  public static final String KEYS = "/control/v1/keys";
-  public static final String READY = "/control/v1/ready";
+  public static final String KEYS_PATH = "/control/v1/keys";
+  public static final String READY_PATH = "/control/v1/ready";
 
   /** The status when a new manager is not reachable at the address that it advertises. */
   public static final int NOT_REACHED = 424;
@@ -51,15 +51,15 @@ public final class ManagerPromotion {
   /** The response to {@link Ready}. */
   public record Taken(boolean member) {}
 
-  private final LocalManager system;
+  private final LocalManager manager;
   private final NodeKeys nodeKeys;
   private final String journal;
   private final InstantSource clock;
   private final IdSource ids;
 
   public ManagerPromotion(
-      LocalManager system, NodeKeys keys, String journal, InstantSource clock, IdSource ids) {
-    this.system = system;
+      LocalManager manager, NodeKeys keys, String journal, InstantSource clock, IdSource ids) {
+    this.manager = manager;
     this.nodeKeys = keys;
     this.journal = journal;
     this.clock = clock;
@@ -68,8 +68,8 @@ public final class ManagerPromotion {
 
   public ControlRoutes routes() {
     return ControlRoutes.none()
-        .with("GET", KEYS, Access.MANAGER, this::keys)
-        .with("POST", READY, Access.MANAGER, this::ready);
+        .with("GET", KEYS_PATH, Access.MANAGER, this::keys)
+        .with("POST", READY_PATH, Access.MANAGER, this::ready);
   }
 
   /**
@@ -88,18 +88,18 @@ public final class ManagerPromotion {
     requireLeading();
     return request
         .json(Ready.class)
-        .thenCompose(ready -> take(node, ready))
+        .thenCompose(ready -> addToGroup(node, ready))
         .thenApply(done -> ControlJson.ok(new Taken(true)));
   }
 
   private void requireLeading() {
-    if (!system.leads() || !system.managers().hasQuorum()) {
-      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+    if (!manager.leads() || !manager.managers().hasQuorum()) {
+      throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
   }
 
-  private boolean isWanted(NodeId node) {
-    return system
+  private boolean hasManagerRole(NodeId node) {
+    return manager
         .view()
         .current()
         .node(node)
@@ -108,40 +108,40 @@ public final class ManagerPromotion {
   }
 
   /** Rethrows a membership failure as an error response, which the new manager reports. */
-  private static Void refuse(Throwable failure) {
-    Throwable why = Failures.unwrap(failure);
-    if (why instanceof MembershipException refused) {
+  private static Void rethrow(Throwable failure) {
+    Throwable cause = Failures.unwrap(failure);
+    if (cause instanceof MembershipException refused) {
       boolean notReached = refused.reason() == MembershipException.Reason.NOT_REACHED;
       throw new ControlException(
           notReached ? NOT_REACHED : 503, String.valueOf(refused.getMessage()));
     }
-    throw new CompletionException(why);
+    throw new CompletionException(cause);
   }
 
-  private CompletionStage<Void> take(NodeId node, Ready ready) {
-    if (system.view().current().node(node).isEmpty()) {
+  private CompletionStage<Void> addToGroup(NodeId node, Ready ready) {
+    if (manager.view().current().node(node).isEmpty()) {
       throw new ControlException(404, "node " + node + " not found");
     }
-    if (!isWanted(node)) {
+    if (!hasManagerRole(node)) {
       throw new ControlException(409, "node " + node + " should be a worker");
     }
-    int format = system.view().current().format();
+    int format = manager.view().current().format();
     if (Math.max(ready.format(), Release.FIRST.format()) < format) {
       throw new ControlException(
           409,
           "node %s cannot read the swarm's events of format %d: upgrade it to Skep %s"
               .formatted(node, format, Release.CURRENT.version()));
     }
-    Commands commands = system.commands();
+    Commands commands = manager.commands();
     Meta meta =
         new Meta(
             clock.instant(),
             Principal.node(node),
             Cause.command(ids.next(), "join the managers' group at " + ready.raft()));
-    return system
+    return manager
         .managers()
         .add(node.value(), ready.raft())
-        .exceptionally(ManagerPromotion::refuse)
+        .exceptionally(ManagerPromotion::rethrow)
         .thenCompose(
             added ->
                 commands.node(

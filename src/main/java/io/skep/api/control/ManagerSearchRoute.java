@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The route by which a manager without a leader exchanges addresses with another manager. */
 public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
-  public static final String SEARCH = "/control/v1/address/search";
+  public static final String SEARCH_PATH = "/control/v1/address/search";
 
   /**
    * The response: the addresses of the responding manager.
@@ -29,16 +29,16 @@ public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
   }
 
   public ControlRoutes routes() {
-    return ControlRoutes.none().with("POST", SEARCH, Access.MANAGER, this::answer);
+    return ControlRoutes.none().with("POST", SEARCH_PATH, Access.MANAGER, this::exchangeAddresses);
   }
 
-  private CompletionStage<HttpResponse> answer(ControlRequest request) {
+  private CompletionStage<HttpResponse> exchangeAddresses(ControlRequest request) {
     NodeId caller = request.identity().node();
     return request
         .json(AddressChangeRoute.Moved.class)
         .thenApply(
-            at -> {
-              hints.announce(caller, at.checked().control());
+            addresses -> {
+              hints.announce(caller, addresses.validate().control());
               return ControlJson.ok(
                   new Found(
                       self.nodeId().value(), self.raft(), self.advertised(), hints.announced()));

@@ -24,9 +24,9 @@ public final class NeededImagesRoute {
   public static final String PATH = "/control/v1/needed-images";
 
   /** The status until an upgrade enables image cleanup; older managers also respond with 404. */
-  public static final int HELD = 404;
+  public static final int NOT_YET_SUPPORTED = 404;
 
-  public static final int MOST_IMAGES = 200;
+  public static final int MAX_IMAGES = 200;
 
   /** The node's images, and how many distinct images to keep for each service. */
   public record Question(List<LocalImage> images, int keep) {}
@@ -37,13 +37,13 @@ public final class NeededImagesRoute {
   private final LiveView view;
   private final SwarmJournal journal;
   private final NeededImages needed;
-  private final Executor readers;
+  private final Executor blockingExecutor;
 
-  public NeededImagesRoute(LiveView view, SwarmJournal journal, Executor readers) {
+  public NeededImagesRoute(LiveView view, SwarmJournal journal, Executor blockingExecutor) {
     this.view = view;
     this.journal = journal;
     this.needed = new NeededImages(new EventHistory(journal.log())::eventsOf);
-    this.readers = readers;
+    this.blockingExecutor = blockingExecutor;
   }
 
   public ControlRoutes routes() {
@@ -52,41 +52,41 @@ public final class NeededImagesRoute {
             "POST",
             PATH,
             Access.MEMBER,
-            request -> request.json(Question.class).thenCompose(this::whenCurrent));
+            request -> request.json(Question.class).thenCompose(this::respondIfLeading));
   }
 
   /** Confirms leadership with a quorum first, because a deposed leader may miss new services. */
-  private CompletionStage<HttpResponse> whenCurrent(Question question) {
-    if (question.images().size() > MOST_IMAGES
-        || question.keep() < 1
-        || question.keep() > CleanupRule.MOST_KEPT) {
+  private CompletionStage<HttpResponse> respondIfLeading(Question query) {
+    if (query.images().size() > MAX_IMAGES
+        || query.keep() < 1
+        || query.keep() > CleanupRule.MAX_KEPT_IMAGES) {
       throw new ControlException(
           400,
           "%d images, keep %d (expected: at most %d, and 1 to %d)"
               .formatted(
-                  question.images().size(), question.keep(), MOST_IMAGES, CleanupRule.MOST_KEPT));
+                  query.images().size(), query.keep(), MAX_IMAGES, CleanupRule.MAX_KEPT_IMAGES));
     }
     return journal
-        .lengthIfLeading()
+        .lastIndexIfLeader()
         .thenCompose(
             length ->
-                view.reached(
+                view.whenReached(
                     length.orElseThrow(
                         () ->
                             new ControlException(
-                                ForwardedRequest.NOT_HERE, "this manager does not lead"))))
-        .thenApplyAsync(_ -> answer(view.current(), question), readers);
+                                ForwardedRequest.NOT_LEADER, "this manager does not lead"))))
+        .thenApplyAsync(_ -> respond(view.current(), query), blockingExecutor);
   }
 
-  private HttpResponse answer(SwarmView now, Question question) {
-    if (!now.allows(Feature.IMAGE_CLEANUP)) {
-      return ControlJson.refusal(HELD, "the upgrade is not finished");
+  private HttpResponse respond(SwarmView current, Question query) {
+    if (!current.allows(Feature.IMAGE_CLEANUP)) {
+      return ControlJson.error(NOT_YET_SUPPORTED, "the upgrade is not finished");
     }
-    Set<String> references = needed.in(now, question.keep());
+    Set<String> references = needed.find(current, query.keep());
     return ControlJson.ok(
         new Needed(
-            question.images().stream()
-                .filter(image -> references.stream().anyMatch(image::answersTo))
+            query.images().stream()
+                .filter(image -> references.stream().anyMatch(image::matchesReference))
                 .map(LocalImage::id)
                 .toList()));
   }

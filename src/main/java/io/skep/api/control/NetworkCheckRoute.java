@@ -15,13 +15,13 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class NetworkCheckRoute {
   public static final String PATH = "/control/v1/network-check";
 
-  private static final int NOT_NOW = 503;
+  private static final int SERVICE_UNAVAILABLE = 503;
 
-  private final LocalManager system;
+  private final LocalManager manager;
   private final NetworkCheck check;
 
-  public NetworkCheckRoute(LocalManager system, NetworkCheck check) {
-    this.system = system;
+  public NetworkCheckRoute(LocalManager manager, NetworkCheck check) {
+    this.manager = manager;
     this.check = check;
   }
 
@@ -31,12 +31,12 @@ public final class NetworkCheckRoute {
 
   private CompletionStage<HttpResponse> check(ControlRequest request) {
     NodeId node = request.identity().node();
-    if (!system.leads()) {
-      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+    if (!manager.leads()) {
+      throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
-    if (system.view().current().node(node).filter(entry -> entry.value().isReady()).isEmpty()) {
-      throw new ControlException(NOT_NOW, "node " + node + " is not ready yet");
+    if (manager.view().current().node(node).filter(entry -> entry.value().isReady()).isEmpty()) {
+      throw new ControlException(SERVICE_UNAVAILABLE, "node " + node + " is not ready yet");
     }
-    return check.of(node).thenApply(ControlJson::ok);
+    return check.checkNode(node).thenApply(ControlJson::ok);
   }
 }

@@ -19,7 +19,7 @@ public record OutputExchange(ControlClient client) implements OtherManagers {
   private record Digests(Map<String, String> services) {}
 
   /** Returns the routes that serve this manager's store; the executor must allow blocking. */
-  public static ControlRoutes routes(OutputStore store, Executor disk) {
+  public static ControlRoutes routes(OutputStore store, Executor diskExecutor) {
     return ControlRoutes.none()
         .with(
             "GET",
@@ -27,7 +27,7 @@ public record OutputExchange(ControlClient client) implements OtherManagers {
             Access.MANAGER,
             request ->
                 CompletableFuture.supplyAsync(
-                    () -> ControlJson.ok(new Digests(store.digests())), disk))
+                    () -> ControlJson.ok(new Digests(store.digests())), diskExecutor))
         .with(
             "POST",
             PATH,
@@ -35,7 +35,7 @@ public record OutputExchange(ControlClient client) implements OtherManagers {
             request ->
                 request
                     .json(KeptOutput.class)
-                    .thenApplyAsync(kept -> ControlJson.ok(store.merge(kept)), disk));
+                    .thenApplyAsync(output -> ControlJson.ok(store.merge(output)), diskExecutor));
   }
 
   @Override
@@ -46,7 +46,7 @@ public record OutputExchange(ControlClient client) implements OtherManagers {
   }
 
   @Override
-  public CompletionStage<KeptOutput> merge(String address, KeptOutput kept) {
-    return client.post(ControlClient.address(address), PATH, kept, KeptOutput.class);
+  public CompletionStage<KeptOutput> merge(String address, KeptOutput output) {
+    return client.post(ControlClient.address(address), PATH, output, KeptOutput.class);
   }
 }

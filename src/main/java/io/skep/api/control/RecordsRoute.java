@@ -21,7 +21,7 @@ public final class RecordsRoute {
   public static final String PATH = "/control/v1/records";
 
   /** The status until an upgrade enables these records; older managers also respond with 404. */
-  public static final int HELD = 404;
+  public static final int NOT_YET_SUPPORTED = 404;
 
   /** The sender's records, oldest first. */
   public record Records(List<RequestRecord> records) {}
@@ -29,11 +29,11 @@ public final class RecordsRoute {
   /** The response: the number of records that were committed to the event log. */
   public record Written(int records) {}
 
-  private final LocalManager system;
+  private final LocalManager manager;
   private final InstantSource clock;
 
-  public RecordsRoute(LocalManager system, InstantSource clock) {
-    this.system = system;
+  public RecordsRoute(LocalManager manager, InstantSource clock) {
+    this.manager = manager;
     this.clock = clock;
   }
 
@@ -42,12 +42,12 @@ public final class RecordsRoute {
   }
 
   private CompletionStage<HttpResponse> write(ControlRequest request) {
-    if (!system.leads()) {
+    if (!manager.leads()) {
       request.discard();
-      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+      throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
     NodeId node = request.identity().node();
-    RecordIntake intake = new RecordIntake(system.view(), system.commands(), clock);
+    RecordIntake intake = new RecordIntake(manager.view(), manager.commands(), clock);
     return request
         .json(Records.class)
         .thenCompose(
@@ -57,10 +57,11 @@ public final class RecordsRoute {
                     .thenApply(done -> ControlJson.ok(new Written(sent.records().size()))))
         .exceptionallyCompose(
             failure ->
-                failure.getCause() instanceof Undelivered why
+                failure.getCause() instanceof Undelivered undelivered
                     ? CompletableFuture.completedFuture(
-                        ControlJson.refusal(
-                            why.isHeld() ? HELD : 503, String.valueOf(why.getMessage())))
+                        ControlJson.error(
+                            undelivered.isAwaitingUpgrade() ? NOT_YET_SUPPORTED : 503,
+                            String.valueOf(undelivered.getMessage())))
                     : CompletableFuture.failedFuture(failure));
   }
 }

@@ -16,39 +16,40 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 /** The control port's routes on which agents open sessions and upload container logs. */
 public final class SessionRoutes {
   private final ActorSystem<?> system;
-  private final ActorRef<SessionServer.Message> gate;
+  private final ActorRef<SessionServer.Message> sessionServer;
   private final LogBroker logs;
 
   private SessionRoutes(
-      ActorSystem<?> system, ActorRef<SessionServer.Message> gate, LogBroker logs) {
+      ActorSystem<?> system, ActorRef<SessionServer.Message> sessionServer, LogBroker logs) {
     this.system = system;
-    this.gate = gate;
+    this.sessionServer = sessionServer;
     this.logs = logs;
   }
 
   public static ControlRoutes of(
-      ActorSystem<?> system, ActorRef<SessionServer.Message> gate, LogBroker logs) {
-    SessionRoutes routes = new SessionRoutes(system, gate, logs);
+      ActorSystem<?> system, ActorRef<SessionServer.Message> sessionServer, LogBroker logs) {
+    SessionRoutes routes = new SessionRoutes(system, sessionServer, logs);
     return ControlRoutes.none()
-        .with("GET", ControlManagerCalls.SESSION, Access.MEMBER, routes::session)
-        .with("POST", ControlManagerCalls.LOGS + "{id}", Access.MEMBER, routes::log);
+        .with("GET", ControlManagerCalls.SESSION_PATH, Access.MEMBER, routes::openSession)
+        .with("POST", ControlManagerCalls.LOGS_PATH + "{id}", Access.MEMBER, routes::receiveLogs);
   }
 
-  private CompletionStage<HttpResponse> session(ControlRequest request) {
+  private CompletionStage<HttpResponse> openSession(ControlRequest request) {
     return CompletableFuture.completedFuture(
         request.session(
-            SessionServer.end(system, gate, request.identity().node(), request.remoteAddress())));
+            SessionServer.sessionActor(
+                system, sessionServer, request.identity().node(), request.remoteAddress())));
   }
 
-  private CompletionStage<HttpResponse> log(ControlRequest request) {
+  private CompletionStage<HttpResponse> receiveLogs(ControlRequest request) {
     return logs.receive(
             request.identity().node(), request.parameter("id"), request.entity().getDataBytes())
         .handle(
-            (whole, why) ->
+            (complete, failure) ->
                 HttpResponse.create()
                     .withStatus(
-                        why != null
+                        failure != null
                             ? StatusCodes.NOT_FOUND
-                            : whole ? StatusCodes.OK : StatusCodes.GONE));
+                            : complete ? StatusCodes.OK : StatusCodes.GONE));
   }
 }

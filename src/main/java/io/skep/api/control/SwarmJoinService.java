@@ -50,31 +50,31 @@ import org.slf4j.LoggerFactory;
 public final class SwarmJoinService implements JoinService {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmJoinService.class);
 
-  private final LocalManager system;
+  private final LocalManager manager;
   private final Supplier<Optional<InetSocketAddress>> leader;
-  private final BooleanSupplier whole;
+  private final BooleanSupplier isUpToDate;
   private final CertificateIssuer certificateIssuer;
   private final InstantSource clock;
   private final IdSource ids;
 
   /** Creates the service; {@code leader} supplies the leader's address if another node leads. */
   public SwarmJoinService(
-      LocalManager system,
+      LocalManager manager,
       Supplier<Optional<InetSocketAddress>> leader,
-      BooleanSupplier whole,
+      BooleanSupplier isUpToDate,
       CertificateIssuer certificateIssuer,
       InstantSource clock,
       IdSource ids) {
-    this.system = system;
+    this.manager = manager;
     this.leader = leader;
-    this.whole = whole;
+    this.isUpToDate = isUpToDate;
     this.certificateIssuer = certificateIssuer;
     this.clock = clock;
     this.ids = ids;
   }
 
   private Cluster cluster() {
-    Versioned<Cluster> cluster = system.view().current().cluster();
+    Versioned<Cluster> cluster = manager.view().current().cluster();
     if (cluster == null) {
       throw new ControlException(503, "this manager has not read the swarm's data yet");
     }
@@ -83,17 +83,17 @@ public final class SwarmJoinService implements JoinService {
 
   @Override
   public String root() {
-    return trust(cluster());
+    return trustRoot(cluster());
   }
 
-  private static String trust(Cluster cluster) {
+  private static String trustRoot(Cluster cluster) {
     String root = cluster.tlsInfo().trustRoot();
     return root == null ? "" : root;
   }
 
   @Override
   public List<ManagerAddress> managers() {
-    return managers(system.view());
+    return managers(manager.view());
   }
 
   public static List<ManagerAddress> managers(LiveView view) {
@@ -106,42 +106,42 @@ public final class SwarmJoinService implements JoinService {
   }
 
   /** Returns the managers as {@code docker info} lists them. */
-  public static List<LocalNodeStatus.Manager> named(LiveView view) {
+  public static List<LocalNodeStatus.Manager> managersForInfo(LiveView view) {
     return managers(view).stream()
         .map(each -> new LocalNodeStatus.Manager(each.node(), each.address()))
         .toList();
   }
 
   @Override
-  public LeaderInfo lead() {
-    return system.leads()
+  public LeaderInfo leader() {
+    return manager.leads()
         ? new LeaderInfo.Here()
         : leader.get().<LeaderInfo>map(LeaderInfo.At::new).orElseGet(LeaderInfo.Unknown::new);
   }
 
   @Override
-  public CertificatePolicy policy(NodeId node, long known) {
+  public CertificatePolicy policy(NodeId node, long knownRemovals) {
     Cluster cluster = cluster();
-    if (!whole.getAsBoolean()) {
+    if (!isUpToDate.getAsBoolean()) {
       throw new ControlException(503, "this manager may not be up to date");
     }
-    String issuer = cluster.signing().certIssuerPublicKey();
+    String issuer = cluster.signingTlsInfo().certIssuerPublicKey();
     return new CertificatePolicy(
         role(cluster, node).toString(),
         issuer == null ? "" : issuer,
         root(),
-        roster(system.view().current(), known));
+        roster(manager.view().current(), knownRemovals));
   }
 
-  private Roster roster(SwarmView view, long known) {
+  private Roster roster(SwarmView view, long knownRemovals) {
     return new Roster(
-        view.removedNodes().last(),
-        List.copyOf(system.view().managers().keySet()),
-        view.removedNodes().after(known));
+        view.removedNodes().lastIndex(),
+        List.copyOf(manager.view().managers().keySet()),
+        view.removedNodes().removedAfter(knownRemovals));
   }
 
   private NodeRole role(Cluster cluster, NodeId node) {
-    return system
+    return manager
         .view()
         .current()
         .node(node)
@@ -158,44 +158,56 @@ public final class SwarmJoinService implements JoinService {
   }
 
   @Override
-  public CompletionStage<NodeJoinResponse> admit(NodeJoinRequest ask, String from) {
+  public CompletionStage<NodeJoinResponse> admit(NodeJoinRequest request, String remoteAddress) {
     Cluster cluster = cluster();
     NodeId node = new NodeId(ids.next());
     Meta meta =
         new Meta(
-            clock.instant(), Principal.node(node), Cause.command(ids.next(), "join from " + from));
-    JoinTokenGrant joinTokenGrant = certificateIssuer.entrance(cluster, ask.token(), meta.time());
+            clock.instant(),
+            Principal.node(node),
+            Cause.command(ids.next(), "join from " + remoteAddress));
+    JoinTokenGrant joinTokenGrant =
+        certificateIssuer.checkToken(cluster, request.token(), meta.time());
     return certificateIssuer
-        .sign(cluster, ask.request(), new Identity(cluster.id(), node, joinTokenGrant.role()))
+        .sign(cluster, request.request(), new Identity(cluster.id(), node, joinTokenGrant.role()))
         .thenCompose(
             chain ->
                 joinTokenGrant
-                    .use(system.commands(), node, meta)
+                    .use(manager.commands(), node, meta)
                     .thenCompose(
                         used ->
-                            admit(cluster, ask, from, node, joinTokenGrant.role(), chain, meta)));
+                            admit(
+                                cluster,
+                                request,
+                                remoteAddress,
+                                node,
+                                joinTokenGrant.role(),
+                                chain,
+                                meta)));
   }
 
   private CompletionStage<NodeJoinResponse> admit(
       Cluster cluster,
-      NodeJoinRequest ask,
-      String from,
+      NodeJoinRequest request,
+      String remoteAddress,
       NodeId node,
       NodeRole role,
       String chain,
       Meta meta) {
-    String address = ask.address() == null ? from : ask.address();
+    String address = request.address() == null ? remoteAddress : request.address();
     JoinNode join =
         new JoinNode(
             new NodeSpec(
                 null,
                 Map.of(),
                 role.toString(),
-                ask.availability() == null ? Availability.ACTIVE.toString() : ask.availability()),
-            ask.description(),
+                request.availability() == null
+                    ? Availability.ACTIVE.toString()
+                    : request.availability()),
+            request.description(),
             new NodeStatus(NodeState.UNKNOWN, null, address),
             null);
-    return system
+    return manager
         .commands()
         .node(node, join, meta)
         .thenApply(
@@ -226,44 +238,48 @@ public final class SwarmJoinService implements JoinService {
   }
 
   @Override
-  public CompletionStage<RenewalResponse> renew(NodeId node, RenewalRequest ask) {
+  public CompletionStage<RenewalResponse> renew(NodeId node, RenewalRequest request) {
     Cluster cluster = cluster();
     NodeRole role = role(cluster, node);
     return certificateIssuer
-        .sign(cluster, ask.request(), new Identity(cluster.id(), node, role))
+        .sign(cluster, request.request(), new Identity(cluster.id(), node, role))
         .thenApply(chain -> new RenewalResponse(role.toString(), chain, root()));
   }
 
   /** Renews this manager's own certificate without the leader, if it is still a manager. */
-  public CompletionStage<RenewalResponse> renewOwn(NodeId self, RenewalRequest ask) {
+  public CompletionStage<RenewalResponse> renewOwn(NodeId self, RenewalRequest request) {
     Cluster cluster = cluster();
     NodeRole role = role(cluster, self);
     if (role != NodeRole.MANAGER) {
       throw new ControlException(409, "node " + self + " is not a manager");
     }
     return certificateIssuer
-        .signOwn(cluster, ask.request(), new Identity(cluster.id(), self, role))
-        .thenApply(chain -> new RenewalResponse(role.toString(), chain, trust(cluster)));
+        .signOwn(cluster, request.request(), new Identity(cluster.id(), self, role))
+        .thenApply(chain -> new RenewalResponse(role.toString(), chain, trustRoot(cluster)));
   }
 
   @Override
-  public CompletionStage<RenewalResponse> readmit(RejoinRequest ask, String from) {
+  public CompletionStage<RenewalResponse> readmit(RejoinRequest request, String remoteAddress) {
     Cluster cluster = cluster();
     Instant now = clock.instant();
-    JoinTokenGrant grant = certificateIssuer.entrance(cluster, ask.token(), now);
-    NodeId id = Readmission.applicant(cluster, ask);
-    Node node = system.view().current().node(id).map(Versioned::value).orElse(null);
-    Readmission.require(id, node, node == null ? NodeRole.WORKER : role(node), grant.role());
-    Meta meta = new Meta(now, Principal.node(id), Cause.command(ids.next(), "join from " + from));
-    return renew(id, new RenewalRequest(ask.request()))
+    JoinTokenGrant grant = certificateIssuer.checkToken(cluster, request.token(), now);
+    NodeId id = Readmission.verifiedNode(cluster, request);
+    Node node = manager.view().current().node(id).map(Versioned::value).orElse(null);
+    Readmission.requireMayRejoin(
+        id, node, node == null ? NodeRole.WORKER : role(node), grant.role());
+    Meta meta =
+        new Meta(now, Principal.node(id), Cause.command(ids.next(), "join from " + remoteAddress));
+    return renew(id, new RenewalRequest(request.request()))
         .thenCompose(
             renewed ->
                 grant
-                    .use(system.commands(), id, meta)
+                    .use(manager.commands(), id, meta)
                     .thenApply(
                         used -> {
                           LOG.info(
-                              "node {} at {} got a new certificate for a join token", id, from);
+                              "node {} at {} got a new certificate for a join token",
+                              id,
+                              remoteAddress);
                           return renewed;
                         }));
   }

@@ -29,29 +29,29 @@ public final class ViewDigests {
   private static final String PATH = "/control/v1/view-digest/";
 
   /** Long enough for a leader that must rebuild the view from its log. */
-  private static final Duration ANSWER = Duration.ofSeconds(30);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final LiveView view;
   private final EventHistory history;
-  private final ExecutorService reader;
+  private final ExecutorService diskExecutor;
 
-  public ViewDigests(LiveView view, EventLog log, ExecutorService reader) {
+  public ViewDigests(LiveView view, EventLog log, ExecutorService diskExecutor) {
     this.view = view;
     this.history = new EventHistory(log);
-    this.reader = reader;
+    this.diskExecutor = diskExecutor;
   }
 
   public ControlRoutes routes() {
-    return ControlRoutes.none().with("GET", PATH + "{index}", Access.MANAGER, this::answer);
+    return ControlRoutes.none().with("GET", PATH + "{index}", Access.MANAGER, this::respond);
   }
 
-  private CompletionStage<HttpResponse> answer(ControlRequest request) {
+  private CompletionStage<HttpResponse> respond(ControlRequest request) {
     long index = Long.parseLong(request.parameter("index"));
     if (index > view.current().index()) {
       throw new ControlException(404, "event " + index + " is not known here");
     }
     return CompletableFuture.supplyAsync(
-        () -> ControlJson.ok(ViewDigest.of(history.before(view, index + 1))), reader);
+        () -> ControlJson.ok(ViewDigest.of(history.viewBefore(view, index + 1))), diskExecutor);
   }
 
   /**
@@ -70,7 +70,7 @@ public final class ViewDigests {
                     client
                         .get(address, PATH + index, ViewDigest.class)
                         .toCompletableFuture()
-                        .orTimeout(ANSWER.toMillis(), TimeUnit.MILLISECONDS)
+                        .orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .join());
               } catch (CompletionException e) {
                 LOG.debug("the leader's view could not be compared", e);

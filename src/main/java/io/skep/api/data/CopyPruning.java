@@ -30,18 +30,18 @@ record CopyPruning(Gate gate) implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
-    JsonNode body = DataRoutes.body(request, Set.of("service", "copies"));
+    JsonNode body = DataRoutes.parseBody(request, Set.of("service", "copies"));
     if ((body.has("service") && !body.get("service").isTextual())
         || (body.has("copies") && !body.get("copies").isArray())) {
       throw new ApiException(
           400, "invalid body (expected: a text in service, and a list in copies)");
     }
-    LocalData data = DataRoutes.data(swarm);
+    LocalData data = DataRoutes.localData(swarm);
     String service = body.path("service").asText("");
     if (!service.isEmpty() && data.of(service).isEmpty() && data.service(service).isEmpty()) {
       throw new ApiException(404, "service " + service + " not found");
     }
-    Set<String> only =
+    Set<String> selectedCopies =
         body.path("copies").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
     List<VolumeRecord> copies =
         CopyRemoval.of(data, service).stream()
@@ -49,30 +49,31 @@ record CopyPruning(Gate gate) implements Handler {
             .filter(
                 copy ->
                     !body.has("copies")
-                        || only.contains(data.node(copy.host()) + "/" + copy.name()))
+                        || selectedCopies.contains(
+                            data.currentNode(copy.host()) + "/" + copy.name()))
             .toList();
-    ObjectNode answer = Json.object().put("dryRun", request.isDryRun());
-    ArrayNode entries = answer.putArray("copies");
+    ObjectNode response = Json.object().put("dryRun", request.isDryRun());
+    ArrayNode entries = response.putArray("copies");
     CompletionStage<Void> done = CompletableFuture.completedStage(null);
     for (VolumeRecord copy : copies) {
       done = done.thenCompose(_ -> remove(swarm, request, copy)).thenAccept(entries::add);
     }
-    return done.thenApply(_ -> ApiResponse.json(200, answer));
+    return done.thenApply(_ -> ApiResponse.json(200, response));
   }
 
   /** Removes one copy, after a fresh check of the nodes and then of the current view. */
   private CompletionStage<ObjectNode> remove(
       ActiveSwarm swarm, ApiRequest request, VolumeRecord copy) {
-    CopyRemoval planned = new CopyRemoval(DataRoutes.data(swarm), copy);
+    CopyRemoval planned = new CopyRemoval(DataRoutes.localData(swarm), copy);
     return new VolumeSurveys(gate)
-        .ask(
+        .query(
             request.principal(),
             planned.data(),
-            Stream.concat(Stream.of(copy), planned.witnesses().stream()),
+            Stream.concat(Stream.of(copy), planned.copiesToConfirm().stream()),
             request.isDryRun())
         .thenCompose(
             surveys -> {
-              LocalData data = DataRoutes.data(swarm);
+              LocalData data = DataRoutes.localData(swarm);
               CopyRemoval removal = new CopyRemoval(data, copy);
               ObjectNode json =
                   new DataJson(data, request.isDryRun() ? surveys : Map.of()).copy(copy);
@@ -91,11 +92,11 @@ record CopyPruning(Gate gate) implements Handler {
                 return CompletableFuture.completedStage(json.put("kept", obstacle));
               }
               CompletionStage<?> deleted =
-                  removal.isOutOfReach()
+                  removal.isUnreachable()
                       ? CompletableFuture.completedStage(null)
-                      : DataRoutes.order(
+                      : DataRoutes.sendCommand(
                           swarm,
-                          data.host(data.node(copy.host())),
+                          data.host(data.currentNode(copy.host())),
                           new AgentQuestion.RemoveCopy(copy.name()));
               return deleted
                   .thenCompose(

@@ -36,33 +36,33 @@ import java.util.stream.Stream;
  */
 record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
   /** Returns one entry for each current copy, with its old copies nested. */
-  List<ObjectNode> list(List<VolumeRecord> records, Predicate<SlotUse> shown) {
+  List<ObjectNode> list(List<VolumeRecord> records, Predicate<SlotUse> isVisible) {
     Map<VolumeRecord, List<VolumeRecord>> entries = new LinkedHashMap<>();
     records.stream()
-        .filter(record -> data.currentUsers(record).stream().anyMatch(shown))
+        .filter(record -> data.currentUsers(record).stream().anyMatch(isVisible))
         .forEach(record -> entries.put(record, new ArrayList<>()));
     for (VolumeRecord old : records) {
       // An old copy whose slot has no current copy gets its own entry, so that it is not hidden.
       old.users().stream()
-          .filter(user -> shown.test(user) && !data.isCurrent(old, user))
+          .filter(user -> isVisible.test(user) && !data.isCurrent(old, user))
           .map(user -> data.currentCopy(old, user).filter(entries::containsKey).orElse(old))
           .distinct()
           .forEach(current -> entries.computeIfAbsent(current, _ -> new ArrayList<>()).add(old));
     }
     return entries.entrySet().stream()
-        .map(entry -> entry(entry.getKey(), entry.getValue(), shown))
+        .map(entry -> entry(entry.getKey(), entry.getValue(), isVisible))
         .toList();
   }
 
   private ObjectNode entry(
-      VolumeRecord record, List<VolumeRecord> older, Predicate<SlotUse> shown) {
-    List<SlotUse> users = data.currentUsers(record).stream().filter(shown).toList();
+      VolumeRecord record, List<VolumeRecord> older, Predicate<SlotUse> isVisible) {
+    List<SlotUse> users = data.currentUsers(record).stream().filter(isVisible).toList();
     ObjectNode json = copy(record).put("id", record.content().id());
     json.put(
         "policy",
         users.stream()
             .filter(user -> data.service(user.service()).isPresent())
-            .map(user -> DataPolicy.text(data.policy(user)))
+            .map(user -> DataPolicy.labelValue(data.policy(user)))
             .distinct()
             .collect(Collectors.joining(", ")));
     json.put("needsBackup", new VolumeBackups(data).lacksBackup(record));
@@ -90,9 +90,9 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
                         old.users().stream()
                             .anyMatch(
                                 user ->
-                                    shown.test(user)
+                                    isVisible.test(user)
                                         && user.loss() == SlotUse.Loss.LEFT
-                                        && data.hasOpenLoss(old, user)))));
+                                        && data.hasUnresolvedLoss(old, user)))));
     Optional<DataFault> fault =
         Stream.concat(Stream.of(record), older.stream())
             .flatMap(
@@ -100,17 +100,17 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
                     each.users().stream()
                         .filter(
                             user ->
-                                shown.test(user)
+                                isVisible.test(user)
                                     && (users.isEmpty() || users.stream().anyMatch(user::sameAs)))
                         .flatMap(user -> DataFault.of(data, each, user).stream()))
             .findFirst();
     json.put("problem", fault.map(DataFault::reason).orElse(""));
-    fault.map(DataFault::next).orElse(List.of()).forEach(json.putArray("next")::add);
+    fault.map(DataFault::remedies).orElse(List.of()).forEach(json.putArray("next")::add);
     return json;
   }
 
   ObjectNode copy(VolumeRecord record) {
-    NodeId id = data.node(record.host());
+    NodeId id = data.currentNode(record.host());
     ObjectNode json = Json.object().put("name", record.name());
     json.putObject("node")
         .put("id", id.value())

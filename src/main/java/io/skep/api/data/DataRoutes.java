@@ -50,30 +50,31 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that list the local volumes of services, and repair them after a loss of data. */
 public record DataRoutes(Gate gate) {
-  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
 
   public void addTo(Router.Builder routes) {
 
-    routes.get("/skep/v1/data", gate.viewing(gate.ofView(this::list)));
-    routes.post("/skep/v1/data/prune", gate.leading(new CopyPruning(gate)));
+    routes.get("/skep/v1/data", gate.localRead(gate.ofView(this::list)));
+    routes.post("/skep/v1/data/prune", gate.onLeader(new CopyPruning(gate)));
     routes.post(
         "/skep/v1/services/{id}/data/start-empty",
-        repair(Set.of("slot"), (repairs, body) -> repairs.startEmpty(slot(body))));
+        repairHandler(Set.of("slot"), (repairs, body) -> repairs.startEmpty(slot(body))));
     routes.post(
-        "/skep/v1/services/{id}/data/accept", repair(Set.of(), (repairs, _) -> repairs.accept()));
-    routes.get("/skep/v1/services/{id}/data/restore", gate.reading(this::planRestore));
+        "/skep/v1/services/{id}/data/accept",
+        repairHandler(Set.of(), (repairs, _) -> repairs.acceptLosses()));
+    routes.get("/skep/v1/services/{id}/data/restore", gate.consistentRead(this::planRestore));
     routes.post(
         "/skep/v1/services/{id}/data/restore",
-        repair(
+        repairHandler(
             Set.of("run"),
             (repairs, body) ->
-                new BackupRestore(repairs.data(), repairs.service()).finish(run(body))));
+                new BackupRestore(repairs.data(), repairs.service()).finish(runId(body))));
     routes.post(
         "/skep/v1/services/{id}/data/return",
-        repair(
+        repairHandler(
             Set.of("slot", "to"),
             (repairs, body) ->
-                repairs.goBack(
+                repairs.revertToCopy(
                     slot(body),
                     body.has("to")
                         ? ObjectLookup.node(repairs.data().view(), body.path("to").asText()).id()
@@ -83,56 +84,58 @@ public record DataRoutes(Gate gate) {
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     LocalData data = new LocalData(source.get());
     String service = request.query().text("service");
-    Predicate<SlotUse> shown =
+    Predicate<SlotUse> isVisible =
         user ->
             (service.isEmpty() || service.equals(user.service()))
-                && request.shows(
+                && request.canRead(
                     Kind.SERVICE,
                     data.service(user.service())
                         .map(it -> Immutable.sortedOrEmpty(it.spec().labels()))
                         .orElse(null));
     List<VolumeRecord> records =
         (service.isEmpty() ? data.all() : data.of(service))
-            .stream().filter(record -> record.users().stream().anyMatch(shown)).toList();
+            .stream().filter(record -> record.users().stream().anyMatch(isVisible)).toList();
     if (!service.isEmpty()
         && records.isEmpty()
         && data.service(service)
-            .filter(it -> request.shows(Kind.SERVICE, Immutable.sortedOrEmpty(it.spec().labels())))
+            .filter(
+                it -> request.canRead(Kind.SERVICE, Immutable.sortedOrEmpty(it.spec().labels())))
             .isEmpty()) {
       throw new ApiException(404, "service " + service + " not found");
     }
     CompletionStage<Map<NodeId, VolumeSurvey>> surveys =
         request.query().flag("sizes") && !records.isEmpty()
             ? new VolumeSurveys(gate)
-                .ask(request.principal(), data, records.stream(), true)
+                .query(request.principal(), data, records.stream(), true)
                 .exceptionally(_ -> Map.of())
             : CompletableFuture.completedStage(Map.of());
     return surveys.thenApply(
         sizes -> {
           ObjectNode json =
-              Json.object().put("defaultPolicy", DataPolicy.text(data.view().defaultDataPolicy()));
-          json.putArray("volumes").addAll(new DataJson(data, sizes).list(records, shown));
+              Json.object()
+                  .put("defaultPolicy", DataPolicy.labelValue(data.view().defaultDataPolicy()));
+          json.putArray("volumes").addAll(new DataJson(data, sizes).list(records, isVisible));
           return ApiResponse.json(200, json);
         });
   }
 
   private CompletionStage<ApiResponse> planRestore(ApiRequest request) {
-    LocalData data = data(gate.manager());
+    LocalData data = localData(gate.manager());
     BackupRestore restore =
         new BackupRestore(data, ObjectLookup.service(data.view(), request.variable("id")).value());
     String to = request.query().text("to");
     long slot = BoundedNumber.of(request.query(), "slot", 1, Integer.MAX_VALUE).orElse(0);
     return switch (restore.plan(
         slot == 0 ? null : slot, to.isEmpty() ? null : ObjectLookup.node(data.view(), to).id())) {
-      case BackupRestore.Refused(String why) -> throw new ApiException(409, why);
+      case BackupRestore.Refused(String reason) -> throw new ApiException(409, reason);
       case BackupRestore.Plan plan ->
           CompletableFuture.completedStage(
               ApiResponse.json(
-                  200, new DataJson(data, Map.of()).restore(plan, restore.runOf(plan))));
+                  200, new DataJson(data, Map.of()).restore(plan, restore.findRestoreTask(plan))));
     };
   }
 
-  private static TaskId run(JsonNode body) {
+  private static TaskId runId(JsonNode body) {
     String id = body.path("run").asText();
     if (!id.matches("[a-z0-9]{1,64}")) {
       throw new ApiException(400, "run: " + PlainText.quoted(id) + " (expected: the ID of a task)");
@@ -141,7 +144,7 @@ public record DataRoutes(Gate gate) {
   }
 
   /** Rejects unknown fields, because a misspelt one would widen the command to all slots. */
-  static JsonNode body(ApiRequest request, Set<String> fields) {
+  static JsonNode parseBody(ApiRequest request, Set<String> fields) {
     JsonNode body = request.jsonOrEmpty();
     if (!body.isObject()
         || !body.propertyStream().allMatch(field -> fields.contains(field.getKey()))) {
@@ -165,7 +168,7 @@ public record DataRoutes(Gate gate) {
   }
 
   /** Returns the current local volumes; throws if the swarm's format does not record them yet. */
-  static LocalData data(ActiveSwarm swarm) {
+  static LocalData localData(ActiveSwarm swarm) {
     SwarmView view = swarm.view().current();
     if (!view.allows(Feature.VOLUME_RECORDS)) {
       throw ErrorResponses.of(Feature.VOLUME_RECORDS.refusal());
@@ -173,18 +176,18 @@ public record DataRoutes(Gate gate) {
     return new LocalData(view);
   }
 
-  private Handler repair(
+  private Handler repairHandler(
       Set<String> fields, BiFunction<DataRepairs, JsonNode, DataRepairs.Plan> planner) {
-    return gate.leading(
+    return gate.onLeader(
         Mutations.ofObject(
             gate,
             EntityKind.SERVICE,
-            (swarm, request, asked) -> {
-              LocalData data = data(swarm);
+            (swarm, request, nameOrId) -> {
+              LocalData data = localData(swarm);
               DataRepairs.Plan plan =
                   planner.apply(
-                      new DataRepairs(data, ObjectLookup.service(data.view(), asked).value()),
-                      body(request, fields));
+                      new DataRepairs(data, ObjectLookup.service(data.view(), nameOrId).value()),
+                      parseBody(request, fields));
               if (!plan.refusal().isEmpty()) {
                 throw new ApiException(409, plan.refusal());
               }
@@ -194,7 +197,7 @@ public record DataRoutes(Gate gate) {
                     done.thenCompose(
                             _ ->
                                 event instanceof DataEvent.SlotsReturned it
-                                    ? restored(swarm, request, it)
+                                    ? restoreCopies(swarm, request, it)
                                     : CompletableFuture.completedStage(event))
                         .thenCompose(
                             complete ->
@@ -202,9 +205,9 @@ public record DataRoutes(Gate gate) {
                                     ? CompletableFuture.completedStage(null)
                                     : record(swarm, request, complete));
               }
-              ObjectNode answer = Json.object().put("dryRun", request.isDryRun());
-              plan.effects().forEach(answer.putArray("effects")::add);
-              return done.thenApply(_ -> ApiResponse.json(200, answer));
+              ObjectNode response = Json.object().put("dryRun", request.isDryRun());
+              plan.effects().forEach(response.putArray("effects")::add);
+              return done.thenApply(_ -> ApiResponse.json(200, response));
             }));
   }
 
@@ -216,16 +219,16 @@ public record DataRoutes(Gate gate) {
   }
 
   /** Checks that the node's old copies have files, and has it rename them to their volumes. */
-  private CompletionStage<DataEvent> restored(
+  private CompletionStage<DataEvent> restoreCopies(
       ActiveSwarm swarm, ApiRequest request, DataEvent.SlotsReturned event) {
     Map<String, String> copies = new TreeMap<>();
     event.volumes().forEach(each -> copies.put(each.copy(), each.volume()));
     Map<String, String> replaced = new ConcurrentHashMap<>();
     CompletionStage<Void> done =
         new VolumeSurveys(gate)
-            .ask(
+            .query(
                 request.principal(),
-                data(swarm),
+                localData(swarm),
                 copies.keySet().stream().map(name -> VolumeRecord.of(name, event.host())),
                 false)
             .thenAccept(
@@ -242,11 +245,12 @@ public record DataRoutes(Gate gate) {
                 });
     for (Map.Entry<String, String> copy : copies.entrySet()) {
       if (!request.isDryRun() && !copy.getKey().equals(copy.getValue())) {
-        AgentQuestion order =
+        AgentQuestion command =
             new AgentQuestion.RestoreCopy(
                 copy.getKey(), copy.getValue(), swarm.ids().next().substring(0, 12));
         done =
-            done.thenCompose(_ -> order(swarm, event.host(), order)).thenAccept(replaced::putAll);
+            done.thenCompose(_ -> sendCommand(swarm, event.host(), command))
+                .thenAccept(replaced::putAll);
       }
     }
     return done.thenApply(
@@ -254,9 +258,9 @@ public record DataRoutes(Gate gate) {
   }
 
   /** Runs a command on a node; returns the volumes that it set aside. Fails with status 409. */
-  static CompletionStage<Map<String, String>> order(
-      ActiveSwarm swarm, DataHost host, AgentQuestion order) {
-    return NodeInventories.askAgent(swarm, host.id(), order, ORDER_TIMEOUT)
+  static CompletionStage<Map<String, String>> sendCommand(
+      ActiveSwarm swarm, DataHost host, AgentQuestion command) {
+    return NodeInventories.askAgent(swarm, host.id(), command, COMMAND_TIMEOUT)
         .thenApply(
             answer ->
                 switch (answer) {

@@ -2,7 +2,7 @@ package io.skep.api.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.agent.data.NodeData;
+import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.data.VolumeGate;
 import io.skep.agent.engine.ContainerConfigs;
 import io.skep.agent.engine.EngineException;
@@ -13,8 +13,8 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.proxy.RelayedRequests;
 import io.skep.model.UrlText;
 import io.skep.model.data.CopyState;
@@ -47,15 +47,15 @@ import java.util.regex.Pattern;
  * is a container that Docker Compose runs for that same service.
  */
 public record SocketGate(
-    EngineProxy engineProxy, Supplier<NodeData> node, SwarmLifecycle lifecycle) {
+    EngineProxy engineProxy, Supplier<ExpectedVolumeStore> node, SwarmLifecycle lifecycle) {
   private static final Executor THREADS = Thread.ofVirtual().name("volume-gate")::start;
   private static final Pattern VOLUME_DIRECTORY = Pattern.compile(".*/volumes/([^/]+)/_data(/.*)?");
 
-  private interface Step<T> {
-    T run(NodeData data) throws IOException;
+  private interface BlockingStep<T> {
+    T run(ExpectedVolumeStore data) throws IOException;
   }
 
-  private <T> CompletionStage<T> blocking(Step<T> step) {
+  private <T> CompletionStage<T> blocking(BlockingStep<T> step) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
@@ -68,12 +68,12 @@ public record SocketGate(
   }
 
   /** Returns the volumes that a prune must skip; {@code alsoNamed} is its {@code --all}. */
-  public CompletionStage<SparedVolumes> spared(boolean alsoNamed) {
+  public CompletionStage<SparedVolumes> sparedVolumes(boolean alsoNamed) {
     return blocking(data -> new SparedVolumes(data.expected(), alsoNamed));
   }
 
   /** Wraps the handler of {@code DELETE /volumes/{name}}. */
-  public Handler removing(Handler removal) {
+  public Handler guardRemove(Handler removal) {
     return request ->
         blocking(
                 data ->
@@ -95,7 +95,7 @@ public record SocketGate(
    * Wraps the handler of {@code POST /containers/create}. Only a Compose twin is refused here as a
    * second writer, because scripts copy files through containers that they never start.
    */
-  public Handler creating(Handler creation) {
+  public Handler guardCreate(Handler creation) {
     return request -> {
       JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
       Map<String, Boolean> mounts = new TreeMap<>();
@@ -111,9 +111,9 @@ public record SocketGate(
                       it.path("Source").asText(),
                       !it.path("ReadOnly").asBoolean(),
                       Boolean::logicalOr));
-      mounts.keySet().removeIf(name -> !LocalVolumes.isName(name));
-      VolumeWriter container = plain(request.query().text("name"), body);
-      requireNoTwin(container);
+      mounts.keySet().removeIf(name -> !LocalVolumes.isVolumeName(name));
+      VolumeWriter container = standaloneWriter(request.query().text("name"), body);
+      rejectComposeTwin(container);
       List<String> warnings = new CopyOnWriteArrayList<>();
       return mounts.isEmpty() && container.composeService().isEmpty()
           ? creation.handle(request)
@@ -121,7 +121,7 @@ public record SocketGate(
                   data -> {
                     List<ExpectedVolume> expected = data.expected();
                     for (String name : mounts.keySet()) {
-                      elsewhere(data, container, name, mounts).ifPresent(warnings::add);
+                      checkDataElsewhere(data, container, name, mounts).ifPresent(warnings::add);
                     }
                     addVolumesOfTwin(container, expected, mounts);
                     expected.stream()
@@ -135,16 +135,16 @@ public record SocketGate(
                                 warnings.add(
                                     "volume %s has lost its data, and its service takes whatever is written to it now"
                                         .formatted(it.name())));
-                    VolumeGate.Request asked = new VolumeGate.Request(container, mounts, expected);
+                    VolumeGate.Request check = new VolumeGate.Request(container, mounts, expected);
                     Optional<? extends VolumeGate.Obstacle> obstacle =
-                        data.gate().beforeCreate(asked);
+                        data.gate().beforeCreate(check);
                     return obstacle.isPresent()
                         ? obstacle
                         : data.gate()
-                            .secondWriter(asked)
-                            .filter(it -> container.isComposeTwinOf(it.other().service()));
+                            .findSecondWriter(check)
+                            .filter(it -> container.isComposeVersionOf(it.other().service()));
                   })
-              .thenCompose(obstacle -> passed(obstacle, creation, request))
+              .thenCompose(obstacle -> proceedUnlessBlocked(obstacle, creation, request))
               .thenApply(created -> withWarnings(created, warnings));
     };
   }
@@ -156,7 +156,7 @@ public record SocketGate(
         .filter(
             it ->
                 it.services().stream()
-                    .anyMatch(service -> container.isComposeTwinOf(service.name())))
+                    .anyMatch(service -> container.isComposeVersionOf(service.name())))
         .forEach(it -> mounts.putIfAbsent(it.name(), true));
   }
 
@@ -164,22 +164,22 @@ public record SocketGate(
   private static ApiResponse withWarnings(ApiResponse created, List<String> warnings) {
     if (warnings.isEmpty()
         || created.status() != 201
-        || !(MadeNetwork.tree(created) instanceof ObjectNode answer)) {
+        || !(BackingNetworkJson.parseBody(created) instanceof ObjectNode body)) {
       return created;
     }
-    warnings.forEach(answer.withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)::add);
-    return ApiResponse.json(201, answer);
+    warnings.forEach(body.withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)::add);
+    return ApiResponse.json(201, body);
   }
 
-  private Optional<LocalData> records() {
+  private Optional<LocalData> localData() {
     return lifecycle.manager().map(swarm -> new LocalData(swarm.view().current()));
   }
 
   /** Refuses the Compose twin of a running service with data, because clients would reach both. */
-  private void requireNoTwin(VolumeWriter container) {
-    records()
-        .filter(_ -> !container.shares())
-        .flatMap(data -> container.composeService().flatMap(data.users()::runningWithFiles))
+  private void rejectComposeTwin(VolumeWriter container) {
+    localData()
+        .filter(_ -> !container.allowsSharing())
+        .flatMap(data -> container.composeService().flatMap(data.users()::filledVolumeInUse))
         .ifPresent(
             record -> {
               throw refusal(
@@ -194,49 +194,49 @@ public record SocketGate(
    * Returns a warning instead if the container may fill the volume, as a restore does. Works only
    * on managers; a worker knows only the volumes that have moved away from it.
    */
-  private Optional<String> elsewhere(
-      NodeData host, VolumeWriter container, String name, Map<String, Boolean> mounts)
+  private Optional<String> checkDataElsewhere(
+      ExpectedVolumeStore host, VolumeWriter container, String name, Map<String, Boolean> mounts)
       throws IOException {
-    LocalData data = records().orElse(null);
+    LocalData data = localData().orElse(null);
     if (data == null) {
       return Optional.empty();
     }
-    Optional<VolumeRecord> own =
+    Optional<VolumeRecord> localRecord =
         lifecycle
             .node()
             .flatMap(id -> data.find(id, name))
             .filter(it -> !data.users().isLeftoverOfJobs(it));
-    if (own.isPresent()) {
-      return DataRisks.outdated(data, own.get());
+    if (localRecord.isPresent()) {
+      return DataRisks.unusedCopyWarning(data, localRecord.get());
     }
-    if (host.files().look(name).files() != CopyState.EMPTY) {
+    if (host.files().inspect(name).files() != CopyState.EMPTY) {
       return Optional.empty();
     }
     for (VolumeRecord record : data.named(name)) {
-      ExpectedVolume volume = new ExpectedVolumes(data).elsewhere(record).orElse(null);
+      ExpectedVolume volume = new ExpectedVolumes(data).forOtherNode(record).orElse(null);
       if (volume != null) {
-        String words =
+        String message =
             "volume %s of %s is on %s, and this container would get an empty one"
                 .formatted(name, volume.services().getFirst().name(), record.host().hostname());
         if (host.gate()
             .beforeCreate(new VolumeGate.Request(container, mounts, List.of(volume)))
             .isPresent()) {
-          throw refusal(words);
+          throw refusal(message);
         }
-        return Optional.of(words.replace("would get", "gets"));
+        return Optional.of(message.replace("would get", "gets"));
       }
     }
     return Optional.empty();
   }
 
   /** Wraps the handler of a request that starts a container. */
-  public Handler starting(Handler start) {
+  public Handler guardStart(Handler start) {
     return request ->
-        blocking(NodeData::expected)
+        blocking(ExpectedVolumeStore::expected)
             .thenCompose(
                 expected ->
                     expected.isEmpty()
-                            && records()
+                            && localData()
                                 .map(it -> it.view().shared().localVolumes().byName().isEmpty())
                                 .orElse(true)
                         ? start.handle(request)
@@ -247,15 +247,16 @@ public record SocketGate(
                             .thenCompose(
                                 found ->
                                     found.head().status() == 200
-                                        ? gated(
+                                        ? startIfSafe(
                                             request,
-                                            MadeNetwork.tree(RelayedRequests.answer(found)),
+                                            BackingNetworkJson.parseBody(
+                                                RelayedRequests.toResponse(found)),
                                             expected,
                                             start)
                                         : start.handle(request)));
   }
 
-  private CompletionStage<ApiResponse> gated(
+  private CompletionStage<ApiResponse> startIfSafe(
       ApiRequest request, JsonNode container, List<ExpectedVolume> expected, Handler start) {
     Map<String, Boolean> mounts = new TreeMap<>();
     for (JsonNode mount : container.path("Mounts")) {
@@ -269,48 +270,49 @@ public record SocketGate(
       return start.handle(request);
     }
     VolumeWriter writer =
-        plain(container.path("Name").asText().replaceFirst("^/", ""), container.path("Config"));
-    requireNoTwin(writer);
+        standaloneWriter(
+            container.path("Name").asText().replaceFirst("^/", ""), container.path("Config"));
+    rejectComposeTwin(writer);
     addVolumesOfTwin(writer, expected, mounts);
     if (expected.stream().noneMatch(it -> mounts.containsKey(it.name()))) {
       return start.handle(request);
     }
-    VolumeGate.Request asked = new VolumeGate.Request(writer, mounts, expected);
+    VolumeGate.Request check = new VolumeGate.Request(writer, mounts, expected);
     VolumeGate gate = node.get().gate();
-    return blocking(_ -> gate.beforeStart(asked))
-        .thenCompose(obstacle -> passed(obstacle, start, request))
-        .whenComplete((_, _) -> gate.started(asked));
+    return blocking(_ -> gate.beforeStart(check))
+        .thenCompose(obstacle -> proceedUnlessBlocked(obstacle, start, request))
+        .whenComplete((_, _) -> gate.endStart(check));
   }
 
   /** Describes a container as a standalone one, even if a user starts that of an ended task. */
-  private static VolumeWriter plain(String name, JsonNode config) {
+  private static VolumeWriter standaloneWriter(String name, JsonNode config) {
     VolumeWriter writer = ContainerConfigs.writer(name, config);
     Map<String, String> labels = new TreeMap<>(writer.labels());
     labels.put(TaskLabels.TASK_NAME, "-");
     return new VolumeWriter(name, labels, writer.program());
   }
 
-  private static CompletionStage<ApiResponse> passed(
+  private static CompletionStage<ApiResponse> proceedUnlessBlocked(
       Optional<? extends VolumeGate.Obstacle> obstacle, Handler next, ApiRequest request) {
     if (obstacle.isEmpty()) {
       return next.handle(request);
     }
-    String why =
+    String reason =
         switch (obstacle.get()) {
-          case VolumeGate.Lost lost ->
-              lost.words()
+          case VolumeGate.LostVolume lost ->
+              lost.message()
                   + ", and this container would get an empty one in place of a service's data; see skep data volumes";
           case VolumeGate.SecondWriter(String volume, VolumeWriter other) ->
               "container %s already runs this program on volume %s, and a second one can ruin its files; try again when it has stopped"
                   .formatted(other.container(), volume);
         };
-    throw refusal(why);
+    throw refusal(reason);
   }
 
-  private static ApiException refusal(String why) {
+  private static ApiException refusal(String reason) {
     return new ApiException(
         409,
         "%s. If this is meant, give the container the label %s=true"
-            .formatted(why, DataPolicy.SHARE_LABEL));
+            .formatted(reason, DataPolicy.SHARE_LABEL));
   }
 }

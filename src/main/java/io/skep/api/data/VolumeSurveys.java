@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /** Queries nodes for the state of local volumes, through the leader, which has their sessions. */
 public record VolumeSurveys(Gate gate) {
-  private static final String PATH = InternalRequest.PREFIX + "volume-survey";
+  private static final String PATH = InternalRequest.PATH_PREFIX + "volume-survey";
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
   /** The volume names by node ID, and whether to measure sizes. */
@@ -38,11 +38,11 @@ public record VolumeSurveys(Gate gate) {
 
   /** Adds the internal route on which the leader receives the queries of other managers. */
   public void addTo(Router.Builder routes) {
-    routes.post(PATH, gate.leading(this::askAgents));
+    routes.post(PATH, gate.onLeader(this::queryAgents));
   }
 
   /** Returns a report from each node that responds. */
-  CompletionStage<Map<NodeId, VolumeSurvey>> ask(
+  CompletionStage<Map<NodeId, VolumeSurvey>> query(
       Principal principal, LocalData data, Stream<VolumeRecord> records, boolean sizes) {
     Map<String, List<String>> volumes = new TreeMap<>();
     records
@@ -50,17 +50,18 @@ public record VolumeSurveys(Gate gate) {
         .forEach(
             record ->
                 volumes
-                    .computeIfAbsent(data.node(record.host()).value(), _ -> new ArrayList<>())
+                    .computeIfAbsent(
+                        data.currentNode(record.host()).value(), _ -> new ArrayList<>())
                     .add(record.name()));
-    return InternalRequest.ask(
-            gate, principal, PATH, new Query(volumes, sizes), this::askAgents, Answers.class)
+    return InternalRequest.call(
+            gate, principal, PATH, new Query(volumes, sizes), this::queryAgents, Answers.class)
         .thenApply(
             answers ->
                 answers.nodes().entrySet().stream()
                     .collect(Collectors.toMap(it -> new NodeId(it.getKey()), Map.Entry::getValue)));
   }
 
-  private CompletionStage<ApiResponse> askAgents(ApiRequest request) {
+  private CompletionStage<ApiResponse> queryAgents(ApiRequest request) {
     Query query = InternalRequest.read(request, Query.class);
     ActiveSwarm swarm = gate.manager();
     Map<String, VolumeSurvey> answers = new ConcurrentHashMap<>();
@@ -89,6 +90,6 @@ public record VolumeSurveys(Gate gate) {
                                 })
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> InternalRequest.answer(new Answers(answers)));
+        .thenApply(_ -> InternalRequest.response(new Answers(answers)));
   }
 }

@@ -26,7 +26,8 @@ public final class AuthorizedDraft {
   /** One digit for each service, in the stack's order: an index into {@link #IMAGE_RIGHTS}. */
   private static final String IMAGE_RIGHTS_HEADER = "X-Judged-Images";
 
-  private static final List<StackImages.Reach> IMAGE_RIGHTS = List.of(StackImages.Reach.values());
+  private static final List<StackImages.ImageAccess> IMAGE_RIGHTS =
+      List.of(StackImages.ImageAccess.values());
 
   private AuthorizedDraft() {}
 
@@ -43,7 +44,7 @@ public final class AuthorizedDraft {
 
   private static String digits(StackImages images) {
     return images.stack().services().stream()
-        .map(service -> String.valueOf(IMAGE_RIGHTS.indexOf(images.reach().apply(service))))
+        .map(service -> String.valueOf(IMAGE_RIGHTS.indexOf(images.access().apply(service))))
         .collect(Collectors.joining());
   }
 
@@ -58,11 +59,11 @@ public final class AuthorizedDraft {
         .collect(Collectors.toSet());
   }
 
-  static StackImages.Reach imageRights(
+  static StackImages.ImageAccess imageRights(
       ApiRequest request, List<StackService> services, StackService service) {
     String digits = request.headers().value(IMAGE_RIGHTS_HEADER).orElse("");
     return digits.matches("[012]{" + services.size() + "}")
         ? IMAGE_RIGHTS.get(digits.charAt(services.indexOf(service)) - '0')
-        : digits.isEmpty() ? StackImages.Reach.PIN : StackImages.Reach.NOTHING;
+        : digits.isEmpty() ? StackImages.ImageAccess.PIN : StackImages.ImageAccess.NONE;
   }
 }

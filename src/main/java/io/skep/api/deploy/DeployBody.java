@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the options in the body of a deployment request. Invalid options throw status 400. */
 record DeployBody(JsonNode json) {
-  static final Set<String> OF_CANCEL = Set.of("message", "rollback");
-  static final Set<String> OF_UNDO =
-      with(OF_CANCEL, "commit", "timeout", "allowPending", "overlap", "plan");
-  static final Set<String> OF_OPERATION =
+  static final Set<String> CANCEL_FIELDS = Set.of("message", "rollback");
+  static final Set<String> UNDO_FIELDS =
+      union(CANCEL_FIELDS, "commit", "timeout", "allowPending", "overlap", "plan");
+  static final Set<String> OPERATION_FIELDS =
       Set.of("services", "message", "timeout", "allowPending", "overlap", "plan");
-  static final Set<String> OF_DEPLOY =
-      with(
-          OF_UNDO,
+  static final Set<String> DEPLOY_FIELDS =
+      union(
+          UNDO_FIELDS,
           "compose",
           "readAs",
           "secrets",
@@ -48,23 +48,23 @@ record DeployBody(JsonNode json) {
           "prune",
           "takeOver");
 
-  private static final int LONGEST_TEXT = 10_000;
-  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(30);
+  private static final int MAX_TEXT_LENGTH = 10_000;
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(30);
 
-  private static Set<String> with(Set<String> some, String... more) {
+  private static Set<String> union(Set<String> some, String... more) {
     return Stream.concat(some.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet());
   }
 
   /** Rejects unknown fields, because a misspelt option would be silently ignored. */
   static DeployBody of(JsonNode json, Set<String> fields) {
     if (!json.isObject()) {
-      throw wrong("body", json.getNodeType(), "an object");
+      throw invalid("body", json.getNodeType(), "an object");
     }
     json.fieldNames()
         .forEachRemaining(
             name -> {
               if (!fields.contains(name)) {
-                throw wrong("field", name, "one of " + String.join(", ", new TreeSet<>(fields)));
+                throw invalid("field", name, "one of " + String.join(", ", new TreeSet<>(fields)));
               }
             });
     return new DeployBody(json);
@@ -75,14 +75,14 @@ record DeployBody(JsonNode json) {
     if (overlap != null && !view.allows(Feature.OVERLAP_OPTION)) {
       throw ErrorResponses.of(Feature.OVERLAP_OPTION.refusal());
     }
-    String given = text("timeout");
+    String timeoutText = text("timeout");
     Duration timeout =
-        given.isEmpty()
-            ? DeploymentSpec.USUAL_TIMEOUT
-            : DurationText.parse(given)
-                .filter(it -> it.toSeconds() > 0 && it.compareTo(LONGEST_TIMEOUT) <= 0)
+        timeoutText.isEmpty()
+            ? DeploymentSpec.DEFAULT_TIMEOUT
+            : DurationText.parse(timeoutText)
+                .filter(it -> it.toSeconds() > 0 && it.compareTo(MAX_TIMEOUT) <= 0)
                 .orElseThrow(
-                    () -> wrong("timeout", given, "a duration from 1s to 30d, such as 5m"));
+                    () -> invalid("timeout", timeoutText, "a duration from 1s to 30d, such as 5m"));
     return new DeploymentSpec(
             stack,
             text("message"),
@@ -125,13 +125,15 @@ record DeployBody(JsonNode json) {
 
   StackOptions options(String format) {
     Map<String, StackOptions.Resolved> images = new HashMap<>();
-    object("images").forEachEntry((image, answer) -> images.put(image, resolved(image, answer)));
+    object("images")
+        .forEachEntry(
+            (image, distribution) -> images.put(image, parseDistribution(image, distribution)));
     Map<String, String> credentials = new HashMap<>();
     object("registryAuth")
         .forEachEntry(
             (image, auth) -> {
               if (!auth.isTextual()) {
-                throw wrong(
+                throw invalid(
                     "registryAuth of " + image,
                     auth.getNodeType(),
                     "a string as in X-Registry-Auth");
@@ -143,28 +145,30 @@ record DeployBody(JsonNode json) {
         images,
         flag("keepDigests", false),
         credentials,
-        !format.equals(FileFormat.STACK.word()),
+        !format.equals(FileFormat.STACK.id()),
         new KeptImages(
-            format.equals(FileFormat.COMPOSE.word()),
+            format.equals(FileFormat.COMPOSE.id()),
             flag("takeOver", false),
             new DeployBody(json.path("compose")).flag(StackSpec.UPDATE_IMAGES, false)));
   }
 
   ImageHints imageHints() {
-    DeployBody said = new DeployBody(new DeployBody(json.path("compose")).object(ImageHints.KEY));
-    String build = said.text("build");
+    DeployBody hints = new DeployBody(new DeployBody(json.path("compose")).object(ImageHints.KEY));
+    String build = hints.text("build");
     if (!build.isEmpty() && !BuildTag.matches(BuildTag.of("any", build))) {
-      throw wrong("build", PlainText.quoted(build), "SECONDS-ID, with 12 hexadecimal digits as ID");
+      throw invalid(
+          "build", PlainText.quoted(build), "SECONDS-ID, with 12 hexadecimal digits as ID");
     }
     Map<String, String> refusals = new HashMap<>();
-    DeployBody refused = new DeployBody(said.object("refused"));
+    DeployBody refused = new DeployBody(hints.object("refused"));
     refused.json().fieldNames().forEachRemaining(image -> refusals.put(image, refused.text(image)));
     return new ImageHints(
-        said.field("built", JsonNode::isArray, "a list of images")
+        hints
+            .field("built", JsonNode::isArray, "a list of images")
             .valueStream()
             .map(JsonNode::asText)
             .collect(Collectors.toSet()),
-        said.text("node"),
+        hints.text("node"),
         build,
         json.at("/compose/services")
             .valueStream()
@@ -172,53 +176,54 @@ record DeployBody(JsonNode json) {
             .map(service -> service.path("image").asText())
             .collect(Collectors.toSet()),
         refusals,
-        said.flag("resolve", true));
+        hints.flag("resolve", true));
   }
 
-  static StackOptions.Resolved resolved(String image, JsonNode answer) {
-    String digest = answer.at("/Descriptor/digest").asText();
+  static StackOptions.Resolved parseDistribution(String image, JsonNode distribution) {
+    String digest = distribution.at("/Descriptor/digest").asText();
     if (!digest.matches("[a-z0-9]+:[0-9a-f]{32,128}")) {
-      throw wrong(
+      throw invalid(
           "digest of " + image, "'" + digest + "'", "the answer of GET /distribution/{name}/json");
     }
     // Like Docker's client, drop the architecture "arm", because nodes report "armv7l" and so on.
     return new StackOptions.Resolved(
         digest,
-        answer
+        distribution
             .path("Platforms")
             .valueStream()
             .map(
                 each ->
                     new Platform(
-                        named(each.path("architecture").asText().replaceFirst("(?i)^arm$", "")),
-                        named(each.path("os").asText())))
+                        emptyToNull(
+                            each.path("architecture").asText().replaceFirst("(?i)^arm$", "")),
+                        emptyToNull(each.path("os").asText())))
             .toList());
   }
 
-  private static @Nullable String named(String text) {
+  private static @Nullable String emptyToNull(String text) {
     return text.isEmpty() ? null : text;
   }
 
   String text(String name) {
     String text = field(name, JsonNode::isTextual, "a string").asText("");
-    if (text.length() > LONGEST_TEXT) {
-      throw wrong(name, text.length() + " characters", "at most " + LONGEST_TEXT);
+    if (text.length() > MAX_TEXT_LENGTH) {
+      throw invalid(name, text.length() + " characters", "at most " + MAX_TEXT_LENGTH);
     }
     return text.strip();
   }
 
-  boolean flag(String name, boolean usual) {
-    return field(name, JsonNode::isBoolean, "true or false").asBoolean(usual);
+  boolean flag(String name, boolean defaultValue) {
+    return field(name, JsonNode::isBoolean, "true or false").asBoolean(defaultValue);
   }
 
   private JsonNode object(String name) {
     return field(name, JsonNode::isObject, "an object");
   }
 
-  private JsonNode field(String name, Predicate<JsonNode> fits, String expected) {
+  private JsonNode field(String name, Predicate<JsonNode> isValid, String expected) {
     JsonNode value = json.path(name);
-    if (json.hasNonNull(name) && !fits.test(value)) {
-      throw wrong(
+    if (json.hasNonNull(name) && !isValid.test(value)) {
+      throw invalid(
           name,
           value.isContainerNode() || name.equals("registryAuth") ? value.getNodeType() : value,
           expected);
@@ -226,7 +231,7 @@ record DeployBody(JsonNode json) {
     return value;
   }
 
-  private static ApiException wrong(String name, Object value, String expected) {
+  private static ApiException invalid(String name, Object value, String expected) {
     return new ApiException(400, "%s: %s (expected: %s)".formatted(name, value, expected));
   }
 }

@@ -3,7 +3,7 @@ package io.skep.api.deploy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -44,29 +44,33 @@ import java.util.stream.Stream;
  */
 public final class DeployRoutes {
   private final Gate gate;
-  private final Idempotency keyed;
+  private final Idempotency idempotency;
 
   /** A draft before the node checks, and the fingerprint of the plan that the client confirmed. */
-  private record Drafted(
-      SwarmView view, NodeChecks checks, Optional<StackImages> images, String shown) {}
+  private record PendingDraft(
+      SwarmView view,
+      NodeChecks checks,
+      Optional<StackImages> images,
+      String confirmedFingerprint) {}
 
-  private record Planned(Draft draft, DeploymentForecast.Outcome outcome) {}
+  private record Plan(Draft draft, DeploymentForecast.Outcome outcome) {}
 
-  public DeployRoutes(Gate gate, Idempotency keyed) {
+  public DeployRoutes(Gate gate, Idempotency idempotency) {
     this.gate = gate;
-    this.keyed = keyed;
+    this.idempotency = idempotency;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .post(
-            "/skep/v1/stacks/{id}/deploy", planning(request -> planned(request, this::parseStack)))
-        .post("/skep/v1/stacks/{id}/stop", handler(Operation.STOP))
-        .post("/skep/v1/stacks/{id}/start", handler(Operation.START))
-        .post("/skep/v1/stacks/{id}/restart", handler(Operation.RESTART))
+            "/skep/v1/stacks/{id}/deploy",
+            planHandler(request -> buildPlan(request, this::parseStack)))
+        .post("/skep/v1/stacks/{id}/stop", operationHandler(Operation.STOP))
+        .post("/skep/v1/stacks/{id}/start", operationHandler(Operation.START))
+        .post("/skep/v1/stacks/{id}/restart", operationHandler(Operation.RESTART))
         .post(
             "/skep/v1/deployments/{id}/undo",
-            planning(request -> planned(request, DeployRoutes::parseUndo)));
+            planHandler(request -> buildPlan(request, DeployRoutes::parseUndo)));
   }
 
   private Drafter parseStack(ApiRequest request) {
@@ -84,14 +88,14 @@ public final class DeployRoutes {
   }
 
   /** Stop, start and restart keep images, logins and volumes, so they query no node or registry. */
-  private Handler handler(Operation operation) {
-    return planning(
+  private Handler operationHandler(Operation operation) {
+    return planHandler(
         request -> {
           ActiveSwarm swarm = gate.manager();
           return swarm
               .questions()
-              .answer(
-                  Questions.Kind.PLANS,
+              .submit(
+                  QueryPools.Kind.PLANS,
                   request,
                   () -> {
                     Drafter drafter =
@@ -99,32 +103,29 @@ public final class DeployRoutes {
                             ? authorized
                             : Drafts.ofOperation(
                                 operation, request.variable("id"), request.jsonOrEmpty());
-                    Drafted drafted = drafted(swarm, request, drafter);
-                    return forecast(swarm, request, drafted, drafted.checks().draft());
+                    PendingDraft pending = createDraft(swarm, request, drafter);
+                    return forecast(swarm, request, pending, pending.checks().draft());
                   });
         });
   }
 
-  private Handler planning(Function<ApiRequest, CompletionStage<Planned>> planner) {
-    Handler tried =
-        gate.reading(
+  private Handler planHandler(Function<ApiRequest, CompletionStage<Plan>> planner) {
+    Handler dryRun =
+        gate.consistentRead(
             request ->
                 planner
                     .apply(request)
-                    .thenApply(planned -> ApiResponse.json(200, json(request, planned))));
-    Handler real =
-        gate.leading(
-            keyed.once(
+                    .thenApply(plan -> ApiResponse.json(200, json(request, plan))));
+    Handler deploy =
+        gate.onLeader(
+            idempotency.once(
                 request ->
                     Mutations.run(
                         gate.manager(),
                         request,
                         EntityKind.DEPLOYMENT,
                         request.variable("id"),
-                        () ->
-                            planner
-                                .apply(request)
-                                .thenCompose(planned -> start(request, planned)))));
+                        () -> planner.apply(request).thenCompose(plan -> start(request, plan)))));
     return request -> {
       // A misspelt dry run must not deploy.
       if (!Stream.of(request.rawQuery().split("&", -1))
@@ -134,67 +135,67 @@ public final class DeployRoutes {
             "query: %s (expected: dryRun=true or reveal=true; options are in the body)"
                 .formatted(request.rawQuery()));
       }
-      return (request.isDryRun() ? tried : real).handle(request);
+      return (request.isDryRun() ? dryRun : deploy).handle(request);
     };
   }
 
   /** Builds the plan in stages, so that no planning thread is blocked while the nodes respond. */
-  private CompletionStage<Planned> planned(
+  private CompletionStage<Plan> buildPlan(
       ApiRequest request, Function<ApiRequest, Drafter> parser) {
     ActiveSwarm swarm = gate.manager();
-    Questions threads = swarm.questions();
+    QueryPools threads = swarm.questions();
     CompletionStage<Drafter> surveyed =
         request.attachment() instanceof Drafter authorized
             ? CompletableFuture.completedStage(authorized)
             : threads
-                .answer(Questions.Kind.PLANS, request, () -> parser.apply(request))
+                .submit(QueryPools.Kind.PLANS, request, () -> parser.apply(request))
                 .thenCompose(drafter -> drafter.withImageSurvey(swarm, request));
     return surveyed
         .thenCompose(
             drafter ->
-                threads.answer(
-                    Questions.Kind.PLANS, request, () -> drafted(swarm, request, drafter)))
+                threads.submit(
+                    QueryPools.Kind.PLANS, request, () -> createDraft(swarm, request, drafter)))
         .thenCompose(
-            drafted ->
-                answers(request, drafted)
+            pending ->
+                queryInventories(request, pending)
                     .thenCompose(
-                        answers ->
-                            threads.answer(
-                                Questions.Kind.PLANS,
+                        inventories ->
+                            threads.submit(
+                                QueryPools.Kind.PLANS,
                                 request,
                                 () ->
                                     forecast(
                                         swarm,
                                         request,
-                                        drafted,
-                                        drafted.checks().completed(answers)))))
-        .thenCompose(planned -> withKeptImages(swarm, request, planned))
+                                        pending,
+                                        pending.checks().complete(inventories)))))
+        .thenCompose(plan -> checkPinnedImages(swarm, request, plan))
         .thenCompose(
-            planned ->
-                DraftLogins.working(swarm, planned.draft())
-                    .thenApply(draft -> new Planned(draft, planned.outcome())));
+            plan ->
+                DraftLogins.withWorkingLogins(swarm, plan.draft())
+                    .thenApply(draft -> new Plan(draft, plan.outcome())));
   }
 
   /** Queries the nodes, except for a dry run that accepts stale data, which must need no leader. */
-  private CompletionStage<Inventories> answers(ApiRequest request, Drafted drafted) {
-    return request.isDryRun() && Gate.takesStale(request.headers())
+  private CompletionStage<Inventories> queryInventories(ApiRequest request, PendingDraft pending) {
+    return request.isDryRun() && Gate.acceptsStale(request.headers())
         ? CompletableFuture.completedStage(
             new Inventories(
                 Map.of(),
-                drafted.view().nodes().keySet().stream()
+                pending.view().nodes().keySet().stream()
                     .collect(Collectors.toMap(id -> id, _ -> "this plan may be outdated")),
                 Set.of()))
-        : new NodeInventories(gate).ask(request.principal(), drafted.checks().query());
+        : new NodeInventories(gate).ask(request.principal(), pending.checks().query());
   }
 
   /** Refuses a plan that goes back to pinned images that no node has any more. */
-  private static CompletionStage<Planned> withKeptImages(
-      ActiveSwarm swarm, ApiRequest request, Planned planned) {
-    EarlierImages images = new EarlierImages(planned.draft());
-    if (!planned.outcome().refusals().isEmpty()
+  private static CompletionStage<Plan> checkPinnedImages(
+      ActiveSwarm swarm, ApiRequest request, Plan plan) {
+    EarlierImages images = new EarlierImages(plan.draft());
+    if (!plan.outcome().refusals().isEmpty()
         || images.names().isEmpty()
-        || (request.isDryRun() && Gate.takesStale(request.headers()))) {
-      return CompletableFuture.completedStage(planned);
+        || (request.isDryRun() && Gate.acceptsStale(request.headers()))) {
+      return CompletableFuture.completedStage(plan);
     }
     return new ImageSurvey(swarm, request.principal())
         .find(images.names(), images.nodes())
@@ -202,46 +203,46 @@ public final class DeployRoutes {
         .thenApply(
             refusals ->
                 refusals.isEmpty()
-                    ? planned
-                    : new Planned(
-                        planned.draft(),
+                    ? plan
+                    : new Plan(
+                        plan.draft(),
                         new DeploymentForecast.Outcome(Map.of(), Map.of(), refusals, false)));
   }
 
-  private static Drafted drafted(ActiveSwarm swarm, ApiRequest request, Drafter drafter) {
+  private static PendingDraft createDraft(ActiveSwarm swarm, ApiRequest request, Drafter drafter) {
     SwarmView view = swarm.view().current();
     Draft draft = drafter.draft(swarm, view, ErrorResponses.meta(request));
-    DeploymentRules.againstStart(view, draft.spec().stack())
+    DeploymentRules.checkStart(view, draft.spec().stack())
         .ifPresent(
-            why -> {
-              throw new ApiException(ErrorResponses.of(why).status(), why.message());
+            rejection -> {
+              throw new ApiException(ErrorResponses.of(rejection).status(), rejection.message());
             });
-    requireSame(AuthorizedDraft.fingerprint(request), draft);
+    requireFingerprint(AuthorizedDraft.fingerprint(request), draft);
     DeployBody body = new DeployBody(request.jsonOrEmpty());
     NodeChecks checks =
         new NodeChecks(
             draft, body.origin(), body.flag("takeOver", false), AuthorizedDraft.hidden(request));
-    return new Drafted(view, checks, drafter.images(), body.text("plan"));
+    return new PendingDraft(view, checks, drafter.images(), body.text("plan"));
   }
 
-  private static Planned forecast(
-      ActiveSwarm swarm, ApiRequest request, Drafted drafted, Draft checked) {
-    requireSame(drafted.shown(), checked);
-    Draft draft = drafted.images().map(images -> images.completed(checked)).orElse(checked);
-    return new Planned(
+  private static Plan forecast(
+      ActiveSwarm swarm, ApiRequest request, PendingDraft pending, Draft checked) {
+    requireFingerprint(pending.confirmedFingerprint(), checked);
+    Draft draft = pending.images().map(images -> images.addFindings(checked)).orElse(checked);
+    return new Plan(
         draft,
-        draft.problems().isEmpty() && draft.changes().any()
+        draft.problems().isEmpty() && draft.changes().hasChanges()
             ? DeploymentForecast.of(
-                drafted.view(),
-                draft.started(),
+                pending.view(),
+                draft.startEvent(),
                 ErrorResponses.meta(request),
-                swarm.questions().effort(request))
+                swarm.questions().planBudget(request))
             : new DeploymentForecast.Outcome(
                 Map.of(), Map.of(), draft.problems(), draft.problems().isEmpty()));
   }
 
-  private static void requireSame(String seen, Draft draft) {
-    if (!seen.isEmpty() && !seen.equals(draft.fingerprint())) {
+  private static void requireFingerprint(String expected, Draft draft) {
+    if (!expected.isEmpty() && !expected.equals(draft.fingerprint())) {
       throw new ApiException(
           409,
           "stack %s has changed since the plan was made, and nothing was done; repeat the command"
@@ -249,21 +250,21 @@ public final class DeployRoutes {
     }
   }
 
-  private static ObjectNode json(ApiRequest request, Planned planned) {
-    return ApprovalHeader.announced(
+  private static ObjectNode json(ApiRequest request, Plan plan) {
+    return ApprovalHeader.markIfApprovalNeeded(
         request,
-        new DraftJson(planned.draft(), Masking.unless(request.query().flag("reveal")))
-            .json(planned.outcome()));
+        new DraftJson(plan.draft(), Masking.unless(request.query().flag("reveal")))
+            .json(plan.outcome()));
   }
 
-  private CompletionStage<ApiResponse> start(ApiRequest request, Planned planned) {
-    if (!planned.outcome().refusals().isEmpty()) {
+  private CompletionStage<ApiResponse> start(ApiRequest request, Plan plan) {
+    if (!plan.outcome().refusals().isEmpty()) {
       throw new ApiException(
-          400, "nothing was changed: " + String.join("; ", planned.outcome().refusals()));
+          400, "nothing was changed: " + String.join("; ", plan.outcome().refusals()));
     }
-    ObjectNode answer = new DraftJson(planned.draft(), Masking.ON).addRemarks(Json.object());
-    if (!planned.draft().changes().any()) {
-      return CompletableFuture.completedStage(ApiResponse.json(200, answer));
+    ObjectNode response = new DraftJson(plan.draft(), Masking.ON).addWarnings(Json.object());
+    if (!plan.draft().changes().hasChanges()) {
+      return CompletableFuture.completedStage(ApiResponse.json(200, response));
     }
     ActiveSwarm swarm = gate.manager();
     DeploymentId id = new DeploymentId(swarm.ids().next());
@@ -271,9 +272,9 @@ public final class DeployRoutes {
         .commands()
         .deployment(
             id,
-            new StartDeployment(ImageSteps.addTo(planned.draft().started(), planned.outcome())),
+            new StartDeployment(ImageSteps.addTo(plan.draft().startEvent(), plan.outcome())),
             ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
-        .thenApply(_ -> ApiResponse.json(202, answer.put("id", id.value())));
+        .thenApply(_ -> ApiResponse.json(202, response.put("id", id.value())));
   }
 }

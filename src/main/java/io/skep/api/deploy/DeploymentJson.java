@@ -3,7 +3,7 @@ package io.skep.api.deploy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
-import io.skep.api.inventory.ImageQuestions;
+import io.skep.api.inventory.ImageQueries;
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentEvent;
@@ -28,26 +28,26 @@ final class DeploymentJson {
   private DeploymentJson() {}
 
   /** Returns the fields that a list of deployments shows. */
-  static ObjectNode brief(SwarmView view, DeploymentId id, Deployment deployment) {
+  static ObjectNode summary(SwarmView view, DeploymentId id, Deployment deployment) {
     DeploymentSpec spec = deployment.spec();
     Meta origin = deployment.origin();
     ObjectNode json =
         Json.object()
             .put("id", id.value())
             .put("stack", spec.stack())
-            .put("state", deployment.state().word())
+            .put("state", deployment.state().apiName())
             .put("message", spec.message())
             .put("commit", spec.commit())
             .put("principal", origin.principal().toString())
-            .put("by", new DisplayNames(view).who(origin.principal()))
+            .put("by", new DisplayNames(view).principal(origin.principal()))
             .put("startedAt", origin.time().toString());
     List<ServiceStep> changed =
-        deployment.changes().services().stream().filter(ServiceStep::changes).toList();
+        deployment.changes().services().stream().filter(ServiceStep::changesService).toList();
     json.putObject("progress")
         .put(
             "done",
             changed.stream()
-                .filter(it -> deployment.finished(it.name(), false).isPresent())
+                .filter(it -> deployment.finishedStep(it.name(), false).isPresent())
                 .count())
         .put("total", changed.size());
     if (deployment.state().hasEnded()) {
@@ -55,7 +55,7 @@ final class DeploymentJson {
     }
     Optional.ofNullable(origin.approver()).ifPresent(name -> json.put("approver", name));
     Optional.ofNullable(spec.undoes()).ifPresent(other -> json.put("undoes", other.value()));
-    Optional.ofNullable(spec.operation()).ifPresent(it -> json.put("operation", it.word()));
+    Optional.ofNullable(spec.operation()).ifPresent(it -> json.put("operation", it.apiName()));
     DeploymentFailed failure = deployment.failure();
     if (failure != null) {
       json.put("reason", failure.reason());
@@ -71,9 +71,9 @@ final class DeploymentJson {
       ObjectNode json,
       SwarmView view,
       Deployment deployment,
-      List<ImageQuestions.Transfer> transfers) {
+      List<ImageQueries.Transfer> transfers) {
     DisplayNames names = new DisplayNames(view);
-    for (ImageStep step : ImageSteps.open(deployment)) {
+    for (ImageStep step : ImageSteps.pending(deployment)) {
       ArrayNode running =
           json.withArrayProperty("images")
               .addObject()
@@ -94,37 +94,37 @@ final class DeploymentJson {
     }
     deployment.finished().stream()
         .map(DeploymentEvent.StepFinished::object)
-        .filter(object -> object.startsWith(ImageStep.KIND))
+        .filter(object -> object.startsWith(ImageStep.STEP_NAME_PREFIX))
         .forEach(
             object ->
                 json.withArrayProperty("images")
                     .addObject()
-                    .put("name", object.substring(ImageStep.KIND.length()))
+                    .put("name", object.substring(ImageStep.STEP_NAME_PREFIX.length()))
                     .put("state", "done")
                     .putArray("transfers"));
     return json;
   }
 
   /** Returns a deployment with the progress of each service. */
-  static ObjectNode whole(SwarmView view, FoundDeployment found, Instant now, Limits limits) {
-    ObjectNode json = brief(view, found.id(), found.value());
+  static ObjectNode details(SwarmView view, FoundDeployment found, Instant now, Limits limits) {
+    ObjectNode json = summary(view, found.id(), found.value());
     found.value().labels().forEach(json.putObject("labels")::put);
     ArrayNode services = json.putArray("services");
     for (Progress each : Progress.of(view, found.id(), found.value(), now, limits)) {
       services
           .addObject()
           .put("name", each.step().name())
-          .put("action", each.step().action().word())
-          .put("state", each.stage().word())
+          .put("action", each.step().action().apiName())
+          .put("state", each.stage().lowerCaseName())
           .put("detail", each.detail());
     }
     found.value().finished().stream()
         .filter(step -> step.problem() != null)
         .map(step -> step.object() + ": " + step.problem())
         .forEach(json.putArray("problems")::add);
-    if (found.value().goesBack()) {
+    if (found.value().hasFailed()) {
       new VolumeSteps(view, found.value().changes())
-          .existing()
+          .existingNames()
           .forEach(name -> json.withArrayProperty("keptVolumes").add(name));
     }
     return json;

@@ -1,15 +1,15 @@
 package io.skep.api.deploy;
 
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Sights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
-import io.skep.api.inventory.ImageQuestions;
+import io.skep.api.inventory.ImageQueries;
 import io.skep.api.output.OutputRoutes;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
@@ -34,25 +34,25 @@ public final class DeploymentRoutes {
   private static final String PATH = "/skep/v1/deployments";
 
   private final Gate gate;
-  private final Executor reader;
+  private final Executor diskExecutor;
 
-  public DeploymentRoutes(Gate gate, Executor reader) {
+  public DeploymentRoutes(Gate gate, Executor diskExecutor) {
     this.gate = gate;
-    this.reader = reader;
+    this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    new OutputRoutes(gate, reader).addTo(routes, PATH + "/{id}/output", this::culprit);
+    new OutputRoutes(gate, diskExecutor).addTo(routes, PATH + "/{id}/output", this::failedService);
     return routes
-        .get(PATH, gate.reading(gate.ofView(this::list)))
-        .get(PATH + "/{id}", gate.reading(gate.ofView(this::inspect)))
-        .post(PATH + "/{id}/cancel", gate.leading(this::cancel));
+        .get(PATH, gate.consistentRead(gate.ofView(this::list)))
+        .get(PATH + "/{id}", gate.consistentRead(gate.ofView(this::inspect)))
+        .post(PATH + "/{id}/cancel", gate.onLeader(this::cancel));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     SwarmView view = source.get();
     Deployments all = view.shared().deployments();
-    Sight sight = Sights.of(request);
+    HistoryVisibility visibility = ClientVisibility.of(request);
     String stack = request.query().text("stack");
     return CompletableFuture.completedStage(
         ApiResponse.json(
@@ -60,44 +60,44 @@ public final class DeploymentRoutes {
             all
                 .newest(
                     each ->
-                        sight.sees(each.topic())
+                        visibility.canSee(each.topic())
                             && (stack.isEmpty() || stack.equals(each.spec().stack())))
                 .stream()
-                .map(id -> DeploymentJson.brief(view, id, all.get(id).orElseThrow()))
+                .map(id -> DeploymentJson.summary(view, id, all.get(id).orElseThrow()))
                 .toList()));
   }
 
   private FoundDeployment find(SwarmView view, ApiRequest request) {
     return FoundDeployment.named(
-        gate.manager().history(), view, Sights.of(request), request.variable("id"));
+        gate.manager().history(), view, ClientVisibility.of(request), request.variable("id"));
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = source.get();
-    boolean asksNodes =
-        !Gate.takesStale(request.headers())
+    boolean mayQueryNodes =
+        !Gate.acceptsStale(request.headers())
             && AsOf.of(request.query(), request.headers()).isEmpty();
-    return CompletableFuture.supplyAsync(() -> find(view, request), reader)
+    return CompletableFuture.supplyAsync(() -> find(view, request), diskExecutor)
         .thenCompose(
             found ->
-                (ImageSteps.open(found.value()).isEmpty() || !asksNodes
-                        ? CompletableFuture.completedStage(List.<ImageQuestions.Transfer>of())
-                        : new ImageQuestions(swarm, request.principal()).transfers())
+                (ImageSteps.pending(found.value()).isEmpty() || !mayQueryNodes
+                        ? CompletableFuture.completedStage(List.<ImageQueries.Transfer>of())
+                        : new ImageQueries(swarm, request.principal()).transfers())
                     .thenApplyAsync(
                         transfers ->
                             ApiResponse.json(
                                 200,
                                 DeploymentJson.withImages(
-                                    DeploymentJson.whole(
+                                    DeploymentJson.details(
                                         view, found, gate.time(request, view), swarm.limits()),
                                     view,
                                     found.value(),
                                     transfers)),
-                        reader));
+                        diskExecutor));
   }
 
-  private ServiceId culprit(SwarmView view, ApiRequest request) {
+  private ServiceId failedService(SwarmView view, ApiRequest request) {
     FoundDeployment found = find(view, request);
     return Optional.ofNullable(found.value().failure())
         .map(DeploymentFailed::service)
@@ -108,12 +108,12 @@ public final class DeploymentRoutes {
   private CompletionStage<ApiResponse> cancel(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
-    DeployBody body = DeployBody.of(request.jsonOrEmpty(), DeployBody.OF_CANCEL);
+    DeployBody body = DeployBody.of(request.jsonOrEmpty(), DeployBody.CANCEL_FIELDS);
     String message = body.text("message");
     CancelDeployment command =
         new CancelDeployment(
             "cancelled by "
-                + new DisplayNames(view).who(request.principal())
+                + new DisplayNames(view).principal(request.principal())
                 + (message.isEmpty() ? "" : ": " + message),
             body.flag("rollback", true));
     return Mutations.run(
@@ -122,7 +122,7 @@ public final class DeploymentRoutes {
         EntityKind.DEPLOYMENT,
         request.variable("id"),
         () ->
-            CompletableFuture.supplyAsync(() -> find(view, request).id(), reader)
+            CompletableFuture.supplyAsync(() -> find(view, request).id(), diskExecutor)
                 .thenCompose(
                     id ->
                         swarm

@@ -18,7 +18,7 @@ import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.Dependency;
-import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackInterpretation;
 import io.skep.model.stack.WarningGroup;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.deploy.DeploymentForecast;
@@ -46,11 +46,11 @@ public record DraftJson(Draft draft, Masking masking) {
                         .map(field -> each.path(field).asText())
                         .collect(Collectors.joining(" "))));
     for (ServiceStep step : draft.changes().services()) {
-      String what = step.action().word() + " service " + step.name();
+      String prefix = step.action().apiName() + " service " + step.name();
       List<Difference> differences = differences(step);
-      differences.forEach(each -> lines.add(what + ": " + each.text()));
-      if (step.changes() && differences.isEmpty()) {
-        lines.add(what + (step.to() == null ? "" : ": " + told(step)));
+      differences.forEach(each -> lines.add(prefix + ": " + each.text()));
+      if (step.changesService() && differences.isEmpty()) {
+        lines.add(prefix + (step.to() == null ? "" : ": " + summary(step)));
       }
     }
     return lines;
@@ -62,26 +62,27 @@ public record DraftJson(Draft draft, Masking masking) {
             .put("dryRun", true)
             .put("stack", draft.spec().stack())
             .put("plan", draft.fingerprint())
-            .put("changes", draft.changes().any());
+            .put("changes", draft.changes().hasChanges());
     Optional.ofNullable(draft.spec().undoes()).ifPresent(id -> json.put("undoes", id.value()));
-    Optional.ofNullable(draft.spec().operation()).ifPresent(it -> json.put("operation", it.word()));
+    Optional.ofNullable(draft.spec().operation())
+        .ifPresent(it -> json.put("operation", it.apiName()));
     json.set("objects", objects());
     ArrayNode services = json.putArray("services");
     draft.changes().services().stream()
-        .filter(step -> step.changes() || draft.view().service(step.id()).isPresent())
+        .filter(step -> step.changesService() || draft.view().service(step.id()).isPresent())
         .forEach(step -> service(services.addObject(), step, outcome));
-    addRemarks(json);
+    addWarnings(json);
     outcome.refusals().forEach(json.putArray("refusals")::add);
-    return json.put("whole", outcome.whole());
+    return json.put("whole", outcome.complete());
   }
 
   /** Adds the warnings, and whether the files were read as Compose or as stack files. */
-  ObjectNode addRemarks(ObjectNode json) {
-    StackReading reading = draft.reading();
+  ObjectNode addWarnings(ObjectNode json) {
+    StackInterpretation reading = draft.reading();
     if (reading != null) {
       json.put("readAs", reading.format()).put("readAsReason", reading.reason());
     }
-    Set<String> harmless = reading == null ? Set.of() : reading.harmless();
+    Set<String> harmless = reading == null ? Set.of() : reading.harmlessWarnings();
     draft.warnings().stream()
         .sorted(Comparator.comparing(harmless::contains))
         .forEach(json.putArray("warnings")::add);
@@ -124,16 +125,16 @@ public record DraftJson(Draft draft, Masking masking) {
   }
 
   private void service(ObjectNode json, ServiceStep step, DeploymentForecast.Outcome outcome) {
-    json.put("name", step.name()).put("action", step.action().word()).put("told", told(step));
+    json.put("name", step.name()).put("action", step.action().apiName()).put("told", summary(step));
     json.set("differences", Difference.json(differences(step)));
     step.dependencies().stream().map(Dependency::service).forEach(json.putArray("after")::add);
     ArrayNode moves = json.putArray("moves");
     DisplayNames names = new DisplayNames(draft.view());
-    for (Forecast.Move move : outcome.moves().getOrDefault(step.name(), List.of())) {
+    for (Forecast.Action move : outcome.moves().getOrDefault(step.name(), List.of())) {
       ObjectNode each =
           moves
               .addObject()
-              .put("action", move.kind() == Forecast.Move.Kind.START ? "start" : "stop")
+              .put("action", move.kind() == Forecast.Action.Kind.START ? "start" : "stop")
               .put("slot", move.slot());
       Optional.ofNullable(move.node())
           .ifPresent(node -> each.put("node", node.value()).put("name", names.node(node)));
@@ -141,7 +142,7 @@ public record DraftJson(Draft draft, Masking masking) {
         each.put("canary", true);
       }
       if (!move.leftBehind().isEmpty()) {
-        each.put("warning", LeftData.words(move.leftBehind()));
+        each.put("warning", LeftData.describe(move.leftBehind()));
       }
     }
     ArrayNode pending = json.putArray("pending");
@@ -152,7 +153,7 @@ public record DraftJson(Draft draft, Masking masking) {
             task -> pending.addObject().put("slot", task.slot()).put("error", task.status().err()));
   }
 
-  private String told(ServiceStep step) {
+  private String summary(ServiceStep step) {
     ServiceStep.Version to = step.to();
     if (to == null) {
       return "";
@@ -166,9 +167,9 @@ public record DraftJson(Draft draft, Masking masking) {
     }
     List<Difference> differences = differences(step);
     if (!differences.isEmpty()) {
-      return Difference.words(differences);
+      return Difference.summary(differences);
     }
-    if (step.stops()) {
+    if (step.stopsService()) {
       return "it is stopped already, but not all its tasks are";
     }
     return to.spec().runsToCompletion()
@@ -181,19 +182,19 @@ public record DraftJson(Draft draft, Masking masking) {
     if (to == null) {
       return List.of();
     }
-    Differences specs = Differences.in(masking, draft.view());
+    Differences specs = Differences.of(masking, draft.view());
     return draft
         .view()
         .service(step.id())
         .map(Versioned::value)
         .map(
-            present ->
+            current ->
                 specs.between(
-                    present.spec(),
+                    current.spec(),
                     step.action() == ServiceStep.Action.REVERT
                         ? to.spec()
                         : AutomatedSpecs.updated(
-                            present, new UpdateService(to.spec(), present.revision(), null))))
+                            current, new UpdateService(to.spec(), current.revision(), null))))
         .orElseGet(
             () ->
                 specs.between(

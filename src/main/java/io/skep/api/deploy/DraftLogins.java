@@ -1,11 +1,11 @@
 package io.skep.api.deploy;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.service.WorkingLogin;
+import io.skep.api.service.LoginSelector;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.orchestrator.deploy.draft.Draft;
-import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.LoginCandidates;
+import io.skep.orchestrator.deploy.draft.PlanningHistory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,36 +15,37 @@ import java.util.stream.Stream;
 final class DraftLogins {
   private DraftLogins() {}
 
-  private record Checked(ServiceStep step, List<String> warnings) {}
+  private record CheckedStep(ServiceStep step, List<String> warnings) {}
 
   /** Queries the registries concurrently; may read from disk. Keeps the draft's fingerprint. */
-  static CompletionStage<Draft> working(ActiveSwarm swarm, Draft draft) {
+  static CompletionStage<Draft> withWorkingLogins(ActiveSwarm swarm, Draft draft) {
     if (!draft.problems().isEmpty()) {
       return CompletableFuture.completedStage(draft);
     }
-    WorkingLogin working = new WorkingLogin(swarm);
-    LoginCandidates candidates = new LoginCandidates(draft, new FormerObjects(swarm.history()));
-    List<CompletableFuture<Checked>> steps =
+    LoginSelector loginChecker = new LoginSelector(swarm);
+    LoginCandidates candidates = new LoginCandidates(draft, new PlanningHistory(swarm.history()));
+    List<CompletableFuture<CheckedStep>> steps =
         draft.changes().services().stream()
-            .map(step -> checked(working, candidates, step).toCompletableFuture())
+            .map(step -> checkLogin(loginChecker, candidates, step).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> with(draft, steps.stream().map(CompletableFuture::join).toList()));
+        .thenApply(_ -> withSteps(draft, steps.stream().map(CompletableFuture::join).toList()));
   }
 
-  private static CompletionStage<Checked> checked(
-      WorkingLogin working, LoginCandidates candidates, ServiceStep step) {
+  private static CompletionStage<CheckedStep> checkLogin(
+      LoginSelector loginChecker, LoginCandidates candidates, ServiceStep step) {
     ServiceStep.Version to = step.to();
     if (to == null) {
-      return CompletableFuture.completedStage(new Checked(step, List.of()));
+      return CompletableFuture.completedStage(new CheckedStep(step, List.of()));
     }
-    LoginCandidates.Ranking logins = candidates.of(step);
-    return working
-        .of(to.spec().image(), logins.wanted(), logins.others())
-        .thenApply(choice -> new Checked(step.withLogin(choice.login()), choice.warnings()));
+    LoginCandidates.Ranking logins = candidates.rank(step);
+    return loginChecker
+        .select(to.spec().image(), logins.preferred(), logins.fallbacks())
+        .thenApply(
+            choice -> new CheckedStep(step.withRegistryAuth(choice.login()), choice.warnings()));
   }
 
-  private static Draft with(Draft draft, List<Checked> steps) {
+  private static Draft withSteps(Draft draft, List<CheckedStep> steps) {
     // An undo request carries no login, so there is none to warn about.
     Stream<String> warnings =
         draft.spec().undoes() == null
@@ -52,7 +53,7 @@ final class DraftLogins {
             : Stream.empty();
     return new Draft(
         draft.spec(),
-        draft.changes().withServices(steps.stream().map(Checked::step).toList()),
+        draft.changes().withServices(steps.stream().map(CheckedStep::step).toList()),
         draft.view(),
         draft.compared(),
         Stream.concat(draft.warnings().stream(), warnings).toList(),

@@ -44,7 +44,7 @@ public final class Drafter implements ApiRequest.Attachment {
    * because it must work without a leader.
    */
   public CompletionStage<Drafter> withImageSurvey(ActiveSwarm swarm, ApiRequest request) {
-    return images == null || (request.isDryRun() && Gate.takesStale(request.headers()))
+    return images == null || (request.isDryRun() && Gate.acceptsStale(request.headers()))
         ? CompletableFuture.completedStage(this)
         : new ImageSurvey(swarm, request.principal())
             .complete(images)

@@ -1,7 +1,7 @@
 package io.skep.api.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
 import io.skep.api.resource.ErrorResponses;
@@ -25,14 +25,14 @@ import io.skep.model.display.PlainText;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.stack.ProjectOrigin;
-import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackInterpretation;
 import io.skep.model.stack.StackService;
 import io.skep.orchestrator.deploy.draft.DeployedStacks;
 import io.skep.orchestrator.deploy.draft.Draft;
-import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.ImageFacts;
 import io.skep.orchestrator.deploy.draft.KeptImages;
 import io.skep.orchestrator.deploy.draft.OperationDraft;
+import io.skep.orchestrator.deploy.draft.PlanningHistory;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackImages;
 import io.skep.orchestrator.deploy.draft.StackOptions;
@@ -53,7 +53,7 @@ public final class Drafts {
   private Drafts() {}
 
   /** Returns the running Compose project that the stack is to replace, if any. */
-  public static Optional<ProjectOrigin> takenOver(JsonNode json) {
+  public static Optional<ProjectOrigin> projectToTakeOver(JsonNode json) {
     DeployBody body = new DeployBody(json);
     return body.flag("takeOver", false) ? Optional.of(body.origin()) : Optional.empty();
   }
@@ -68,8 +68,8 @@ public final class Drafts {
       SwarmView view,
       String name,
       JsonNode json,
-      BiFunction<List<StackService>, StackService, StackImages.Reach> imageRights) {
-    DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
+      BiFunction<List<StackService>, StackService, StackImages.ImageAccess> imageRights) {
+    DeployBody body = DeployBody.of(json, DeployBody.DEPLOY_FIELDS);
     try {
       DeployedStack deployed = DeployedStacks.in(view, name, body.origin().node());
       ComposeStack.requirePortsWithin(swarm.limits(), json, deployed);
@@ -88,7 +88,7 @@ public final class Drafts {
                   current,
                   body.spec(current, name, null),
                   stack,
-                  images.orElseThrow().pinned(),
+                  images.orElseThrow().optionsWithPins(),
                   meta));
     } catch (ComposeRefused refused) {
       return new Drafter(
@@ -115,57 +115,58 @@ public final class Drafts {
     Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
     List<String> warnings = new ArrayList<>(stack.warnings());
     for (ServiceStep step : draft.changes().services()) {
-      failure(view, draft.changes(), step, meta.time()).ifPresent(warnings::add);
+      failingServiceWarning(view, draft.changes(), step, meta.time()).ifPresent(warnings::add);
       Optional.ofNullable(step.to())
           .ifPresent(
               to ->
-                  ServiceWarnings.in(draft.view(), swarm, to.spec())
-                      .forEach(words -> warnings.add(step.name() + ": " + words)));
+                  ServiceWarnings.forSpec(draft.view(), swarm, to.spec())
+                      .forEach(warning -> warnings.add(step.name() + ": " + warning)));
     }
     warnings.addAll(draft.warnings());
-    Set<String> harmless = new HashSet<>(stack.reading().harmless());
-    warnings.stream().filter(KeptImages::isNote).forEach(harmless::add);
+    Set<String> harmless = new HashSet<>(stack.reading().harmlessWarnings());
+    warnings.stream().filter(KeptImages::isKeptNote).forEach(harmless::add);
     return new Draft(
-        spec.readAs(stack.reading().format()),
+        spec.withFormat(stack.reading().format()),
         draft.changes(),
         draft.view(),
         draft.compared(),
         warnings,
         draft.problems(),
-        new StackReading(stack.reading().format(), stack.reading().reason(), harmless));
+        new StackInterpretation(stack.reading().format(), stack.reading().reason(), harmless));
   }
 
-  private static StackDraft.Tools tools(ActiveSwarm swarm, Meta meta) {
-    return new StackDraft.Tools(
+  private static StackDraft.Context tools(ActiveSwarm swarm, Meta meta) {
+    return new StackDraft.Context(
         swarm.secrets(),
         swarm.ids()::next,
-        Drafts::checked,
-        new FormerObjects(swarm.history()),
+        Drafts::validate,
+        new PlanningHistory(swarm.history()),
         meta);
   }
 
   /** Warns of a failing service that stays unchanged, because a successful deploy would hide it. */
-  private static Optional<String> failure(
+  private static Optional<String> failingServiceWarning(
       SwarmView view, StackChanges changes, ServiceStep step, Instant now) {
     return Optional.of(step)
         .filter(
             it ->
-                !it.changes()
-                    && !changes.providesFor(view.service(it.id()).orElseThrow().value().spec()))
+                !it.changesService()
+                    && !changes.createsVolumeFor(
+                        view.service(it.id()).orElseThrow().value().spec()))
         .map(it -> ServiceHealth.of(view, it.id(), now).verdict())
         .filter(verdict -> verdict.state() == HealthVerdict.State.FAILING)
         .map(verdict -> step.name() + " stays as it is, and is failing: " + verdict.reason());
   }
 
-  private static Optional<ServiceSpec> checked(
-      SwarmView view, ServiceSpec sent, @Nullable ServiceId existing, Consumer<String> problem) {
+  private static Optional<ServiceSpec> validate(
+      SwarmView view, ServiceSpec sent, @Nullable ServiceId existing, Consumer<String> onProblem) {
     try {
       ServiceSpec spec =
-          ServiceChanges.checked(
+          ServiceChanges.validatedSpec(
               view, sent, existing == null ? null : ObjectLookup.service(view, existing.value()));
-      return Optional.of(SpecJson.reread(spec, ServiceSpec.class));
+      return Optional.of(SpecJson.roundTrip(spec, ServiceSpec.class));
     } catch (ApiException refused) {
-      problem.accept(refused.words().replaceFirst("^rpc error: code = \\w+ desc = ", ""));
+      onProblem.accept(refused.message().replaceFirst("^rpc error: code = \\w+ desc = ", ""));
       return Optional.empty();
     }
   }
@@ -177,9 +178,9 @@ public final class Drafts {
 
   private static Draft undoDraft(
       ActiveSwarm swarm, SwarmView view, String id, JsonNode json, Meta meta) {
-    FoundDeployment found = FoundDeployment.named(swarm.history(), view, Sight.ALL, id);
+    FoundDeployment found = FoundDeployment.named(swarm.history(), view, HistoryVisibility.ALL, id);
     DeploymentSpec spec =
-        DeployBody.of(json, DeployBody.OF_UNDO)
+        DeployBody.of(json, DeployBody.UNDO_FIELDS)
             .spec(view, found.value().spec().stack(), found.id());
 
     if (found.value().state() == DeploymentState.ROLLED_BACK) {
@@ -203,7 +204,7 @@ public final class Drafts {
 
   private static Draft operationDraft(
       ActiveSwarm swarm, SwarmView view, Operation operation, String stack, JsonNode json) {
-    DeployBody body = DeployBody.of(json, DeployBody.OF_OPERATION);
+    DeployBody body = DeployBody.of(json, DeployBody.OPERATION_FIELDS);
     if (!view.allows(Feature.STOPPED_SERVICES)) {
       throw ErrorResponses.of(Feature.STOPPED_SERVICES.refusal());
     }
@@ -221,9 +222,9 @@ public final class Drafts {
     }
     return OperationDraft.of(
         view,
-        body.spec(view, stack, null).doing(operation),
+        body.spec(view, stack, null).withOperation(operation),
         body.services(),
-        new FormerObjects(swarm.history()),
+        new PlanningHistory(swarm.history()),
         Instant.now(),
         swarm.limits());
   }

@@ -1,6 +1,6 @@
 package io.skep.api.deploy;
 
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.api.gate.LostHistory;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
@@ -20,52 +20,58 @@ import java.util.function.Supplier;
 
 /** A deployment that was looked up for a client, among those that the client may see. */
 public record FoundDeployment(DeploymentId id, Deployment value) {
-  private static final int SHORTEST_ID = 4;
+  private static final int MIN_ID_PREFIX_LENGTH = 4;
 
   /** Finds a deployment by ID, or a stack's newest; throws 404 if none. May read from disk. */
   public static FoundDeployment named(
-      SwarmHistory history, SwarmView view, Sight sight, String asked) {
+      SwarmHistory history, SwarmView view, HistoryVisibility visibility, String nameOrId) {
     Deployments all = view.shared().deployments();
     Supplier<Optional<FoundDeployment>> ofStack =
         () ->
             all
-                .newest(each -> each.spec().stack().equals(asked) && sight.sees(each.topic()))
+                .newest(
+                    each -> each.spec().stack().equals(nameOrId) && visibility.canSee(each.topic()))
                 .stream()
                 .findFirst()
                 .map(id -> new FoundDeployment(id, all.get(id).orElseThrow()));
     // A full deployment ID takes precedence over a stack of that name.
-    boolean isWholeId =
-        !asked.isEmpty()
-            && (all.get(new DeploymentId(asked)).isPresent()
-                || inLog(history, view, asked).isPresent());
-    return (isWholeId ? Optional.<FoundDeployment>empty() : ofStack.get())
-        .or(() -> withId(history, view, sight, asked))
+    boolean isFullId =
+        !nameOrId.isEmpty()
+            && (all.get(new DeploymentId(nameOrId)).isPresent()
+                || replayFromLog(history, view, nameOrId).isPresent());
+    return (isFullId ? Optional.<FoundDeployment>empty() : ofStack.get())
+        .or(() -> withId(history, view, visibility, nameOrId))
         .orElseThrow(
             () ->
                 new ApiException(
                     404,
                     "deployment %s not found (expected: an ID or a stack that 'skep deployment ls' lists)"
-                        .formatted(asked)));
+                        .formatted(nameOrId)));
   }
 
   /** Finds a deployment by ID. A prefix works only while the deployment is in the view. */
   public static Optional<FoundDeployment> withId(
-      SwarmHistory history, SwarmView view, Sight sight, String asked) {
+      SwarmHistory history, SwarmView view, HistoryVisibility visibility, String nameOrId) {
     Deployments all = view.shared().deployments();
     List<DeploymentId> ids =
-        all.newest(each -> sight.sees(each.topic())).stream()
-            .filter(id -> asked.length() >= SHORTEST_ID && id.value().startsWith(asked))
+        all.newest(each -> visibility.canSee(each.topic())).stream()
+            .filter(
+                id -> nameOrId.length() >= MIN_ID_PREFIX_LENGTH && id.value().startsWith(nameOrId))
             .toList();
     if (ids.size() > 1) {
-      throw new ApiException(400, "deployment %s is ambiguous: %s".formatted(asked, ids));
+      throw new ApiException(400, "deployment %s is ambiguous: %s".formatted(nameOrId, ids));
     }
     return ids.stream()
         .findFirst()
         .map(id -> new FoundDeployment(id, all.get(id).orElseThrow()))
-        .or(() -> inLog(history, view, asked).filter(found -> sight.sees(found.value.topic())));
+        .or(
+            () ->
+                replayFromLog(history, view, nameOrId)
+                    .filter(found -> visibility.canSee(found.value.topic())));
   }
 
-  private static Optional<FoundDeployment> inLog(SwarmHistory history, SwarmView view, String id) {
+  private static Optional<FoundDeployment> replayFromLog(
+      SwarmHistory history, SwarmView view, String id) {
     if (!id.matches("[0-9a-z]{25}")) {
       return Optional.empty();
     }

@@ -1,8 +1,8 @@
 package io.skep.api.deploy;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.inventory.ImageQuestions;
-import io.skep.api.inventory.ImageQuestions.Asked;
+import io.skep.api.inventory.ImageQueries;
+import io.skep.api.inventory.ImageQueries.Asked;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.image.FoundImage;
@@ -22,15 +22,16 @@ import java.util.stream.Stream;
 
 /** Finds out where a stack's images are available: first on the nodes, then in the registries. */
 record ImageSurvey(ActiveSwarm swarm, Principal principal) {
-  CompletionStage<StackImages> complete(StackImages given) {
-    return CompletableFuture.supplyAsync(() -> withStoredLogins(given), Thread::startVirtualThread)
+  CompletionStage<StackImages> complete(StackImages initial) {
+    return CompletableFuture.supplyAsync(
+            () -> withStoredLogins(initial), Thread::startVirtualThread)
         .thenCompose(
             images ->
                 find(images.names(), images.nodes())
                     .thenCompose(
                         facts ->
-                            registries(
-                                new ImageQuestions(swarm, principal), images.knowing(facts))));
+                            queryRegistries(
+                                new ImageQueries(swarm, principal), images.withFacts(facts))));
   }
 
   /** Resolves tags with the service's stored login, where the client's login was refused. */
@@ -42,39 +43,41 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
             (image, login) ->
                 swarm
                     .logins()
-                    .describe(image, swarm.secrets().open(login))
-                    .ifPresent(answer -> resolved.put(image, DeployBody.resolved(image, answer))));
-    return images.resolving(resolved);
+                    .describe(image, swarm.secrets().decrypt(login))
+                    .ifPresent(
+                        answer ->
+                            resolved.put(image, DeployBody.parseDistribution(image, answer))));
+    return images.withDigests(resolved);
   }
 
   /** Asks the nodes which of the images they have. */
   CompletionStage<ImageFacts> find(List<String> names, List<NodeId> nodes) {
     AgentQuestion find = new AgentQuestion.FindImages(names);
-    return new ImageQuestions(swarm, principal)
+    return new ImageQueries(swarm, principal)
         .ask(nodes.stream().map(node -> new Asked(node, find)).toList())
         .thenApply(
             answers -> {
               Map<NodeId, List<FoundImage>> found = new HashMap<>();
               for (int i = 0; i < answers.size(); i++) {
-                if (answers.get(i) instanceof AgentAnswer.Images(List<FoundImage> some)) {
-                  found.put(nodes.get(i), some.stream().filter(ImageSurvey::isSound).toList());
+                if (answers.get(i) instanceof AgentAnswer.Images(List<FoundImage> images)) {
+                  found.put(nodes.get(i), images.stream().filter(ImageSurvey::hasValidId).toList());
                 }
               }
               return new ImageFacts(found, Map.of());
             });
   }
 
-  private static boolean isSound(FoundImage image) {
+  private static boolean hasValidId(FoundImage image) {
     return image.id().matches("sha256:[0-9a-f]{64}");
   }
 
-  private CompletionStage<StackImages> registries(ImageQuestions questions, StackImages images) {
+  private CompletionStage<StackImages> queryRegistries(ImageQueries questions, StackImages images) {
     Map<String, List<Asked>> byService = new HashMap<>();
     for (StackImages.Lookup lookup : images.lookups()) {
       List<String> logins =
           Stream.concat(
-                  Stream.of(lookup.sent()),
-                  Stream.ofNullable(lookup.stored()).map(swarm.secrets()::open))
+                  Stream.of(lookup.sentLogin()),
+                  Stream.ofNullable(lookup.storedLogin()).map(swarm.secrets()::decrypt))
               .filter(login -> !login.isEmpty())
               .toList();
       byService.put(
@@ -92,19 +95,19 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
         .ask(all)
         .thenApply(
             answers -> {
-              Map<String, List<ImageFacts.Said>> heard = new HashMap<>();
+              Map<String, List<ImageFacts.RegistryResponse>> responses = new HashMap<>();
               byService.forEach(
-                  (service, asked) -> {
-                    for (Asked each : answers.isEmpty() ? List.<Asked>of() : asked) {
+                  (service, queries) -> {
+                    for (Asked each : answers.isEmpty() ? List.<Asked>of() : queries) {
                       if (answers.get(all.indexOf(each))
                           instanceof AgentAnswer.RegistrySaid(String error)) {
-                        heard
+                        responses
                             .computeIfAbsent(service, _ -> new ArrayList<>())
-                            .add(new ImageFacts.Said(each.node(), error));
+                            .add(new ImageFacts.RegistryResponse(each.node(), error));
                       }
                     }
                   });
-              return images.knowing(new ImageFacts(images.facts().found(), heard));
+              return images.withFacts(new ImageFacts(images.facts().found(), responses));
             });
   }
 }

@@ -9,7 +9,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
-import io.skep.diagnosis.https.HttpsEntrance;
+import io.skep.diagnosis.https.HttpsEndpoint;
 import io.skep.diagnosis.https.ServedCertificate;
 import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 /** {@code GET /skep/v1/domains}: the domains of services, with the certificate served for each. */
 public final class DomainRoutes {
   private static final int MAX_DOMAINS = 500;
-  private static final int MAX_HANDSHAKES_AT_ONCE = 32;
+  private static final int MAX_CONCURRENT_HANDSHAKES = 32;
 
   private final Gate gate;
-  private final Semaphore handshakes = new Semaphore(MAX_HANDSHAKES_AT_ONCE);
+  private final Semaphore handshakes = new Semaphore(MAX_CONCURRENT_HANDSHAKES);
 
   /** The queued or running TLS handshakes, by domain. Requests share them to bound their number. */
   private final Map<String, CompletableFuture<ServedCertificate>> pending =
@@ -48,7 +48,7 @@ public final class DomainRoutes {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/domains", gate.reading(this::list));
+    routes.get("/skep/v1/domains", gate.consistentRead(this::list));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request) {
@@ -58,7 +58,7 @@ public final class DomainRoutes {
     List<Site> sites =
         view.services().values().stream()
             .map(entry -> entry.value().spec())
-            .filter(spec -> request.shows(Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels())))
+            .filter(spec -> request.canRead(Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels())))
             .flatMap(DomainRoutes::sites)
             .filter(site -> stack.isEmpty() || stack.equals(site.stack()))
             .filter(site -> service.isEmpty() || service.equals(site.service()))
@@ -71,8 +71,8 @@ public final class DomainRoutes {
           "domains: %d (expected: <= %d; name a stack or a service)"
               .formatted(sites.size(), MAX_DOMAINS));
     }
-    ObjectNode answer = Json.object();
-    ArrayNode list = answer.putArray("domains");
+    ObjectNode response = Json.object();
+    ArrayNode list = response.putArray("domains");
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     for (Site site : sites) {
       all =
@@ -80,14 +80,14 @@ public final class DomainRoutes {
               certificate(view, site.domain(), request.receivedAt()),
               (_, certificate) -> list.add(json(site, certificate)));
     }
-    HttpsEntrance.of(view)
-        .map(HttpsEntrance::service)
+    HttpsEndpoint.of(view)
+        .map(HttpsEndpoint::service)
         .flatMap(name -> view.serviceNamed(name).flatMap(view::service))
         .map(Versioned::value)
-        .filter(it -> request.shows(Kind.SERVICE, Immutable.sortedOrEmpty(it.spec().labels())))
+        .filter(it -> request.canRead(Kind.SERVICE, Immutable.sortedOrEmpty(it.spec().labels())))
         .map(Service::name)
-        .ifPresent(name -> answer.put("proxy", name));
-    return all.thenApply(_ -> ApiResponse.json(200, answer));
+        .ifPresent(name -> response.put("proxy", name));
+    return all.thenApply(_ -> ApiResponse.json(200, response));
   }
 
   private static Stream<Site> sites(ServiceSpec spec) {
@@ -110,7 +110,7 @@ public final class DomainRoutes {
                     () -> {
                       handshakes.acquireUninterruptibly();
                       try {
-                        return HttpsEntrance.certificate(view, domain, now);
+                        return HttpsEndpoint.certificate(view, domain, now);
                       } finally {
                         handshakes.release();
                       }

@@ -47,25 +47,25 @@ final class EventDerivation {
     return switch (logged.kind()) {
       case SERVICE -> {
         view = view.apply(logged);
-        yield Optional.of(service(before, logged, (ServiceEvent) event));
+        yield Optional.of(serviceEvent(before, logged, (ServiceEvent) event));
       }
       case NODE -> {
         view = view.apply(logged);
         yield onlyReroutes(before, logged)
             ? Optional.empty()
-            : Optional.of(node(before, logged, (NodeEvent) event));
+            : Optional.of(nodeEvent(before, logged, (NodeEvent) event));
       }
       case SECRET -> {
         view = view.apply(logged);
-        yield Optional.of(shared(before, logged, action((SecretEvent) event)));
+        yield Optional.of(nameOnlyEvent(before, logged, action((SecretEvent) event)));
       }
       case CONFIG -> {
         view = view.apply(logged);
-        yield Optional.of(shared(before, logged, action((ConfigEvent) event)));
+        yield Optional.of(nameOnlyEvent(before, logged, action((ConfigEvent) event)));
       }
       case NETWORK -> {
         view = view.apply(logged);
-        yield action((NetworkEvent) event).map(action -> shared(before, logged, action));
+        yield action((NetworkEvent) event).map(action -> nameOnlyEvent(before, logged, action));
       }
       case SWARM,
           TASK,
@@ -87,7 +87,7 @@ final class EventDerivation {
   /** Whether only the node's IP routes changed, which Docker's API does not show. */
   private static boolean onlyReroutes(SwarmView before, LoggedEvent logged) {
     return logged.recorded().event() instanceof NodeEvent.NodeDescribed(var description)
-        && description.onlyReroutes(
+        && description.differsOnlyInRoutes(
             before.node(new NodeId(logged.id())).map(it -> it.value().description()).orElse(null));
   }
 
@@ -118,7 +118,7 @@ final class EventDerivation {
   }
 
   /** For secrets, configs and networks, Swarm's events contain only the name. */
-  private SwarmEvent shared(SwarmView before, LoggedEvent logged, String action) {
+  private SwarmEvent nameOnlyEvent(SwarmView before, LoggedEvent logged, String action) {
     String name = name(view, logged).or(() -> name(before, logged)).orElse("");
     return event(logged.kind().toString(), action, logged, Map.of("name", name));
   }
@@ -127,17 +127,17 @@ final class EventDerivation {
     return view.shared().nameOf(logged.kind(), logged.id());
   }
 
-  private SwarmEvent service(SwarmView before, LoggedEvent logged, ServiceEvent event) {
+  private SwarmEvent serviceEvent(SwarmView before, LoggedEvent logged, ServiceEvent event) {
     ServiceId id = new ServiceId(logged.id());
     Service old = before.service(id).map(Versioned::value).orElse(null);
-    Service now = view.service(id).map(Versioned::value).orElse(null);
+    Service current = view.service(id).map(Versioned::value).orElse(null);
     Map<String, String> attributes = new HashMap<>();
-    Service named = now == null ? old : now;
+    Service named = current == null ? old : current;
     attributes.put("name", named == null ? "" : named.name());
-    if (old != null && now != null) {
-      change(attributes, "replicas", replicas(old), replicas(now));
-      change(attributes, "image", image(old), image(now));
-      change(attributes, "updatestate", updateState(old), updateState(now));
+    if (old != null && current != null) {
+      putChange(attributes, "replicas", replicas(old), replicas(current));
+      putChange(attributes, "image", image(old), image(current));
+      putChange(attributes, "updatestate", updateState(old), updateState(current));
     }
     String action =
         switch (event) {
@@ -151,18 +151,19 @@ final class EventDerivation {
     return event("service", action, logged, attributes);
   }
 
-  private SwarmEvent node(SwarmView before, LoggedEvent logged, NodeEvent event) {
+  private SwarmEvent nodeEvent(SwarmView before, LoggedEvent logged, NodeEvent event) {
     NodeId id = new NodeId(logged.id());
     Node old = before.node(id).map(Versioned::value).orElse(null);
-    Node now = view.node(id).map(Versioned::value).orElse(null);
+    Node current = view.node(id).map(Versioned::value).orElse(null);
     Map<String, String> attributes = new HashMap<>();
-    Node named = now == null ? old : now;
+    Node named = current == null ? old : current;
     attributes.put("name", named == null ? "" : ObjectLookup.hostname(named));
-    if (old != null && now != null) {
-      change(attributes, "state", old.status().state(), now.status().state());
-      change(attributes, "availability", old.spec().availability(), now.spec().availability());
-      change(attributes, "role", old.spec().role(), now.spec().role());
-      manager(attributes, old.managerStatus(), now.managerStatus());
+    if (old != null && current != null) {
+      putChange(attributes, "state", old.status().state(), current.status().state());
+      putChange(
+          attributes, "availability", old.spec().availability(), current.spec().availability());
+      putChange(attributes, "role", old.spec().role(), current.spec().role());
+      putManagerChanges(attributes, old.managerStatus(), current.managerStatus());
     }
     String action =
         switch (event) {
@@ -178,25 +179,31 @@ final class EventDerivation {
     return event("node", action, logged, attributes);
   }
 
-  private static void manager(
-      Map<String, String> attributes, @Nullable ManagerStatus old, @Nullable ManagerStatus now) {
-    if (now == null) {
+  private static void putManagerChanges(
+      Map<String, String> attributes,
+      @Nullable ManagerStatus old,
+      @Nullable ManagerStatus current) {
+    if (current == null) {
       return;
     }
-    change(
+    putChange(
         attributes,
         "leader",
         Boolean.toString(old != null && old.leader()),
-        Boolean.toString(now.leader()));
-    change(attributes, "reachability", old == null ? null : old.reachability(), now.reachability());
+        Boolean.toString(current.leader()));
+    putChange(
+        attributes,
+        "reachability",
+        old == null ? null : old.reachability(),
+        current.reachability());
   }
 
-  private static void change(
-      Map<String, String> attributes, String name, @Nullable String old, @Nullable String now) {
-    if (now == null || Objects.equals(old, now)) {
+  private static void putChange(
+      Map<String, String> attributes, String name, @Nullable String old, @Nullable String current) {
+    if (current == null || Objects.equals(old, current)) {
       return;
     }
-    attributes.put(name + ".new", now);
+    attributes.put(name + ".new", current);
     if (old != null) {
       attributes.put(name + ".old", old);
     }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class EventsHandler implements Handler {
 
   private static final ByteString NEWLINE = ByteString.fromString("\n");
-  private static final int LONGEST_EVENT = 4 << 20;
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+  private static final int MAX_EVENT_BYTES = 4 << 20;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final EngineProxy engineProxy;
   private final SwarmEvents swarm;
@@ -47,148 +47,158 @@ public final class EventsHandler implements Handler {
     this.clock = clock;
   }
 
-  private record Line(ByteString bytes, long timeNano) {}
+  private record TimedLine(ByteString bytes, long timeNano) {}
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     String query = request.rawQuery().isEmpty() ? "" : "?" + request.rawQuery();
-    return swarmsPart(request)
+    return catchUp(request)
         .thenCompose(
-            part ->
+            catchUp ->
                 engineProxy.stream(request.version(), "/events" + query)
                     .handle(
                         (stream, failure) ->
                             failure == null
-                                ? merged(request, stream, part)
-                                : withoutEngine(request, failure, part))
-                    .thenCompose(answer -> answer));
+                                ? merged(request, stream, catchUp)
+                                : withoutEngine(request, failure, catchUp))
+                    .thenCompose(response -> response));
   }
 
   /** The result of catching up with the leader: an exception, or null on success. */
-  private record Part(Instant asked, @Nullable Throwable refusal) {}
+  private record CatchUp(Instant requestedAt, @Nullable Throwable failure) {}
 
   /** Waits for the swarm's view to catch up, unless only events of the engine are requested. */
-  private CompletionStage<Part> swarmsPart(ApiRequest request) {
-    Instant asked = clock.instant();
-    return wantsSwarms(request)
-        ? swarm.upToDate().handle((known, refusal) -> new Part(asked, refusal))
-        : CompletableFuture.completedFuture(new Part(asked, null));
+  private CompletionStage<CatchUp> catchUp(ApiRequest request) {
+    Instant requestedAt = clock.instant();
+    return wantsSwarmEvents(request)
+        ? swarm.catchUp().handle((caughtUp, failure) -> new CatchUp(requestedAt, failure))
+        : CompletableFuture.completedFuture(new CatchUp(requestedAt, null));
   }
 
-  private static boolean wantsSwarms(ApiRequest request) {
+  private static boolean wantsSwarmEvents(ApiRequest request) {
     try {
-      return !new SwarmEventFilter(request.filters(500)).neverSwarm();
+      return !new SwarmEventFilter(request.filters(500)).excludesSwarm();
     } catch (ApiException unreadable) {
       return false; // the engine will refuse the request
     }
   }
 
-  private CompletionStage<ApiResponse> merged(ApiRequest request, EngineStream stream, Part part) {
-    Source<ByteString, NotUsed> engines = stream.body();
+  private CompletionStage<ApiResponse> merged(
+      ApiRequest request, EngineStream stream, CatchUp catchUp) {
+    Source<ByteString, NotUsed> engineLines = stream.body();
     if (stream.head().status() != 200) {
       return CompletableFuture.completedFuture(
           ApiResponse.stream(
-              stream.head().status(), stream.head().headers().value("Content-Type"), engines));
+              stream.head().status(), stream.head().headers().value("Content-Type"), engineLines));
     }
     EventSpan span = EventSpan.of(request.query());
     SwarmEventFilter filter = new SwarmEventFilter(request.filters(500));
-    EventForm form = form(request);
-    VisibleEvents visible = new VisibleEvents(swarm.sight(request));
+    EventFormat format = format(request);
+    VisibleEvents visible = new VisibleEvents(swarm.visibility(request));
     Source<ByteString, NotUsed> lines =
         visible
             .ofEngine(
-                engines.via(Framing.delimiter(NEWLINE, LONGEST_EVENT, FramingTruncation.ALLOW)))
-            .map(line -> form.engines(line.concat(NEWLINE)));
+                engineLines.via(
+                    Framing.delimiter(NEWLINE, MAX_EVENT_BYTES, FramingTruncation.ALLOW)))
+            .map(line -> format.adaptEngineLine(line.concat(NEWLINE)));
     Instant now = clock.instant();
-    if (span.isPast(now) && part.refusal() != null) {
-      return CompletableFuture.failedStage(part.refusal());
+    if (span.isPast(now) && catchUp.failure() != null) {
+      return CompletableFuture.failedStage(catchUp.failure());
     }
     Source<ByteString, NotUsed> all =
         span.isPast(now)
-            ? sorted(lines, visible.ofSwarm(past(span, filter)))
+            ? sorted(lines, visible.ofSwarm(pastEvents(span, filter)))
             : lines.merge(
-                visible.ofSwarm(live(span, filter, now, part)).map(SwarmEvent::line), false);
-    return CompletableFuture.completedFuture(answer(form, all));
+                visible.ofSwarm(liveEvents(span, filter, now, catchUp)).map(SwarmEvent::line),
+                false);
+    return CompletableFuture.completedFuture(respond(format, all));
   }
 
-  private EventForm form(ApiRequest request) {
-    return EventForm.of(
-        request.headers(), engineProxy.meantBy(request), engineProxy.facts().apiVersion());
+  private EventFormat format(ApiRequest request) {
+    return EventFormat.of(
+        request.headers(), engineProxy.responseVersion(request), engineProxy.facts().apiVersion());
   }
 
-  private static ApiResponse answer(EventForm form, Source<ByteString, NotUsed> lines) {
-    return ApiResponse.stream(200, Optional.of(form.contentType()), lines.map(form::written));
+  private static ApiResponse respond(EventFormat format, Source<ByteString, NotUsed> lines) {
+    return ApiResponse.stream(200, Optional.of(format.contentType()), lines.map(format::frame));
   }
 
   /** If the engine is down, clients that want only swarm events still get them. */
   private CompletionStage<ApiResponse> withoutEngine(
-      ApiRequest request, Throwable failure, Part part) {
+      ApiRequest request, Throwable failure, CatchUp catchUp) {
     SwarmEventFilter filter = new SwarmEventFilter(request.filters(500));
-    if (!filter.onlySwarm()) {
+    if (!filter.admitsOnlySwarm()) {
       return CompletableFuture.failedStage(failure);
     }
     EventSpan span = EventSpan.of(request.query());
     Instant now = clock.instant();
-    if (span.isPast(now) && part.refusal() != null) {
-      return CompletableFuture.failedStage(part.refusal());
+    if (span.isPast(now) && catchUp.failure() != null) {
+      return CompletableFuture.failedStage(catchUp.failure());
     }
     Source<SwarmEvent, NotUsed> events =
-        new VisibleEvents(swarm.sight(request))
-            .ofSwarm(span.isPast(now) ? past(span, filter) : live(span, filter, now, part));
-    return CompletableFuture.completedFuture(answer(form(request), events.map(SwarmEvent::line)));
+        new VisibleEvents(swarm.visibility(request))
+            .ofSwarm(
+                span.isPast(now)
+                    ? pastEvents(span, filter)
+                    : liveEvents(span, filter, now, catchUp));
+    return CompletableFuture.completedFuture(
+        respond(format(request), events.map(SwarmEvent::line)));
   }
 
-  private Source<SwarmEvent, NotUsed> past(EventSpan span, SwarmEventFilter filter) {
+  private Source<SwarmEvent, NotUsed> pastEvents(EventSpan span, SwarmEventFilter filter) {
     return swarm
-        .past(span.since().orElse(Instant.EPOCH), span.until().orElseThrow())
+        .pastEvents(span.since().orElse(Instant.EPOCH), span.until().orElseThrow())
         .filter(filter::includes);
   }
 
-  private Source<SwarmEvent, NotUsed> live(
-      EventSpan span, SwarmEventFilter filter, Instant now, Part part) {
+  private Source<SwarmEvent, NotUsed> liveEvents(
+      EventSpan span, SwarmEventFilter filter, Instant now, CatchUp catchUp) {
     Optional<Instant> since =
         span.since()
             .or(() -> span.until().isPresent() ? Optional.of(Instant.EPOCH) : Optional.empty());
     Source<SwarmEvent, NotUsed> events =
-        (part.refusal() == null ? swarm.following(since) : followingLater(since, part.asked()))
+        (catchUp.failure() == null
+                ? swarm.following(since)
+                : followWhenCaughtUp(since, catchUp.requestedAt()))
             .filter(filter::includes);
     if (span.until().isEmpty()) {
       return events;
     }
-    Source<SwarmEvent, NotUsed> inTime =
+    Source<SwarmEvent, NotUsed> untilDeadline =
         events.takeWithin(Duration.between(now, span.until().get()));
-    if (part.refusal() != null) {
-      return inTime;
+    if (catchUp.failure() != null) {
+      return untilDeadline;
     }
     // The timeout may fire while the log is still being read, so append the events that it cut off.
     AtomicLong sent = new AtomicLong();
-    return inTime
+    return untilDeadline
         .map(
             event -> {
               sent.incrementAndGet();
               return event;
             })
-        .concatLazy(Source.lazySource(() -> past(span, filter).drop(sent.get())));
+        .concatLazy(Source.lazySource(() -> pastEvents(span, filter).drop(sent.get())));
   }
 
   /** Polls until this manager has caught up, then follows the swarm's events. */
-  private Source<SwarmEvent, NotUsed> followingLater(Optional<Instant> since, Instant asked) {
-    return Source.tick(LOOK_AGAIN, LOOK_AGAIN, asked)
+  private Source<SwarmEvent, NotUsed> followWhenCaughtUp(
+      Optional<Instant> since, Instant requestedAt) {
+    return Source.tick(POLL_INTERVAL, POLL_INTERVAL, requestedAt)
         .mapMaterializedValue(ignored -> NotUsed.getInstance())
-        .mapAsync(1, from -> swarm.upToDate().handle((known, refusal) -> refusal == null))
-        .filter(known -> known)
+        .mapAsync(1, from -> swarm.catchUp().handle((caughtUp, failure) -> failure == null))
+        .filter(caughtUp -> caughtUp)
         .take(1)
-        .flatMapConcat(known -> swarm.following(since.or(() -> Optional.of(asked))));
+        .flatMapConcat(caughtUp -> swarm.following(since.or(() -> Optional.of(requestedAt))));
   }
 
   private static Source<ByteString, NotUsed> sorted(
-      Source<ByteString, NotUsed> engines, Source<SwarmEvent, NotUsed> swarms) {
-    return engines
-        .map(bytes -> new Line(bytes, timeNano(bytes)))
+      Source<ByteString, NotUsed> engineLines, Source<SwarmEvent, NotUsed> swarmEvents) {
+    return engineLines
+        .map(bytes -> new TimedLine(bytes, timeNano(bytes)))
         .mergeSorted(
-            swarms.map(event -> new Line(event.line(), event.timeNano())),
-            Comparator.comparingLong(Line::timeNano))
-        .map(Line::bytes);
+            swarmEvents.map(event -> new TimedLine(event.line(), event.timeNano())),
+            Comparator.comparingLong(TimedLine::timeNano))
+        .map(TimedLine::bytes);
   }
 
   private static long timeNano(ByteString event) {

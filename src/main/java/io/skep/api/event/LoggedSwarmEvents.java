@@ -2,11 +2,11 @@ package io.skep.api.event;
 
 import io.skep.api.event.SwarmFollower.Change;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiRequest;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Instant;
@@ -28,7 +28,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * <p>The stream of a client that falls too far behind fails.
  */
 public final class LoggedSwarmEvents implements SwarmEvents {
-  static final int BUFFER = 8192;
+  static final int QUEUE_CAPACITY = 8192;
 
   private final SwarmLifecycle lifecycle;
 
@@ -37,20 +37,20 @@ public final class LoggedSwarmEvents implements SwarmEvents {
   }
 
   @Override
-  public CompletionStage<Void> upToDate() {
+  public CompletionStage<Void> catchUp() {
     return Gate.upToDate(lifecycle);
   }
 
   @Override
-  public EventSight sight(ApiRequest request) {
+  public EventVisibility visibility(ApiRequest request) {
     return lifecycle
         .manager()
-        .map(swarm -> Sights.of(request, swarm))
-        .orElseGet(() -> SwarmEvents.super.sight(request));
+        .map(swarm -> ClientVisibility.of(request, swarm))
+        .orElseGet(() -> SwarmEvents.super.visibility(request));
   }
 
   @Override
-  public Source<SwarmEvent, NotUsed> past(Instant since, Instant until) {
+  public Source<SwarmEvent, NotUsed> pastEvents(Instant since, Instant until) {
     return lifecycle
         .manager()
         .map(swarm -> history(swarm, since, Long.MAX_VALUE))
@@ -71,17 +71,17 @@ public final class LoggedSwarmEvents implements SwarmEvents {
    */
   private Source<SwarmEvent, NotUsed> live(Optional<Instant> since) {
     CompletableFuture<Optional<SwarmFollower.Start>> started = new CompletableFuture<>();
-    Source<SwarmEvent, NotUsed> now =
-        Source.<Change>queue(BUFFER)
+    Source<SwarmEvent, NotUsed> newEvents =
+        Source.<Change>queue(QUEUE_CAPACITY)
             .watchTermination((queue, done) -> follow(queue, done, started))
             .mapConcat(change -> change.event().stream().toList());
     return since
         .map(
             from ->
-                Source.completionStageSource(started.thenApply(start -> before(start, from)))
+                Source.completionStageSource(started.thenApply(start -> eventsBefore(start, from)))
                     .mapMaterializedValue(ignored -> NotUsed.getInstance())
-                    .concat(now))
-        .orElse(now);
+                    .concat(newEvents))
+        .orElse(newEvents);
   }
 
   private NotUsed follow(
@@ -94,10 +94,10 @@ public final class LoggedSwarmEvents implements SwarmEvents {
     return NotUsed.getInstance();
   }
 
-  private static Source<SwarmEvent, NotUsed> before(
+  private static Source<SwarmEvent, NotUsed> eventsBefore(
       Optional<SwarmFollower.Start> start, Instant since) {
     return start
-        .map(there -> history(there.swarm(), since, there.index()))
+        .map(position -> history(position.swarm(), since, position.index()))
         .orElseGet(Source::empty);
   }
 
@@ -114,12 +114,13 @@ public final class LoggedSwarmEvents implements SwarmEvents {
     SwarmView start =
         swarm
             .view()
-            .before(last, since.isAfter(Instant.EPOCH) ? since.minusNanos(1) : Instant.EPOCH);
-    return logged(swarm, start.index(), last).map(new EventDerivation(start)::next).iterator();
+            .snapshotBefore(
+                last, since.isAfter(Instant.EPOCH) ? since.minusNanos(1) : Instant.EPOCH);
+    return readLog(swarm, start.index(), last).map(new EventDerivation(start)::next).iterator();
   }
 
   /** Returns the logged events with an index above {@code after}, up to {@code last}. */
-  static Stream<LoggedEvent> logged(ActiveSwarm swarm, long after, long last) {
+  static Stream<LoggedEvent> readLog(ActiveSwarm swarm, long after, long last) {
     return swarm.history().from(after).takeWhile(event -> event.index() <= last);
   }
 }

@@ -48,8 +48,8 @@ public record SwarmEvent(
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     event.put("Type", type).put("Action", action);
     ObjectNode actor = event.putObject("Actor").put("ID", id);
-    ObjectNode named = actor.putObject("Attributes");
-    new TreeMap<>(attributes).forEach(named::put);
+    ObjectNode sortedAttributes = actor.putObject("Attributes");
+    new TreeMap<>(attributes).forEach(sortedAttributes::put);
     event.put("scope", SCOPE).put("time", time.getEpochSecond()).put("timeNano", timeNano());
     return Json.line(event);
   }

@@ -7,7 +7,7 @@ import java.util.Map;
 record SwarmEventFilter(Map<String, List<String>> filters) {
 
   /** The filters that the engine matches against ID and name prefixes, for any type of event. */
-  private static final List<String> NAMED =
+  private static final List<String> NAME_FILTERS =
       List.of(
           "daemon",
           "container",
@@ -23,39 +23,39 @@ record SwarmEventFilter(Map<String, List<String>> filters) {
       List.of("node", "service", "secret", "config", "network");
 
   boolean includes(SwarmEvent event) {
-    return exact("event", event.action())
-        && exact("type", event.type())
-        && exact("scope", SwarmEvent.SCOPE)
-        && NAMED.stream().allMatch(kind -> byName(kind, event))
-        && (exact("image", event.id()) || exact("image", ""))
+    return matchesExactly("event", event.action())
+        && matchesExactly("type", event.type())
+        && matchesExactly("scope", SwarmEvent.SCOPE)
+        && NAME_FILTERS.stream().allMatch(kind -> matchesPrefix(kind, event))
+        && (matchesExactly("image", event.id()) || matchesExactly("image", ""))
         && hasLabels(event.attributes());
   }
 
   /** Whether the filter admits only swarm events, so that the engine has nothing to add. */
-  boolean onlySwarm() {
+  boolean admitsOnlySwarm() {
     List<String> scopes = filters.getOrDefault("scope", List.of());
     return !scopes.isEmpty() && scopes.stream().allMatch(SwarmEvent.SCOPE::equals);
   }
 
   /** Whether the filter admits no swarm events, so that the swarm's state is not needed. */
-  boolean neverSwarm() {
+  boolean excludesSwarm() {
     List<String> scopes = filters.getOrDefault("scope", List.of());
     List<String> types = filters.getOrDefault("type", List.of());
     return (!scopes.isEmpty() && !scopes.contains(SwarmEvent.SCOPE))
         || (!types.isEmpty() && SWARM_TYPES.stream().noneMatch(types::contains));
   }
 
-  private boolean exact(String name, String value) {
-    List<String> wanted = filters.getOrDefault(name, List.of());
-    return wanted.isEmpty() || wanted.contains(value);
+  private boolean matchesExactly(String name, String value) {
+    List<String> values = filters.getOrDefault(name, List.of());
+    return values.isEmpty() || values.contains(value);
   }
 
-  private boolean byName(String kind, SwarmEvent event) {
-    List<String> wanted = filters.getOrDefault(kind, List.of());
+  private boolean matchesPrefix(String kind, SwarmEvent event) {
+    List<String> values = filters.getOrDefault(kind, List.of());
     String name = event.attributes().getOrDefault("name", "");
-    return wanted.isEmpty()
-        || wanted.stream()
-            .anyMatch(start -> event.id().startsWith(start) || name.startsWith(start));
+    return values.isEmpty()
+        || values.stream()
+            .anyMatch(prefix -> event.id().startsWith(prefix) || name.startsWith(prefix));
   }
 
   private boolean hasLabels(Map<String, String> attributes) {

@@ -1,9 +1,9 @@
 package io.skep.api.event;
 
-import io.skep.api.gate.Sights;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.http.ApiRequest;
 import io.skep.audit.history.EntityEvents;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,12 +20,12 @@ public interface SwarmEvents {
    * not show them as new. Fails with {@link io.skep.api.http.ApiException} if there is no leader
    * for some time.
    */
-  default CompletionStage<Void> upToDate() {
+  default CompletionStage<Void> catchUp() {
     return CompletableFuture.completedStage(null);
   }
 
   /** Returns a finite stream of the events in a time span, bounds included, oldest first. */
-  Source<SwarmEvent, NotUsed> past(Instant since, Instant until);
+  Source<SwarmEvent, NotUsed> pastEvents(Instant since, Instant until);
 
   /**
    * Returns all events from now on, oldest first, each once; does not complete.
@@ -35,7 +35,7 @@ public interface SwarmEvents {
   Source<SwarmEvent, NotUsed> following(Optional<Instant> since);
 
   /** Returns the filter for the events that the request's client may see. */
-  default EventSight sight(ApiRequest request) {
-    return new EventSight(Sights.of(request), id -> EntityEvents.of(List.of()));
+  default EventVisibility visibility(ApiRequest request) {
+    return new EventVisibility(ClientVisibility.of(request), id -> EntityEvents.of(List.of()));
   }
 }

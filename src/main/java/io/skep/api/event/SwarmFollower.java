@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SwarmFollower {
   private final SwarmLifecycle lifecycle;
-  private final BoundedSourceQueue<Change> out;
-  private final Consumer<ActiveSwarm> newcomers = this::enter;
+  private final BoundedSourceQueue<Change> queue;
+  private final Consumer<ActiveSwarm> swarmListener = this::switchTo;
   private @Nullable Followed followed;
   private boolean stopped;
 
-  SwarmFollower(SwarmLifecycle lifecycle, BoundedSourceQueue<Change> out) {
+  SwarmFollower(SwarmLifecycle lifecycle, BoundedSourceQueue<Change> queue) {
     this.lifecycle = lifecycle;
-    this.out = out;
+    this.queue = queue;
   }
 
   /** A logged event, which is converted to an API event only when it is dequeued. */
@@ -45,63 +45,63 @@ final class SwarmFollower {
 
   /** Starts to follow the current swarm; empty if there is none. */
   synchronized Optional<Start> start() {
-    lifecycle.listen(newcomers);
+    lifecycle.addListener(swarmListener);
     return lifecycle
         .manager()
         .map(swarm -> new Start(swarm, follow(swarm, EventDerivation::new).index()));
   }
 
   /** Switches swarms. Queues the new, short log under the lock, so that newer events follow it. */
-  private synchronized void enter(ActiveSwarm swarm) {
+  private synchronized void switchTo(ActiveSwarm swarm) {
     if (stopped || (followed != null && followed.view().equals(swarm.view()))) {
       return;
     }
-    leave();
+    unfollow();
     EventDerivation derivation = new EventDerivation(SwarmView.empty());
     SwarmView start = follow(swarm, ignored -> derivation);
-    LoggedSwarmEvents.logged(swarm, 0, start.index()).forEach(event -> offer(derivation, event));
+    LoggedSwarmEvents.readLog(swarm, 0, start.index()).forEach(event -> offer(derivation, event));
   }
 
   private SwarmView follow(ActiveSwarm swarm, Function<SwarmView, EventDerivation> derivations) {
-    Queueing listener = new Queueing();
-    SwarmView start = swarm.view().listen(listener);
+    QueueingListener listener = new QueueingListener();
+    SwarmView start = swarm.view().addListener(listener);
     listener.derivation = derivations.apply(start);
     followed = new Followed(swarm.view(), listener);
     return start;
   }
 
   /** Queues new events. Takes the follower's lock, so that the derivation is set beforehand. */
-  private final class Queueing implements ViewListener {
+  private final class QueueingListener implements ViewListener {
     private @Nullable EventDerivation derivation;
 
     @Override
     public void changed(SwarmView view, List<LoggedEvent> events) {
       synchronized (SwarmFollower.this) {
-        EventDerivation known = derivation;
-        if (known != null && !stopped) {
-          events.forEach(event -> offer(known, event));
+        EventDerivation current = derivation;
+        if (current != null && !stopped) {
+          events.forEach(event -> offer(current, event));
         }
       }
     }
   }
 
   private void offer(EventDerivation derivation, LoggedEvent event) {
-    if (Objects.equals(out.offer(new Change(derivation, event)), QueueOfferResult.dropped())) {
-      out.fail(
+    if (Objects.equals(queue.offer(new Change(derivation, event)), QueueOfferResult.dropped())) {
+      queue.fail(
           new IllegalStateException(
-              "the client is more than " + LoggedSwarmEvents.BUFFER + " events behind"));
+              "the client is more than " + LoggedSwarmEvents.QUEUE_CAPACITY + " events behind"));
     }
   }
 
   synchronized void stop() {
     stopped = true;
-    lifecycle.unlisten(newcomers);
-    leave();
+    lifecycle.removeListener(swarmListener);
+    unfollow();
   }
 
-  private void leave() {
+  private void unfollow() {
     if (followed != null) {
-      followed.view().unlisten(followed.listener());
+      followed.view().removeListener(followed.listener());
       followed = null;
     }
   }

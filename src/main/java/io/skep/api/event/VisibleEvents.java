@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Kind;
 import io.skep.access.Topic;
 import io.skep.api.http.Json;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -15,32 +15,32 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Filters {@code docker events} down to the events that a client may see. */
-record VisibleEvents(EventSight sight) {
-  private static final String SERVICE = "com.docker.swarm.service.id";
-  private static final String DISK = "pekko.actor.default-blocking-io-dispatcher";
+record VisibleEvents(EventVisibility visibility) {
+  private static final String SERVICE_ID_LABEL = "com.docker.swarm.service.id";
+  private static final String BLOCKING_DISPATCHER = "pekko.actor.default-blocking-io-dispatcher";
 
   Source<SwarmEvent, NotUsed> ofSwarm(Source<SwarmEvent, NotUsed> all) {
-    return sight.sight().isWhole()
+    return visibility.sight().isUnrestricted()
         ? all
         : all.via(
             Flow.<SwarmEvent>create()
-                .filter(event -> event.source() != null && sight.sees(event.source()))
+                .filter(event -> event.source() != null && visibility.canSee(event.source()))
                 .map(
                     event ->
-                        event.source() != null && sight.seesWholly(event.source())
+                        event.source() != null && visibility.canSeeBeforeAndAfter(event.source())
                             ? event
                             : event.withoutChanges())
-                .withAttributes(ActorAttributes.dispatcher(DISK)));
+                .withAttributes(ActorAttributes.dispatcher(BLOCKING_DISPATCHER)));
   }
 
   /** Filters the engine's events, each a line of JSON. */
   Source<ByteString, NotUsed> ofEngine(Source<ByteString, NotUsed> all) {
-    return sight.sight().isWhole()
+    return visibility.sight().isUnrestricted()
         ? all
         : all.via(
             Flow.<ByteString>create()
                 .filter(this::sees)
-                .withAttributes(ActorAttributes.dispatcher(DISK)));
+                .withAttributes(ActorAttributes.dispatcher(BLOCKING_DISPATCHER)));
   }
 
   private boolean sees(ByteString line) {
@@ -50,12 +50,12 @@ record VisibleEvents(EventSight sight) {
     } catch (IOException malformed) {
       throw new UncheckedIOException("an event of the engine is no JSON", malformed);
     }
-    String service = event.at("/Actor/Attributes").path(SERVICE).asText();
+    String service = event.at("/Actor/Attributes").path(SERVICE_ID_LABEL).asText();
     return switch (event.path("Type").asText()) {
       case "container" ->
           service.isEmpty()
               ? seesAll(Kind.CONTAINER)
-              : sight.seesService(
+              : visibility.canSeeService(
                   service, Instant.EPOCH.plusNanos(event.path("timeNano").asLong()));
       case "image" -> seesAll(Kind.IMAGE);
       case "volume" -> seesAll(Kind.VOLUME);
@@ -65,6 +65,6 @@ record VisibleEvents(EventSight sight) {
   }
 
   private boolean seesAll(Kind kind) {
-    return sight.sight().sees(Topic.of(kind, null));
+    return visibility.sight().canSee(Topic.of(kind, null));
   }
 }

@@ -30,7 +30,7 @@ public final class ContainerNames {
   private final LocalContainers local;
 
   /** A task's container; {@code otherHost} is its node's name, or empty on this node. */
-  record Meant(String id, String name, String otherHost) {}
+  record ResolvedTask(String id, String name, String otherHost) {}
 
   public ContainerNames(NodeEngines engines) {
     this.engines = engines;
@@ -38,77 +38,82 @@ public final class ContainerNames {
   }
 
   /** Finds the task container with this name or ID, on any node. */
-  public Optional<TaskContainer> task(SwarmView view, String asked) {
-    Optional<TaskContainer> named = TaskContainer.named(view, asked, engines::isLocal);
+  public Optional<TaskContainer> task(SwarmView view, String nameOrId) {
+    Optional<TaskContainer> named = TaskContainer.named(view, nameOrId, engines::isLocal);
     if (named.isPresent()) {
-      return named.filter(it -> isMeant(asked, it.name(), isShared(view, asked), false));
+      return named.filter(
+          it -> refersToTask(nameOrId, it.name(), isAmbiguous(view, nameOrId), false));
     }
-    return TaskContainer.withId(view, asked, engines::isLocal)
+    return TaskContainer.withId(view, nameOrId, engines::isLocal)
         .filter(
             it ->
-                asked.equals(it.id())
-                    || local.find(asked).filter(other -> !other.id().equals(it.id())).isEmpty());
+                nameOrId.equals(it.id())
+                    || local.find(nameOrId).filter(other -> !other.id().equals(it.id())).isEmpty());
   }
 
   /** Compares names, because the engine would also match a name like {@code db} as an ID prefix. */
-  private boolean isOfPlainContainer(String asked, String taskName, boolean removes) {
-    return !asked.equals(taskName)
+  private boolean namesPlainContainer(String nameOrId, String taskName, boolean removesOrRenames) {
+    return !nameOrId.equals(taskName)
         && local
-            .find(asked)
-            .filter(other -> other.name().equals(asked) && other.service().isEmpty())
-            .filter(other -> removes || other.running() || successorOf(other).isEmpty())
+            .find(nameOrId)
+            .filter(other -> other.name().equals(nameOrId) && other.service().isEmpty())
+            .filter(other -> removesOrRenames || other.running() || successorOf(other).isEmpty())
             .isPresent();
   }
 
   /** Resolves a name to a task; empty for IDs and plain containers, which the engine resolves. */
-  Optional<Meant> meant(String asked, boolean removes) {
+  Optional<ResolvedTask> resolve(String nameOrId, boolean removesOrRenames) {
     SwarmView view = view().orElse(null);
-    Optional<Meant> task =
+    Optional<ResolvedTask> task =
         view != null
-            ? TaskContainer.named(view, asked, engines::isLocal).map(it -> meant(view, it))
-            : isWorker() && !ID.matcher(asked).matches()
-                ? local.tasks().named(asked).map(it -> new Meant(it.id(), it.name(), ""))
+            ? TaskContainer.named(view, nameOrId, engines::isLocal).map(it -> resolve(view, it))
+            : isWorker() && !ID.matcher(nameOrId).matches()
+                ? local
+                    .tasks()
+                    .findByName(nameOrId)
+                    .map(it -> new ResolvedTask(it.id(), it.name(), ""))
                 : Optional.empty();
     return task.filter(
         it ->
-            isMeant(
-                asked,
+            refersToTask(
+                nameOrId,
                 it.name(),
-                view != null ? isShared(view, asked) : local.tasks().isShared(asked),
-                removes));
+                view != null ? isAmbiguous(view, nameOrId) : local.tasks().isAmbiguous(nameOrId),
+                removesOrRenames));
   }
 
   /** Whether the name refers to the task; throws 409 if several services have that name. */
-  private boolean isMeant(String asked, String taskName, boolean isShared, boolean removes) {
-    if (isOfPlainContainer(asked, taskName, removes)) {
+  private boolean refersToTask(
+      String nameOrId, String taskName, boolean isAmbiguous, boolean removesOrRenames) {
+    if (namesPlainContainer(nameOrId, taskName, removesOrRenames)) {
       return false;
     }
-    if (isShared) {
+    if (isAmbiguous) {
       throw new ApiException(
           409,
           "container name %s: several services have it (expected: a slot, such as STACK_SERVICE.1)"
-              .formatted(PlainText.quoted(asked)));
+              .formatted(PlainText.quoted(nameOrId)));
     }
     return true;
   }
 
-  private static boolean isShared(SwarmView view, String asked) {
-    return new ComposeStacks(view).isShared(asked);
+  private static boolean isAmbiguous(SwarmView view, String nameOrId) {
+    return new ComposeStacks(view).isNameAmbiguous(nameOrId);
   }
 
-  private Meant meant(SwarmView view, TaskContainer task) {
+  private ResolvedTask resolve(SwarmView view, TaskContainer task) {
     String host =
         view.node(task.node())
             .map(node -> ObjectLookup.hostname(node.value()))
             .filter(name -> !name.isEmpty())
             .orElse(task.node().value());
-    return new Meant(task.id(), task.name(), engines.isLocal(task.node()) ? "" : host);
+    return new ResolvedTask(task.id(), task.name(), engines.isLocal(task.node()) ? "" : host);
   }
 
   /** Returns the service that has replaced a Compose container of this host. */
-  Optional<String> successorOf(String asked) {
+  Optional<String> successorOf(String nameOrId) {
     return view().isPresent() || isWorker()
-        ? local.find(asked).flatMap(this::successorOf)
+        ? local.find(nameOrId).flatMap(this::successorOf)
         : Optional.empty();
   }
 
@@ -117,15 +122,15 @@ public final class ContainerNames {
         .map(view -> new ComposeStacks(view).successorOf(old))
         .orElseGet(
             () ->
-                old.isOfCompose() && isWorker()
+                old.isFromComposeUp() && isWorker()
                     ? local.tasks().successorOf(old)
                     : Optional.empty());
   }
 
   /** Returns the service of a task's container if {@code skep stop} has stopped it. */
-  Optional<String> stoppedService(String asked) {
+  Optional<String> stoppedService(String nameOrId) {
     return view()
-        .flatMap(view -> task(view, asked).flatMap(it -> view.service(it.task().serviceId())))
+        .flatMap(view -> task(view, nameOrId).flatMap(it -> view.service(it.task().serviceId())))
         .map(Versioned::value)
         .filter(Service::isStopped)
         .map(Service::name);
@@ -135,7 +140,7 @@ public final class ContainerNames {
    * Returns the ID of a stack's network while the engine still has the replaced Compose project's
    * bridge of that name. By name, the engine would attach containers to that unused bridge.
    */
-  Optional<String> networkInPlaceOf(String name) {
+  Optional<String> replacementNetwork(String name) {
     return view().stream()
         .flatMap(view -> view.shared().networks().entrySet().stream())
         .filter(each -> each.getValue().value().name().equals(name))

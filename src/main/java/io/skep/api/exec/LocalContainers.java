@@ -25,8 +25,8 @@ import org.apache.pekko.util.ByteString;
  */
 public record LocalContainers(PassThrough engine) {
   /** Returns the container that the engine finds by this name or ID. */
-  public Optional<HostContainer> find(String asked) {
-    JsonNode found = read("/containers/" + UrlText.encode(asked) + "/json");
+  public Optional<HostContainer> find(String nameOrId) {
+    JsonNode found = read("/containers/" + UrlText.encode(nameOrId) + "/json");
     return found.has("Id")
         ? Optional.of(
             new HostContainer(
@@ -44,19 +44,19 @@ public record LocalContainers(PassThrough engine) {
   }
 
   /** Returns the containers that have a label, given as {@code KEY} or {@code KEY=VALUE}. */
-  public List<HostContainer> labelled(String label) {
+  public List<HostContainer> withLabel(String label) {
     return read("/containers/json?all=1&filters=" + Filters.encode(Map.of("label", List.of(label))))
         .valueStream()
-        .map(LocalContainers::listed)
+        .map(LocalContainers::fromListEntry)
         .toList();
   }
 
   HostTasks tasks() {
-    return new HostTasks(labelled("com.docker.swarm.task"));
+    return new HostTasks(withLabel("com.docker.swarm.task"));
   }
 
   /** Parses an entry of {@code GET /containers/json}. */
-  public static HostContainer listed(JsonNode entry) {
+  public static HostContainer fromListEntry(JsonNode entry) {
     return new HostContainer(
         entry.path("Id").asText(),
         name(entry.at("/Names/0")),

@@ -37,18 +37,18 @@ public record NodeEngines(
     }
 
     @Override
-    public RequestHead request(RequestHead head, RequestTarget target) {
+    public RequestHead adaptRequest(RequestHead head, RequestTarget target) {
       return head;
     }
 
     /** Sandboxes the response, so that a worker cannot run scripts in the dashboard's origin. */
     @Override
-    public ResponseHead response(ResponseHead head) {
+    public ResponseHead adaptResponse(ResponseHead head) {
       return head.withHeaders(head.headers().with("Content-Security-Policy", "sandbox"));
     }
 
     @Override
-    public ApiException unreachable(Throwable cause) {
+    public ApiException unreachableError(Throwable cause) {
       return new ApiException(503, "the task's node does not answer: " + cause.getMessage());
     }
   }

@@ -29,13 +29,13 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{1,64}");
 
   /** Shorter prefixes match only local containers, so that a name like {@code db} is not an ID. */
-  private static final int LEAST_DIGITS = 4;
+  private static final int MIN_ID_PREFIX_LENGTH = 4;
 
   /** The infix between service and slot in the name of a one-off task, from {@code skep run}. */
-  private static final String ONE_OFF = "run.";
+  private static final String ONE_OFF_INFIX = "run.";
 
   /** Ranks a slot's containers: running first, then those that have run, then the newest. */
-  private static final Comparator<TaskContainer> IN_SLOT =
+  private static final Comparator<TaskContainer> SLOT_PREFERENCE =
       Comparator.comparing((TaskContainer each) -> each.task.state() == TaskState.RUNNING)
           .thenComparing(each -> each.task.state().isAfter(TaskState.READY))
           .thenComparing(each -> each.task.createdAt());
@@ -70,32 +70,32 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
             Collectors.toMap(
                 each -> stacks.isGlobal(each.task) ? each.node.value() : each.task.slotName(),
                 each -> each,
-                BinaryOperator.maxBy(IN_SLOT),
+                BinaryOperator.maxBy(SLOT_PREFERENCE),
                 TreeMap::new))
         .values()
         .stream()
-        .map(each -> each.ofOwner(view))
+        .map(each -> each.withCurrentOwner(view))
         .toList();
   }
 
   /** Finds a container by ID prefix; throws {@link ApiException} 400 if several match. */
   public static Optional<TaskContainer> withId(
-      SwarmView view, String asked, Predicate<NodeId> isLocal) {
-    if (!ID.matcher(asked).matches()) {
+      SwarmView view, String idPrefix, Predicate<NodeId> isLocal) {
+    if (!ID.matcher(idPrefix).matches()) {
       return Optional.empty();
     }
     List<TaskContainer> found =
         view.tasks().entrySet().stream()
             .filter(
                 each ->
-                    idOf(each.getValue().value()).filter(id -> id.startsWith(asked)).isPresent())
+                    idOf(each.getValue().value()).filter(id -> id.startsWith(idPrefix)).isPresent())
             .flatMap(each -> of(view, each.getKey()).stream())
-            .filter(each -> asked.length() >= LEAST_DIGITS || isLocal.test(each.node))
-            .map(each -> each.ofOwner(view))
+            .filter(each -> idPrefix.length() >= MIN_ID_PREFIX_LENGTH || isLocal.test(each.node))
+            .map(each -> each.withCurrentOwner(view))
             .distinct()
             .toList();
-    if (found.size() > 1 && asked.length() >= LEAST_DIGITS) {
-      throw new ApiException(400, "multiple IDs found with provided prefix: " + asked);
+    if (found.size() > 1 && idPrefix.length() >= MIN_ID_PREFIX_LENGTH) {
+      throw new ApiException(400, "multiple IDs found with provided prefix: " + idPrefix);
     }
     return found.stream().findFirst();
   }
@@ -105,34 +105,35 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
    * name that Compose would give it. All tasks of a global service have the same Compose name; the
    * task on this node is preferred.
    */
-  static Optional<TaskContainer> named(SwarmView view, String asked, Predicate<NodeId> isLocal) {
-    return inSlot(view, asked)
+  static Optional<TaskContainer> named(
+      SwarmView view, String requestedName, Predicate<NodeId> isLocal) {
+    return inSlot(view, requestedName)
         .or(
             () ->
-                ofAll(view, new ComposeStacks(view).tasksNamed(asked).stream())
+                ofAll(view, new ComposeStacks(view).tasksNamed(requestedName).stream())
                     .max(
                         Comparator.comparing(
                                 (TaskContainer each) ->
                                     each.task.slot() == 0
                                         && each.task.isRunning()
                                         && isLocal.test(each.node))
-                            .thenComparing(IN_SLOT)))
-        .map(each -> each.ofOwner(view));
+                            .thenComparing(SLOT_PREFERENCE)))
+        .map(each -> each.withCurrentOwner(view));
   }
 
-  private static Optional<TaskContainer> inSlot(SwarmView view, String asked) {
-    String[] parts = asked.split("\\.", 2);
+  private static Optional<TaskContainer> inSlot(SwarmView view, String requestedName) {
+    String[] parts = requestedName.split("\\.", 2);
     Stream<TaskId> tasks =
         view.serviceNamed(parts[0]).filter(service -> parts.length == 2).stream()
             .flatMap(
                 service ->
-                    (parts[1].startsWith(ONE_OFF)
+                    (parts[1].startsWith(ONE_OFF_INFIX)
                         ? Stream.concat(
                             view.tasksOf(service).stream(), OneOffs.of(view, service).stream())
                         : view.tasksOf(service).stream()));
     return ofAll(view, tasks)
-        .filter(each -> each.name.equals(asked) || each.isIn(view, parts[1]))
-        .max(IN_SLOT);
+        .filter(each -> each.name.equals(requestedName) || each.isInSlot(view, parts[1]))
+        .max(SLOT_PREFERENCE);
   }
 
   private static Stream<TaskContainer> ofAll(SwarmView view, Stream<TaskId> tasks) {
@@ -140,13 +141,14 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
   }
 
   /** A restarted task may reuse its predecessor's container, which then has the newer name. */
-  private TaskContainer ofOwner(SwarmView view) {
-    TaskId own = new TaskId(name.substring(name.lastIndexOf('.') + 1));
-    return of(view, new SlotContainers(view).owner(own)).orElse(this);
+  private TaskContainer withCurrentOwner(SwarmView view) {
+    TaskId taskId = new TaskId(name.substring(name.lastIndexOf('.') + 1));
+    return of(view, new SlotContainers(view).containerOwner(taskId)).orElse(this);
   }
 
-  private boolean isIn(SwarmView view, String asked) {
-    String slot = OneOff.is(task.serviceId()) ? asked.substring(ONE_OFF.length()) : asked;
+  private boolean isInSlot(SwarmView view, String slotText) {
+    String slot =
+        OneOff.isOneOff(task.serviceId()) ? slotText.substring(ONE_OFF_INFIX.length()) : slotText;
     return task.slot() > 0
         ? slot.equals(Long.toString(task.slot()))
         : slot.equals(node.value())

@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 
 /** Routes requests about a task's container to the engine of its node. Thread-safe; blocks. */
 public final class TaskProxy {
-  private static final int MOST_EXECS = 10_000;
+  private static final int MAX_EXECS = 10_000;
 
   private record Exec(String subject, String id) {}
 
@@ -32,13 +32,13 @@ public final class TaskProxy {
   }
 
   /** Returns the container in which this client created the exec instance. */
-  public synchronized Optional<TaskContainer> exec(Principal client, String id) {
+  public synchronized Optional<TaskContainer> findExec(Principal client, String id) {
     return Optional.ofNullable(execs.get(new Exec(client.subject(), id)));
   }
 
   private synchronized void remember(Exec exec, TaskContainer container) {
     execs.put(exec, container);
-    if (execs.size() > MOST_EXECS) {
+    if (execs.size() > MAX_EXECS) {
       execs.pollFirstEntry();
     }
   }
@@ -47,10 +47,11 @@ public final class TaskProxy {
   public void route(IncomingRequest request, TaskContainer container) throws IOException {
     List<String> path = request.target().segments();
     if (path.getFirst().equals("containers")) {
-      request.pin(1, engines.isLocal(container.node()) ? container.id() : container.name());
+      request.replacePathSegment(
+          1, engines.isLocal(container.node()) ? container.id() : container.name());
     }
     if (path.getLast().equals("exec")) {
-      request.answerWith(createExec(request, container));
+      request.respondWith(createExec(request, container));
     } else if (!engines.isLocal(container.node())) {
       BooleanSupplier isUp =
           () ->
@@ -65,7 +66,7 @@ public final class TaskProxy {
         throw new ApiException(
             404, "No such container: " + container.name() + ": its node is down");
       }
-      if (path.getLast().equals("wait") && hasLostItsService(container)) {
+      if (path.getLast().equals("wait") && isServiceRemoved(container)) {
         // 404 as in Docker Swarm. Terraform would wait only for the grace period, and then fail.
         throw new ApiException(
             404, "No such container: " + container.name() + ": its service has been removed");
@@ -77,9 +78,9 @@ public final class TaskProxy {
     }
   }
 
-  private boolean hasLostItsService(TaskContainer container) {
+  private boolean isServiceRemoved(TaskContainer container) {
     ServiceId service = container.task().serviceId();
-    return !OneOff.is(service)
+    return !OneOff.isOneOff(service)
         && engines
             .lifecycle()
             .manager()
@@ -89,22 +90,22 @@ public final class TaskProxy {
 
   private ApiResponse createExec(IncomingRequest request, TaskContainer container)
       throws IOException {
-    EngineClient.Answer answer =
+    EngineClient.Answer response =
         EngineClient.call(
             engines.of(container.node()),
             "POST",
             request.target().toString(),
             Json.line(DockerMapper.tree(ExecConfig.of(request))));
-    if (answer.head().status() == 201) {
+    if (response.head().status() == 201) {
       remember(
-          new Exec(request.principal().subject(), Json.tree(answer.body()).path("Id").asText()),
+          new Exec(request.principal().subject(), Json.tree(response.body()).path("Id").asText()),
           container);
     }
     return new ApiResponse(
-        answer.head().status(),
+        response.head().status(),
         Optional.of("application/json"),
         List.of(),
-        new ApiResponse.Whole(answer.body()));
+        new ApiResponse.Whole(response.body()));
   }
 
   public NodeEngines engines() {

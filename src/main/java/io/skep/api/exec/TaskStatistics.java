@@ -14,24 +14,25 @@ import org.apache.pekko.util.ByteString;
 public record TaskStatistics(NodeEngines engines, LiveView view) implements LoadMeter.Engines {
   @Override
   public byte[] statistics(TaskId task) throws IOException {
-    SwarmView now = view.current();
+    SwarmView current = view.current();
     TaskContainer container =
-        TaskContainer.of(now, task).orElseThrow(() -> new IOException("it has no container"));
+        TaskContainer.of(current, task).orElseThrow(() -> new IOException("it has no container"));
     String node =
-        now.node(container.node())
+        current
+            .node(container.node())
             .map(entry -> ObjectLookup.hostname(entry.value()))
             .orElse(container.node().value());
     try {
-      EngineClient.Answer answer =
+      EngineClient.Answer response =
           EngineClient.call(
               engines.of(container.node()),
               "GET",
               "/containers/" + container.name() + "/stats?stream=false",
               ByteString.emptyByteString());
-      if (answer.head().status() != 200) {
-        throw new IOException("the engine of " + node + " has status " + answer.head().status());
+      if (response.head().status() != 200) {
+        throw new IOException("the engine of " + node + " has status " + response.head().status());
       }
-      return answer.body().toArray();
+      return response.body().toArray();
     } catch (ApiException e) {
       throw new IOException(node + ": " + e.getMessage(), e);
     }

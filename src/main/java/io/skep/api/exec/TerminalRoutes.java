@@ -31,29 +31,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class TerminalRoutes {
   private static final String PATH = "/skep/v1/exec/{id}/";
-  private static final byte[] START = "{\"Tty\":true}".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] START_BODY = "{\"Tty\":true}".getBytes(StandardCharsets.US_ASCII);
 
   /** Ctrl-C and Ctrl-D, sent on disconnect because the engine would leave the shell running. */
-  private static final byte[] HANG_UP = {3, 4};
+  private static final byte[] HANG_UP_KEYS = {3, 4};
 
   private static final Logger LOG = LoggerFactory.getLogger(TerminalRoutes.class);
 
-  private final Map<String, Duplex> open = new ConcurrentHashMap<>();
+  private final Map<String, Duplex> openTerminals = new ConcurrentHashMap<>();
   private final TaskProxy tasks;
-  private final Executor threads;
+  private final Executor blockingExecutor;
 
-  public TerminalRoutes(TaskProxy tasks, Executor threads) {
+  public TerminalRoutes(TaskProxy tasks, Executor blockingExecutor) {
     this.tasks = tasks;
-    this.threads = threads;
+    this.blockingExecutor = blockingExecutor;
   }
 
   public void addTo(Router.Builder routes) {
     routes
         .post(
             PATH + "terminal",
-            request -> CompletableFuture.supplyAsync(() -> start(request), threads))
+            request -> CompletableFuture.supplyAsync(() -> start(request), blockingExecutor))
         .post(
-            PATH + "input", request -> CompletableFuture.supplyAsync(() -> type(request), threads));
+            PATH + "input",
+            request -> CompletableFuture.supplyAsync(() -> sendInput(request), blockingExecutor));
   }
 
   private PassThrough engine(ApiRequest request) {
@@ -62,7 +63,7 @@ public final class TerminalRoutes {
         .engines()
         .of(
             tasks
-                .exec(request.principal(), id)
+                .findExec(request.principal(), id)
                 .orElseThrow(() -> new ApiException(404, "No such exec instance: " + id))
                 .node());
   }
@@ -73,20 +74,22 @@ public final class TerminalRoutes {
     try {
       Duplex terminal = engine.open();
       MessageInput output = upgrade(terminal, id);
-      open.put(id, terminal);
+      openTerminals.put(id, terminal);
       return ApiResponse.stream(
           200,
           Optional.of("application/octet-stream"),
           Source.unfoldAsync(
                   output,
-                  rest ->
+                  input ->
                       CompletableFuture.supplyAsync(
-                          () -> next(rest).map(bytes -> Pair.create(rest, bytes)), threads))
+                          () -> next(input).map(bytes -> Pair.create(input, bytes)),
+                          blockingExecutor))
               .watchTermination(
                   (_, done) ->
-                      done.whenCompleteAsync((end, failure) -> hangUp(id, terminal), threads)));
+                      done.whenCompleteAsync(
+                          (end, failure) -> hangUp(id, terminal), blockingExecutor)));
     } catch (IOException e) {
-      throw engine.unreachable(e);
+      throw engine.unreachableError(e);
     }
   }
 
@@ -97,13 +100,13 @@ public final class TerminalRoutes {
             .with("Connection", "Upgrade")
             .with("Upgrade", "tcp")
             .with("Content-Type", "application/json")
-            .with("Content-Length", Integer.toString(START.length));
+            .with("Content-Length", Integer.toString(START_BODY.length));
     try {
       terminal.write(
           new RequestHead("POST", "/exec/" + id + "/start", "HTTP/1.1", headers).bytes());
-      terminal.write(START);
+      terminal.write(START_BODY);
       MessageInput output = new MessageInput(terminal);
-      int status = output.readResponse().status();
+      int status = output.readResponseHead().status();
       if (status != 101) {
         throw new ApiException(409, "the engine refuses to start the exec, with status " + status);
       }
@@ -123,9 +126,9 @@ public final class TerminalRoutes {
   }
 
   private void hangUp(String id, Duplex terminal) {
-    open.remove(id, terminal);
+    openTerminals.remove(id, terminal);
     try (terminal) {
-      for (byte key : HANG_UP) {
+      for (byte key : HANG_UP_KEYS) {
         terminal.write(new byte[] {key});
         LockSupport.parkNanos(Duration.ofMillis(200).toNanos()); // Ctrl-C flushes the TTY's input.
       }
@@ -134,9 +137,9 @@ public final class TerminalRoutes {
     }
   }
 
-  private ApiResponse type(ApiRequest request) {
+  private ApiResponse sendInput(ApiRequest request) {
     PassThrough engine = engine(request);
-    Duplex terminal = open.get(request.variable("id"));
+    Duplex terminal = openTerminals.get(request.variable("id"));
     if (terminal == null) {
       throw new ApiException(409, "the terminal is not open");
     }
@@ -144,7 +147,7 @@ public final class TerminalRoutes {
       terminal.write(request.body().toArrayUnsafe());
       return ApiResponse.empty(204);
     } catch (IOException e) {
-      throw engine.unreachable(e);
+      throw engine.unreachableError(e);
     }
   }
 }

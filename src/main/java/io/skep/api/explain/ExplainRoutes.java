@@ -47,34 +47,34 @@ public final class ExplainRoutes {
   private final Gate gate;
 
   /** Runs the work that reads from disk. */
-  private final Executor reader;
+  private final Executor diskExecutor;
 
-  public ExplainRoutes(Gate gate, Executor reader) {
+  public ExplainRoutes(Gate gate, Executor diskExecutor) {
     this.gate = gate;
-    this.reader = reader;
+    this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/tasks/{id}/explain", gate.reading(this::explain));
+    return routes.get("/skep/v1/tasks/{id}/explain", gate.consistentRead(this::explain));
   }
 
   private CompletionStage<ApiResponse> explain(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
+    String nameOrId = request.variable("id");
     return CompletableFuture.supplyAsync(
-        () -> ApiResponse.json(200, explain(swarm, asked, request)), reader);
+        () -> ApiResponse.json(200, explain(swarm, nameOrId, request)), diskExecutor);
   }
 
-  private static ObjectNode explain(ActiveSwarm swarm, String asked, ApiRequest request) {
-    SwarmView present = swarm.view().current();
+  private static ObjectNode explain(ActiveSwarm swarm, String nameOrId, ApiRequest request) {
+    SwarmView current = swarm.view().current();
     String id =
-        new DisplayNames(present)
-            .taskIn(asked)
-            .or(() -> TraceEnds.newest(present, asked))
+        new DisplayNames(current)
+            .newestTaskIn(nameOrId)
+            .or(() -> TraceEndResolver.newest(current, nameOrId))
             .map(TaskId::value)
-            .orElse(asked);
-    SwarmHistory history = swarm.history().readFor(request);
-    HistoryLookup lookup = new HistoryLookup(history, present);
+            .orElse(nameOrId);
+    SwarmHistory history = swarm.history().cancellableBy(request);
+    HistoryLookup lookup = new HistoryLookup(history, current);
     NamedObject named =
         lookup
             .find(List.of(EntityKind.TASK), id)
@@ -84,15 +84,17 @@ public final class ExplainRoutes {
                         EntityKind.TASK,
                         lookup
                             .find(List.of(EntityKind.SERVICE), id)
-                            .flatMap(service -> newest(swarm, history, service))
+                            .flatMap(service -> newestTaskId(swarm, history, service))
                             .orElse(id)));
-    SwarmView view = present;
+    SwarmView view = current;
     if (named.isRemoved()) {
-      LostHistory.requireKept(present, named.lastIndex() - 1);
+      LostHistory.requireRetained(current, named.lastIndex() - 1);
       view =
-          swarm.view().at(named.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE));
+          swarm
+              .view()
+              .at(named.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE_SIZE));
     }
-    long horizon = present.horizon().index();
+    long horizon = current.horizon().index();
     DisplayNames displayNames = new DisplayNames(view);
     ObjectLookup.Found<TaskId, Task> found = ObjectLookup.task(view, named.id());
     Task task = found.value();
@@ -106,14 +108,14 @@ public final class ExplainRoutes {
     if (task.status().err() != null) {
       json.put("error", task.status().err());
     }
-    json.set("networks", new NetworkReasons(view).ofTask(task));
+    json.set("networks", new NetworkUseJson(view).ofTask(task));
     view.service(task.serviceId())
-        .ifPresent(entry -> schedule(json, entry.value(), request.receivedAt()));
+        .ifPresent(entry -> addSchedule(json, entry.value(), request.receivedAt()));
     Optional<LoggedEvent> assigned =
-        assigned(swarm, found.id())
+        findAssignment(swarm, found.id())
             // A cron job is still explained if its last placement is older than the history
             // horizon.
-            .filter(event -> !json.has("schedule") || decidedAfter(event) >= horizon);
+            .filter(event -> !json.has("schedule") || lastSeenIndex(event) >= horizon);
     if (assigned.isEmpty()) {
       json.put("source", "present");
       List<Verdict> now = Scheduler.of(view).explain(task, request.receivedAt());
@@ -128,20 +130,20 @@ public final class ExplainRoutes {
   }
 
   /** Returns the id of the newest task of a service, which may be removed. */
-  private static Optional<String> newest(
+  private static Optional<String> newestTaskId(
       ActiveSwarm swarm, SwarmHistory history, NamedObject service) {
     SwarmView view = swarm.view().current();
     if (service.isRemoved()) {
-      LostHistory.requireKept(view, service.lastIndex() - 1);
+      LostHistory.requireRetained(view, service.lastIndex() - 1);
       view =
           swarm
               .view()
-              .at(service.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE));
+              .at(service.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE_SIZE));
     }
-    return TraceEnds.newest(view, service.name()).map(TaskId::value);
+    return TraceEndResolver.newest(view, service.name()).map(TaskId::value);
   }
 
-  private static void schedule(ObjectNode json, Service service, Instant now) {
+  private static void addSchedule(ObjectNode json, Service service, Instant now) {
     service
         .schedule()
         .ifPresent(
@@ -157,34 +159,35 @@ public final class ExplainRoutes {
 
   private static List<Verdict> verdicts(
       ActiveSwarm swarm, LoggedEvent assigned, ApiRequest request) {
-    LostHistory.requireKept(swarm.view().current(), decidedAfter(assigned));
-    return PlacementReplay.verdicts(assigned, new Past(swarm, request))
+    LostHistory.requireRetained(swarm.view().current(), lastSeenIndex(assigned));
+    return PlacementReplay.verdicts(assigned, new JournalStates(swarm, request))
         .orElseThrow(
             () -> new ApiException(404, "the journal no longer holds what led to this placement"));
   }
 
   /** Returns the index of the last event that the scheduler had seen when it placed the task. */
-  private static long decidedAfter(LoggedEvent event) {
+  private static long lastSeenIndex(LoggedEvent event) {
     return event.recorded().event() instanceof TaskAssigned assigned && assigned.round() != null
         ? assigned.round().seen()
         : event.index() - 1;
   }
 
   /** Past states of the swarm, computed from the nearest snapshot on this manager. */
-  private record Past(ActiveSwarm swarm, ApiRequest request) implements PlacementReplay.Past {
+  private record JournalStates(ActiveSwarm swarm, ApiRequest request)
+      implements PlacementReplay.History {
     @Override
     public SwarmView before(long index, Instant time) {
-      return swarm.view().before(index, time);
+      return swarm.view().snapshotBefore(index, time);
     }
 
     @Override
     public Iterator<LoggedEvent> after(long index) {
-      return swarm.history().readFor(request).from(index).iterator();
+      return swarm.history().cancellableBy(request).from(index).iterator();
     }
   }
 
   /** Returns the event that assigned the task to a node, if the journal has it. */
-  private static Optional<LoggedEvent> assigned(ActiveSwarm swarm, TaskId id) {
+  private static Optional<LoggedEvent> findAssignment(ActiveSwarm swarm, TaskId id) {
     return swarm
         .history()
         .of(EntityKind.TASK.persistenceId(id.value()))
@@ -223,11 +226,11 @@ public final class ExplainRoutes {
       json.put("chosen", verdict.node().equals(chosen));
       ArrayNode checks = json.putArray("filters");
       for (Verdict.Check check : verdict.checks()) {
-        ObjectNode one = checks.addObject();
-        one.put("filter", check.filter());
-        one.put("passes", check.passes());
+        ObjectNode checkJson = checks.addObject();
+        checkJson.put("filter", check.filter());
+        checkJson.put("passes", check.passes());
         if (check.reason() != null) {
-          one.put("reason", check.reason());
+          checkJson.put("reason", check.reason());
         }
       }
       json.set("ranking", ranking(verdict));

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * {@code GET /skep/v1/networks/{id}/explain} lists who uses a network's addresses.
  */
 public final class NetworkCheckRoutes {
-  private static final String ALL = "/skep/v1/networks/";
+  private static final String PREFIX = "/skep/v1/networks/";
 
   private final Gate gate;
 
@@ -34,28 +34,29 @@ public final class NetworkCheckRoutes {
 
   public void addTo(Router.Builder routes) {
     // These two query the nodes, and only the leader has sessions with the nodes.
-    routes.get(ALL + "check", gate.leading(this::check));
-    routes.get(ALL + "trace", gate.leading(this::trace));
-    routes.get(ALL + "{id}/explain", gate.reading(gate.ofView(NetworkCheckRoutes::explain)));
+    routes.get(PREFIX + "check", gate.onLeader(this::check));
+    routes.get(PREFIX + "trace", gate.onLeader(this::trace));
+    routes.get(
+        PREFIX + "{id}/explain", gate.consistentRead(gate.ofView(NetworkCheckRoutes::explain)));
   }
 
   private CompletionStage<ApiResponse> check(ApiRequest request) {
     return gate.manager()
         .networkCheck()
-        .all()
+        .checkAll()
         .thenApply(result -> ApiResponse.json(200, json(result)));
   }
 
   private static ObjectNode json(NetworkReport report) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("nodes", report.nodes());
-    add(report.faults(), json.putArray("faults"));
-    add(report.unchecked(), json.putArray("unchecked"));
-    add(report.oldLayout(), json.putArray("oldLayout"));
+    addFaults(report.faults(), json.putArray("faults"));
+    addFaults(report.unchecked(), json.putArray("unchecked"));
+    addFaults(report.oldLayout(), json.putArray("oldLayout"));
     return json;
   }
 
-  private static void add(List<NetworkFault> findings, ArrayNode json) {
+  private static void addFaults(List<NetworkFault> findings, ArrayNode json) {
     for (NetworkFault fault : findings) {
       ObjectNode each = json.addObject().put("from", fault.from());
       if (!fault.to().isEmpty()) {
@@ -67,14 +68,16 @@ public final class NetworkCheckRoutes {
 
   private CompletionStage<ApiResponse> trace(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
-    TraceEnds ends = new TraceEnds(swarm.view().current());
+    TraceEndResolver ends = new TraceEndResolver(swarm.view().current());
     return swarm
         .networkCheck()
-        .trace(ends.from(named(request, "from")), ends.to(named(request, "to")))
+        .trace(
+            ends.from(requiredParameter(request, "from")),
+            ends.to(requiredParameter(request, "to")))
         .thenApply(steps -> ApiResponse.json(200, json(steps)));
   }
 
-  private static String named(ApiRequest request, String parameter) {
+  private static String requiredParameter(ApiRequest request, String parameter) {
     String value = request.query().text(parameter);
     if (value.isEmpty()) {
       throw new ApiException(400, parameter + ": missing (expected: a task, service or container)");
@@ -98,7 +101,7 @@ public final class NetworkCheckRoutes {
 
   private static CompletionStage<ApiResponse> explain(
       ApiRequest request, Supplier<SwarmView> view) {
-    NetworkReasons reasons = new NetworkReasons(view.get());
+    NetworkUseJson reasons = new NetworkUseJson(view.get());
     return CompletableFuture.completedFuture(
         ApiResponse.json(200, reasons.ofNetwork(request.variable("id"))));
   }

@@ -24,10 +24,10 @@ public final class AbandonedRequests {
   static final String HEADER = "X-Skep-Call";
 
   private static final String PATH = "/control/v1/abandoned/";
-  private static final Duration LOOK_AFTER = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** A notice may arrive before its request, so notices for unknown requests are stored too. */
-  private static final int KEPT = 4_096;
+  private static final int MAX_NOTICES = 4_096;
 
   private record Call(NodeId manager, String id) {}
 
@@ -40,7 +40,7 @@ public final class AbandonedRequests {
 
   /** Runs {@code notify} once if the client disconnects before the response arrives. */
   static void watch(Future<?> response, BooleanSupplier clientLeft, Runnable notify) {
-    CompletableFuture.delayedExecutor(LOOK_AFTER.toMillis(), TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
         .execute(
             () -> {
               if (response.isDone()) {
@@ -76,7 +76,7 @@ public final class AbandonedRequests {
 
   synchronized void add(NodeId manager, String id) {
     abandoned.add(new Call(manager, id));
-    if (abandoned.size() > KEPT) {
+    if (abandoned.size() > MAX_NOTICES) {
       abandoned.removeFirst();
     }
   }

@@ -43,7 +43,7 @@ final class ApprovalUses {
   private final SwarmHistory history;
 
   /** The last queued request for each approval id. Requests for one approval run one at a time. */
-  private final Map<String, CompletableFuture<ApiResponse>> lines = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<ApiResponse>> queueTails = new ConcurrentHashMap<>();
 
   ApprovalUses(LiveView view, Commands commands, SwarmHistory history) {
     this.view = view;
@@ -52,67 +52,68 @@ final class ApprovalUses {
   }
 
   /** Wraps the handler so that a request with an approval runs only while the approval is valid. */
-  Handler guarding(Handler handler) {
+  Handler guard(Handler handler) {
     return request ->
         ApprovalHeader.of(request.headers())
             .filter(header -> header.use() != Use.IN_ADVANCE)
-            .map(header -> inTurn(header.approved().id(), () -> answer(header, request, handler)))
+            .map(header -> enqueue(header.approved().id(), () -> execute(header, request, handler)))
             .orElseGet(() -> handler.handle(request));
   }
 
   /** Records the use of the approval by a request that a previous leader may have executed. */
-  CompletionStage<ApiResponse> noting(ApiRequest request, CompletionStage<ApiResponse> recovered) {
+  CompletionStage<ApiResponse> recordRecoveredUse(
+      ApiRequest request, CompletionStage<ApiResponse> recovered) {
     return ApprovalHeader.of(request.headers())
         .filter(header -> header.use() == Use.ON_SUCCESS)
         .map(header -> header.approved().id())
         .map(
             id ->
                 recovered
-                    .handle((answer, failure) -> id)
+                    .handle((response, failure) -> id)
                     .thenCompose(
-                        over ->
-                            inTurn(
+                        ignoredId ->
+                            enqueue(
                                 id,
                                 () -> {
-                                  settle(id);
+                                  recordMissedUse(id);
                                   return recovered.toCompletableFuture().join();
                                 })))
         .orElse(recovered);
   }
 
-  private CompletionStage<ApiResponse> inTurn(String id, Supplier<ApiResponse> work) {
-    CompletableFuture<ApiResponse> mine = new CompletableFuture<>();
-    CompletableFuture<ApiResponse> before = lines.put(id, mine);
-    Runnable begin = () -> mine.completeAsync(work, Thread::startVirtualThread);
-    if (before == null) {
+  private CompletionStage<ApiResponse> enqueue(String id, Supplier<ApiResponse> work) {
+    CompletableFuture<ApiResponse> result = new CompletableFuture<>();
+    CompletableFuture<ApiResponse> previous = queueTails.put(id, result);
+    Runnable begin = () -> result.completeAsync(work, Thread::startVirtualThread);
+    if (previous == null) {
       begin.run();
     } else {
-      var _ = before.whenComplete((answer, failure) -> begin.run());
+      var _ = previous.whenComplete((response, failure) -> begin.run());
     }
-    return mine.whenComplete((answer, failure) -> lines.remove(id, mine));
+    return result.whenComplete((response, failure) -> queueTails.remove(id, result));
   }
 
-  private ApiResponse answer(ApprovalHeader header, ApiRequest request, Handler handler) {
+  private ApiResponse execute(ApprovalHeader header, ApiRequest request, Handler handler) {
     String id = header.approved().id();
-    settle(id);
+    recordMissedUse(id);
     if (header.use() == Use.DECISION) {
       return handler.handle(request).toCompletableFuture().join();
     }
-    if (!holds(id)) {
+    if (!isValid(id)) {
       throw new ApiException(
           403,
           "the approval %s is used up, withdrawn or expired; repeat the command to ask for another"
               .formatted(id));
     }
-    long begun = view.current().index();
+    long startIndex = view.current().index();
     try {
       return handler.handle(request).toCompletableFuture().join();
     } finally {
-      effect(id, begun).ifPresent(change -> note(id, change));
+      findApprovedChange(id, startIndex).ifPresent(change -> recordUse(id, change));
     }
   }
 
-  private boolean holds(String id) {
+  private boolean isValid(String id) {
     return view.current()
         .policy()
         .approval(id, Instant.now())
@@ -121,19 +122,20 @@ final class ApprovalUses {
   }
 
   /** Records a use of the approval that is in the log but not yet in the access policy. */
-  private void settle(String id) {
-    Optional<LoggedEvent> change = holds(id) ? effect(id, approvedAt(id)) : Optional.empty();
-    change.ifPresent(found -> note(id, found));
-    if (change.isPresent() && holds(id)) {
+  private void recordMissedUse(String id) {
+    Optional<LoggedEvent> change =
+        isValid(id) ? findApprovedChange(id, approvalIndex(id)) : Optional.empty();
+    change.ifPresent(found -> recordUse(id, found));
+    if (change.isPresent() && isValid(id)) {
       throw new ApiException(503, "the use of the approval " + id + " cannot be recorded yet");
     }
   }
 
-  private long approvedAt(String id) {
+  private long approvalIndex(String id) {
     EntityEvents policy = history.eventsOf(EntityKind.ACCESS.persistenceId(Policy.ID));
     return policy
         .backFrom(
-            policy.last(),
+            policy.lastSequenceNr(),
             1,
             event ->
                 LoggedEvents.of(event).recorded().event() instanceof RequestApproved approved
@@ -144,7 +146,7 @@ final class ApprovalUses {
         .orElse(0L);
   }
 
-  private Optional<LoggedEvent> effect(String id, long after) {
+  private Optional<LoggedEvent> findApprovedChange(String id, long after) {
     return history
         .from(after)
         .filter(event -> event.kind() != EntityKind.REFUSAL && event.kind() != EntityKind.REQUEST)
@@ -159,12 +161,12 @@ final class ApprovalUses {
   }
 
   /** Writes {@link ApprovalUsed}. If that fails, the next request with the approval retries it. */
-  private void note(String id, LoggedEvent change) {
-    Meta of = change.recorded().meta();
+  private void recordUse(String id, LoggedEvent change) {
+    Meta meta = change.recorded().meta();
     commands
         .access(
-            new ApprovalUsed(id, of.cause().requestId().orElse(""), of.time()),
-            new Meta(Instant.now(), of.principal(), Cause.event(change.index())))
+            new ApprovalUsed(id, meta.cause().requestId().orElse(""), meta.time()),
+            new Meta(Instant.now(), meta.principal(), Cause.event(change.index())))
         .toCompletableFuture()
         .join();
   }

@@ -46,10 +46,10 @@ public final class ForwardedRequest {
   public static final String PATH = "/control/v1/api";
 
   /** The status from a manager that is not the leader. The request was not executed. */
-  public static final int NOT_HERE = 421;
+  public static final int NOT_LEADER = 421;
 
   /** The status from a leader that lost leadership or could no longer write mid-request. */
-  static final int LOST = 504;
+  static final int LEADERSHIP_LOST = 504;
 
   /**
    * The status with which a manager rejects a node that it does not know as a manager. The leader
@@ -58,23 +58,23 @@ public final class ForwardedRequest {
    */
   private static final int FORBIDDEN = 403;
 
-  private static final String PRINCIPAL = ForwardedApi.PRINCIPAL;
+  private static final String PRINCIPAL = ForwardedApi.PRINCIPAL_HEADER;
   private static final String INDEX = "X-Skep-Index";
 
   /** A small request that only the leader answers, in an API version that all managers support. */
-  private static final String QUESTION = "/v1.24/swarm";
+  private static final String INDEX_PROBE_PATH = "/v1.24/swarm";
 
   private static final String RAW_TARGET = "Raw-Request-URI";
 
   /** Larger responses, and those of unknown length, are streamed instead of buffered. */
-  private static final long SHORT = 4L << 20;
+  private static final long MAX_BUFFERED_BYTES = 4L << 20;
 
-  private static final Duration ANSWER = Duration.ofSeconds(30);
+  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(30);
 
   private final ControlClient client;
   private final ReadIndexWait readIndexWait;
   private final Materializer materializer;
-  private final String run = UUID.randomUUID().toString();
+  private final String instanceId = UUID.randomUUID().toString();
   private final AtomicLong calls = new AtomicLong();
 
   public ForwardedRequest(
@@ -85,16 +85,16 @@ public final class ForwardedRequest {
   }
 
   /** The result of forwarding a request. */
-  sealed interface Passed {}
+  sealed interface Outcome {}
 
   /** The leader responded. For a write, this manager's view has caught up or the wait timed out. */
-  record Answered(ApiResponse response) implements Passed {}
+  record Answered(ApiResponse response) implements Outcome {}
 
   /** The manager is not the leader or not reachable. The request was not executed. */
-  record NotHere() implements Passed {}
+  record NotExecuted() implements Outcome {}
 
   /** The request was sent, but there was no response. It may have been executed. */
-  record Unanswered(ApiException words) implements Passed {}
+  record Unanswered(ApiException error) implements Outcome {}
 
   private static boolean isRead(ApiRequest request) {
     return "GET".equals(request.method());
@@ -107,16 +107,17 @@ public final class ForwardedRequest {
   /**
    * Sends a request to the leader.
    *
-   * @param more additional headers: the request's id, and the index from which to search for its
-   *     result if it was sent to another leader before
+   * @param extraHeaders additional headers: the request's id, and the index from which to search
+   *     for its result if it was sent to another leader before
    * @return a stage that never fails
    */
-  CompletionStage<Passed> send(
-      InetSocketAddress leader, ApiRequest request, Map<String, String> more) {
+  CompletionStage<Outcome> send(
+      InetSocketAddress leader, ApiRequest request, Map<String, String> extraHeaders) {
     boolean streams = isRead(request);
-    String call = run + "-" + calls.incrementAndGet();
-    HttpRequest http = http(request).addHeader(RawHeader.create(AbandonedRequests.HEADER, call));
-    for (Map.Entry<String, String> header : more.entrySet()) {
+    String call = instanceId + "-" + calls.incrementAndGet();
+    HttpRequest http =
+        toHttpRequest(request).addHeader(RawHeader.create(AbandonedRequests.HEADER, call));
+    for (Map.Entry<String, String> header : extraHeaders.entrySet()) {
       http = http.addHeader(RawHeader.create(header.getKey(), header.getValue()));
     }
     CompletionStage<HttpResponse> response =
@@ -124,8 +125,8 @@ public final class ForwardedRequest {
     AbandonedRequests.watch(
         response.toCompletableFuture(), request.clientLeft(), () -> abandon(leader, call));
     return response
-        .thenCompose(answer -> answered(leader, answer, streams))
-        .exceptionally(failure -> failed(leader, failure));
+        .thenCompose(leaderResponse -> toOutcome(leader, leaderResponse, streams))
+        .exceptionally(failure -> failureOutcome(leader, failure));
   }
 
   /**
@@ -135,7 +136,7 @@ public final class ForwardedRequest {
   private void abandon(InetSocketAddress leader, String call) {
     var _ =
         client.stream(leader, AbandonedRequests.notice(call))
-            .thenAccept(answer -> answer.discardEntityBytes(materializer));
+            .thenAccept(leaderResponse -> leaderResponse.discardEntityBytes(materializer));
   }
 
   /**
@@ -143,22 +144,24 @@ public final class ForwardedRequest {
    *
    * @return empty if the manager asked is not the leader. Fails if it does not respond.
    */
-  CompletionStage<OptionalLong> ask(InetSocketAddress leader) {
+  CompletionStage<OptionalLong> queryLastIndex(InetSocketAddress leader) {
     return client
         .send(
             leader,
-            HttpRequest.create(PATH + QUESTION)
+            HttpRequest.create(PATH + INDEX_PROBE_PATH)
                 .addHeader(RawHeader.create(PRINCIPAL, Principal.system("view").toString())))
         .thenApply(
-            answer -> {
-              answer.discardEntityBytes(materializer);
-              return answer.status().isSuccess() ? length(answer) : OptionalLong.empty();
+            leaderResponse -> {
+              leaderResponse.discardEntityBytes(materializer);
+              return leaderResponse.status().isSuccess()
+                  ? lastIndex(leaderResponse)
+                  : OptionalLong.empty();
             });
   }
 
   /** The index of the last event, from the response's header. */
-  private static OptionalLong length(HttpResponse answer) {
-    return answer
+  private static OptionalLong lastIndex(HttpResponse leaderResponse) {
+    return leaderResponse
         .getHeader(INDEX)
         .map(HttpHeader::value)
         .map(Long::parseLong)
@@ -166,7 +169,7 @@ public final class ForwardedRequest {
         .orElse(OptionalLong.empty());
   }
 
-  private static HttpRequest http(ApiRequest request) {
+  private static HttpRequest toHttpRequest(ApiRequest request) {
     String query = request.rawQuery().isEmpty() ? "" : "?" + request.rawQuery();
     HttpRequest http =
         HttpRequest.create(PATH + "/v" + request.version() + request.path() + query)
@@ -186,15 +189,15 @@ public final class ForwardedRequest {
         : http.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, request.body()));
   }
 
-  private static Passed failed(InetSocketAddress leader, Throwable failure) {
+  private static Outcome failureOutcome(InetSocketAddress leader, Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     return wasNeverSent(cause)
-        ? new NotHere()
+        ? new NotExecuted()
         : unanswered(leader, cause == null ? "no reason" : String.valueOf(cause.getMessage()));
   }
 
   /** The error for a client whose request may or may not have been executed. */
-  static Unanswered unanswered(InetSocketAddress leader, String why) {
+  static Unanswered unanswered(InetSocketAddress leader, String reason) {
     return new Unanswered(
         new ApiException(
             503,
@@ -203,7 +206,7 @@ public final class ForwardedRequest {
                 + " port "
                 + leader.getPort()
                 + " did not respond; the request may still be executed: "
-                + why));
+                + reason));
   }
 
   /**
@@ -218,50 +221,55 @@ public final class ForwardedRequest {
             && String.valueOf(tcp.getMessage()).startsWith("Tcp command [Connect("));
   }
 
-  private CompletionStage<Passed> answered(
-      InetSocketAddress leader, HttpResponse answer, boolean streams) {
-    int status = answer.status().intValue();
-    boolean shutOut = status == FORBIDDEN && answer.getHeader(INDEX).isEmpty();
-    if (status == NOT_HERE || status == LOST || shutOut) {
-      answer.discardEntityBytes(materializer);
+  private CompletionStage<Outcome> toOutcome(
+      InetSocketAddress leader, HttpResponse leaderResponse, boolean streams) {
+    int status = leaderResponse.status().intValue();
+    boolean rejectedAsUnknown = status == FORBIDDEN && leaderResponse.getHeader(INDEX).isEmpty();
+    if (status == NOT_LEADER || status == LEADERSHIP_LOST || rejectedAsUnknown) {
+      leaderResponse.discardEntityBytes(materializer);
       return CompletableFuture.completedFuture(
-          status == LOST
+          status == LEADERSHIP_LOST
               ? unanswered(leader, "it lost leadership or can no longer write")
-              : new NotHere());
+              : new NotExecuted());
     }
-    if (streams && !isShort(answer)) {
-      return CompletableFuture.completedFuture(new Answered(streamed(answer)));
+    if (streams && !shouldBuffer(leaderResponse)) {
+      return CompletableFuture.completedFuture(new Answered(streamed(leaderResponse)));
     }
-    CompletionStage<Boolean> known =
+    CompletionStage<Boolean> caughtUp =
         streams
             ? CompletableFuture.completedFuture(true)
-            : readIndexWait.reach(length(answer).orElse(0L));
-    return answer
+            : readIndexWait.awaitIndex(lastIndex(leaderResponse).orElse(0L));
+    return leaderResponse
         .entity()
-        .toStrict(ANSWER.toMillis(), materializer)
-        .thenCombine(known, (body, reached) -> new Answered(whole(answer, body.getData())));
+        .toStrict(BODY_TIMEOUT.toMillis(), materializer)
+        .thenCombine(
+            caughtUp, (body, reached) -> new Answered(buffered(leaderResponse, body.getData())));
   }
 
   /** Whether to buffer the response, so that a client never gets a truncated one. */
-  private static boolean isShort(HttpResponse answer) {
-    var length = answer.entity().getContentLengthOption();
-    return length.isPresent() && length.getAsLong() <= SHORT;
+  private static boolean shouldBuffer(HttpResponse leaderResponse) {
+    var length = leaderResponse.entity().getContentLengthOption();
+    return length.isPresent() && length.getAsLong() <= MAX_BUFFERED_BYTES;
   }
 
-  private static ApiResponse whole(HttpResponse answer, ByteString body) {
-    int status = answer.status().intValue();
-    return with(
-        answer, new ApiResponse(status, type(answer), List.of(), new ApiResponse.Whole(body)));
+  private static ApiResponse buffered(HttpResponse leaderResponse, ByteString body) {
+    int status = leaderResponse.status().intValue();
+    return withHeadersOf(
+        leaderResponse,
+        new ApiResponse(
+            status, contentType(leaderResponse), List.of(), new ApiResponse.Whole(body)));
   }
 
-  private static ApiResponse streamed(HttpResponse answer) {
+  private static ApiResponse streamed(HttpResponse leaderResponse) {
     return ApiResponse.stream(
-        answer.status().intValue(), type(answer), answer.entity().getDataBytes());
+        leaderResponse.status().intValue(),
+        contentType(leaderResponse),
+        leaderResponse.entity().getDataBytes());
   }
 
-  private static ApiResponse with(HttpResponse answer, ApiResponse plain) {
+  private static ApiResponse withHeadersOf(HttpResponse leaderResponse, ApiResponse plain) {
     ApiResponse result = plain;
-    for (HttpHeader header : answer.getHeaders()) {
+    for (HttpHeader header : leaderResponse.getHeaders()) {
       if (header.name().startsWith("X-") && !header.is(INDEX.toLowerCase(Locale.ROOT))) {
         result = result.with(header.name(), header.value());
       }
@@ -269,10 +277,10 @@ public final class ForwardedRequest {
     return result;
   }
 
-  private static Optional<String> type(HttpResponse answer) {
-    return answer.entity().getContentType().equals(ContentTypes.NO_CONTENT_TYPE)
+  private static Optional<String> contentType(HttpResponse leaderResponse) {
+    return leaderResponse.entity().getContentType().equals(ContentTypes.NO_CONTENT_TYPE)
         ? Optional.empty()
-        : Optional.of(answer.entity().getContentType().toString());
+        : Optional.of(leaderResponse.entity().getContentType().toString());
   }
 
   /**
@@ -296,9 +304,9 @@ public final class ForwardedRequest {
             principal,
             abandoned.clientLeft(request))
         .thenApply(
-            answer -> {
-              journal.spread(request.identity().node().value());
-              return answer.addHeader(
+            response -> {
+              journal.notifyOfCommits(request.identity().node().value());
+              return response.addHeader(
                   RawHeader.create(INDEX, Long.toString(journal.log().lastIndex())));
             });
   }
@@ -313,7 +321,7 @@ public final class ForwardedRequest {
         .header(PRINCIPAL)
         .map(Principal::parse)
         .filter(Principal::isClient)
-        .map(client -> client.at(manager))
+        .map(client -> client.viaManager(manager))
         .orElseGet(() -> Principal.node(manager));
   }
 }

@@ -16,19 +16,19 @@ import java.util.function.BooleanSupplier;
  * CPU time from a new leader just when it is taking over.
  */
 final class HeldRequests {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
-  private static final int AT_A_TIME = 4;
-  private static final int AFTER_AN_ANSWER = 2;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final int BATCH_SIZE = 4;
+  private static final int RELEASED_PER_RESPONSE = 2;
 
-  private final BooleanSupplier open;
+  private final BooleanSupplier mayReleaseBatch;
   private final ArrayDeque<Held> waiting = new ArrayDeque<>();
-  private boolean looking;
+  private boolean polling;
 
-  HeldRequests(BooleanSupplier open) {
-    this.open = open;
+  HeldRequests(BooleanSupplier mayReleaseBatch) {
+    this.mayReleaseBatch = mayReleaseBatch;
   }
 
-  private record Held(CompletableFuture<Void> turn, long deadline) {}
+  private record Held(CompletableFuture<Void> released, long deadline) {}
 
   /**
    * Adds a request to the queue.
@@ -41,12 +41,12 @@ final class HeldRequests {
     Held held = new Held(new CompletableFuture<>(), deadline);
     synchronized (this) {
       waiting.add(held);
-      if (!looking) {
-        looking = true;
-        lookSoon();
+      if (!polling) {
+        polling = true;
+        schedulePoll();
       }
     }
-    return held.turn();
+    return held.released();
   }
 
   /** Whether requests are waiting. New requests should then be queued behind them. */
@@ -55,44 +55,44 @@ final class HeldRequests {
   }
 
   /** Called when a leader has responded to a request; releases the next ones. */
-  void heard() {
-    List<Held> turns;
+  void onLeaderResponse() {
+    List<Held> batch;
     synchronized (this) {
-      turns = next(AFTER_AN_ANSWER);
+      batch = takeBatch(RELEASED_PER_RESPONSE);
     }
-    give(turns);
+    release(batch);
   }
 
-  private void lookSoon() {
-    CompletableFuture.delayedExecutor(LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(this::look);
+  private void schedulePoll() {
+    CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(this::poll);
   }
 
-  private void look() {
-    int most = open.getAsBoolean() ? AT_A_TIME : 1;
-    List<Held> turns;
+  private void poll() {
+    int maxCount = mayReleaseBatch.getAsBoolean() ? BATCH_SIZE : 1;
+    List<Held> batch;
     synchronized (this) {
-      turns = next(most);
-      looking = !waiting.isEmpty();
-      if (looking) {
-        lookSoon();
+      batch = takeBatch(maxCount);
+      polling = !waiting.isEmpty();
+      if (polling) {
+        schedulePoll();
       }
     }
-    give(turns);
+    release(batch);
   }
 
   /** Removes and returns up to {@code maxCount} requests from the head, plus all expired ones. */
-  private List<Held> next(int most) {
-    List<Held> turns = new ArrayList<>();
-    while (turns.size() < most && !waiting.isEmpty()) {
-      turns.add(waiting.remove());
+  private List<Held> takeBatch(int maxCount) {
+    List<Held> batch = new ArrayList<>();
+    while (batch.size() < maxCount && !waiting.isEmpty()) {
+      batch.add(waiting.remove());
     }
     long now = System.nanoTime();
-    waiting.removeIf(held -> held.deadline() - now <= 0 && turns.add(held));
-    return turns;
+    waiting.removeIf(held -> held.deadline() - now <= 0 && batch.add(held));
+    return batch;
   }
 
-  private static void give(List<Held> turns) {
-    turns.forEach(held -> held.turn().completeAsync(() -> null));
+  private static void release(List<Held> batch) {
+    batch.forEach(held -> held.released().completeAsync(() -> null));
   }
 }

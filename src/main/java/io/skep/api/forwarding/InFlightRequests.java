@@ -15,57 +15,57 @@ import java.util.concurrent.atomic.AtomicLong;
  * #close} fails them all.
  */
 final class InFlightRequests implements AutoCloseable {
-  static final String ENDED =
+  static final String CLOSED_MESSAGE =
       "this node is no longer a manager or is stopping; the request may still be executed";
 
   private final Map<Long, CompletableFuture<?>> open = new ConcurrentHashMap<>();
-  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong lastId = new AtomicLong();
   private volatile boolean closed;
 
   /** Returns a copy of the stage that also fails, with status 503, on {@link #close}. */
-  <T> CompletionStage<T> answered(CompletionStage<T> answer) {
-    CompletableFuture<T> mine = new CompletableFuture<>();
-    long number = numbers.incrementAndGet();
-    open.put(number, mine);
+  <T> CompletionStage<T> track(CompletionStage<T> response) {
+    CompletableFuture<T> tracked = new CompletableFuture<>();
+    long id = lastId.incrementAndGet();
+    open.put(id, tracked);
     var _ =
-        answer.whenComplete(
-            (given, failure) -> {
-              open.remove(number);
+        response.whenComplete(
+            (value, failure) -> {
+              open.remove(id);
               if (failure == null) {
-                mine.complete(given);
+                tracked.complete(value);
               } else {
-                mine.completeExceptionally(isCutOff(failure) ? ended() : failure);
+                tracked.completeExceptionally(isViewClosed(failure) ? closedError() : failure);
               }
             });
     if (closed) {
       close(); // close() may have run before the request was added
     }
-    return mine;
+    return tracked;
   }
 
   /** Fails all open requests. Later ones are not affected. */
-  void refuse(ApiException why) {
+  void failAll(ApiException error) {
     open.forEach(
-        (number, each) -> {
-          each.completeExceptionally(why);
-          open.remove(number);
+        (id, each) -> {
+          each.completeExceptionally(error);
+          open.remove(id);
         });
   }
 
   /** Whether the view was closed before it reached the index that a request waited for. */
-  private static boolean isCutOff(Throwable failure) {
-    Throwable why = Failures.unwrap(failure);
-    return why instanceof CancellationException;
+  private static boolean isViewClosed(Throwable failure) {
+    Throwable cause = Failures.unwrap(failure);
+    return cause instanceof CancellationException;
   }
 
-  private static ApiException ended() {
-    return new ApiException(503, ENDED);
+  private static ApiException closedError() {
+    return new ApiException(503, CLOSED_MESSAGE);
   }
 
   @Override
   public void close() {
     closed = true;
-    open.values().forEach(each -> each.completeExceptionally(ended()));
+    open.values().forEach(each -> each.completeExceptionally(closedError()));
     open.clear();
   }
 }

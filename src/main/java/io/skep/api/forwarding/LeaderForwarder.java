@@ -6,7 +6,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.Handler;
-import io.skep.api.idempotency.LostAnswer;
+import io.skep.api.idempotency.ResponseRecovery;
 import io.skep.leader.LeaderCommands;
 import io.skep.raft.Managers;
 import io.skep.state.LiveView;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * the leader changes in the meantime, the request goes to the new leader.
  */
 final class LeaderForwarder {
-  private static final Duration LOOK_AFTER = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final int UNAVAILABLE = 503;
 
   private final Managers managers;
   private final LiveView view;
   private final LeaderCommands commands;
   private final ForwardedRequest forwardedRequest;
-  private final Function<String, Optional<InetSocketAddress>> address;
+  private final Function<String, Optional<InetSocketAddress>> addressOf;
   private final SwarmHistory history;
   private final LeaderRoute.Journal journal;
   private final LongSupplier deadline;
@@ -46,7 +46,7 @@ final class LeaderForwarder {
    * Creates a forwarder.
    *
    * @param commands knows whether this manager is the leader
-   * @param address returns the control address of a manager, if known
+   * @param addressOf returns the control address of a manager, if known
    * @param history finds the result of a request whose leader failed
    * @param deadline returns the time until which a new request waits for a leader
    * @param leaderWait the time that all requests together may wait for a leader
@@ -56,7 +56,7 @@ final class LeaderForwarder {
       LiveView view,
       LeaderCommands commands,
       ForwardedRequest forwardedRequest,
-      Function<String, Optional<InetSocketAddress>> address,
+      Function<String, Optional<InetSocketAddress>> addressOf,
       SwarmHistory history,
       LeaderRoute.Journal journal,
       LongSupplier deadline,
@@ -65,7 +65,7 @@ final class LeaderForwarder {
     this.view = view;
     this.commands = commands;
     this.forwardedRequest = forwardedRequest;
-    this.address = address;
+    this.addressOf = addressOf;
     this.history = history;
     this.journal = journal;
     this.deadline = deadline;
@@ -73,25 +73,28 @@ final class LeaderForwarder {
     this.approvals = new ApprovalUses(view, commands, history);
     this.held =
         new HeldRequests(
-            () -> commands.hasLeader() || leaderWait.isOver() || journal.trouble().isPresent());
+            () ->
+                commands.hasLeader()
+                    || leaderWait.isExhausted()
+                    || journal.writeProblem().isPresent());
   }
 
   /**
    * Executes a request on the leader.
    *
-   * @param here handles the request if this manager is the leader
+   * @param localHandler handles the request if this manager is the leader
    */
-  CompletionStage<ApiResponse> lead(ApiRequest request, Handler here) {
+  CompletionStage<ApiResponse> lead(ApiRequest request, Handler localHandler) {
     Call call =
         new Call(
             request,
-            approvals.guarding(here),
+            approvals.guard(localHandler),
             // Six characters tell the managers apart, and keep the request id short enough to type.
             "%.6s-%s".formatted(managers.self(), request.id()),
             view.current().index(),
             deadline.getAsLong());
     return held.isAnyWaiting() && !commands.hasLeader() && !ForwardedRequest.isForwarded(request)
-        ? later(call, null)
+        ? retryLater(call, null)
         : lead(call, null);
   }
 
@@ -99,9 +102,11 @@ final class LeaderForwarder {
    * A request on its way to the leader.
    *
    * @param id identifies the request on other managers
-   * @param after an event index from before the request, where the search for its result starts
+   * @param startIndex an event index from before the request, where the search for its result
+   *     starts
    */
-  private record Call(ApiRequest request, Handler here, String id, long after, long deadline) {}
+  private record Call(
+      ApiRequest request, Handler localHandler, String id, long startIndex, long deadline) {}
 
   /**
    * An attempt that a leader received but did not respond to. The next leader can find out from the
@@ -109,52 +114,54 @@ final class LeaderForwarder {
    *
    * @param id identifies the request on the leader that did not respond
    */
-  private record Lost(String leader, String id, ApiException words) {}
+  private record LostAttempt(String leader, String id, ApiException error) {}
 
-  private CompletionStage<ApiResponse> lead(Call call, @Nullable Lost lost) {
+  private CompletionStage<ApiResponse> lead(Call call, @Nullable LostAttempt lost) {
     if (commands.hasLeader() && (lost == null || !lost.leader().equals(managers.self()))) {
-      return answer(call, lost);
+      return executeLocally(call, lost);
     }
     if (ForwardedRequest.isForwarded(call.request())) {
-      return CompletableFuture.failedFuture(notHere());
+      return CompletableFuture.failedFuture(notLeaderError());
     }
     return managers
         .leader()
         .filter(id -> !id.equals(managers.self()) && (lost == null || !id.equals(lost.leader())))
-        .flatMap(id -> address.apply(id).map(at -> pass(call, id, at, lost)))
-        .orElseGet(() -> later(call, lost));
+        .flatMap(id -> addressOf.apply(id).map(at -> forward(call, id, at, lost)))
+        .orElseGet(() -> retryLater(call, lost));
   }
 
-  private CompletionStage<ApiResponse> pass(
-      Call call, String leader, InetSocketAddress address, @Nullable Lost lost) {
-    return send(call, leader, address, lost)
+  private CompletionStage<ApiResponse> forward(
+      Call call, String leader, InetSocketAddress addressOf, @Nullable LostAttempt lost) {
+    return send(call, leader, addressOf, lost)
         .thenCompose(
-            passed ->
-                switch (passed) {
+            outcome ->
+                switch (outcome) {
                   case ForwardedRequest.Answered it -> {
-                    held.heard();
+                    held.onLeaderResponse();
                     yield CompletableFuture.completedFuture(it.response());
                   }
-                  case ForwardedRequest.NotHere it -> later(call, lost);
+                  case ForwardedRequest.NotExecuted it -> retryLater(call, lost);
                   case ForwardedRequest.Unanswered it ->
-                      later(
-                          call, new Lost(leader, lost == null ? call.id() : lost.id(), it.words()));
+                      retryLater(
+                          call,
+                          new LostAttempt(
+                              leader, lost == null ? call.id() : lost.id(), it.error()));
                 });
   }
 
   /** Executes the request on this manager, which is the leader. */
-  private CompletionStage<ApiResponse> answer(Call call, @Nullable Lost lost) {
+  private CompletionStage<ApiResponse> executeLocally(Call call, @Nullable LostAttempt lost) {
     ApiRequest request = call.request();
     if (lost != null) {
-      return recovered(request.withId(lost.id()), call.after(), call);
+      return recoverResponse(request.withId(lost.id()), call.startIndex(), call);
     }
     long length = journal.length();
     return perform(request, call)
         .handle(
-            (answer, failure) ->
+            (response, failure) ->
                 failure == null && journal.length() > length
-                    ? CompletableFuture.completedFuture(answer)
-                    : checked(call, answer, failure))
+                    ? CompletableFuture.completedFuture(response)
+                    : confirmLeadership(call, response, failure))
         .thenCompose(done -> done);
   }
 
@@ -163,30 +170,30 @@ final class LeaderForwarder {
    * majority has accepted it. A read or a refusal may be based on an outdated view, so it is only
    * valid if this manager is still the leader.
    */
-  private CompletionStage<ApiResponse> checked(
-      Call call, @Nullable ApiResponse answer, @Nullable Throwable failure) {
-    Throwable why =
+  private CompletionStage<ApiResponse> confirmLeadership(
+      Call call, @Nullable ApiResponse response, @Nullable Throwable failure) {
+    Throwable cause =
         failure == null ? null : Objects.requireNonNullElse(failure.getCause(), failure);
-    if (why != null && !(why instanceof ApiException words && words.status() != UNAVAILABLE)) {
-      return failed(call, why);
+    if (cause != null && !(cause instanceof ApiException error && error.status() != UNAVAILABLE)) {
+      return handleFailure(call, cause);
     }
     return journal
         .lengthIfLeading()
         .thenCompose(
-            led -> {
-              if (led.isPresent()) {
-                return why == null
-                    ? CompletableFuture.completedFuture(answer)
-                    : CompletableFuture.failedFuture(why);
+            leaderIndex -> {
+              if (leaderIndex.isPresent()) {
+                return cause == null
+                    ? CompletableFuture.completedFuture(response)
+                    : CompletableFuture.failedFuture(cause);
               }
               return ForwardedRequest.isForwarded(call.request())
-                  ? CompletableFuture.failedFuture(notHere())
-                  : later(call, null);
+                  ? CompletableFuture.failedFuture(notLeaderError())
+                  : retryLater(call, null);
             });
   }
 
-  private static ApiException notHere() {
-    return new ApiException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+  private static ApiException notLeaderError() {
+    return new ApiException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
   }
 
   /**
@@ -194,35 +201,43 @@ final class LeaderForwarder {
    * whether its last writes will be committed. The next leader does, so the request is passed on to
    * it.
    */
-  private CompletionStage<ApiResponse> failed(Call call, Throwable why) {
-    boolean ceased = !commands.hasLeader() || !journal.writes();
-    if (ceased
-        && journal.trouble().isEmpty()
+  private CompletionStage<ApiResponse> handleFailure(Call call, Throwable cause) {
+    boolean cannotCommit = !commands.hasLeader() || !journal.canWrite();
+    if (cannotCommit
+        && journal.writeProblem().isEmpty()
         && managers.members().size() > 1
-        && why instanceof ApiException words
-        && words.status() == UNAVAILABLE) {
+        && cause instanceof ApiException error
+        && error.status() == UNAVAILABLE) {
       return ForwardedRequest.isForwarded(call.request())
-          ? CompletableFuture.failedFuture(new ApiException(ForwardedRequest.LOST, words.words()))
-          : later(call, new Lost(managers.self(), call.request().id(), words));
+          ? CompletableFuture.failedFuture(
+              new ApiException(ForwardedRequest.LEADERSHIP_LOST, error.message()))
+          : retryLater(call, new LostAttempt(managers.self(), call.request().id(), error));
     }
-    return CompletableFuture.failedFuture(why);
+    return CompletableFuture.failedFuture(cause);
   }
 
   private CompletionStage<ApiResponse> perform(ApiRequest request, Call call) {
     if (!ForwardedRequest.isForwarded(request)) {
-      return attempt(call.here(), request);
+      return attempt(call.localHandler(), request);
     }
-    ApiRequest known =
-        request.headers().value(ForwardedApi.REQUEST).map(request::withId).orElse(request);
+    ApiRequest identified =
+        request
+            .headers()
+            .value(ForwardedApi.REQUEST_ID_HEADER)
+            .map(request::withId)
+            .orElse(request);
     return request
         .headers()
-        .value(ForwardedApi.AFTER)
-        .map(after -> recovered(known, Long.parseLong(after), call))
-        .orElseGet(() -> attempt(call.here(), known));
+        .value(ForwardedApi.AFTER_INDEX_HEADER)
+        .map(startIndex -> recoverResponse(identified, Long.parseLong(startIndex), call))
+        .orElseGet(() -> attempt(call.localHandler(), identified));
   }
 
-  private CompletionStage<ApiResponse> recovered(ApiRequest request, long after, Call call) {
-    return approvals.noting(request, LostAnswer.find(history, request, after, call.here()));
+  private CompletionStage<ApiResponse> recoverResponse(
+      ApiRequest request, long startIndex, Call call) {
+    return approvals.recordRecoveredUse(
+        request,
+        ResponseRecovery.recoverOrExecute(history, request, startIndex, call.localHandler()));
   }
 
   private static CompletionStage<ApiResponse> attempt(Handler handler, ApiRequest request) {
@@ -233,17 +248,20 @@ final class LeaderForwarder {
     }
   }
 
-  private CompletionStage<ForwardedRequest.Passed> send(
-      Call call, String leader, InetSocketAddress address, @Nullable Lost lost) {
-    Map<String, String> more =
+  private CompletionStage<ForwardedRequest.Outcome> send(
+      Call call, String leader, InetSocketAddress addressOf, @Nullable LostAttempt lost) {
+    Map<String, String> extraHeaders =
         lost == null
-            ? Map.of(ForwardedApi.REQUEST, call.id())
+            ? Map.of(ForwardedApi.REQUEST_ID_HEADER, call.id())
             : Map.of(
-                ForwardedApi.REQUEST, lost.id(), ForwardedApi.AFTER, Long.toString(call.after()));
-    CompletableFuture<ForwardedRequest.Passed> passed =
-        forwardedRequest.send(address, call.request(), more).toCompletableFuture().copy();
-    watch(passed, leader, address);
-    return passed;
+                ForwardedApi.REQUEST_ID_HEADER,
+                lost.id(),
+                ForwardedApi.AFTER_INDEX_HEADER,
+                Long.toString(call.startIndex()));
+    CompletableFuture<ForwardedRequest.Outcome> outcome =
+        forwardedRequest.send(addressOf, call.request(), extraHeaders).toCompletableFuture().copy();
+    watch(outcome, leader, addressOf);
+    return outcome;
   }
 
   /**
@@ -251,32 +269,38 @@ final class LeaderForwarder {
    * for too long.
    */
   private void watch(
-      CompletableFuture<ForwardedRequest.Passed> passed, String asked, InetSocketAddress address) {
-    CompletableFuture.delayedExecutor(LOOK_AFTER.toMillis(), TimeUnit.MILLISECONDS)
+      CompletableFuture<ForwardedRequest.Outcome> outcome,
+      String contactedLeader,
+      InetSocketAddress addressOf) {
+    CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
         .execute(
             () -> {
-              if (passed.isDone()) {
+              if (outcome.isDone()) {
                 return;
               }
-              if (managers.leader().filter(now -> !now.equals(asked)).isPresent()) {
-                passed.complete(ForwardedRequest.unanswered(address, "another manager leads now"));
-              } else if (leaderWait.isOver()) {
-                passed.complete(ForwardedRequest.unanswered(address, "no manager leads now"));
+              if (managers
+                  .leader()
+                  .filter(currentLeader -> !currentLeader.equals(contactedLeader))
+                  .isPresent()) {
+                outcome.complete(
+                    ForwardedRequest.unanswered(addressOf, "another manager leads now"));
+              } else if (leaderWait.isExhausted()) {
+                outcome.complete(ForwardedRequest.unanswered(addressOf, "no manager leads now"));
               } else {
-                watch(passed, asked, address);
+                watch(outcome, contactedLeader, addressOf);
               }
             });
   }
 
   /** Queues the call for another attempt, or fails it if waiting for a leader is pointless. */
-  private CompletionStage<ApiResponse> later(Call call, @Nullable Lost lost) {
-    Optional<String> why = lost == null ? journal.trouble() : Optional.empty();
-    boolean over = System.nanoTime() - call.deadline() > 0 || leaderWait.isOver();
-    if (why.isPresent() || over) {
+  private CompletionStage<ApiResponse> retryLater(Call call, @Nullable LostAttempt lost) {
+    Optional<String> writeProblem = lost == null ? journal.writeProblem() : Optional.empty();
+    boolean timedOut = System.nanoTime() - call.deadline() > 0 || leaderWait.isExhausted();
+    if (writeProblem.isPresent() || timedOut) {
       return CompletableFuture.failedFuture(
           lost == null
-              ? new ApiException(UNAVAILABLE, why.orElse(LeaderRoute.NO_LEADER))
-              : lost.words());
+              ? new ApiException(UNAVAILABLE, writeProblem.orElse(LeaderRoute.NO_LEADER))
+              : lost.error());
     }
     return held.hold(call.deadline()).thenCompose(turn -> lead(call, lost));
   }

@@ -31,13 +31,13 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
    * How long requests wait if this is the only manager. Higher than the configured limit, because
    * the journal may open slowly while the host boots.
    */
-  private static final Duration ALONE = Duration.ofSeconds(30);
+  private static final Duration SOLE_MANAGER_TIMEOUT = Duration.ofSeconds(30);
 
   static final String NO_LEADER =
       "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too"
           + " few managers are online. Make sure more than half of the managers are online.";
 
-  private static final String CARRIED_OUT = " The request may still be executed.";
+  private static final String MAY_STILL_EXECUTE = " The request may still be executed.";
 
   private final Managers managers;
   private final LiveView view;
@@ -45,19 +45,19 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
   private final ForwardedRequest forwardedRequest;
   private final ReadIndexWait readIndexWait;
   private final Journal journal;
-  private final Duration wait;
+  private final Duration leaderTimeout;
   private final LeaderWaitBudget leaderWait;
   private final LeaderForwarder forwarder;
   private final LinearizableReads linearizableReads;
-  private final InFlightRequests open = new InFlightRequests();
-  private final InFlightRequests writes = new InFlightRequests();
+  private final InFlightRequests openRequests = new InFlightRequests();
+  private final InFlightRequests openWrites = new InFlightRequests();
 
   /**
    * Creates the route.
    *
    * @param commands knows whether this manager is the leader
    * @param history finds the result of a request whose leader failed
-   * @param wait how long a request may wait for a leader
+   * @param leaderTimeout how long a request may wait for a leader
    */
   public LeaderRoute(
       Managers managers,
@@ -67,23 +67,25 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
       SwarmHistory history,
       ReadIndexWait readIndexWait,
       Journal journal,
-      Duration wait) {
+      Duration leaderTimeout) {
     this.managers = managers;
     this.view = view;
     this.commands = commands;
     this.forwardedRequest = forwardedRequest;
     this.readIndexWait = readIndexWait;
     this.journal = journal;
-    this.wait = wait;
-    this.leaderWait = new LeaderWaitBudget(this::isLed, wait, System::nanoTime);
-    ReadIndexQuery readIndexQuery = new ReadIndexQuery(this::leader, forwardedRequest::ask);
+    this.leaderTimeout = leaderTimeout;
+    this.leaderWait =
+        new LeaderWaitBudget(this::hasOrExpectsLeader, leaderTimeout, System::nanoTime);
+    ReadIndexQuery readIndexQuery =
+        new ReadIndexQuery(this::leader, forwardedRequest::queryLastIndex);
     this.linearizableReads =
         new LinearizableReads(
             journal::lengthIfLeading,
             readIndexQuery,
             readIndexWait,
-            this::passRead,
-            new Leaderless());
+            this::forwardRead,
+            new ReadWaitPolicy());
     this.forwarder =
         new LeaderForwarder(
             managers,
@@ -95,114 +97,114 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
             journal,
             this::deadline,
             leaderWait);
-    var _ = managers.subscribe(this::look);
-    var _ = managers.subscribe(readIndexQuery::giveUp);
+    var _ = managers.subscribe(this::onManagersChanged);
+    var _ = managers.subscribe(readIndexQuery::abortInFlight);
   }
 
   /**
    * Fails open writes when there has been no leader for too long. A leader that lost its majority
    * may otherwise leave them without a result for a long time.
    */
-  private void look() {
-    leaderWait.look();
-    if (!isLed()) {
-      CompletableFuture.delayedExecutor(wait.toMillis() + 1, TimeUnit.MILLISECONDS)
+  private void onManagersChanged() {
+    leaderWait.refresh();
+    if (!hasOrExpectsLeader()) {
+      CompletableFuture.delayedExecutor(leaderTimeout.toMillis() + 1, TimeUnit.MILLISECONDS)
           .execute(
               () -> {
-                if (leaderWait.isOver()) {
-                  writes.refuse(new ApiException(UNAVAILABLE, NO_LEADER + CARRIED_OUT));
+                if (leaderWait.isExhausted()) {
+                  openWrites.failAll(new ApiException(UNAVAILABLE, NO_LEADER + MAY_STILL_EXECUTE));
                 }
               });
     }
   }
 
-  private boolean isLed() {
-    return managers.hasQuorum() || isAlone();
+  private boolean hasOrExpectsLeader() {
+    return managers.hasQuorum() || isSoleManager();
   }
 
   /**
    * Whether this manager is the only one, and so will become the leader once it has started. A
    * manager that was removed from the group may also see a single member, but not itself.
    */
-  private boolean isAlone() {
+  private boolean isSoleManager() {
     List<Managers.Manager> members = managers.members();
     return members.size() == 1 && members.getFirst().id().equals(managers.self());
   }
 
   /** When a new request stops waiting for a leader, as a {@link System#nanoTime()} value. */
   private long deadline() {
-    return System.nanoTime() + (isAlone() ? ALONE : wait).toNanos();
+    return System.nanoTime() + (isSoleManager() ? SOLE_MANAGER_TIMEOUT : leaderTimeout).toNanos();
   }
 
   /** The state of this manager's journal. */
   public interface Journal {
     /** Why no write through this manager can succeed right now; empty if writes may be possible. */
-    Optional<String> trouble();
+    Optional<String> writeProblem();
 
-    boolean writes();
+    boolean canWrite();
 
     /** The index of the last event that this manager has. */
     long length();
 
-    /** See {@link SwarmJournal#lengthIfLeading()}. */
+    /** See {@link SwarmJournal#lastIndexIfLeader()}. */
     CompletionStage<OptionalLong> lengthIfLeading();
   }
 
   /** Applies the same time limits to reads as to writes. */
-  private final class Leaderless implements LinearizableReads.Leaderless {
+  private final class ReadWaitPolicy implements LinearizableReads.WaitPolicy {
     @Override
     public long deadline() {
       return LeaderRoute.this.deadline();
     }
 
     @Override
-    public boolean isHopeless() {
-      return leaderWait.isOver() || journal.trouble().isPresent();
+    public boolean shouldFailEarly() {
+      return leaderWait.isExhausted() || journal.writeProblem().isPresent();
     }
 
     @Override
-    public ApiException refusal() {
-      return new ApiException(UNAVAILABLE, journal.trouble().orElse(NO_LEADER));
+    public ApiException noLeaderError() {
+      return new ApiException(UNAVAILABLE, journal.writeProblem().orElse(NO_LEADER));
     }
   }
 
   @Override
-  public CompletionStage<ApiResponse> lead(ApiRequest request, Handler here) {
-    return open.answered(writes.answered(forwarder.lead(request, here)));
+  public CompletionStage<ApiResponse> runOnLeader(ApiRequest request, Handler localHandler) {
+    return openRequests.track(openWrites.track(forwarder.lead(request, localHandler)));
   }
 
   @Override
-  public CompletionStage<ApiResponse> read(ApiRequest request, Handler here) {
-    return open.answered(linearizableReads.answer(request, here));
+  public CompletionStage<ApiResponse> read(ApiRequest request, Handler localHandler) {
+    return openRequests.track(linearizableReads.answer(request, localHandler));
   }
 
   @Override
   public CompletionStage<Void> upToDate() {
-    return open.answered(linearizableReads.upToDate());
+    return openRequests.track(linearizableReads.upToDate());
   }
 
   /** Fails all open requests and all later ones. */
   @Override
   public void close() {
-    open.close();
+    openRequests.close();
   }
 
   /**
    * Waits until the view includes all events acknowledged before this call. Returns false if that
    * takes longer than the limit.
    */
-  public boolean isUpToDate(Duration limit) {
+  public boolean isUpToDate(Duration timeout) {
     return upToDate()
-        .handle((there, refusal) -> refusal == null)
+        .handle((ignored, refusal) -> refusal == null)
         .toCompletableFuture()
-        .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
-  private CompletionStage<ForwardedRequest.Passed> passRead(ApiRequest request) {
+  private CompletionStage<ForwardedRequest.Outcome> forwardRead(ApiRequest request) {
     return leader()
         .map(address -> forwardedRequest.send(address, request, Map.of()))
-        .orElseGet(() -> CompletableFuture.completedFuture(new ForwardedRequest.NotHere()));
+        .orElseGet(() -> CompletableFuture.completedFuture(new ForwardedRequest.NotExecuted()));
   }
 
   /** The control address of the leader, if it is another manager and its address is known. */
@@ -219,12 +221,12 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
   }
 
   @Override
-  public Optional<String> stale() {
+  public Optional<String> staleReason() {
     String asOf = "; as of event " + view.current().index();
     if (!managers.hasQuorum()) {
       return Optional.of("no leader is known" + asOf);
     }
-    if (journal.trouble().isPresent()) {
+    if (journal.writeProblem().isPresent()) {
       return Optional.of("the journal takes no writes" + asOf);
     }
     return readIndexWait.isBehind() && !commands.hasLeader()

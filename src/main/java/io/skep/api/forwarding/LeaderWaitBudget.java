@@ -11,39 +11,39 @@ import java.util.function.LongSupplier;
  * one. Thread-safe.
  */
 final class LeaderWaitBudget {
-  private final BooleanSupplier led;
-  private final long limit;
-  private final LongSupplier nanos;
-  private boolean missing = true;
-  private long since;
+  private final BooleanSupplier hasLeader;
+  private final long timeout;
+  private final LongSupplier nanoClock;
+  private boolean leaderMissing = true;
+  private long missingSinceNanos;
 
   /**
    * Creates a budget; the time runs until a leader is known.
    *
-   * @param led whether there is a known leader with a majority
-   * @param limit the maximum time without a leader
-   * @param nanos a clock like {@link System#nanoTime()}
+   * @param hasLeader whether there is a known leader with a majority
+   * @param timeout the maximum time without a leader
+   * @param nanoClock a clock like {@link System#nanoTime()}
    */
-  LeaderWaitBudget(BooleanSupplier led, Duration limit, LongSupplier nanos) {
-    this.led = led;
-    this.limit = limit.toNanos();
-    this.nanos = nanos;
-    this.since = nanos.getAsLong();
+  LeaderWaitBudget(BooleanSupplier hasLeader, Duration timeout, LongSupplier nanoClock) {
+    this.hasLeader = hasLeader;
+    this.timeout = timeout.toNanos();
+    this.nanoClock = nanoClock;
+    this.missingSinceNanos = nanoClock.getAsLong();
   }
 
   /** Checks whether there is a leader. Must be called whenever that may have changed. */
-  void look() {
-    boolean now = led.getAsBoolean();
+  void refresh() {
+    boolean leaderKnown = hasLeader.getAsBoolean();
     synchronized (this) {
-      if (!now && !missing) {
-        since = nanos.getAsLong();
+      if (!leaderKnown && !leaderMissing) {
+        missingSinceNanos = nanoClock.getAsLong();
       }
-      missing = !now;
+      leaderMissing = !leaderKnown;
     }
   }
 
   /** Whether there has been no leader for so long that requests should fail. */
-  synchronized boolean isOver() {
-    return missing && nanos.getAsLong() - since > limit;
+  synchronized boolean isExhausted() {
+    return leaderMissing && nanoClock.getAsLong() - missingSinceNanos > timeout;
   }
 }

@@ -20,88 +20,96 @@ import java.util.function.Supplier;
  * time, the leader answers the read. Without a leader the read fails.
  */
 final class LinearizableReads {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   /** How long a request that only this manager can answer waits for the view to catch up. */
-  private static final Duration CATCH_UP = Duration.ofSeconds(5);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Supplier<CompletionStage<OptionalLong>> lengthIfLeading;
   private final ReadIndexQuery readIndexQuery;
   private final ReadIndexWait readIndexWait;
-  private final Function<ApiRequest, CompletionStage<ForwardedRequest.Passed>> pass;
-  private final Leaderless leaderless;
+  private final Function<ApiRequest, CompletionStage<ForwardedRequest.Outcome>> forward;
+  private final WaitPolicy waitPolicy;
 
   /**
    * Creates the read path of a manager.
    *
-   * @param lengthIfLeading see {@link io.skep.journal.SwarmJournal#lengthIfLeading()}
+   * @param lengthIfLeading see {@link io.skep.journal.SwarmJournal#lastIndexIfLeader()}
    * @param readIndexQuery queries the leader if it is another manager
-   * @param pass forwards a request to the leader
+   * @param forward forwards a request to the leader
    */
   LinearizableReads(
       Supplier<CompletionStage<OptionalLong>> lengthIfLeading,
       ReadIndexQuery readIndexQuery,
       ReadIndexWait readIndexWait,
-      Function<ApiRequest, CompletionStage<ForwardedRequest.Passed>> pass,
-      Leaderless leaderless) {
+      Function<ApiRequest, CompletionStage<ForwardedRequest.Outcome>> forward,
+      WaitPolicy waitPolicy) {
     this.lengthIfLeading = lengthIfLeading;
     this.readIndexQuery = readIndexQuery;
     this.readIndexWait = readIndexWait;
-    this.pass = pass;
-    this.leaderless = leaderless;
+    this.forward = forward;
+    this.waitPolicy = waitPolicy;
   }
 
   /** The limits for waiting for a leader, and the error when there is none. */
-  interface Leaderless {
+  interface WaitPolicy {
     /** The time until which a new request may wait, as a {@link System#nanoTime()} value. */
     long deadline();
 
     /** Whether requests should fail before their deadline. */
-    boolean isHopeless();
+    boolean shouldFailEarly();
 
-    ApiException refusal();
+    ApiException noLeaderError();
   }
 
-  private enum Known {
+  private enum Freshness {
     /** The view includes all events acknowledged before the read. */
-    ALL,
+    CURRENT,
     /** Another manager is the leader, and the view lags behind it. */
-    LESS,
+    BEHIND,
     /** No leader has responded. */
-    NOBODY_SAYS
+    NO_LEADER
   }
 
   /**
    * Answers a read locally or through the leader. Fails with an {@link ApiException} that has
    * Docker Swarm's message if there is no leader.
    */
-  CompletionStage<ApiResponse> answer(ApiRequest request, Handler here) {
+  CompletionStage<ApiResponse> answer(ApiRequest request, Handler localHandler) {
     return ForwardedRequest.isForwarded(request)
-        ? here().thenCompose(known -> forAnother(request, here, known))
-        : answer(request, here, leaderless.deadline());
+        ? freshnessAsLeader()
+            .thenCompose(freshness -> answerForwarded(request, localHandler, freshness))
+        : answer(request, localHandler, waitPolicy.deadline());
   }
 
-  private static CompletionStage<ApiResponse> forAnother(
-      ApiRequest request, Handler here, Known known) {
-    if (known != Known.ALL) {
-      throw new ApiException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+  private static CompletionStage<ApiResponse> answerForwarded(
+      ApiRequest request, Handler localHandler, Freshness freshness) {
+    if (freshness != Freshness.CURRENT) {
+      throw new ApiException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
-    return here.handle(request);
+    return localHandler.handle(request);
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request, Handler here, long deadline) {
-    return known(deadline)
+  private CompletionStage<ApiResponse> answer(
+      ApiRequest request, Handler localHandler, long deadline) {
+    return awaitFreshness(deadline)
         .thenCompose(
-            known -> known == Known.ALL ? here.handle(request) : byLeader(request, here, deadline));
+            freshness ->
+                freshness == Freshness.CURRENT
+                    ? localHandler.handle(request)
+                    : answerThroughLeader(request, localHandler, deadline));
   }
 
-  private CompletionStage<ApiResponse> byLeader(ApiRequest request, Handler here, long deadline) {
-    return pass.apply(request)
+  private CompletionStage<ApiResponse> answerThroughLeader(
+      ApiRequest request, Handler localHandler, long deadline) {
+    return forward
+        .apply(request)
         .thenCompose(
-            passed ->
-                passed instanceof ForwardedRequest.Answered it
+            outcome ->
+                outcome instanceof ForwardedRequest.Answered it
                     ? CompletableFuture.completedFuture(it.response())
-                    : later(deadline).thenCompose(again -> answer(request, here, deadline)));
+                    : delayRetry(deadline)
+                        .thenCompose(again -> answer(request, localHandler, deadline)));
   }
 
   /**
@@ -109,59 +117,70 @@ final class LinearizableReads {
    * ApiException} if it lags behind or there is no leader.
    */
   CompletionStage<Void> upToDate() {
-    return upToDate(leaderless.deadline(), CATCH_UP.dividedBy(LOOK_AGAIN));
+    return upToDate(waitPolicy.deadline(), CATCH_UP_TIMEOUT.dividedBy(RETRY_DELAY));
   }
 
-  private CompletionStage<Void> upToDate(long deadline, long looks) {
-    return known(deadline)
+  private CompletionStage<Void> upToDate(long deadline, long retriesLeft) {
+    return awaitFreshness(deadline)
         .thenCompose(
-            known -> {
-              if (known == Known.ALL) {
+            freshness -> {
+              if (freshness == Freshness.CURRENT) {
                 return CompletableFuture.completedFuture(null);
               }
-              if (looks == 0 || System.nanoTime() - deadline >= 0 || leaderless.isHopeless()) {
+              if (retriesLeft == 0
+                  || System.nanoTime() - deadline >= 0
+                  || waitPolicy.shouldFailEarly()) {
                 throw new ApiException(
                     503,
                     "this manager has not caught up with its leader; try again, or use another manager");
               }
-              return later(deadline).thenCompose(again -> upToDate(deadline, looks - 1));
+              return delayRetry(deadline).thenCompose(again -> upToDate(deadline, retriesLeft - 1));
             });
   }
 
   /** Waits for a leader and compares the view with its log. Fails if there is no leader in time. */
-  private CompletionStage<Known> known(long deadline) {
-    return here()
+  private CompletionStage<Freshness> awaitFreshness(long deadline) {
+    return freshnessAsLeader()
         .thenCompose(
-            known -> known == Known.ALL ? CompletableFuture.completedFuture(known) : byQuestion())
+            freshness ->
+                freshness == Freshness.CURRENT
+                    ? CompletableFuture.completedFuture(freshness)
+                    : freshnessAsFollower())
         .thenCompose(
-            known ->
-                known == Known.NOBODY_SAYS
-                    ? later(deadline).thenCompose(again -> known(deadline))
-                    : CompletableFuture.completedFuture(known));
+            freshness ->
+                freshness == Freshness.NO_LEADER
+                    ? delayRetry(deadline).thenCompose(again -> awaitFreshness(deadline))
+                    : CompletableFuture.completedFuture(freshness));
   }
 
-  private CompletionStage<Known> here() {
-    return lengthIfLeading.get().thenCompose(length -> reach(length, readIndexWait::read));
+  private CompletionStage<Freshness> freshnessAsLeader() {
+    return lengthIfLeading
+        .get()
+        .thenCompose(length -> awaitIndex(length, readIndexWait::awaitOwnLog));
   }
 
-  private CompletionStage<Known> byQuestion() {
-    return readIndexQuery.ask().thenCompose(length -> reach(length, readIndexWait::reach));
+  private CompletionStage<Freshness> freshnessAsFollower() {
+    return readIndexQuery
+        .query()
+        .thenCompose(length -> awaitIndex(length, readIndexWait::awaitIndex));
   }
 
-  private static CompletionStage<Known> reach(
-      OptionalLong length, LongFunction<CompletionStage<Boolean>> view) {
+  private static CompletionStage<Freshness> awaitIndex(
+      OptionalLong length, LongFunction<CompletionStage<Boolean>> waitForView) {
     return length.isEmpty()
-        ? CompletableFuture.completedFuture(Known.NOBODY_SAYS)
-        : view.apply(length.getAsLong()).thenApply(reached -> reached ? Known.ALL : Known.LESS);
+        ? CompletableFuture.completedFuture(Freshness.NO_LEADER)
+        : waitForView
+            .apply(length.getAsLong())
+            .thenApply(reached -> reached ? Freshness.CURRENT : Freshness.BEHIND);
   }
 
-  private CompletionStage<Void> later(long deadline) {
-    if (System.nanoTime() - deadline >= 0 || leaderless.isHopeless()) {
-      return CompletableFuture.failedFuture(leaderless.refusal());
+  private CompletionStage<Void> delayRetry(long deadline) {
+    if (System.nanoTime() - deadline >= 0 || waitPolicy.shouldFailEarly()) {
+      return CompletableFuture.failedFuture(waitPolicy.noLeaderError());
     }
     return CompletableFuture.runAsync(
         () -> {},
         CompletableFuture.delayedExecutor(
-            LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread));
+            RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread));
   }
 }

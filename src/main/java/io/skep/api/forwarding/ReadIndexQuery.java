@@ -17,76 +17,77 @@ import org.jspecify.annotations.Nullable;
  * one may be too old for them. Thread-safe.
  */
 final class ReadIndexQuery {
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
   private final Supplier<Optional<InetSocketAddress>> leader;
-  private final Function<InetSocketAddress, CompletionStage<OptionalLong>> ask;
-  private @Nullable CompletableFuture<OptionalLong> underWay;
+  private final Function<InetSocketAddress, CompletionStage<OptionalLong>> queryManager;
+  private @Nullable CompletableFuture<OptionalLong> inFlight;
   private @Nullable CompletableFuture<OptionalLong> next;
 
   /**
    * Creates a query.
    *
    * @param leader the control address of the leader, if it is another manager
-   * @param ask queries a manager; empty if that manager is not the leader
+   * @param queryManager queries a manager; empty if that manager is not the leader
    */
   ReadIndexQuery(
       Supplier<Optional<InetSocketAddress>> leader,
-      Function<InetSocketAddress, CompletionStage<OptionalLong>> ask) {
+      Function<InetSocketAddress, CompletionStage<OptionalLong>> queryManager) {
     this.leader = leader;
-    this.ask = ask;
+    this.queryManager = queryManager;
   }
 
   /**
    * The index of the last event at some time after this call; empty if no leader responds. Never
    * fails.
    */
-  CompletionStage<OptionalLong> ask() {
-    CompletableFuture<OptionalLong> mine;
+  CompletionStage<OptionalLong> query() {
+    CompletableFuture<OptionalLong> result;
     synchronized (this) {
       if (next == null) {
         next = new CompletableFuture<>();
       }
-      mine = next;
-      if (underWay != null) {
-        return mine;
+      result = next;
+      if (inFlight != null) {
+        return result;
       }
-      underWay = mine;
+      inFlight = result;
       next = null;
     }
-    send(mine);
-    return mine;
+    send(result);
+    return result;
   }
 
   /** Called when the leader may have changed: stops waiting for the previous leader's response. */
-  void giveUp() {
+  void abortInFlight() {
     CompletableFuture<OptionalLong> old;
     synchronized (this) {
-      old = underWay;
+      old = inFlight;
     }
     if (old != null) {
       old.complete(OptionalLong.empty());
     }
   }
 
-  private void send(CompletableFuture<OptionalLong> question) {
+  private void send(CompletableFuture<OptionalLong> result) {
     var _ =
-        question
-            .completeOnTimeout(OptionalLong.empty(), LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-            .whenCompleteAsync((told, failure) -> goOn(), Thread::startVirtualThread);
+        result
+            .completeOnTimeout(
+                OptionalLong.empty(), QUERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .whenCompleteAsync((index, failure) -> sendNext(), Thread::startVirtualThread);
     leader
         .get()
-        .map(ask)
+        .map(queryManager)
         .orElseGet(() -> CompletableFuture.completedStage(OptionalLong.empty()))
         .exceptionally(failure -> OptionalLong.empty())
-        .thenAcceptAsync(question::complete, Thread::startVirtualThread);
+        .thenAcceptAsync(result::complete, Thread::startVirtualThread);
   }
 
-  private void goOn() {
+  private void sendNext() {
     CompletableFuture<OptionalLong> following;
     synchronized (this) {
       following = next;
-      underWay = following;
+      inFlight = following;
       next = null;
     }
     if (following != null) {

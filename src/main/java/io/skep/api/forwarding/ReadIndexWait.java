@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class ReadIndexWait {
-  private static final Duration OWN_LOG = Duration.ofSeconds(30);
+  private static final Duration OWN_LOG_TIMEOUT = Duration.ofSeconds(30);
 
   private final LiveView view;
   private final Duration timeout;
 
   /** The highest event index that a response referred to before the view had reached it. */
-  private final AtomicLong owed = new AtomicLong();
+  private final AtomicLong exposedIndex = new AtomicLong();
 
   public ReadIndexWait(LiveView view, Duration timeout) {
     this.view = view;
@@ -34,21 +34,21 @@ public final class ReadIndexWait {
 
   /**
    * Completes when the view has reached this index of the manager's own log. The limit is longer
-   * than in {@link #reach}: the events are already on this host, for example after a start, and a
-   * leader cannot forward the request to another manager.
+   * than in {@link #awaitIndex}: the events are already on this host, for example after a start,
+   * and a leader cannot forward the request to another manager.
    *
    * @return false if that takes too long
    */
-  CompletionStage<Boolean> read(long index) {
-    return view.reached(index)
+  CompletionStage<Boolean> awaitOwnLog(long index) {
+    return view.whenReached(index)
         .toCompletableFuture()
         .thenApply(seen -> true)
-        .completeOnTimeout(false, OWN_LOG.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(false, OWN_LOG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Whether clients got responses that refer to events which the view does not include yet. */
   boolean isBehind() {
-    return view.current().index() < owed.get();
+    return view.current().index() < exposedIndex.get();
   }
 
   /**
@@ -57,24 +57,24 @@ public final class ReadIndexWait {
    *
    * @return whether the view includes the event
    */
-  CompletionStage<Boolean> reach(long index) {
+  CompletionStage<Boolean> awaitIndex(long index) {
     if (view.current().index() >= index) {
       return CompletableFuture.completedFuture(true);
     }
     if (isBehind()) {
-      owe(index);
+      recordExposed(index);
       return CompletableFuture.completedFuture(false);
     }
-    return view.reached(index)
+    return view.whenReached(index)
         .toCompletableFuture()
         .copy()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((seen, failure) -> settle(index, failure));
+        .handle((seen, failure) -> finishWait(index, failure));
   }
 
-  private boolean settle(long index, @Nullable Throwable failure) {
+  private boolean finishWait(long index, @Nullable Throwable failure) {
     if (failure instanceof TimeoutException) {
-      owe(index);
+      recordExposed(index);
     } else if (failure != null) {
       throw new CompletionException(failure);
     }
@@ -82,7 +82,7 @@ public final class ReadIndexWait {
   }
 
   /** Records that a response was sent although the view does not include this event. */
-  private void owe(long index) {
-    owed.accumulateAndGet(index, Math::max);
+  private void recordExposed(long index) {
+    exposedIndex.accumulateAndGet(index, Math::max);
   }
 }

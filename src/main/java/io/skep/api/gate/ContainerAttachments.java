@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ContainerAttachments {
   /** A container's address, and the engine network that the address belongs to. */
-  record Place(OverlayAttachment attachment, EngineOverlay overlay) {}
+  record Allocation(OverlayAttachment attachment, EngineOverlay overlay) {}
 
   /**
    * Allocates an address for a container, and makes sure that the engine has the network. Fails
@@ -24,7 +24,7 @@ public interface ContainerAttachments {
    * @param network the name or id
    * @param address the address that the user requested; null for any
    */
-  CompletionStage<Place> attach(
+  CompletionStage<Allocation> attach(
       String container,
       String name,
       String network,
@@ -35,10 +35,10 @@ public interface ContainerAttachments {
    * Called after a container's networks changed: connects it to or disconnects it from the gateway
    * network, and waits until the node has processed the change.
    */
-  CompletionStage<Void> rewired(String container);
+  CompletionStage<Void> onNetworksChanged(String container);
 
   /** Prepares the networks of a container, standalone or not, before it starts. */
-  CompletionStage<Void> starting(String container);
+  CompletionStage<Void> prepareStart(String container);
 
   /** Releases the address. Does nothing if the container has none in this network. */
   CompletionStage<Void> detach(String container, String networkId);

@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  */
 public final class Gate {
   private static final int UNAVAILABLE = 503;
-  private static final Pattern FREEING = Pattern.compile("/(services|nodes)/[^/]+/update|.*/prune");
+  private static final Pattern SPACE_FREEING_PATHS =
+      Pattern.compile("/(services|nodes)/[^/]+/update|.*/prune");
   public static final String NO_MANAGER =
       "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to"
           + " connect this node to swarm and try again.";
@@ -34,23 +35,23 @@ public final class Gate {
       "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster"
           + " state. Please run this command on a manager node or promote the current node to a"
           + " manager.";
-  static final String EXISTS =
+  static final String ALREADY_IN_SWARM =
       "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
           + " join another one.";
-  static final String NONE = "This node is not part of a swarm";
+  static final String NOT_IN_SWARM = "This node is not part of a swarm";
 
   /**
    * A client that sends this header with {@link #ALLOWED} accepts outdated data. The response then
    * carries the same header with the reason why the data may be outdated.
    */
-  private static final String STALE = "X-Skep-Stale";
+  private static final String STALE_HEADER = "X-Skep-Stale";
 
   private static final String ALLOWED = "allowed";
 
   /** How long requests wait on a manager that has just started and is still reading its log. */
-  private static final Duration READING = Duration.ofSeconds(10);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long LOOK_AGAIN_MILLIS = 50;
+  private static final long POLL_INTERVAL_MILLIS = 50;
 
   private final SwarmLifecycle lifecycle;
 
@@ -68,7 +69,7 @@ public final class Gate {
 
   /** Returns the 503 error of a non-manager: it is locked, a worker, or not in a swarm. */
   public ApiException noManager() {
-    return new ApiException(UNAVAILABLE, whyNot());
+    return new ApiException(UNAVAILABLE, noManagerMessage());
   }
 
   /**
@@ -78,7 +79,7 @@ public final class Gate {
   public Handler ofView(ViewHandler handler) {
     return request ->
         AsOf.of(request.query(), request.headers())
-            .map(moment -> ofPast(handler, request, moment))
+            .map(moment -> handleAsOf(handler, request, moment))
             .orElseGet(() -> handler.handle(request, () -> manager().view().current()));
   }
 
@@ -111,12 +112,13 @@ public final class Gate {
    * Returns the view at the start of a period. A start before the oldest state that can still be
    * restored is moved up to that state.
    */
-  public CompletionStage<SwarmView> start(AsOf moment, ApiRequest request) {
+  public CompletionStage<SwarmView> viewAtStart(AsOf moment, ApiRequest request) {
     return index(moment, request)
         .thenCompose(
             index ->
                 view(
-                    new AsOf.Event(Math.max(index, PastViews.earliest(manager().view().current()))),
+                    new AsOf.Event(
+                        Math.max(index, PastViews.earliestIndex(manager().view().current()))),
                     request));
   }
 
@@ -128,53 +130,58 @@ public final class Gate {
     return PastViews.index(manager(), moment, request);
   }
 
-  private CompletionStage<ApiResponse> ofPast(
+  private CompletionStage<ApiResponse> handleAsOf(
       ViewHandler handler, ApiRequest request, AsOf moment) {
     return view(moment, request)
         .thenCompose(
             view ->
                 handler
                     .handle(request, () -> view)
-                    .thenApply(answer -> answer.with(AsOf.HEADER, Long.toString(view.index()))));
+                    .thenApply(
+                        response -> response.with(AsOf.HEADER, Long.toString(view.index()))));
   }
 
   /**
    * Runs a change on the leader, but its dry run on this manager, so that dry runs put no load on
    * the leader and a leader of an older release cannot mistake one for the real change.
    */
-  public Handler changing(Handler change, Handler dryRun) {
-    Handler real = leading(change);
-    Handler tried = reading(dryRun);
-    return request -> (request.isDryRun() ? tried : real).handle(request);
+  public Handler onLeaderWithDryRun(Handler change, Handler dryRun) {
+    Handler onLeader = onLeader(change);
+    Handler local = consistentRead(dryRun);
+    return request -> (request.isDryRun() ? local : onLeader).handle(request);
   }
 
   /**
    * Wraps a handler so that it runs on the leader. On a node that is not a manager, it runs locally
    * and reports the error.
    */
-  public Handler leading(Handler handler) {
+  public Handler onLeader(Handler handler) {
     return request ->
         mayFreeSpace(request)
-            ? lifecycle.makeRoom().thenCompose(_ -> begun(() -> led(handler, request)))
-            : begun(() -> led(handler, request));
+            ? lifecycle
+                .makeRoom()
+                .thenCompose(_ -> afterStartup(() -> runOnLeader(handler, request)))
+            : afterStartup(() -> runOnLeader(handler, request));
   }
 
   /** Whether the request may free disk space: a delete, a prune, or a service or node update. */
   private static boolean mayFreeSpace(ApiRequest request) {
-    return request.method().equals("DELETE") || FREEING.matcher(request.path()).matches();
+    return request.method().equals("DELETE")
+        || SPACE_FREEING_PATHS.matcher(request.path()).matches();
   }
 
-  private CompletionStage<ApiResponse> led(Handler handler, ApiRequest request) {
+  private CompletionStage<ApiResponse> runOnLeader(Handler handler, ApiRequest request) {
     ActiveSwarm swarm = lifecycle.manager().orElse(null);
-    return swarm == null ? handler.handle(request) : swarm.leader().lead(request, handler);
+    return swarm == null ? handler.handle(request) : swarm.leader().runOnLeader(request, handler);
   }
 
   /** Delays the response while a manager is starting, instead of refusing the request. */
-  private CompletionStage<ApiResponse> begun(Supplier<CompletionStage<ApiResponse>> answer) {
-    return isBeginning()
-        ? waitWhile(this::isBeginning, System.nanoTime() + READING.toNanos())
-            .thenCompose(known -> answer.get())
-        : answer.get();
+  private CompletionStage<ApiResponse> afterStartup(
+      Supplier<CompletionStage<ApiResponse>> response) {
+    return isStarting()
+        ? waitWhile(this::isStarting, System.nanoTime() + STARTUP_TIMEOUT.toNanos())
+            .thenCompose(ignored -> response.get())
+        : response.get();
   }
 
   /** Completes once the condition is false, or at the deadline in {@link System#nanoTime} terms. */
@@ -183,61 +190,61 @@ public final class Gate {
         ? CompletableFuture.completedStage(null)
         : CompletableFuture.runAsync(
                 () -> {},
-                CompletableFuture.delayedExecutor(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS))
+                CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS))
             .thenCompose(later -> waitWhile(condition, deadline));
   }
 
-  private boolean isBeginning() {
+  private boolean isStarting() {
     return lifecycle.manager().isEmpty()
-        && (!lifecycle.settled().toCompletableFuture().isDone()
-            || lifecycle.localStatus().error().equals(LocalNodeStatus.UNREAD_WORDS));
+        && (!lifecycle.membershipKnown().toCompletableFuture().isDone()
+            || lifecycle.localStatus().error().equals(LocalNodeStatus.LOG_UNREAD_ERROR));
   }
 
   /**
    * Wraps a handler that reads from this manager's view. It runs once the view includes all changes
    * acknowledged before the request; if the view cannot catch up, the leader answers.
    */
-  public Handler reading(Handler handler) {
+  public Handler consistentRead(Handler handler) {
     // A client with restricted read rights is served here, because forwarding drops the
     // restriction.
     return request ->
-        begun(
+        afterStartup(
             () ->
-                request.isLimited()
-                    ? viewing(handler).handle(request)
-                    : asked(handler, request, leader -> leader.read(request, handler)));
+                request.isRestricted()
+                    ? localRead(handler).handle(request)
+                    : read(handler, request, leader -> leader.read(request, handler)));
   }
 
   /**
-   * Like {@link #reading}, for handlers that only this daemon can run. If the view cannot catch up,
-   * the request is refused.
+   * Like {@link #consistentRead}, for handlers that only this daemon can run. If the view cannot
+   * catch up, the request is refused.
    */
-  public Handler viewing(Handler handler) {
+  public Handler localRead(Handler handler) {
     return request ->
         lifecycle.manager().isEmpty()
-            ? upToDate(lifecycle).thenCompose(there -> handler.handle(request))
-            : asked(
+            ? upToDate(lifecycle).thenCompose(ignored -> handler.handle(request))
+            : read(
                 handler,
                 request,
-                leader -> leader.upToDate().thenCompose(there -> handler.handle(request)));
+                leader -> leader.upToDate().thenCompose(ignored -> handler.handle(request)));
   }
 
-  private CompletionStage<ApiResponse> asked(
+  private CompletionStage<ApiResponse> read(
       Handler handler,
       ApiRequest request,
-      Function<LeaderClient, CompletionStage<ApiResponse>> whole) {
+      Function<LeaderClient, CompletionStage<ApiResponse>> consistentRead) {
     ActiveSwarm swarm = lifecycle.manager().orElse(null);
     if (swarm == null) {
       return handler.handle(request);
     }
-    return takesStale(request)
-        ? marked(handler, request, swarm.leader())
-        : whole
+    return acceptsStale(request)
+        ? readMarkingStale(handler, request, swarm.leader())
+        : consistentRead
             .apply(swarm.leader())
             .exceptionallyCompose(
                 failure ->
-                    isOver(lifecycle, swarm)
-                        ? asked(handler, request, whole)
+                    isSuperseded(lifecycle, swarm)
+                        ? read(handler, request, consistentRead)
                         : CompletableFuture.failedStage(failure));
   }
 
@@ -245,7 +252,7 @@ public final class Gate {
    * Whether {@code swarm} is no longer this node's active swarm, because the node has left, was
    * demoted or has reopened since the request began. A read must then be repeated.
    */
-  public static boolean isOver(SwarmLifecycle lifecycle, ActiveSwarm swarm) {
+  public static boolean isSuperseded(SwarmLifecycle lifecycle, ActiveSwarm swarm) {
     return lifecycle.manager().filter(swarm::equals).isEmpty();
   }
 
@@ -254,7 +261,7 @@ public final class Gate {
    * Completes immediately if this node is not a manager, or if the client accepts outdated data.
    */
   public CompletionStage<Void> upToDate(ApiRequest request) {
-    return takesStale(request) ? CompletableFuture.completedStage(null) : upToDate(lifecycle);
+    return acceptsStale(request) ? CompletableFuture.completedStage(null) : upToDate(lifecycle);
   }
 
   /**
@@ -267,52 +274,54 @@ public final class Gate {
       return swarm.leader().upToDate();
     }
     String error = lifecycle.localStatus().error();
-    return error.startsWith(LocalNodeStatus.UNREAD_WORDS)
+    return error.startsWith(LocalNodeStatus.LOG_UNREAD_ERROR)
         ? CompletableFuture.failedStage(new ApiException(UNAVAILABLE, error))
         : CompletableFuture.completedStage(null);
   }
 
-  private static boolean takesStale(ApiRequest request) {
-    return takesStale(request.headers());
+  private static boolean acceptsStale(ApiRequest request) {
+    return acceptsStale(request.headers());
   }
 
-  public static boolean takesStale(Headers headers) {
-    return headers.value(STALE).filter(ALLOWED::equalsIgnoreCase).isPresent();
+  public static boolean acceptsStale(Headers headers) {
+    return headers.value(STALE_HEADER).filter(ALLOWED::equalsIgnoreCase).isPresent();
   }
 
-  private static CompletionStage<ApiResponse> marked(
+  private static CompletionStage<ApiResponse> readMarkingStale(
       Handler handler, ApiRequest request, LeaderClient leader) {
-    String stale = leader.stale().orElse(null);
-    CompletionStage<ApiResponse> answer = handler.handle(request);
-    return stale == null ? answer : answer.thenApply(fresh -> fresh.with(STALE, stale));
+    String stale = leader.staleReason().orElse(null);
+    CompletionStage<ApiResponse> response = handler.handle(request);
+    return stale == null
+        ? response
+        : response.thenApply(unmarked -> unmarked.with(STALE_HEADER, stale));
   }
 
   public boolean isWorker() {
-    return lifecycle.manager().isEmpty() && whyNot().equals(WORKER);
+    return lifecycle.manager().isEmpty() && noManagerMessage().equals(WORKER);
   }
 
-  private String whyNot() {
+  private String noManagerMessage() {
     return switch (lifecycle.state()) {
       case LOCKED -> LOCKED;
       case ACTIVE -> {
         String error = lifecycle.localStatus().error();
-        yield error.startsWith(LocalNodeStatus.UNREAD_WORDS) ? error : WORKER;
+        yield error.startsWith(LocalNodeStatus.LOG_UNREAD_ERROR) ? error : WORKER;
       }
       case INACTIVE, PENDING, ERROR -> NO_MANAGER;
     };
   }
 
   /** Throws {@link ApiException} 503 if this daemon is in a swarm. */
-  public void requireNone() {
+  public void requireNotInSwarm() {
     if (lifecycle.state() != LocalNodeState.INACTIVE) {
-      throw new ApiException(UNAVAILABLE, EXISTS);
+      throw new ApiException(UNAVAILABLE, ALREADY_IN_SWARM);
     }
   }
 
   /** Throws {@link ApiException} 503 if this daemon is not in a swarm. */
-  public void requireAny() {
+  public void requireInSwarm() {
     if (lifecycle.state() == LocalNodeState.INACTIVE) {
-      throw new ApiException(UNAVAILABLE, NONE);
+      throw new ApiException(UNAVAILABLE, NOT_IN_SWARM);
     }
   }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class HistoryLookup {
   /** Header with the comma-separated ids of previous objects of the same name, newest first. */
-  public static final String EARLIER = "X-Skep-Earlier";
+  public static final String PREVIOUS_IDS_HEADER = "X-Skep-Earlier";
 
   private final SwarmView view;
   private final ObjectNames names;
@@ -38,34 +38,34 @@ public final class HistoryLookup {
   }
 
   /** Returns the object; throws {@link ApiException} 404 if none matches, 400 if several do. */
-  public NamedObject object(EntityKind kind, String asked) {
-    return find(List.of(kind), asked)
-        .orElseThrow(() -> LostHistory.notFound(view, kind + " " + asked + " not found"));
+  public NamedObject object(EntityKind kind, String nameOrId) {
+    return find(List.of(kind), nameOrId)
+        .orElseThrow(() -> LostHistory.notFound(view, kind + " " + nameOrId + " not found"));
   }
 
   /** Finds an object of any of these kinds; throws {@link ApiException} 400 if several match. */
-  public Optional<NamedObject> find(List<EntityKind> kinds, String asked) {
+  public Optional<NamedObject> find(List<EntityKind> kinds, String nameOrId) {
     try {
-      return names.find(kinds, asked);
-    } catch (AmbiguousNameException several) {
-      throw new ApiException(400, String.valueOf(several.getMessage()));
+      return names.find(kinds, nameOrId);
+    } catch (AmbiguousNameException ambiguous) {
+      throw new ApiException(400, String.valueOf(ambiguous.getMessage()));
     }
   }
 
   /**
-   * Adds the {@link #EARLIER} header to a response, if the client gave a name that other objects
-   * had before.
+   * Adds the {@link #PREVIOUS_IDS_HEADER} header to a response, if the client gave a name that
+   * other objects had before.
    *
    * @param visible whether the client may know of such an object
    */
-  public ApiResponse noting(
-      ApiResponse answer, NamedObject shown, String asked, Predicate<NamedObject> visible) {
+  public ApiResponse withPreviousIds(
+      ApiResponse response, NamedObject object, String nameOrId, Predicate<NamedObject> visible) {
     String ids =
-        (asked.equals(shown.name()) ? names.earlier(shown) : List.<NamedObject>of())
+        (nameOrId.equals(object.name()) ? names.previousNamesakes(object) : List.<NamedObject>of())
             .stream()
                 .filter(visible)
-                .map(each -> DisplayNames.brief(each.id()))
+                .map(each -> DisplayNames.shortId(each.id()))
                 .collect(Collectors.joining(","));
-    return ids.isEmpty() ? answer : answer.with(EARLIER, ids);
+    return ids.isEmpty() ? response : response.with(PREVIOUS_IDS_HEADER, ids);
   }
 }

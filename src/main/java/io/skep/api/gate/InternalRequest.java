@@ -25,7 +25,7 @@ import org.apache.pekko.util.ByteString;
  * bodies. Clients cannot reach these routes.
  */
 public final class InternalRequest {
-  public static final String PREFIX = "/skep/internal/";
+  public static final String PATH_PREFIX = "/skep/internal/";
 
   private static final ObjectMapper JSON =
       JsonMapper.builder().addModule(new JavaTimeModule()).build();
@@ -35,40 +35,50 @@ public final class InternalRequest {
   /**
    * Sends a record to the leader; fails with {@link ApiException} if the leader reports an error.
    *
-   * @param here handles the request if this manager leads
+   * @param localHandler handles the request if this manager leads
    */
   public static CompletionStage<Void> send(
-      Gate gate, Principal principal, String path, Record body, Handler here) {
-    return exchange(gate, principal, path, body, here).thenAccept(answer -> {});
+      Gate gate, Principal principal, String path, Record body, Handler localHandler) {
+    return exchange(gate, principal, path, body, localHandler).thenAccept(response -> {});
   }
 
-  /** Like {@link #send}, but returns the record that the leader passed to {@link #answer}. */
-  public static <T extends Record> CompletionStage<T> ask(
-      Gate gate, Principal principal, String path, Record body, Handler here, Class<T> type) {
-    return exchange(gate, principal, path, body, here)
-        .thenApply(answer -> JSON.convertValue(answer.get(), type));
+  /** Like {@link #send}, but returns the record that the leader passed to {@link #response}. */
+  public static <T extends Record> CompletionStage<T> call(
+      Gate gate,
+      Principal principal,
+      String path,
+      Record body,
+      Handler localHandler,
+      Class<T> type) {
+    return exchange(gate, principal, path, body, localHandler)
+        .thenApply(response -> JSON.convertValue(response.get(), type));
   }
 
-  /** Like {@link #ask}, for a caller that knows that this node is a manager. */
-  public static <T extends Record> CompletionStage<T> ask(
+  /** Like {@link #call}, for a caller that knows that this node is a manager. */
+  public static <T extends Record> CompletionStage<T> call(
       ActiveSwarm swarm,
       Principal principal,
       String path,
       Record body,
-      Handler here,
+      Handler localHandler,
       Class<T> type) {
-    return exchange(swarm, principal, path, body, request -> swarm.leader().lead(request, here))
-        .thenApply(answer -> JSON.convertValue(answer.get(), type));
+    return exchange(
+            swarm,
+            principal,
+            path,
+            body,
+            request -> swarm.leader().runOnLeader(request, localHandler))
+        .thenApply(response -> JSON.convertValue(response.get(), type));
   }
 
   /** Builds the leader's response to an internal request. */
-  public static ApiResponse answer(Record body) {
+  public static ApiResponse response(Record body) {
     return ApiResponse.json(200, JSON.valueToTree(body));
   }
 
   private static CompletionStage<Supplier<JsonNode>> exchange(
-      Gate gate, Principal principal, String path, Record body, Handler here) {
-    return exchange(gate.manager(), principal, path, body, gate.leading(here));
+      Gate gate, Principal principal, String path, Record body, Handler localHandler) {
+    return exchange(gate.manager(), principal, path, body, gate.onLeader(localHandler));
   }
 
   private static CompletionStage<Supplier<JsonNode>> exchange(
@@ -90,13 +100,13 @@ public final class InternalRequest {
     return CompletableFuture.completedFuture(request)
         .thenCompose(leader::handle)
         .thenApply(
-            answer -> {
-              if (!(answer.body() instanceof ApiResponse.Whole(ByteString bytes))) {
+            response -> {
+              if (!(response.body() instanceof ApiResponse.Whole(ByteString bytes))) {
                 return JSON::nullNode;
               }
               Supplier<JsonNode> json = () -> request.withBody(bytes).json();
-              if (answer.status() >= 400) {
-                throw new ApiException(answer.status(), json.get().path("message").asText());
+              if (response.status() >= 400) {
+                throw new ApiException(response.status(), json.get().path("message").asText());
               }
               return json;
             });

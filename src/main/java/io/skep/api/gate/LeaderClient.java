@@ -15,15 +15,15 @@ import java.util.concurrent.CompletionStage;
  */
 public interface LeaderClient {
   /** The client of a swarm with a single manager, which is always the leader. */
-  LeaderClient ALONE =
+  LeaderClient SINGLE_MANAGER =
       new LeaderClient() {
         @Override
-        public CompletionStage<ApiResponse> lead(ApiRequest request, Handler here) {
-          return here.handle(request);
+        public CompletionStage<ApiResponse> runOnLeader(ApiRequest request, Handler localHandler) {
+          return localHandler.handle(request);
         }
 
         @Override
-        public Optional<String> stale() {
+        public Optional<String> staleReason() {
           return Optional.empty();
         }
       };
@@ -31,23 +31,23 @@ public interface LeaderClient {
   /**
    * Runs the request on the leader.
    *
-   * @param here handles the request if this manager leads
+   * @param localHandler handles the request if this manager leads
    * @return the response, once this manager's view includes the changes it reports. Fails with
    *     {@link io.skep.api.http.ApiException} and Swarm's message if there is no leader for some
    *     time
    */
-  CompletionStage<ApiResponse> lead(ApiRequest request, Handler here);
+  CompletionStage<ApiResponse> runOnLeader(ApiRequest request, Handler localHandler);
 
   /**
    * Handles a read on this manager, once its view includes all changes acknowledged before this
    * call. If the view cannot catch up, the leader answers.
    *
-   * @param here answers from this manager's view
+   * @param localHandler answers from this manager's view
    * @return the response; fails with {@link io.skep.api.http.ApiException} and Swarm's message if
    *     there is no leader for some time, as this manager's data may then be outdated
    */
-  default CompletionStage<ApiResponse> read(ApiRequest request, Handler here) {
-    return here.handle(request);
+  default CompletionStage<ApiResponse> read(ApiRequest request, Handler localHandler) {
+    return localHandler.handle(request);
   }
 
   /**
@@ -59,5 +59,5 @@ public interface LeaderClient {
   }
 
   /** Why this manager's data may be outdated; empty if it is up to date. */
-  Optional<String> stale();
+  Optional<String> staleReason();
 }

@@ -14,17 +14,18 @@ import java.util.Optional;
  */
 public record LocalNodeStatus(
     Optional<NodeId> node, String address, String error, List<Manager> managers) {
-  public static final LocalNodeStatus OUTSIDE =
+  public static final LocalNodeStatus NOT_IN_SWARM =
       new LocalNodeStatus(Optional.empty(), "", "", List.of());
 
-  public static final String LOCKED_WORDS = Gate.LOCKED;
+  public static final String LOCKED_ERROR = Gate.LOCKED;
 
   /** The start of the error of a manager that has not read its log yet. */
-  public static final String UNREAD_WORDS = "This manager has not read the events of its swarm yet";
+  public static final String LOG_UNREAD_ERROR =
+      "This manager has not read the events of its swarm yet";
 
-  public static final String INSIDE_WORDS = Gate.EXISTS;
+  public static final String ALREADY_IN_SWARM_ERROR = Gate.ALREADY_IN_SWARM;
 
-  public static final String OUTSIDE_WORDS = Gate.NONE;
+  public static final String NOT_IN_SWARM_ERROR = Gate.NOT_IN_SWARM;
 
   /** The status of a node in a swarm without an error and without known managers. */
   public static LocalNodeStatus of(NodeId node, String address) {

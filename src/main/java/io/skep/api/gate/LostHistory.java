@@ -14,13 +14,13 @@ public final class LostHistory {
   private LostHistory() {}
 
   /** Throws {@link ApiException} 410 unless the state after the event can still be restored. */
-  public static void requireKept(SwarmView now, long index) {
-    requireKept(now, index, "right after event " + index);
+  public static void requireRetained(SwarmView current, long index) {
+    requireRetained(current, index, "right after event " + index);
   }
 
   /** Like the two-argument overload; {@code moment} describes the moment in the error message. */
-  static void requireKept(SwarmView now, long index, String moment) {
-    Horizon horizon = now.horizon();
+  static void requireRetained(SwarmView current, long index, String moment) {
+    Horizon horizon = current.horizon();
     if (index < horizon.archived()) {
       throw new ApiException(
           GONE,
@@ -41,13 +41,13 @@ public final class LostHistory {
    * Returns the 404 for an object without events. If history was removed, the message adds that the
    * object may have existed before the horizon.
    */
-  public static ApiException notFound(SwarmView now, String words) {
-    Horizon horizon = now.horizon();
+  public static ApiException notFound(SwarmView current, String message) {
+    Horizon horizon = current.horizon();
     return new ApiException(
         404,
         horizon.index() == 0
-            ? words
-            : words
+            ? message
+            : message
                 + (horizon.isOfArchive()
                         ? " (what happened before %s is only in the archive)"
                         : " (what was removed before %s is not kept)")

@@ -16,14 +16,14 @@ import java.util.concurrent.CompletionStage;
  */
 public final class PastViews {
   /** How far a requested time may be in the future, because the client's clock may be ahead. */
-  private static final Duration AHEAD = Duration.ofSeconds(5);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
 
   private PastViews() {}
 
   /** Returns the index of the oldest event whose resulting state can be restored. */
-  public static long earliest(SwarmView now) {
-    var cluster = now.cluster();
-    return Math.max(now.horizon().index(), cluster == null ? 0 : cluster.createdIndex());
+  public static long earliestIndex(SwarmView current) {
+    var cluster = current.cluster();
+    return Math.max(current.horizon().index(), cluster == null ? 0 : cluster.createdIndex());
   }
 
   /**
@@ -33,7 +33,7 @@ public final class PastViews {
   static CompletionStage<SwarmView> at(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     return swarm
         .questions()
-        .answer(Questions.Kind.PAST, request, () -> restored(swarm, moment, request));
+        .submit(QueryPools.Kind.PAST, request, () -> restore(swarm, moment, request));
   }
 
   /**
@@ -42,10 +42,11 @@ public final class PastViews {
   static CompletionStage<Long> index(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     return swarm
         .questions()
-        .answer(Questions.Kind.PAST, request, () -> found(swarm, moment, request.receivedAt()));
+        .submit(
+            QueryPools.Kind.PAST, request, () -> resolveIndex(swarm, moment, request.receivedAt()));
   }
 
-  private static long found(ActiveSwarm swarm, AsOf moment, Instant now) {
+  private static long resolveIndex(ActiveSwarm swarm, AsOf moment, Instant now) {
     long last = swarm.view().current().index();
     Horizon horizon = swarm.view().current().horizon();
     return switch (moment) {
@@ -53,32 +54,33 @@ public final class PastViews {
           throw new ApiException(
               400, "event %d does not exist yet (expected: at most %d)".formatted(given, last));
       case AsOf.Event(long given) -> given;
-      case AsOf.Time(Instant time) when time.isAfter(now.plus(AHEAD)) ->
+      case AsOf.Time(Instant time) when time.isAfter(now.plus(MAX_CLOCK_SKEW)) ->
           throw new ApiException(400, "%s has not come yet (now: %s)".formatted(time, now));
       // A time at or after the horizon's time never resolves to an event before the horizon.
       case AsOf.Time(Instant time) ->
           Math.max(
               time.isBefore(horizon.time()) ? 0 : horizon.index(),
-              EventTimes.lastUntil(after -> swarm.history().after(after, 1), last, time));
+              EventTimes.lastIndexAt(after -> swarm.history().after(after, 1), last, time));
     };
   }
 
-  private static SwarmView restored(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
-    long index = found(swarm, moment, request.receivedAt());
+  private static SwarmView restore(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
+    long index = resolveIndex(swarm, moment, request.receivedAt());
     // Errors quote the requested time, because before the horizon its index is only approximate.
-    String named =
+    String momentText =
         moment instanceof AsOf.Time(Instant time) ? "at " + time : "right after event " + index;
-    LostHistory.requireKept(swarm.view().current(), index, named);
+    LostHistory.requireRetained(swarm.view().current(), index, momentText);
     SwarmView view =
         swarm
             .view()
             .at(
                 index,
                 after -> {
-                  request.requireClient();
-                  return swarm.history().after(after, SwarmHistory.PAGE);
+                  request.requireConnected();
+                  return swarm.history().after(after, SwarmHistory.PAGE_SIZE);
                 });
-    LostHistory.requireKept(swarm.view().current(), index, named); // The horizon may have advanced.
+    LostHistory.requireRetained(
+        swarm.view().current(), index, momentText); // The horizon may have advanced.
     if (view.horizon().isAhead()) {
       throw new ApiException(503, "the retention is removing this moment from the history");
     }

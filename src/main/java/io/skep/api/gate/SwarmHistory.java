@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 @FunctionalInterface
 public interface SwarmHistory extends StoredEvents {
   /** Page size for reading all events. */
-  int PAGE = 1000;
+  int PAGE_SIZE = 1000;
 
   /**
    * Returns events after an index, in order.
@@ -35,7 +35,7 @@ public interface SwarmHistory extends StoredEvents {
 
   /** The default omits terms, sequence numbers and stored types, which only the journal has. */
   @Override
-  default List<StoredEvent> stored(long index, int limit) {
+  default List<StoredEvent> readAfter(long index, int limit) {
     return after(index, limit).stream()
         .map(
             event ->
@@ -61,38 +61,38 @@ public interface SwarmHistory extends StoredEvents {
 
   /** Returns all events after an index in order, read lazily. */
   default Stream<LoggedEvent> from(long index) {
-    return Pages.stream(() -> after(index, PAGE), last -> after(last.index(), PAGE));
+    return Pages.stream(() -> after(index, PAGE_SIZE), last -> after(last.index(), PAGE_SIZE));
   }
 
   /** Wraps this history so that reads throw an ApiException once the client disconnects. */
-  default SwarmHistory readFor(ApiRequest request) {
-    SwarmHistory all = this;
+  default SwarmHistory cancellableBy(ApiRequest request) {
+    SwarmHistory delegate = this;
     return new SwarmHistory() {
       @Override
       public List<LoggedEvent> after(long index, int limit) {
-        request.requireClient();
-        return all.after(index, limit);
+        request.requireConnected();
+        return delegate.after(index, limit);
       }
 
       @Override
-      public List<StoredEvent> stored(long index, int limit) {
-        request.requireClient();
-        return all.stored(index, limit);
+      public List<StoredEvent> readAfter(long index, int limit) {
+        request.requireConnected();
+        return delegate.readAfter(index, limit);
       }
 
       @Override
-      public long archived() {
-        return all.archived();
+      public long lastArchivedIndex() {
+        return delegate.lastArchivedIndex();
       }
 
       @Override
       public Stream<LoggedEvent> of(String persistenceId) {
-        return all.of(persistenceId).peek(event -> request.requireClient());
+        return delegate.of(persistenceId).peek(event -> request.requireConnected());
       }
 
       @Override
       public EntityEvents eventsOf(String persistenceId) {
-        return all.eventsOf(persistenceId).checkedBy(request::requireClient);
+        return delegate.eventsOf(persistenceId).checkedBy(request::requireConnected);
       }
     };
   }
@@ -105,13 +105,13 @@ public interface SwarmHistory extends StoredEvents {
       }
 
       @Override
-      public List<StoredEvent> stored(long index, int limit) {
-        return eventHistory.stored(index, limit);
+      public List<StoredEvent> readAfter(long index, int limit) {
+        return eventHistory.readAfter(index, limit);
       }
 
       @Override
-      public long archived() {
-        return eventHistory.archived();
+      public long lastArchivedIndex() {
+        return eventHistory.lastArchivedIndex();
       }
 
       @Override

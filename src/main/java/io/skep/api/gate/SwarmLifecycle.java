@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** Creates, joins and leaves swarms for this daemon. Thread-safe; never blocks. */
 public interface SwarmLifecycle {
   /** Completes once the daemon has found out after its start whether it is in a swarm. */
-  CompletionStage<?> settled();
+  CompletionStage<?> membershipKnown();
 
   LocalNodeState state();
 
@@ -24,9 +24,9 @@ public interface SwarmLifecycle {
    * Registers a listener for each swarm that this daemon starts to manage. It may also be called
    * for the current one. It is called on a thread that may block.
    */
-  void listen(Consumer<ActiveSwarm> newcomers);
+  void addListener(Consumer<ActiveSwarm> listener);
 
-  void unlisten(Consumer<ActiveSwarm> newcomers);
+  void removeListener(Consumer<ActiveSwarm> listener);
 
   /** Connects containers to the swarm's networks; empty outside a swarm. */
   default Optional<ContainerAttachments> attachments() {
@@ -55,7 +55,7 @@ public interface SwarmLifecycle {
   }
 
   /** Why a join that is in progress has not succeeded yet. */
-  default Optional<String> joinObstacle() {
+  default Optional<String> joinProblem() {
     return Optional.empty();
   }
 
@@ -100,7 +100,8 @@ public interface SwarmLifecycle {
    * node that is still running.
    */
   default CompletionStage<Void> move(NodeMove request, Meta meta) {
-    return CompletableFuture.failedFuture(new ApiException(503, LocalNodeStatus.OUTSIDE_WORDS));
+    return CompletableFuture.failedFuture(
+        new ApiException(503, LocalNodeStatus.NOT_IN_SWARM_ERROR));
   }
 
   /** Unlocks a locked swarm; fails with {@link ApiException} if the key is wrong. */

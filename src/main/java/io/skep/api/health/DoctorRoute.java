@@ -43,8 +43,8 @@ public record DoctorRoute(
     EngineProxy engine,
     SocketChecks sockets,
     Supplier<Map<String, String>> settings,
-    ClientSight sight) {
-  private static final int NAMED = 10;
+    HealthVisibility visibility) {
+  private static final int MAX_LISTED_SERVICES = 10;
 
   private record Report(
       String version, boolean manager, Map<String, String> settings, List<Check> checks) {}
@@ -53,26 +53,32 @@ public record DoctorRoute(
     routes.get(
         "/skep/v1/doctor",
         request ->
-            health.parts().thenApplyAsync(parts -> report(request, parts), doctor.threads()));
+            health
+                .checkComponents()
+                .thenApplyAsync(components -> report(request, components), doctor.executor()));
   }
 
-  private ApiResponse report(ApiRequest request, Map<String, String> parts) {
+  private ApiResponse report(ApiRequest request, Map<String, String> components) {
     try {
       String membership = lifecycle.state().toString().toLowerCase(Locale.ROOT);
       List<Check> checks = new ArrayList<>();
-      for (Check each : doctor.examine(parts, membership, this::describe, node.get())) {
+      for (Check each : doctor.examine(components, membership, this::engineState, node.get())) {
         checks.add(
             new Check(
-                each.check(), each.status(), sight.shown(request, each.check(), each.detail())));
+                each.check(),
+                each.status(),
+                visibility.redact(request, each.check(), each.detail())));
       }
-      doctor.growth(node.get(), sight.seesAllServices(request)).ifPresent(checks::add);
-      if (sight.seesContainers(request) && Health.OK.equals(parts.get("engine"))) {
-        sockets.of(running()).ifPresent(checks::add);
+      doctor
+          .checkLogGrowth(node.get(), visibility.canReadAllServices(request))
+          .ifPresent(checks::add);
+      if (visibility.canReadContainers(request) && Health.OK.equals(components.get("engine"))) {
+        sockets.of(runningContainers()).ifPresent(checks::add);
       }
-      checks.addAll(services(sight.troubled(request)));
-      sight
+      checks.addAll(serviceChecks(visibility.unhealthyServices(request)));
+      visibility
           .volumeWarnings(request)
-          .forEach(words -> checks.add(new Check("volumes", "warning", words)));
+          .forEach(message -> checks.add(new Check("volumes", "warning", message)));
       return ApiResponse.json(
           200,
           new Report(
@@ -84,10 +90,10 @@ public record DoctorRoute(
   }
 
   /** Reports unhealthy services, only as warnings because this node is not at fault. */
-  private static List<Check> services(SortedMap<String, HealthVerdict> troubled) {
-    return troubled.entrySet().stream()
+  private static List<Check> serviceChecks(SortedMap<String, HealthVerdict> unhealthy) {
+    return unhealthy.entrySet().stream()
         .sorted(Comparator.comparing(each -> each.getValue().state()))
-        .limit(NAMED)
+        .limit(MAX_LISTED_SERVICES)
         .map(
             each ->
                 new Check(
@@ -100,7 +106,7 @@ public record DoctorRoute(
   }
 
   /** Returns an empty list if the engine does not respond, which a separate check reports. */
-  private List<SocketChecks.Container> running() {
+  private List<SocketChecks.Container> runningContainers() {
     try {
       return Json.tree(
               engine
@@ -111,7 +117,7 @@ public record DoctorRoute(
           .valueStream()
           .map(DoctorRoute::container)
           .toList();
-    } catch (IOException | CompletionException away) {
+    } catch (IOException | CompletionException unreachable) {
       return List.of();
     }
   }
@@ -132,7 +138,7 @@ public record DoctorRoute(
         name, labels, listed.path("Mounts").findValuesAsText("Source"));
   }
 
-  private Doctor.EngineState describe() throws IOException {
+  private Doctor.EngineState engineState() throws IOException {
     JsonNode info =
         Json.tree(engine.get(ApiVersion.MAXIMUM, "/info").toCompletableFuture().join().body());
     return new Doctor.EngineState(
@@ -140,7 +146,7 @@ public record DoctorRoute(
         !info.at("/Swarm/LocalNodeState").asText("inactive").equals("inactive"),
         Stream.concat(
                 Stream.of(Path.of(info.path("DockerRootDir").asText())),
-                ImageDirectory.HERE.of(info).stream())
+                ImageDirectory.LOCAL.of(info).stream())
             .toList());
   }
 }

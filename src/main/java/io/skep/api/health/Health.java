@@ -30,128 +30,135 @@ public final class Health {
   public static final String OK = ComponentHealth.OK;
 
   /** Longer than requests wait for a leader, so that their error message arrives in time. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final String UNLOCK =
+  private static final String LOCKED_MESSAGE =
       "This manager is locked since its daemon started, and manages nothing: run \"docker swarm"
           + " unlock\" and give the unlock key (\"docker swarm unlock-key\" on another manager"
           + " shows it).";
-  private static final String WAITS =
+  private static final String JOINING_MESSAGE =
       "This node waits to join a swarm, but no manager lets it in: check that it reaches the"
           + " address it was given, or give up with \"docker swarm leave\".";
-  private static final String BETWEEN =
+  private static final String REOPENING_MESSAGE =
       "This node is changing its role or its address: ask again in a few seconds.";
-  private static final String START_MANAGERS =
+  private static final String NO_QUORUM_ADVICE =
       " Start the managers that are down and check that they reach each other. "
           + ManagerHints.ADVICE
           + " Only if they are gone for good: \"docker swarm init --force-new-cluster\" on one that is left. If instead"
           + " \"docker node ls\" works on another manager and lacks this one, it was removed: see"
           + " \"Replace a lost manager\" in docs/backup.md.";
-  private static final String RPC = "rpc error: code = Unknown desc = ";
+  private static final String RPC_ERROR_PREFIX = "rpc error: code = Unknown desc = ";
 
   private final SwarmLifecycle lifecycle;
   private final EngineProxy engineProxy;
-  private final Supplier<Map<String, String>> inside;
+  private final Supplier<Map<String, String>> internalStatus;
 
   /**
    * Creates the checks for this daemon.
    *
-   * @param inside the status of the daemon's internal components by name: {@link #OK} or a
+   * @param internalStatus the status of the daemon's internal components by name: {@link #OK} or a
    *     description
    */
   public Health(
-      SwarmLifecycle lifecycle, EngineProxy engineProxy, Supplier<Map<String, String>> inside) {
+      SwarmLifecycle lifecycle,
+      EngineProxy engineProxy,
+      Supplier<Map<String, String>> internalStatus) {
     this.lifecycle = lifecycle;
     this.engineProxy = engineProxy;
-    this.inside = inside;
+    this.internalStatus = internalStatus;
   }
 
   /** All known problems, without sending requests; for {@code docker info}. */
-  public List<String> troubles() {
-    return noticed().values().stream().filter(words -> !words.equals(OK)).toList();
+  public List<String> knownProblems() {
+    return knownStatuses().values().stream().filter(message -> !message.equals(OK)).toList();
   }
 
-  private SortedMap<String, String> noticed() {
-    SortedMap<String, String> parts = new TreeMap<>(inside.get());
-    String swarm = swarm();
-    parts.put("swarm", swarm.equals(OK) ? seen() : swarm);
-    return parts;
+  private SortedMap<String, String> knownStatuses() {
+    SortedMap<String, String> statuses = new TreeMap<>(internalStatus.get());
+    String swarm = membershipStatus();
+    statuses.put("swarm", swarm.equals(OK) ? statusInSwarm() : swarm);
+    return statuses;
   }
 
   /**
    * The current status of each component: {@link #OK} or a description. Takes at most ten seconds;
    * never fails.
    */
-  public CompletionStage<SortedMap<String, String>> parts() {
-    SortedMap<String, String> parts = noticed();
-    parts.put("api", OK);
+  public CompletionStage<SortedMap<String, String>> checkComponents() {
+    SortedMap<String, String> statuses = knownStatuses();
+    statuses.put("api", OK);
     if (lifecycle.isReopening()) {
-      parts.put("swarm", BETWEEN);
+      statuses.put("swarm", REOPENING_MESSAGE);
     }
-    CompletableFuture<String> engineSays =
-        inTime(
+    CompletableFuture<String> engineCheck =
+        withTimeout(
             engineProxy.get(ApiVersion.MINIMUM, "/_ping").thenApply(pong -> OK),
             "The Docker Engine takes connections, but does not answer: restart it.");
-    CompletableFuture<String> leaderSays =
+    CompletableFuture<String> leaderCheck =
         lifecycle
             .manager()
-            .map(this::leader)
+            .map(this::checkLeader)
             .orElseGet(() -> CompletableFuture.completedFuture(OK));
-    return engineSays.thenCombine(
-        leaderSays,
-        (ofEngine, ofLeader) -> {
-          parts.put("engine", ofEngine);
+    return engineCheck.thenCombine(
+        leaderCheck,
+        (engineStatus, leaderStatus) -> {
+          statuses.put("engine", engineStatus);
           if (lifecycle.manager().isPresent()) {
-            parts.put("leader", ofLeader);
+            statuses.put("leader", leaderStatus);
           }
-          return parts;
+          return statuses;
         });
   }
 
-  private static CompletableFuture<String> inTime(CompletionStage<String> answer, String silent) {
-    return answer
-        .exceptionally(Health::words)
+  private static CompletableFuture<String> withTimeout(
+      CompletionStage<String> check, String timeoutMessage) {
+    return check
+        .exceptionally(Health::messageOf)
         .toCompletableFuture()
         .copy()
-        .completeOnTimeout(silent, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(timeoutMessage, CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private static String words(Throwable failure) {
-    Throwable why = Failures.unwrap(failure);
-    return why instanceof ApiException refusal ? refusal.words() : String.valueOf(why);
+  private static String messageOf(Throwable failure) {
+    Throwable cause = Failures.unwrap(failure);
+    return cause instanceof ApiException refusal ? refusal.message() : String.valueOf(cause);
   }
 
   /**
    * Checks that there is a leader with a majority. Needs a round trip, because a leader may have
    * been replaced without noticing.
    */
-  private CompletableFuture<String> leader(ActiveSwarm swarm) {
-    return inTime(
-            swarm.leader().upToDate().thenApply(there -> OK),
+  private CompletableFuture<String> checkLeader(ActiveSwarm swarm) {
+    return withTimeout(
+            swarm.leader().upToDate().thenApply(ignored -> OK),
             "The swarm's leader does not answer: see the log of its daemon.")
         .thenApply(
-            says -> says.startsWith(RPC) ? says.substring(RPC.length()) + START_MANAGERS : says);
+            result ->
+                result.startsWith(RPC_ERROR_PREFIX)
+                    ? result.substring(RPC_ERROR_PREFIX.length()) + NO_QUORUM_ADVICE
+                    : result);
   }
 
-  private String swarm() {
+  private String membershipStatus() {
     LocalNodeStatus localNodeStatus = lifecycle.localStatus();
     return switch (lifecycle.state()) {
       case INACTIVE -> OK;
-      case LOCKED -> UNLOCK;
-      case PENDING -> localNodeStatus.error().isEmpty() ? waits() : localNodeStatus.error();
+      case LOCKED -> LOCKED_MESSAGE;
+      case PENDING ->
+          localNodeStatus.error().isEmpty() ? joiningMessage() : localNodeStatus.error();
       case ACTIVE, ERROR ->
           !localNodeStatus.error().isEmpty()
               ? localNodeStatus.error()
-              : localNodeStatus.node().isEmpty() ? BETWEEN : OK;
+              : localNodeStatus.node().isEmpty() ? REOPENING_MESSAGE : OK;
     };
   }
 
-  private String waits() {
-    return WAITS + lifecycle.joinObstacle().map(why -> " The last try: " + why).orElse("");
+  private String joiningMessage() {
+    return JOINING_MESSAGE + lifecycle.joinProblem().map(why -> " The last try: " + why).orElse("");
   }
 
   /** Checks whether the other managers consider this node down, which it cannot notice locally. */
-  private String seen() {
+  private String statusInSwarm() {
     Optional<NodeId> self = lifecycle.node();
     return lifecycle
         .manager()

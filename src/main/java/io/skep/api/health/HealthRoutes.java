@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public final class HealthRoutes {
   private final Health health;
   private final Metrics metrics;
-  private final ClientSight sight;
+  private final HealthVisibility visibility;
   private final Supplier<List<DutyStatus>> duties;
   private final Supplier<List<String>> warnings;
 
@@ -37,8 +37,8 @@ public final class HealthRoutes {
       Metrics metrics,
       Supplier<List<String>> warnings,
       Supplier<List<DutyStatus>> duties,
-      ClientSight sight) {
-    this.sight = sight;
+      HealthVisibility visibility) {
+    this.visibility = visibility;
     this.duties = duties;
     this.warnings = warnings;
     this.health = health;
@@ -48,7 +48,7 @@ public final class HealthRoutes {
   public Router.Builder addTo(Router.Builder routes) {
     return routes
         .get("/skep/v1/health", this::health)
-        .get("/skep/v1/metrics", metrics::show)
+        .get("/skep/v1/metrics", metrics::handleScrape)
         .get("/skep/v1/openapi.json", HealthRoutes::openApi);
   }
 
@@ -58,36 +58,39 @@ public final class HealthRoutes {
    */
   private CompletionStage<ApiResponse> health(ApiRequest request) {
     return health
-        .parts()
+        .checkComponents()
         .thenApply(HostRemedies::causesFirst)
         .thenApply(
-            parts -> {
-              parts.replaceAll((part, words) -> sight.shown(request, part, words));
-              List<String> wrong =
-                  parts.values().stream().filter(words -> !words.equals(Health.OK)).toList();
+            statuses -> {
+              statuses.replaceAll(
+                  (component, message) -> visibility.redact(request, component, message));
+              List<String> problems =
+                  statuses.values().stream().filter(message -> !message.equals(Health.OK)).toList();
               ObjectNode json = JsonNodeFactory.instance.objectNode();
-              json.put("status", wrong.isEmpty() ? Health.OK : "degraded");
-              if (!wrong.isEmpty()) {
-                json.put("message", String.join("\n", wrong));
-                parts.entrySet().stream()
-                    .filter(part -> !part.getValue().equals(Health.OK))
-                    .map(part -> HostRemedies.ofComponent(part.getKey(), part.getValue()))
+              json.put("status", problems.isEmpty() ? Health.OK : "degraded");
+              if (!problems.isEmpty()) {
+                json.put("message", String.join("\n", problems));
+                statuses.entrySet().stream()
+                    .filter(component -> !component.getValue().equals(Health.OK))
+                    .map(
+                        component ->
+                            HostRemedies.ofComponent(component.getKey(), component.getValue()))
                     .limit(1)
                     .forEach(json.putArray("next")::add);
               }
-              ObjectNode each = json.putObject("parts");
-              parts.forEach(each::put);
-              Stream.concat(warnings.get().stream(), sight.volumeWarnings(request).stream())
+              ObjectNode statusJson = json.putObject("parts");
+              statuses.forEach(statusJson::put);
+              Stream.concat(warnings.get().stream(), visibility.volumeWarnings(request).stream())
                   .forEach(warning -> json.withArrayProperty("warnings").add(warning));
               duties
                   .get()
-                  .forEach(duty -> json.withArrayProperty("duties").addPOJO(shown(request, duty)));
-              sight
-                  .quorumWarning(request, Health.OK.equals(parts.get("leader")))
+                  .forEach(duty -> json.withArrayProperty("duties").addPOJO(redact(request, duty)));
+              visibility
+                  .quorumWarning(request, Health.OK.equals(statuses.get("leader")))
                   .ifPresent(warning -> json.withArrayProperty("warnings").add(warning));
-              addVerdicts(json, "nodes", sight.troubledNodes(request));
-              addVerdicts(json, "services", sight.troubled(request).entrySet());
-              return ApiResponse.json(wrong.isEmpty() ? 200 : 503, json);
+              addVerdicts(json, "nodes", visibility.unhealthyNodes(request));
+              addVerdicts(json, "services", visibility.unhealthyServices(request).entrySet());
+              return ApiResponse.json(problems.isEmpty() ? 200 : 503, json);
             });
   }
 
@@ -101,8 +104,8 @@ public final class HealthRoutes {
                 .set("health", Verdicts.json(each.getValue())));
   }
 
-  private DutyStatus shown(ApiRequest request, DutyStatus duty) {
-    return sight.seesAllServices(request)
+  private DutyStatus redact(ApiRequest request, DutyStatus duty) {
+    return visibility.canReadAllServices(request)
         ? duty
         : new DutyStatus(duty.name(), duty.state(), duty.failures(), null);
   }

@@ -7,14 +7,14 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.skep.api.health.MetricsSource.Managing;
+import io.skep.api.health.MetricsSource.ManagerValues;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
+import io.skep.diagnosis.verdict.VolumeProblems;
 import io.skep.diagnosis.verdict.VolumeState;
-import io.skep.diagnosis.verdict.VolumeTroubles;
 import io.skep.entity.node.NodeState;
 import io.skep.model.Failures;
 import io.skep.model.json.ApiString;
@@ -43,14 +43,14 @@ import org.jspecify.annotations.Nullable;
  * own view. So the values may differ between managers, for example in a network partition.
  */
 public final class Metrics {
-  private static final double[] SECONDS = {
+  private static final double[] LATENCY_BUCKETS = {
     0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
   };
 
   private static final Set<String> NODE_STATES = ApiString.all(NodeState.values());
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
-  private final MetricsSource measured;
+  private final MetricsSource source;
   private final TaskMetrics taskMetrics;
   private final Histogram requests =
       Histogram.builder()
@@ -59,7 +59,7 @@ public final class Metrics {
           .labelNames("method", "code")
           .withoutExemplars()
           .classicOnly()
-          .classicUpperBounds(SECONDS)
+          .classicUpperBounds(LATENCY_BUCKETS)
           .register(registry);
   private final Histogram writes =
       Histogram.builder()
@@ -67,13 +67,13 @@ public final class Metrics {
           .help("Time until an event written by this manager was committed")
           .withoutExemplars()
           .classicOnly()
-          .classicUpperBounds(SECONDS)
+          .classicUpperBounds(LATENCY_BUCKETS)
           .register(registry);
 
-  public Metrics(MetricsSource measured) {
-    this.measured = measured;
-    this.taskMetrics = new TaskMetrics(registry, measured);
-    gauge("skep_journal_last_index", "Index of the last committed event", Managing::lastIndex);
+  public Metrics(MetricsSource source) {
+    this.source = source;
+    this.taskMetrics = new TaskMetrics(registry, source);
+    gauge("skep_journal_last_index", "Index of the last committed event", ManagerValues::lastIndex);
     gauge("skep_view_index", "Index of the last event in the view", it -> it.view().index());
     gauge(
         "skep_history_horizon_index",
@@ -87,7 +87,7 @@ public final class Metrics {
         "skep_history_archived_index",
         "Index of the last event that is in the archive; 0 if none is",
         it -> it.view().horizon().archived());
-    growth();
+    registerLogGrowth();
     gauge("skep_services", "Services in the swarm", it -> it.view().services().size());
     gauge("skep_leader", "1 if this manager leads the swarm, else 0", it -> it.leads() ? 1 : 0);
     gauge(
@@ -95,45 +95,43 @@ public final class Metrics {
         "1 if a leader has a majority, as far as this manager knows; else 0, and"
             + " the swarm cannot be changed",
         it -> it.majority() ? 1 : 0);
-    replay();
-    nodes();
-    conditions();
-    tasks();
-    volumes();
-    managers();
-    clocks();
-    certificates();
+    registerReplayCheck();
+    registerNodes();
+    registerConditions();
+    registerTasks();
+    registerVolumes();
+    registerManagers();
+    registerClockSkew();
+    registerCertificates();
     GaugeWithCallback.builder()
         .name("skep_backup_last_success_timestamp_seconds")
         .help(
             "When the last backup through this node was saved and read back, in seconds since 1970")
         .callback(
             sample ->
-                measured
-                    .lastBackup()
-                    .ifPresent(time -> sample.call((double) time.getEpochSecond())))
+                source.lastBackup().ifPresent(time -> sample.call((double) time.getEpochSecond())))
         .register(registry);
     CounterWithCallback.builder()
         .name("skep_network_repairs_total")
         .help("Network settings of this host that others had changed and this daemon corrected")
-        .callback(sample -> sample.call((double) measured.networkRepairs()))
+        .callback(sample -> sample.call((double) source.networkRepairs()))
         .register(registry);
   }
 
-  private void gauge(String name, String help, ToDoubleFunction<Managing> value) {
+  private void gauge(String name, String help, ToDoubleFunction<ManagerValues> value) {
     GaugeWithCallback.builder()
         .name(name)
         .help(help)
         .callback(
-            sample -> measured.managing().ifPresent(it -> sample.call(value.applyAsDouble(it))))
+            sample -> source.managerValues().ifPresent(it -> sample.call(value.applyAsDouble(it))))
         .register(registry);
   }
 
-  private void growth() {
+  private void registerLogGrowth() {
     gauge(
         "skep_log_size_bytes",
         "Size of the events on this manager's disk; 0 if they are in Cassandra",
-        it -> it.outlook().stored().orElse(0));
+        it -> it.outlook().logBytes().orElse(0));
     gauge(
         "skep_log_growth_bytes_per_second",
         "How fast the log has grown in the last hour",
@@ -143,7 +141,7 @@ public final class Metrics {
         "Time until the log has filled this manager's disk at that rate; +Inf if it never will",
         it ->
             it.outlook()
-                .fullIn()
+                .timeUntilFull()
                 .map(left -> (double) left.toSeconds())
                 .orElse(Double.POSITIVE_INFINITY));
     GaugeWithCallback.builder()
@@ -152,14 +150,14 @@ public final class Metrics {
         .labelNames("service")
         .callback(
             sample ->
-                measured
-                    .managing()
-                    .flatMap(it -> it.outlook().growth().writer())
-                    .ifPresent(most -> sample.call(most.share(), most.service())))
+                source
+                    .managerValues()
+                    .flatMap(it -> it.outlook().growth().topWriter())
+                    .ifPresent(topWriter -> sample.call(topWriter.share(), topWriter.service())))
         .register(registry);
   }
 
-  private void replay() {
+  private void registerReplayCheck() {
     gauge(
         "skep_replay_difference",
         "1 if the log gave another state than this manager has, since its start; else 0",
@@ -174,17 +172,17 @@ public final class Metrics {
         it -> it.replay().taken().toNanos() / 1e9);
   }
 
-  private void counter(String name, String help, ToDoubleFunction<Managing> value) {
+  private void counter(String name, String help, ToDoubleFunction<ManagerValues> value) {
     CounterWithCallback.builder()
         .name(name)
         .help(help)
         .callback(
-            sample -> measured.managing().ifPresent(it -> sample.call(value.applyAsDouble(it))))
+            sample -> source.managerValues().ifPresent(it -> sample.call(value.applyAsDouble(it))))
         .register(registry);
   }
 
-  private void nodes() {
-    if (!measured.nodesByState()) {
+  private void registerNodes() {
+    if (!source.nodesByState()) {
       gauge("skep_nodes", "Nodes in the swarm", it -> it.view().nodes().size());
       return;
     }
@@ -194,29 +192,32 @@ public final class Metrics {
         .labelNames("state")
         .callback(
             sample ->
-                measured
-                    .managing()
+                source
+                    .managerValues()
                     .ifPresent(
-                        it -> NODE_STATES.forEach(state -> sample.call(nodes(it, state), state))))
+                        it ->
+                            NODE_STATES.forEach(
+                                state -> sample.call(countNodes(it, state), state))))
         .register(registry);
   }
 
-  private static double nodes(Managing managing, String state) {
-    return managing.view().nodes().values().stream()
+  private static double countNodes(ManagerValues values, String state) {
+    return values.view().nodes().values().stream()
         .filter(node -> node.value().status().state().equals(state))
         .count();
   }
 
-  private void conditions() {
+  private void registerConditions() {
     GaugeWithCallback.builder()
         .name("skep_node_conditions")
         .help("Nodes that have a condition, by its type")
         .labelNames("type")
-        .callback(sample -> measured.managing().ifPresent(it -> conditions(it.view(), sample)))
+        .callback(
+            sample -> source.managerValues().ifPresent(it -> sampleConditions(it.view(), sample)))
         .register(registry);
   }
 
-  private static void conditions(SwarmView view, GaugeWithCallback.Callback sample) {
+  private static void sampleConditions(SwarmView view, GaugeWithCallback.Callback sample) {
     Map<NodeCondition.Type, Integer> counts = new EnumMap<>(NodeCondition.Type.class);
     view.nodes().values().stream()
         .flatMap(node -> node.value().conditions().stream())
@@ -227,18 +228,18 @@ public final class Metrics {
     }
   }
 
-  private void tasks() {
+  private void registerTasks() {
     GaugeWithCallback.builder()
         .name("skep_tasks")
         .help("Tasks in the swarm by observed state")
         .labelNames("state")
-        .callback(sample -> measured.managing().ifPresent(it -> tasks(it, sample)))
+        .callback(sample -> source.managerValues().ifPresent(it -> sampleTasks(it, sample)))
         .register(registry);
   }
 
-  private static void tasks(Managing managing, GaugeWithCallback.Callback sample) {
+  private static void sampleTasks(ManagerValues values, GaugeWithCallback.Callback sample) {
     Map<TaskState, Integer> counts = new EnumMap<>(TaskState.class);
-    managing
+    values
         .view()
         .tasks()
         .values()
@@ -248,20 +249,21 @@ public final class Metrics {
     }
   }
 
-  private void volumes() {
+  private void registerVolumes() {
     GaugeWithCallback.builder()
         .name("skep_volumes")
         .help("Cluster volumes by state")
         .labelNames("state")
-        .callback(sample -> measured.managing().ifPresent(it -> volumes(it.view(), sample)))
+        .callback(
+            sample -> source.managerValues().ifPresent(it -> sampleVolumes(it.view(), sample)))
         .register(registry);
     gauge(
         "skep_volumes_with_problems",
         "Cluster volumes whose driver fails, that are held by a lost node, or that are suspended",
-        it -> VolumeTroubles.count(it.view()));
+        it -> VolumeProblems.count(it.view()));
   }
 
-  private static void volumes(SwarmView view, GaugeWithCallback.Callback sample) {
+  private static void sampleVolumes(SwarmView view, GaugeWithCallback.Callback sample) {
     Map<VolumeState, Integer> counts = new EnumMap<>(VolumeState.class);
     view.shared()
         .volumes()
@@ -273,15 +275,15 @@ public final class Metrics {
     }
   }
 
-  private void managers() {
+  private void registerManagers() {
     GaugeWithCallback.builder()
         .name("skep_managers")
         .help("Managers by reachability; only the leader knows that of all managers")
         .labelNames("reachability")
         .callback(
             sample ->
-                measured
-                    .managing()
+                source
+                    .managerValues()
                     .ifPresent(
                         it -> {
                           for (var each : Reachability.values()) {
@@ -295,43 +297,43 @@ public final class Metrics {
         .register(registry);
   }
 
-  private void clocks() {
+  private void registerClockSkew() {
     GaugeWithCallback.builder()
         .name("skep_clock_ahead_seconds")
         .help("How far a node's clock is ahead of the leader's; exported by the leader only")
         .labelNames("node")
         .callback(
             sample ->
-                measured
-                    .managing()
+                source
+                    .managerValues()
                     .ifPresent(
                         it ->
-                            it.ahead()
+                            it.clockSkew()
                                 .forEach(
                                     (node, ahead) -> sample.call(ahead.toMillis() / 1000.0, node))))
         .register(registry);
   }
 
-  private void certificates() {
+  private void registerCertificates() {
     GaugeWithCallback.builder()
         .name("skep_certificate_expiry_timestamp_seconds")
         .help("Expiry of this node's certificate and of the swarm's root, in seconds since 1970")
         .labelNames("certificate")
         .callback(
             sample ->
-                measured
+                source
                     .certificates()
-                    .forEach((which, end) -> sample.call((double) end.getEpochSecond(), which)))
+                    .forEach((purpose, end) -> sample.call((double) end.getEpochSecond(), purpose)))
         .register(registry);
   }
 
   /** Records how long it took until a write to the journal was durable. */
-  public void wrote(long nanos) {
+  public void recordJournalWrite(long nanos) {
     writes.observe(seconds(nanos));
   }
 
   /** Records task scheduling and start times from events that this manager wrote as the leader. */
-  public void decided(SwarmView view, List<LoggedEvent> events) {
+  public void recordTaskEvents(SwarmView view, List<LoggedEvent> events) {
     events.forEach(event -> taskMetrics.observe(view, event));
   }
 
@@ -346,29 +348,30 @@ public final class Metrics {
 
   private Handler timed(String method, Handler handler) {
     return request -> {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       try {
         return handler
             .handle(request)
-            .whenComplete((answer, failure) -> answered(method, begun, answer, failure));
+            .whenComplete(
+                (response, failure) -> recordResponse(method, startNanos, response, failure));
       } catch (RuntimeException refused) {
-        answered(method, begun, null, refused);
+        recordResponse(method, startNanos, null, refused);
         throw refused;
       }
     };
   }
 
-  private void answered(
-      String method, long begun, @Nullable ApiResponse answer, @Nullable Throwable failure) {
-    int code = answer == null ? code(failure) : answer.status();
+  private void recordResponse(
+      String method, long startNanos, @Nullable ApiResponse response, @Nullable Throwable failure) {
+    int code = response == null ? code(failure) : response.status();
     requests
         .labelValues(method, Integer.toString(code))
-        .observe(seconds(System.nanoTime() - begun));
+        .observe(seconds(System.nanoTime() - startNanos));
   }
 
   private static int code(@Nullable Throwable failure) {
-    Throwable why = failure == null ? null : Failures.unwrap(failure);
-    return why instanceof ApiException refusal ? refusal.status() : 500;
+    Throwable cause = failure == null ? null : Failures.unwrap(failure);
+    return cause instanceof ApiException refusal ? refusal.status() : 500;
   }
 
   /** Reads all metrics. JVM metrics are registered on first use, because they start JMX. */
@@ -380,7 +383,7 @@ public final class Metrics {
   }
 
   /** Responds with all metrics in the text format of Prometheus. */
-  public CompletionStage<ApiResponse> show(ApiRequest request) {
+  public CompletionStage<ApiResponse> handleScrape(ApiRequest request) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     try {

@@ -1,7 +1,7 @@
 package io.skep.api.health;
 
 import io.skep.audit.replay.ReplayCheck;
-import io.skep.diagnosis.health.DiskOutlook;
+import io.skep.diagnosis.health.DiskForecast;
 import io.skep.raft.Managers;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Values that are read at each scrape of the metrics; methods must not block. */
 public interface MetricsSource {
   /** The values of a manager; empty if this node is not a manager. */
-  Optional<Managing> managing();
+  Optional<ManagerValues> managerValues();
 
   /** The expiry times of this node's certificates, by purpose; empty outside a swarm. */
   Map<String, Instant> certificates();
@@ -37,23 +37,23 @@ public interface MetricsSource {
    * @param lastIndex index of the last committed event
    * @param leads whether this manager is the active leader
    * @param majority whether there is a leader with a majority, as far as this manager knows
-   * @param ahead how far each node's clock is ahead of the leader's, by node name; empty if another
-   *     manager leads
+   * @param clockSkew how far each node's clock is ahead of the leader's, by node name; empty if
+   *     another manager leads
    * @param replay the results of the background check that replaying the log yields the view
    * @param outlook the size and growth of the log on disk
    */
-  record Managing(
+  record ManagerValues(
       SwarmView view,
       long lastIndex,
       boolean leads,
       boolean majority,
       List<Managers.Manager> managers,
-      Map<String, Duration> ahead,
+      Map<String, Duration> clockSkew,
       ReplayCheck.Status replay,
-      DiskOutlook outlook) {
-    public Managing {
+      DiskForecast outlook) {
+    public ManagerValues {
       managers = List.copyOf(managers);
-      ahead = Map.copyOf(ahead);
+      clockSkew = Map.copyOf(clockSkew);
     }
   }
 }

@@ -38,24 +38,25 @@ final class TaskMetrics {
         .name("skep_service_tasks")
         .help("Running and desired tasks of each service, without jobs")
         .labelNames("service", "state")
-        .callback(sample -> source.managing().ifPresent(it -> services(it.view(), sample)))
+        .callback(
+            sample -> source.managerValues().ifPresent(it -> sampleTaskCounts(it.view(), sample)))
         .register(registry);
     GaugeWithCallback.builder()
         .name("skep_service_health")
         .help("1 if a service is in this state: failing, degraded, changing, healthy or idle")
         .labelNames("service", "state")
-        .callback(sample -> source.managing().ifPresent(it -> verdicts(it.view(), sample)))
+        .callback(sample -> source.managerValues().ifPresent(it -> sampleHealth(it.view(), sample)))
         .register(registry);
   }
 
-  private static void verdicts(SwarmView view, GaugeWithCallback.Callback sample) {
+  private static void sampleHealth(SwarmView view, GaugeWithCallback.Callback sample) {
     Instant now = Instant.now();
     view.services()
         .forEach(
             (id, entry) -> {
-              HealthVerdict.State found = ServiceHealth.of(view, id, now).verdict().state();
+              HealthVerdict.State actual = ServiceHealth.of(view, id, now).verdict().state();
               for (HealthVerdict.State state : HealthVerdict.State.values()) {
-                sample.call(state == found ? 1 : 0, entry.value().name(), state.toString());
+                sample.call(state == actual ? 1 : 0, entry.value().name(), state.toString());
               }
             });
   }
@@ -70,7 +71,7 @@ final class TaskMetrics {
         .register(registry);
   }
 
-  private static void services(SwarmView view, GaugeWithCallback.Callback sample) {
+  private static void sampleTaskCounts(SwarmView view, GaugeWithCallback.Callback sample) {
     view.services()
         .forEach(
             (id, entry) -> {
@@ -100,11 +101,11 @@ final class TaskMetrics {
   }
 
   private static void observe(
-      Histogram histogram, SwarmView view, LoggedEvent logged, Function<Task, Instant> begin) {
+      Histogram histogram, SwarmView view, LoggedEvent logged, Function<Task, Instant> startTime) {
     Instant end = logged.recorded().meta().time();
     view.task(new TaskId(logged.id()))
         .map(Versioned::value)
-        .map(begin)
+        .map(startTime)
         .filter(time -> !time.isAfter(end))
         .ifPresent(time -> histogram.observe(Duration.between(time, end).toMillis() / 1e3));
   }

@@ -37,30 +37,31 @@ public final class Verdicts {
   }
 
   /** Returns the services that need attention and that a client may read, by name. */
-  static SortedMap<String, HealthVerdict> troubled(SwarmView view, Rights rights, Instant now) {
-    SortedMap<String, HealthVerdict> troubled = new TreeMap<>();
+  static SortedMap<String, HealthVerdict> unhealthyServices(
+      SwarmView view, Rights rights, Instant now) {
+    SortedMap<String, HealthVerdict> unhealthy = new TreeMap<>();
     view.services()
         .forEach(
             (id, entry) -> {
               Map<String, String> labels = Immutable.sortedOrEmpty(entry.value().spec().labels());
-              if (rights.allow(new Action(Verb.READ, Kind.SERVICE, labels))) {
+              if (rights.allows(new Action(Verb.READ, Kind.SERVICE, labels))) {
                 HealthVerdict verdict = ServiceHealth.of(view, id, now).verdict();
-                if (verdict.isTroubled()) {
-                  troubled.put(entry.value().name(), verdict);
+                if (verdict.needsAttention()) {
+                  unhealthy.put(entry.value().name(), verdict);
                 }
               }
             });
-    return troubled;
+    return unhealthy;
   }
 
   /** Returns the failing or degraded nodes by name; empty without the right to read nodes. */
-  static List<Map.Entry<String, HealthVerdict>> troubledNodes(SwarmView view, Rights rights) {
-    Function<NodeId, String> names = new DisplayNames(view).nodes();
-    return !rights.allow(new Action(Verb.READ, Kind.NODE))
+  static List<Map.Entry<String, HealthVerdict>> unhealthyNodes(SwarmView view, Rights rights) {
+    Function<NodeId, String> names = new DisplayNames(view).nodeNamer();
+    return !rights.allows(new Action(Verb.READ, Kind.NODE))
         ? List.of()
         : view.nodes().entrySet().stream()
             .map(each -> Map.entry(each.getKey(), HealthVerdict.ofNode(each.getValue().value(), 0)))
-            .filter(each -> each.getValue().isTroubled())
+            .filter(each -> each.getValue().needsAttention())
             .map(each -> Map.entry(PlainText.line(names.apply(each.getKey())), each.getValue()))
             .sorted(Map.Entry.comparingByKey())
             .toList();

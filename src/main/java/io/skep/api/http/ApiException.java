@@ -32,9 +32,9 @@ public final class ApiException extends RuntimeException {
     return status;
   }
 
-  public String words() {
-    String words = getMessage();
-    return words == null ? "" : words;
+  public String message() {
+    String message = getMessage();
+    return message == null ? "" : message;
   }
 
   /**

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param rawQuery as sent, without the question mark
  * @param body the complete body, limited in size; empty if there is none
  * @param clientLeft whether the client has disconnected; long-running handlers poll it
- * @param shown the rights that decide which objects the response may include
+ * @param readRights the rights that decide which objects the response may include
  * @param attachment null if the access filter has attached nothing, or ran on another manager
  */
 public record ApiRequest(
@@ -45,7 +45,7 @@ public record ApiRequest(
     Headers headers,
     ByteString body,
     BooleanSupplier clientLeft,
-    Rights shown,
+    Rights readRights,
     @Nullable Attachment attachment) {
   /** Work that the access filter has done, and that a handler in the same daemon can reuse. */
   public interface Attachment {}
@@ -87,24 +87,24 @@ public record ApiRequest(
   }
 
   public ApiRequest withId(String other) {
-    return with(other, rawQuery, body, shown);
+    return with(other, rawQuery, body, readRights);
   }
 
   public ApiRequest withBody(ByteString other) {
-    return with(id, rawQuery, other, shown);
+    return with(id, rawQuery, other, readRights);
   }
 
   /** Returns the same request with another query, given without the question mark. */
   public ApiRequest withRawQuery(String other) {
-    return with(id, other, body, shown);
+    return with(id, other, body, readRights);
   }
 
   /** Returns the same request for a client who may see only what these rights cover. */
-  public ApiRequest showingOnly(Rights rights) {
+  public ApiRequest withReadRights(Rights rights) {
     return with(id, rawQuery, body, rights);
   }
 
-  private ApiRequest with(String newId, String newQuery, ByteString newBody, Rights newShown) {
+  private ApiRequest with(String newId, String newQuery, ByteString newBody, Rights newReadRights) {
     return new ApiRequest(
         newId,
         principal,
@@ -119,12 +119,12 @@ public record ApiRequest(
         headers,
         newBody,
         clientLeft,
-        newShown,
+        newReadRights,
         attachment);
   }
 
   /** Throws {@link ApiException} if the client has disconnected, to abort long-running work. */
-  public void requireClient() {
+  public void requireConnected() {
     if (clientLeft.getAsBoolean()) {
       throw new ApiException(400, "the client has closed its side of the connection");
     }
@@ -162,12 +162,12 @@ public record ApiRequest(
    * Parses the {@code filters} parameter, in either of the forms that clients send, to names and
    * values.
    *
-   * @param statusWhenBad status for a malformed parameter: the engine sends 400 for services, 500
-   *     for tasks, nodes and events
+   * @param errorStatus status for a malformed parameter: the engine sends 400 for services, 500 for
+   *     tasks, nodes and events
    * @throws ApiException if the parameter is malformed
    */
-  public Map<String, List<String>> filters(int statusWhenBad) {
-    return Filters.parse(query.text("filters"), statusWhenBad);
+  public Map<String, List<String>> filters(int errorStatus) {
+    return Filters.parse(query.text("filters"), errorStatus);
   }
 
   public boolean isDryRun() {
@@ -175,13 +175,13 @@ public record ApiRequest(
   }
 
   /** Whether the client's read rights are restricted. Only this manager knows those rights. */
-  public boolean isLimited() {
-    return !shown.equals(Rights.ALL);
+  public boolean isRestricted() {
+    return !readRights.equals(Rights.ALL);
   }
 
   /** Whether the client may read an object with these labels. */
-  public boolean shows(Kind kind, @Nullable Map<String, String> labels) {
-    return !isLimited()
-        || shown.allow(new Action(Verb.READ, kind, labels == null ? Map.of() : labels));
+  public boolean canRead(Kind kind, @Nullable Map<String, String> labels) {
+    return !isRestricted()
+        || readRights.allows(new Action(Verb.READ, kind, labels == null ? Map.of() : labels));
   }
 }

@@ -35,16 +35,16 @@ public final class ApiServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
 
-  private static final int GRACE_SECONDS = 2;
+  private static final int SHUTDOWN_GRACE_SECONDS = 2;
 
   /** How long a client may keep a connection open without authenticating. */
-  private static final int ANONYMOUS_SECONDS = 30;
+  private static final int AUTH_TIMEOUT_SECONDS = 30;
 
   /** How long a connection over a limit stays open to send a request and get the refusal. */
-  private static final int REFUSED_SECONDS = 5;
+  private static final int REFUSAL_TIMEOUT_SECONDS = 5;
 
   private final RequestFilter filter;
-  private final Allowances allowances;
+  private final ClientQuotas quotas;
   private final ApiService service;
   private final PassThrough engine;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -55,7 +55,7 @@ public final class ApiServer implements AutoCloseable {
   private ApiServer(RequestFilter filter, ApiService service, PassThrough engine) {
     this.filter = filter;
     this.service = service;
-    this.allowances = new Allowances(service.limits(), System::nanoTime);
+    this.quotas = new ClientQuotas(service.limits(), System::nanoTime);
     this.engine = engine;
   }
 
@@ -78,9 +78,9 @@ public final class ApiServer implements AutoCloseable {
       for (ListenAddress address : addresses) {
         server.listeners.add(Listener.open(address));
       }
-    } catch (IOException taken) {
+    } catch (IOException bindFailure) {
       server.close();
-      throw taken;
+      throw bindFailure;
     }
     server.listeners.forEach(listener -> listener.start(server::serve));
     return server;
@@ -92,8 +92,8 @@ public final class ApiServer implements AutoCloseable {
    * @param routes must be read-only and must not reveal secrets
    * @throws IOException if the address cannot be bound
    */
-  public static ApiServer publish(ActorSystem<?> system, ListenAddress.Tcp address, Router routes)
-      throws IOException {
+  public static ApiServer startPublic(
+      ActorSystem<?> system, ListenAddress.Tcp address, Router routes) throws IOException {
     PassThrough others = new NotFoundHandler();
     ApiServer server =
         new ApiServer(
@@ -109,8 +109,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /** Also serves a unix socket whose file belongs to another process and is never removed. */
-  public void adopt(ServerSocketChannel channel, Path path, Closeable closing) {
-    Listener listener = new Listener(channel, new ListenAddress.Unix(path), closing);
+  public void adopt(ServerSocketChannel channel, Path path, Closeable onClose) {
+    Listener listener = new Listener(channel, new ListenAddress.Unix(path), onClose);
     adopted.add(listener);
     listener.start(this::serve);
   }
@@ -123,20 +123,20 @@ public final class ApiServer implements AutoCloseable {
    * @return the bound address
    * @throws IOException if the address cannot be bound
    */
-  public ListenAddress addGuardedPort(
+  public ListenAddress addAuthenticatedPort(
       ListenAddress.Tcp address, @Nullable Supplier<Optional<SSLContext>> tls) throws IOException {
     Listener listener = tls == null ? Listener.open(address) : Listener.openToAll(address);
     listeners.add(listener);
     listener.start(
         accepted ->
-            counted(
+            serveWithQuota(
                 accepted,
                 false,
-                allowance -> {
+                quota -> {
                   try {
-                    serveGuarded(
+                    serveAuthenticated(
                         accepted,
-                        allowance,
+                        quota,
                         tls == null
                             ? null
                             : tls.get()
@@ -151,14 +151,14 @@ public final class ApiServer implements AutoCloseable {
     return listener.address();
   }
 
-  private void serveGuarded(
-      Listener.Accepted accepted, Allowances.Connection allowance, @Nullable SSLContext context)
+  private void serveAuthenticated(
+      Listener.Accepted accepted, ClientQuotas.Connection quota, @Nullable SSLContext context)
       throws IOException {
-    AtomicReference<BooleanSupplier> identified = new AtomicReference<>(() -> false);
-    CompletableFuture.delayedExecutor(ANONYMOUS_SECONDS, TimeUnit.SECONDS)
+    AtomicReference<BooleanSupplier> authenticated = new AtomicReference<>(() -> false);
+    CompletableFuture.delayedExecutor(AUTH_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .execute(
             () -> {
-              if (!identified.get().getAsBoolean()) {
+              if (!authenticated.get().getAsBoolean()) {
                 accepted.duplex().close();
               }
             });
@@ -166,8 +166,8 @@ public final class ApiServer implements AutoCloseable {
     ApiPeer peer = new ApiPeer(accepted.principal(), false, tls == null ? null : tls.handshake());
     ClientConnection connection =
         new ClientConnection(
-            tls == null ? accepted.duplex() : tls, peer, filter, service, engine, allowance);
-    identified.set(connection::isIdentified);
+            tls == null ? accepted.duplex() : tls, peer, filter, service, engine, quota);
+    authenticated.set(connection::isAuthenticated);
     run(accepted, connection);
   }
 
@@ -176,28 +176,28 @@ public final class ApiServer implements AutoCloseable {
   }
 
   void serve(Listener.Accepted accepted, ApiPeer peer) {
-    counted(
+    serveWithQuota(
         accepted,
         true,
-        allowance ->
+        quota ->
             run(
                 accepted,
-                new ClientConnection(accepted.duplex(), peer, filter, service, engine, allowance)));
+                new ClientConnection(accepted.duplex(), peer, filter, service, engine, quota)));
   }
 
   /** Serves a connection within the client's quota. One over a limit is closed after a refusal. */
-  private void counted(
-      Listener.Accepted accepted, boolean local, Consumer<Allowances.Connection> serve) {
-    try (Allowances.Connection allowance = allowances.connect(accepted.principal(), local)) {
-      Exceeded excess = allowance.excess().orElse(null);
+  private void serveWithQuota(
+      Listener.Accepted accepted, boolean local, Consumer<ClientQuotas.Connection> serve) {
+    try (ClientQuotas.Connection quota = quotas.connect(accepted.principal(), local)) {
+      Exceeded excess = quota.excess().orElse(null);
       if (excess != null) {
-        if (excess.value() > excess.most() + Allowances.TOLD) {
+        if (excess.value() > excess.max() + ClientQuotas.MAX_REFUSED_CONNECTIONS) {
           return;
         }
-        CompletableFuture.delayedExecutor(REFUSED_SECONDS, TimeUnit.SECONDS)
+        CompletableFuture.delayedExecutor(REFUSAL_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .execute(accepted.duplex()::close);
       }
-      serve.accept(allowance);
+      serve.accept(quota);
     }
   }
 
@@ -224,10 +224,10 @@ public final class ApiServer implements AutoCloseable {
     clients.keySet().forEach(SocketDuplex::shutdownInput);
     try {
       CompletableFuture.allOf(clients.values().toArray(CompletableFuture[]::new))
-          .get(GRACE_SECONDS, TimeUnit.SECONDS);
+          .get(SHUTDOWN_GRACE_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException stillBusy) {
       LOG.info("closing {} connections that are still in use", clients.size());
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     clients.keySet().forEach(SocketDuplex::close);
@@ -238,10 +238,10 @@ public final class ApiServer implements AutoCloseable {
    *
    * @throws IOException if this process may not change the group
    */
-  public void giveSocketsTo(String group) throws IOException {
+  public void setSocketGroup(String group) throws IOException {
     for (ListenAddress address : addresses()) {
       if (address instanceof ListenAddress.Unix unix) {
-        SocketFile.giveTo(unix.path(), group);
+        SocketFile.setGroup(unix.path(), group);
       }
     }
   }

@@ -19,11 +19,11 @@ import org.apache.pekko.util.ByteString;
 final class ApiService {
 
   private final ActorSystem<?> system;
-  private final RequestHandling handling;
+  private final RequestDispatcher handling;
 
-  ApiService(ActorSystem<?> system, Router router, Supplier<ApiVersion> oldest) {
+  ApiService(ActorSystem<?> system, Router router, Supplier<ApiVersion> oldestVersion) {
     this.system = system;
-    this.handling = new RequestHandling(router, system, oldest);
+    this.handling = new RequestDispatcher(router, system, oldestVersion);
   }
 
   Limits limits() {
@@ -35,7 +35,7 @@ final class ApiService {
    * supported.
    */
   boolean serves(String method, RequestTarget target) {
-    return handling.refusal(target).isPresent() || handling.match(method, target).isPresent();
+    return handling.versionError(target).isPresent() || handling.match(method, target).isPresent();
   }
 
   /**
@@ -43,24 +43,24 @@ final class ApiService {
    *
    * @throws ApiException if the body is too large; the rest of it has not been read then
    */
-  ApiResponse answer(IncomingRequest request, ClientInput input) throws IOException {
+  ApiResponse handle(IncomingRequest request, ClientInput input) throws IOException {
     ByteString body = request.body();
     RequestHead head = request.head();
     return request
-        .answer()
+        .presetResponse()
         .orElseGet(
             () ->
-                input.watching(
-                    left ->
+                input.withDisconnectCheck(
+                    clientLeft ->
                         handling
-                            .answer(
+                            .dispatch(
                                 head.method(),
                                 request.target(),
                                 request.principal(),
                                 head.headers(),
                                 body,
-                                left,
-                                request.shown(),
+                                clientLeft,
+                                request.readRights(),
                                 request.attachment())
                             .toCompletableFuture()
                             .join()));
@@ -74,10 +74,10 @@ final class ApiService {
    */
   ResponseInProgress stream(
       RequestHead head,
-      ApiResponse answer,
+      ApiResponse response,
       Duplex client,
       CompletableFuture<Void> readerDone,
-      Allowances.Connection allowance) {
-    return StreamedAnswer.start(head, answer, client, readerDone, allowance, system);
+      ClientQuotas.Connection quota) {
+    return StreamingResponse.start(head, response, client, readerDone, quota, system);
   }
 }

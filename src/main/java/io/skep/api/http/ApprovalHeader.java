@@ -18,7 +18,7 @@ public record ApprovalHeader(Use use, Approved approved) {
   public static final String NAME = "X-Skep-Approval";
 
   /** Tells the handler of a dry run that the real request would need an approval. */
-  public static final String LACKING = NAME + "-Lacking";
+  public static final String MISSING_HEADER = NAME + "-Lacking";
 
   /** How the request affects the approval. */
   public enum Use {
@@ -35,22 +35,22 @@ public record ApprovalHeader(Use use, Approved approved) {
     return headers
         .value(NAME)
         .map(value -> value.split(" "))
-        .filter(words -> words.length == 3)
+        .filter(parts -> parts.length == 3)
         .map(
-            words ->
+            parts ->
                 new ApprovalHeader(
-                    Use.valueOf(words[0]),
-                    new Approved(words[1], URLDecoder.decode(words[2], StandardCharsets.UTF_8))));
+                    Use.valueOf(parts[0]),
+                    new Approved(parts[1], URLDecoder.decode(parts[2], StandardCharsets.UTF_8))));
   }
 
   /** Returns the approval that authorizes the request; null if the request needs none. */
-  public static @Nullable Approved consent(Headers headers) {
+  public static @Nullable Approved authorizingApproval(Headers headers) {
     return of(headers).filter(it -> it.use != Use.DECISION).map(it -> it.approved).orElse(null);
   }
 
   /** Adds {@code needsApproval} to the result of a dry run, if the real request would need one. */
-  public static ObjectNode announced(ApiRequest request, ObjectNode plan) {
-    return request.isDryRun() && request.headers().value(LACKING).isPresent()
+  public static ObjectNode markIfApprovalNeeded(ApiRequest request, ObjectNode plan) {
+    return request.isDryRun() && request.headers().value(MISSING_HEADER).isPresent()
         ? plan.put("needsApproval", true)
         : plan;
   }

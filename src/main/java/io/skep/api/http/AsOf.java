@@ -47,26 +47,26 @@ public sealed interface AsOf {
    * @throws ApiException 400 if the text is not a moment
    */
   static AsOf parse(String parameter, String text) {
-    return parse(parameter, text, time -> time.reached(Instant.now()));
+    return parse(parameter, text, time -> time.endOrNow(Instant.now()));
   }
 
-  private static AsOf parse(String parameter, String text, Function<When.Time, Instant> chosen) {
+  private static AsOf parse(String parameter, String text, Function<When.Time, Instant> toInstant) {
     When when =
         new MomentText(Instant.now(), ZoneOffset.UTC)
             .parse(text)
-            .orElseThrow(() -> unreadable(parameter, text));
+            .orElseThrow(() -> parseError(parameter, text));
     return switch (when) {
       case When.Event(long index) -> new Event(index);
-      case When.Time time -> new Time(chosen.apply(time));
+      case When.Time time -> new Time(toInstant.apply(time));
     };
   }
 
   /** Parses the start of a period: a time in whole seconds is before the events of that second. */
   static AsOf parseStart(String parameter, String text) {
-    return parse(parameter, text, When.Time::before);
+    return parse(parameter, text, When.Time::beforeStart);
   }
 
-  public static ApiException unreadable(String parameter, String text) {
+  public static ApiException parseError(String parameter, String text) {
     return new ApiException(
         400, "%s: '%s' (expected: %s)".formatted(parameter, text, MomentText.EXPECTED));
   }

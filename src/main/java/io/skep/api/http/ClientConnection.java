@@ -29,19 +29,19 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection implements Runnable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-  private static final Duration RECHECK = Duration.ofSeconds(2);
+  private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(2);
 
   private final Duplex client;
   private final ApiPeer peer;
   private final RequestFilter filter;
   private final ApiService service;
   private final PassThrough engine;
-  private final Allowances.Connection allowance;
-  private final ClientInput received;
+  private final ClientQuotas.Connection quota;
+  private final ClientInput clientInput;
   private final MessageInput input;
   private final CompletableFuture<Void> readerDone = new CompletableFuture<>();
-  private @Nullable ResponseInProgress current;
-  private volatile boolean identified;
+  private @Nullable ResponseInProgress currentResponse;
+  private volatile boolean authenticated;
 
   ClientConnection(
       Duplex client,
@@ -49,15 +49,15 @@ final class ClientConnection implements Runnable {
       RequestFilter filter,
       ApiService service,
       PassThrough engine,
-      Allowances.Connection allowance) {
-    this.allowance = allowance;
-    this.received = new ClientInput(client);
+      ClientQuotas.Connection quota) {
+    this.quota = quota;
+    this.clientInput = new ClientInput(client);
     this.client = client;
     this.peer = peer;
     this.filter = filter;
     this.service = service;
     this.engine = engine;
-    this.input = new MessageInput(received);
+    this.input = new MessageInput(clientInput);
   }
 
   @Override
@@ -72,8 +72,8 @@ final class ClientConnection implements Runnable {
       LOG.debug("client {} disconnected: {}", peer.principal(), gone.toString());
     } finally {
       readerDone.complete(null);
-      if (current != null) {
-        current.close();
+      if (currentResponse != null) {
+        currentResponse.close();
       }
       client.close();
     }
@@ -81,10 +81,10 @@ final class ClientConnection implements Runnable {
 
   private void serve() throws IOException {
     while (input.awaitBytes()) {
-      switch (current == null ? ConnectionUse.KEEP : current.awaitOutcome()) {
+      switch (currentResponse == null ? ConnectionUse.KEEP : currentResponse.awaitOutcome()) {
         case KEEP -> {
-          try (Allowances.Use use = allowance.request()) {
-            if (!begin(received.readHead(input, use), use)) {
+          try (ClientQuotas.Reservation memory = quota.openRequest()) {
+            if (!dispatch(clientInput.readHead(input, memory), memory)) {
               return;
             }
           }
@@ -93,19 +93,19 @@ final class ClientConnection implements Runnable {
         case TUNNEL -> tunnel();
       }
     }
-    finish();
+    onInputEnd();
   }
 
   /** Handles the end of the client's input. Only a write shows whether it still reads. */
-  private void finish() {
-    if (current != null && !current.isKept()) {
-      current.clientDone();
+  private void onInputEnd() {
+    if (currentResponse != null && !currentResponse.isReusable()) {
+      currentResponse.clientDone();
     }
   }
 
   private void tunnel() throws IOException {
-    if (current instanceof ProxyExchange proxyExchange) {
-      input.copyRest(new ToServer(proxyExchange.server().duplex()));
+    if (currentResponse instanceof ProxyExchange proxyExchange) {
+      input.copyRest(new EngineOutput(proxyExchange.server().duplex()));
     }
   }
 
@@ -113,25 +113,25 @@ final class ClientConnection implements Runnable {
    * Handles a request or starts to forward it; returns false if the connection cannot be used for
    * another one.
    */
-  private boolean begin(RequestHead head, Allowances.Use use) throws IOException {
+  private boolean dispatch(RequestHead head, ClientQuotas.Reservation memory) throws IOException {
     IncomingRequest request =
-        new IncomingRequest(peer, head, input, client, new RequestBody(service.limits(), use));
+        new IncomingRequest(peer, head, input, client, new RequestBody(service.limits(), memory));
     try {
-      allowance.requireAdmitted();
-      PastRequests.check(head.method(), request.target(), head.headers());
+      quota.requireAdmitted();
+      AsOfValidation.check(head.method(), request.target(), head.headers());
       filter.apply(request);
       if (!request.principal().equals(peer.principal())) {
-        identified = true;
+        authenticated = true;
       }
-      if (request.answer().isPresent()
+      if (request.presetResponse().isPresent()
           || (request.engine().isEmpty() && service.serves(head.method(), request.target()))) {
-        return answer(request, use);
+        return respondLocally(request, memory);
       }
-      exchange(request, request.engine().orElse(engine));
+      proxyToEngine(request, request.engine().orElse(engine));
       return true;
     } catch (ApiException refusal) {
       request.ended(refusal.status());
-      use.close();
+      memory.close();
       refuse(refusal);
       return false;
     } catch (IOException broken) {
@@ -146,24 +146,24 @@ final class ClientConnection implements Runnable {
   }
 
   /** Whether a request on this connection has authenticated the client. */
-  boolean isIdentified() {
-    return identified;
+  boolean isAuthenticated() {
+    return authenticated;
   }
 
   /** Rechecks the request's authorization during a long response, and disconnects if it fails. */
-  private void watch(IncomingRequest request, ResponseInProgress response) {
+  private void watchAuthorization(IncomingRequest request, ResponseInProgress response) {
     if (request.conditions().isEmpty()) {
       return;
     }
     CompletableFuture.delayedExecutor(
-            RECHECK.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
+            RECHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
         .execute(
             () -> {
-              if (readerDone.isDone() || response.isKept()) {
+              if (readerDone.isDone() || response.isReusable()) {
                 return;
               }
               if (request.conditions().stream().allMatch(BooleanSupplier::getAsBoolean)) {
-                watch(request, response);
+                watchAuthorization(request, response);
               } else {
                 client.close();
                 response.close();
@@ -171,62 +171,63 @@ final class ClientConnection implements Runnable {
             });
   }
 
-  private boolean answer(IncomingRequest request, Allowances.Use use) throws IOException {
-    current = null;
+  private boolean respondLocally(IncomingRequest request, ClientQuotas.Reservation memory)
+      throws IOException {
+    currentResponse = null;
     RequestHead head = request.head();
-    boolean reads = head.method().equals("GET") || head.method().equals("HEAD");
-    if (!reads) {
-      allowance.write();
+    boolean isRead = head.method().equals("GET") || head.method().equals("HEAD");
+    if (!isRead) {
+      quota.countWrite();
     }
-    ApiResponse answer = service.answer(request, received);
+    ApiResponse response = service.handle(request, clientInput);
     request.ended(
-        answer.status(),
-        answer.body() instanceof ApiResponse.Whole(ByteString whole)
+        response.status(),
+        response.body() instanceof ApiResponse.Whole(ByteString whole)
             ? whole
             : ByteString.emptyByteString());
-    switch (answer.body()) {
+    switch (response.body()) {
       case ApiResponse.Streamed streamed -> {
-        current = service.stream(head, answer, client, readerDone, allowance);
-        watch(request, current);
+        currentResponse = service.stream(head, response, client, readerDone, quota);
+        watchAuthorization(request, currentResponse);
         return true;
       }
       case ApiResponse.Whole(ByteString body) -> {
-        boolean keep = head.keepsAlive() && head.protocol().equals("HTTP/1.1");
-        if (reads || (answer.status() == 200 && request.query().flag("dryRun"))) {
+        boolean keepAlive = head.keepsAlive() && head.protocol().equals("HTTP/1.1");
+        if (isRead || (response.status() == 200 && request.query().flag("dryRun"))) {
           // Count the body while it is sent. Changes are exempt: their result must always be
           // reported.
-          use.take(body.size());
+          memory.reserve(body.size());
         }
-        WholeAnswer.write(client, head.method(), answer, body, keep);
-        if (!keep) {
+        BufferedResponseWriter.write(client, head.method(), response, body, keepAlive);
+        if (!keepAlive) {
           linger();
         }
-        return keep;
+        return keepAlive;
       }
     }
   }
 
   /** Forwards a request and its body to the engine. */
-  private void exchange(IncomingRequest request, PassThrough to) throws IOException {
+  private void proxyToEngine(IncomingRequest request, PassThrough target) throws IOException {
     RequestHead head = request.head();
     // These may throw, so they run before the connection to the engine is opened.
-    RequestHead lowered = to.request(head, request.target());
+    RequestHead engineHead = target.adaptRequest(head, request.target());
     var _ = BodyFraming.of(head);
-    ProxyExchange.Server server = connect(to);
+    ProxyExchange.Server server = connect(target);
     ProxyExchange proxyExchange = new ProxyExchange(head, server, client, readerDone, request);
-    current = proxyExchange;
+    currentResponse = proxyExchange;
     Thread.ofVirtual().name("api-answer").start(proxyExchange);
-    watch(request, proxyExchange);
-    request.forward(lowered, new ToServer(server.duplex()));
+    watchAuthorization(request, proxyExchange);
+    request.forward(engineHead, new EngineOutput(server.duplex()));
     proxyExchange.requestSent();
   }
 
   private static ProxyExchange.Server connect(PassThrough engine) {
     try {
       Duplex duplex = engine.open();
-      return new ProxyExchange.Server(duplex, new MessageInput(duplex), engine::response);
+      return new ProxyExchange.Server(duplex, new MessageInput(duplex), engine::adaptResponse);
     } catch (IOException unreachable) {
-      throw engine.unreachable(unreachable);
+      throw engine.unreachableError(unreachable);
     }
   }
 
@@ -236,10 +237,10 @@ final class ClientConnection implements Runnable {
    */
   private void refuse(ApiException refusal) {
     try {
-      if (current instanceof ProxyExchange proxyExchange) {
+      if (currentResponse instanceof ProxyExchange proxyExchange) {
         proxyExchange.awaitEnd();
       }
-      client.write(PlainAnswer.of(refusal));
+      client.write(ClosingErrorResponse.encode(refusal));
       linger();
     } catch (IOException gone) {
       LOG.debug("a refused client disconnected: {}", gone.toString());
@@ -256,24 +257,24 @@ final class ClientConnection implements Runnable {
    * Writes to the engine. After a failed write, the remaining bytes are discarded, but the engine's
    * response is still awaited.
    */
-  private static final class ToServer implements ByteOutput {
+  private static final class EngineOutput implements ByteOutput {
     private final Duplex server;
-    private boolean gone;
+    private boolean writeFailed;
 
-    ToServer(Duplex server) {
+    EngineOutput(Duplex server) {
       this.server = server;
     }
 
     @Override
     public void write(ByteBuffer bytes) {
-      if (gone) {
+      if (writeFailed) {
         return;
       }
       try {
         server.write(bytes);
       } catch (IOException closed) {
         LOG.debug("the engine stopped reading the request: {}", closed.toString());
-        gone = true;
+        writeFailed = true;
       }
     }
   }

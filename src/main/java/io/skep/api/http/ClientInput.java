@@ -16,32 +16,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientInput implements Duplex {
   /** The estimated bytes of memory per byte of a parsed request head with short lines. */
-  private static final long HEAD_WEIGHT = 16;
+  private static final long MEMORY_PER_HEAD_BYTE = 16;
 
   /** Some clients half-close and still read, so EOF counts as a disconnect only after this time. */
-  private static final long GRACE_NANOS = 1_000_000_000;
+  private static final long HALF_CLOSE_GRACE_NANOS = 1_000_000_000;
 
-  private static final int END = -1;
+  private static final int EOF = -1;
 
   private final Duplex client;
-  private Allowances.@Nullable Use head;
-  private int lastRead;
+  private ClientQuotas.@Nullable Reservation headMemory;
+  private int lastReadBytes;
 
-  /** The next byte or {@link #END}, while a background thread reads ahead; otherwise null. */
-  private @Nullable CompletableFuture<Integer> ahead;
+  /** The next byte or {@link #EOF}, while a background thread reads ahead; otherwise null. */
+  private @Nullable CompletableFuture<Integer> readAhead;
 
   ClientInput(Duplex client) {
     this.client = client;
   }
 
   /** Reads a request head via {@code reader}, which wraps this input, reserving its memory. */
-  RequestHead readHead(MessageInput reader, Allowances.Use use) throws IOException {
-    use.take(lastRead * HEAD_WEIGHT);
-    head = use;
+  RequestHead readHead(MessageInput reader, ClientQuotas.Reservation memory) throws IOException {
+    memory.reserve(lastReadBytes * MEMORY_PER_HEAD_BYTE);
+    headMemory = memory;
     try {
-      return reader.readRequest();
+      return reader.readRequestHead();
     } finally {
-      head = null;
+      headMemory = null;
     }
   }
 
@@ -50,18 +50,18 @@ final class ClientInput implements Duplex {
    *
    * @param work receives a thread-safe check for whether the client has disconnected
    */
-  ApiResponse watching(Function<BooleanSupplier, ApiResponse> work) {
-    Watch watch = new Watch();
+  ApiResponse withDisconnectCheck(Function<BooleanSupplier, ApiResponse> work) {
+    DisconnectCheck check = new DisconnectCheck();
     try {
-      return work.apply(watch);
+      return work.apply(check);
     } finally {
-      watch.end();
+      check.end();
     }
   }
 
   /** Starts reading ahead on the first check, so that requests which never check cost nothing. */
-  private final class Watch implements BooleanSupplier {
-    private final long begun = System.nanoTime();
+  private final class DisconnectCheck implements BooleanSupplier {
+    private final long startNanos = System.nanoTime();
     private boolean ended;
 
     @Override
@@ -69,11 +69,11 @@ final class ClientInput implements Duplex {
       if (ended) {
         return false;
       }
-      if (ahead == null) {
-        ahead =
+      if (readAhead == null) {
+        readAhead =
             CompletableFuture.supplyAsync(ClientInput.this::readOne, Thread::startVirtualThread);
       }
-      return ahead.getNow(0) == END && System.nanoTime() - begun > GRACE_NANOS;
+      return readAhead.getNow(0) == EOF && System.nanoTime() - startNanos > HALF_CLOSE_GRACE_NANOS;
     }
 
     synchronized void end() {
@@ -84,27 +84,27 @@ final class ClientInput implements Duplex {
   private int readOne() {
     ByteBuffer one = ByteBuffer.allocate(1);
     try {
-      return client.read(one) < 0 ? END : Byte.toUnsignedInt(one.get(0));
+      return client.read(one) < 0 ? EOF : Byte.toUnsignedInt(one.get(0));
     } catch (IOException gone) {
-      return END;
+      return EOF;
     }
   }
 
   @Override
   public int read(ByteBuffer into) throws IOException {
-    int read = ahead == null ? client.read(into) : takeAhead(ahead.join(), into);
-    lastRead = Math.max(0, read);
-    if (head != null) {
-      head.take(lastRead * HEAD_WEIGHT);
+    int read = readAhead == null ? client.read(into) : takeReadAhead(readAhead.join(), into);
+    lastReadBytes = Math.max(0, read);
+    if (headMemory != null) {
+      headMemory.reserve(lastReadBytes * MEMORY_PER_HEAD_BYTE);
     }
     return read;
   }
 
-  private int takeAhead(int next, ByteBuffer into) {
-    if (next == END) {
-      return END;
+  private int takeReadAhead(int next, ByteBuffer into) {
+    if (next == EOF) {
+      return EOF;
     }
-    ahead = null;
+    readAhead = null;
     into.put((byte) next);
     return 1;
   }

@@ -8,14 +8,14 @@ public final class ClientSocket implements AutoCloseable {
   private final Listener listener;
   private final ApiPeer client;
 
-  /** Creates the socket's file. Connections wait until {@link #serveBy} is called. */
+  /** Creates the socket's file. Connections wait until {@link #serveWith} is called. */
   public ClientSocket(Path path, ApiPeer client) throws IOException {
     this.listener = Listener.open(new ListenAddress.Unix(path));
     this.client = client;
   }
 
   /** Passes all connections to this server. */
-  public void serveBy(ApiServer server) {
+  public void serveWith(ApiServer server) {
     listener.start(
         accepted ->
             server.serve(new Listener.Accepted(accepted.duplex(), client.principal()), client));

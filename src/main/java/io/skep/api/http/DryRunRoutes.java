@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Rejects {@code dryRun=true} on routes without a dry run, which would make the real change. */
 final class DryRunRoutes {
-  private static final List<String> PATHS =
+  private static final List<String> PATHS_WITH_DRY_RUN =
       List.of(
           "/services/create",
           "/services/{id}/update",
@@ -39,11 +39,11 @@ final class DryRunRoutes {
         ApiResponse.error(
             400,
             "dryRun: %s %s has no dry run, and nothing was done (expected: POST %s)"
-                .formatted(method, target.path(), String.join(", ", PATHS))));
+                .formatted(method, target.path(), String.join(", ", PATHS_WITH_DRY_RUN))));
   }
 
   private static boolean hasDryRun(RequestTarget target) {
-    return PATHS.stream()
+    return PATHS_WITH_DRY_RUN.stream()
         .anyMatch(path -> RoutePattern.of(path).match(target.segments()).isPresent());
   }
 }

@@ -14,24 +14,24 @@ import org.apache.pekko.util.ByteString;
  */
 public final class Filters {
 
-  private static final String VALUES = "map[string]bool";
+  private static final String GO_VALUES_TYPE = "map[string]bool";
 
   private Filters() {}
 
-  public static Map<String, List<String>> parse(String text, int statusWhenBad) {
+  public static Map<String, List<String>> parse(String text, int errorStatus) {
     if (text.isEmpty()) {
       return Map.of();
     }
-    JsonNode root = tree(text, statusWhenBad);
+    JsonNode root = tree(text, errorStatus);
     if (root.isNull()) {
       return Map.of();
     }
     if (!root.isObject()) {
-      throw wrongType(root, "map[string]map[string]bool", statusWhenBad);
+      throw wrongType(root, "map[string]map[string]bool", errorStatus);
     }
     Map<String, List<String>> filters = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> field : root.properties()) {
-      filters.put(field.getKey(), values(field.getValue(), statusWhenBad));
+      filters.put(field.getKey(), values(field.getValue(), errorStatus));
     }
     return filters;
   }
@@ -41,34 +41,34 @@ public final class Filters {
     return UrlText.encode(Json.line(filters).utf8String().strip());
   }
 
-  private static JsonNode tree(String text, int statusWhenBad) {
+  private static JsonNode tree(String text, int errorStatus) {
     try {
-      return JsonBody.parse(ByteString.fromString(text), statusWhenBad);
-    } catch (ApiException wrong) {
-      throw "unexpected EOF".equals(wrong.getMessage())
-          ? new ApiException(statusWhenBad, "unexpected end of JSON input")
-          : wrong;
+      return JsonBody.parse(ByteString.fromString(text), errorStatus);
+    } catch (ApiException invalid) {
+      throw "unexpected EOF".equals(invalid.getMessage())
+          ? new ApiException(errorStatus, "unexpected end of JSON input")
+          : invalid;
     }
   }
 
-  private static List<String> values(JsonNode node, int statusWhenBad) {
+  private static List<String> values(JsonNode node, int errorStatus) {
     List<String> values = new ArrayList<>();
     if (node.isObject()) {
       for (Map.Entry<String, JsonNode> value : node.properties()) {
         if (!value.getValue().isBoolean()) {
-          throw wrongType(value.getValue(), "bool", statusWhenBad);
+          throw wrongType(value.getValue(), "bool", errorStatus);
         }
         values.add(value.getKey());
       }
     } else if (node.isArray()) {
       for (JsonNode value : node) {
         if (!value.isTextual()) {
-          throw wrongType(node, VALUES, statusWhenBad);
+          throw wrongType(node, GO_VALUES_TYPE, errorStatus);
         }
         values.add(value.textValue());
       }
     } else if (!node.isNull()) {
-      throw wrongType(node, VALUES, statusWhenBad);
+      throw wrongType(node, GO_VALUES_TYPE, errorStatus);
     }
     return values;
   }

@@ -16,31 +16,31 @@ public final class ForwardedApi {
    * The header in which a manager names the client that sent the request. It is removed from
    * requests that come from clients.
    */
-  public static final String PRINCIPAL = "X-Skep-Principal";
+  public static final String PRINCIPAL_HEADER = "X-Skep-Principal";
 
   /** The header with the request's id on the manager that received it. */
-  public static final String REQUEST = "X-Skep-Request";
+  public static final String REQUEST_ID_HEADER = "X-Skep-Request";
 
   /**
    * The header of a request that was sent to a previous leader without a response: the index of an
    * event from before that attempt.
    */
-  public static final String AFTER = "X-Skep-After";
+  public static final String AFTER_INDEX_HEADER = "X-Skep-After";
 
-  private static final Set<String> OF_MANAGERS =
+  private static final Set<String> MANAGER_ONLY_HEADERS =
       Set.of(
-          PRINCIPAL.toLowerCase(Locale.ROOT),
-          REQUEST.toLowerCase(Locale.ROOT),
-          AFTER.toLowerCase(Locale.ROOT));
+          PRINCIPAL_HEADER.toLowerCase(Locale.ROOT),
+          REQUEST_ID_HEADER.toLowerCase(Locale.ROOT),
+          AFTER_INDEX_HEADER.toLowerCase(Locale.ROOT));
 
-  private final RequestHandling handling;
-  private final ApiService noRoutes;
+  private final RequestDispatcher handling;
+  private final ApiService engineOnlyService;
   private final PassThrough engine;
-  private final Allowances tunnels;
+  private final ClientQuotas tunnelQuotas;
 
   /** Whether only managers may send this header; the name must be in lower case. */
-  static boolean isOfManagers(String header) {
-    return OF_MANAGERS.contains(header);
+  static boolean isManagerOnly(String header) {
+    return MANAGER_ONLY_HEADERS.contains(header);
   }
 
   public ForwardedApi(Router router, ActorSystem<?> system) {
@@ -50,9 +50,10 @@ public final class ForwardedApi {
   /** Also serves {@code engine} to managers that open a tunnel; see {@link #serveEngine}. */
   public ForwardedApi(Router router, PassThrough engine, ActorSystem<?> system) {
     this.engine = engine;
-    this.noRoutes = new ApiService(system, Router.builder().build(), engine::oldestVersion);
-    this.tunnels = new Allowances(noRoutes.limits(), System::nanoTime);
-    this.handling = RequestHandling.ofManagers(router, system);
+    this.engineOnlyService =
+        new ApiService(system, Router.builder().build(), engine::oldestVersion);
+    this.tunnelQuotas = new ClientQuotas(engineOnlyService.limits(), System::nanoTime);
+    this.handling = RequestDispatcher.forForwardedRequests(router, system);
   }
 
   /**
@@ -76,8 +77,9 @@ public final class ForwardedApi {
    */
   public void serveEngine(Duplex tunnel) {
     ApiPeer peer = new ApiPeer(Principal.system("tunnel"), true, null);
-    try (Allowances.Connection allowance = tunnels.connect(peer.principal(), true)) {
-      new ClientConnection(tunnel, peer, RequestFilter.NONE, noRoutes, engine, allowance).run();
+    try (ClientQuotas.Connection quota = tunnelQuotas.connect(peer.principal(), true)) {
+      new ClientConnection(tunnel, peer, RequestFilter.NONE, engineOnlyService, engine, quota)
+          .run();
     }
   }
 }

@@ -20,7 +20,7 @@ final class GracefulClose {
   private static final Logger LOG = LoggerFactory.getLogger(GracefulClose.class);
 
   /** How long a client may keep sending after its last response. */
-  private static final int LONGEST = 1000;
+  private static final int LINGER_MILLIS = 1000;
 
   private GracefulClose() {}
 
@@ -32,7 +32,7 @@ final class GracefulClose {
   static void close(Duplex client, CompletableFuture<Void> readerDone) {
     try {
       client.shutdownOutput();
-      readerDone.get(LONGEST, TimeUnit.MILLISECONDS);
+      readerDone.get(LINGER_MILLIS, TimeUnit.MILLISECONDS);
     } catch (IOException | TimeoutException | ExecutionException goneOrTooLong) {
       LOG.trace("closing on a client that still sends", goneOrTooLong);
     } catch (InterruptedException impossible) {

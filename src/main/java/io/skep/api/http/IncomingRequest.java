@@ -33,24 +33,24 @@ public final class IncomingRequest {
   private final ApiPeer peer;
   private final MessageInput input;
   private final Duplex client;
-  private final RequestBody reader;
+  private final RequestBody bodyReader;
   private RequestHead head;
   private RequestTarget target;
   private Principal principal;
   private @Nullable ByteString body;
   private @Nullable PassThrough engine;
-  private @Nullable ApiResponse answer;
-  private Rights shown = Rights.ALL;
+  private @Nullable ApiResponse presetResponse;
+  private Rights readRights = Rights.ALL;
   private final List<BooleanSupplier> conditions = new ArrayList<>();
-  private final Queue<Outcome> listeners = new ConcurrentLinkedQueue<>();
-  private final Queue<Outcome> patient = new ConcurrentLinkedQueue<>();
+  private final Queue<OutcomeListener> listeners = new ConcurrentLinkedQueue<>();
+  private final Queue<OutcomeListener> endListeners = new ConcurrentLinkedQueue<>();
   private ApiRequest.@Nullable Attachment attachment;
   private boolean recorded;
   private @Nullable String sentPath;
 
   /** Is notified of a request's outcome before the client is. */
   @FunctionalInterface
-  public interface Outcome {
+  public interface OutcomeListener {
     /**
      * Called once, on any thread.
      *
@@ -61,8 +61,8 @@ public final class IncomingRequest {
   }
 
   IncomingRequest(
-      ApiPeer peer, RequestHead head, MessageInput input, Duplex client, RequestBody reader) {
-    this.reader = reader;
+      ApiPeer peer, RequestHead head, MessageInput input, Duplex client, RequestBody bodyReader) {
+    this.bodyReader = bodyReader;
     this.peer = peer;
     this.head = head;
     this.input = input;
@@ -94,7 +94,7 @@ public final class IncomingRequest {
   /** Reads the whole body, once; throws {@link ApiException} if it is too large. */
   public ByteString body() throws IOException {
     if (body == null) {
-      body = reader.read(head, input, client);
+      body = bodyReader.read(head, input, client);
       // Authorization may have ended while a slow client was sending the body.
       if (!conditions.stream().allMatch(BooleanSupplier::getAsBoolean)) {
         throw new ApiException(
@@ -132,13 +132,13 @@ public final class IncomingRequest {
   }
 
   /** Sets the authenticated client, and drops its credentials so that no engine sees them. */
-  public void actAs(Principal who) {
-    principal = who;
+  public void actAs(Principal client) {
+    principal = client;
     head = head.withHeaders(head.headers().without("authorization"::equals));
   }
 
   /** Replaces a segment of the path, counted from 0, with the id that it resolves to. */
-  public void pin(int segment, String id) {
+  public void replacePathSegment(int segment, String id) {
     sentPath = sentPath();
     String[] parts = target.path().split("/", -1);
     parts[segment + 1] = URLEncoder.encode(id, StandardCharsets.UTF_8);
@@ -148,7 +148,10 @@ public final class IncomingRequest {
     head = head.withTarget(target.toString());
   }
 
-  /** Returns the path as the client sent it, before {@link #pin} replaced names with ids. */
+  /**
+   * Returns the path as the client sent it, before {@link #replacePathSegment} replaced names with
+   * ids.
+   */
   public String sentPath() {
     return sentPath == null ? target.path() : sentPath;
   }
@@ -169,14 +172,14 @@ public final class IncomingRequest {
   }
 
   /** Strips any approval headers that the client sent, and sets this one unless it is null. */
-  public void name(@Nullable ApprovalHeader approval) {
+  public void setApproval(@Nullable ApprovalHeader approval) {
     if (approval != null
         || head.headers().value(ApprovalHeader.NAME).isPresent()
-        || head.headers().value(ApprovalHeader.LACKING).isPresent()) {
+        || head.headers().value(ApprovalHeader.MISSING_HEADER).isPresent()) {
       var others =
           head.headers()
               .without(ApprovalHeader.NAME::equalsIgnoreCase)
-              .without(ApprovalHeader.LACKING::equalsIgnoreCase);
+              .without(ApprovalHeader.MISSING_HEADER::equalsIgnoreCase);
       head =
           head.withHeaders(
               approval == null ? others : others.with(ApprovalHeader.NAME, approval.value()));
@@ -194,13 +197,13 @@ public final class IncomingRequest {
   }
 
   /** Sets the response, so that no handler runs. */
-  public void answerWith(ApiResponse response) {
-    answer = response;
+  public void respondWith(ApiResponse response) {
+    presetResponse = response;
   }
 
   /** Makes the handler omit from its response the objects that these rights do not cover. */
-  public void showOnly(Rights rights) {
-    shown = rights;
+  public void restrictReadsTo(Rights rights) {
+    readRights = rights;
   }
 
   public void attach(ApiRequest.Attachment forHandler) {
@@ -212,7 +215,7 @@ public final class IncomingRequest {
     conditions.add(condition);
   }
 
-  public void onOutcome(Outcome listener) {
+  public void onOutcome(OutcomeListener listener) {
     listeners.add(listener);
   }
 
@@ -220,12 +223,12 @@ public final class IncomingRequest {
    * Adds a listener that is notified only at the end of the response. For a proxied response it
    * gets the last line of the body, and status 0 if the response breaks off.
    */
-  public void onWholeAnswer(Outcome listener) {
-    patient.add(listener);
+  public void onResponseEnd(OutcomeListener listener) {
+    endListeners.add(listener);
   }
 
-  boolean awaitsWholeAnswer() {
-    return !patient.isEmpty();
+  boolean hasEndListeners() {
+    return !endListeners.isEmpty();
   }
 
   /** Records that the request has already been written to the event log. */
@@ -238,19 +241,22 @@ public final class IncomingRequest {
   }
 
   /** Notifies the listeners that have not been notified yet. Thread-safe. */
-  void ended(int status, ByteString answered) {
-    tell(listeners, status, answered);
-    tell(patient, status, answered);
+  void ended(int status, ByteString responseBody) {
+    notifyListeners(listeners, status, responseBody);
+    notifyListeners(endListeners, status, responseBody);
   }
 
   /** Notifies the {@link #onOutcome} listeners before the body is sent. Thread-safe. */
-  void begunWith(int status) {
-    tell(listeners, status, ByteString.emptyByteString());
+  void notifyStatus(int status) {
+    notifyListeners(listeners, status, ByteString.emptyByteString());
   }
 
-  private static void tell(Queue<Outcome> listeners, int status, ByteString answered) {
-    for (Outcome listener = listeners.poll(); listener != null; listener = listeners.poll()) {
-      listener.ended(status, answered);
+  private static void notifyListeners(
+      Queue<OutcomeListener> listeners, int status, ByteString responseBody) {
+    for (OutcomeListener listener = listeners.poll();
+        listener != null;
+        listener = listeners.poll()) {
+      listener.ended(status, responseBody);
     }
   }
 
@@ -262,12 +268,12 @@ public final class IncomingRequest {
     return Optional.ofNullable(engine);
   }
 
-  Optional<ApiResponse> answer() {
-    return Optional.ofNullable(answer);
+  Optional<ApiResponse> presetResponse() {
+    return Optional.ofNullable(presetResponse);
   }
 
-  Rights shown() {
-    return shown;
+  Rights readRights() {
+    return readRights;
   }
 
   ApiRequest.@Nullable Attachment attachment() {
@@ -279,16 +285,16 @@ public final class IncomingRequest {
   }
 
   /** Writes the given head and this request's body, which is streamed unless it was read before. */
-  void forward(RequestHead lowered, ByteOutput to) throws IOException {
+  void forward(RequestHead engineHead, ByteOutput to) throws IOException {
     if (body == null) {
-      to.write(lowered.bytes());
+      to.write(engineHead.bytes());
       input.copyBody(BodyFraming.of(head), to);
       return;
     }
     to.write(
-        lowered
+        engineHead
             .withHeaders(
-                lowered
+                engineHead
                     .headers()
                     .without(Set.of("content-length", "transfer-encoding", "expect")::contains)
                     .with("Content-Length", Integer.toString(body.size())))

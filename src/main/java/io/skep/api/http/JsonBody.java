@@ -23,10 +23,10 @@ final class JsonBody {
   static JsonNode parse(ByteString text, int status) {
     try {
       return Json.tree(text);
-    } catch (JsonEOFException cut) {
+    } catch (JsonEOFException truncated) {
       throw new ApiException(status, "unexpected EOF");
     } catch (JsonParseException malformed) {
-      throw new ApiException(status, words(text, malformed));
+      throw new ApiException(status, goErrorMessage(text, malformed));
     } catch (IOException other) {
       throw new ApiException(status, "invalid JSON");
     }
@@ -36,20 +36,22 @@ final class JsonBody {
     return body.utf8String().isBlank();
   }
 
-  private static String words(ByteString text, JsonParseException malformed) {
+  private static String goErrorMessage(ByteString text, JsonParseException malformed) {
     byte[] bytes = text.toArrayUnsafe();
-    String all = new String(bytes, StandardCharsets.UTF_8);
-    int first = firstInk(all);
-    boolean opens = "{[\"-0123456789tfn".indexOf(all.charAt(first)) >= 0;
-    if (!opens) {
-      return "invalid character " + quoted(all.charAt(first)) + " looking for beginning of value";
+    String decoded = new String(bytes, StandardCharsets.UTF_8);
+    int first = firstNonWhitespace(decoded);
+    boolean startsValue = "{[\"-0123456789tfn".indexOf(decoded.charAt(first)) >= 0;
+    if (!startsValue) {
+      return "invalid character "
+          + quoted(decoded.charAt(first))
+          + " looking for beginning of value";
     }
     long offset = malformed.getLocation() == null ? 0 : malformed.getLocation().getByteOffset();
-    int at = (int) Math.clamp(offset - 1, 0, all.length() - 1L);
-    return "invalid character " + quoted(all.charAt(at)) + " in JSON at offset " + at;
+    int at = (int) Math.clamp(offset - 1, 0, decoded.length() - 1L);
+    return "invalid character " + quoted(decoded.charAt(at)) + " in JSON at offset " + at;
   }
 
-  private static int firstInk(String text) {
+  private static int firstNonWhitespace(String text) {
     int at = 0;
     while (at < text.length() - 1 && Character.isWhitespace(text.charAt(at))) {
       at++;

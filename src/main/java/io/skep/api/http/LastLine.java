@@ -8,7 +8,7 @@ import org.apache.pekko.util.ByteString;
 /** Retains the last non-empty line written to it, truncated to a maximum length. */
 final class LastLine implements ByteOutput {
 
-  private static final int LONGEST = 1 << 20;
+  private static final int MAX_LINE_BYTES = 1 << 20;
 
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private boolean complete;
@@ -25,7 +25,7 @@ final class LastLine implements ByteOutput {
         line.reset();
         complete = false;
       }
-      if (line.size() < LONGEST) {
+      if (line.size() < MAX_LINE_BYTES) {
         line.write(next);
       }
     }

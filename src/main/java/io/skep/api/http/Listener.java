@@ -23,11 +23,11 @@ final class Listener implements AutoCloseable {
 
   private static final int BACKLOG = 1024;
 
-  private static final long PAUSE_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final ServerSocketChannel channel;
   private final ListenAddress address;
-  private final Closeable closing;
+  private final Closeable closer;
   private final PeerPrincipal principals = new PeerPrincipal();
 
   private Listener(ServerSocketChannel channel, ListenAddress address) {
@@ -35,8 +35,8 @@ final class Listener implements AutoCloseable {
   }
 
   /** Wraps a channel that is already bound; {@code closer} is called to close it. */
-  Listener(ServerSocketChannel channel, ListenAddress address, Closeable closing) {
-    this.closing = closing;
+  Listener(ServerSocketChannel channel, ListenAddress address, Closeable closer) {
+    this.closer = closer;
     this.channel = channel;
     this.address = address;
   }
@@ -90,28 +90,28 @@ final class Listener implements AutoCloseable {
   }
 
   /** Accepts connections until closed; each is passed to the consumer on its own virtual thread. */
-  void start(Consumer<Accepted> client) {
-    Thread.ofVirtual().name("api-accept").start(() -> acceptAll(client));
+  void start(Consumer<Accepted> handler) {
+    Thread.ofVirtual().name("api-accept").start(() -> acceptAll(handler));
   }
 
-  private void acceptAll(Consumer<Accepted> client) {
+  private void acceptAll(Consumer<Accepted> handler) {
     while (channel.isOpen()) {
 
       try {
         SocketChannel accepted = channel.accept();
-        Thread.ofVirtual().name("api-client").start(() -> serve(accepted, client));
+        Thread.ofVirtual().name("api-client").start(() -> serve(accepted, handler));
       } catch (IOException failed) {
         if (channel.isOpen()) {
           LOG.warn("accepting on {} failed: {}", address, failed.toString());
-          LockSupport.parkNanos(PAUSE_AFTER_FAILURE);
+          LockSupport.parkNanos(RETRY_DELAY_NANOS);
         }
       }
     }
   }
 
-  private void serve(SocketChannel accepted, Consumer<Accepted> client) {
+  private void serve(SocketChannel accepted, Consumer<Accepted> handler) {
     try (accepted) {
-      client.accept(new Accepted(SocketDuplex.of(accepted), principals.of(accepted)));
+      handler.accept(new Accepted(SocketDuplex.of(accepted), principals.of(accepted)));
     } catch (IOException gone) {
       LOG.debug(
           "a client of {} disconnected before its first request: {}", address, gone.toString());
@@ -121,7 +121,7 @@ final class Listener implements AutoCloseable {
   /** Stops listening, but leaves the file of a unix socket. */
   void stop() {
     try {
-      closing.close();
+      closer.close();
     } catch (IOException failed) {
       LOG.warn("closing {} failed: {}", address, failed.toString());
     }

@@ -18,17 +18,17 @@ final class NotFoundHandler implements PassThrough {
   }
 
   @Override
-  public RequestHead request(RequestHead head, RequestTarget target) {
+  public RequestHead adaptRequest(RequestHead head, RequestTarget target) {
     throw new ApiException(404, "page not found");
   }
 
   @Override
-  public ResponseHead response(ResponseHead head) {
+  public ResponseHead adaptResponse(ResponseHead head) {
     return head;
   }
 
   @Override
-  public ApiException unreachable(Throwable cause) {
+  public ApiException unreachableError(Throwable cause) {
     return new ApiException(404, "page not found");
   }
 }

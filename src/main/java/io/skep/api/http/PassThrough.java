@@ -23,10 +23,10 @@ public interface PassThrough {
    *
    * @throws ApiException 400 if the engine would silently ignore a part of the request
    */
-  RequestHead request(RequestHead head, RequestTarget target);
+  RequestHead adaptRequest(RequestHead head, RequestTarget target);
 
   /** Adapts the head of the engine's response for the client. */
-  ResponseHead response(ResponseHead head);
+  ResponseHead adaptResponse(ResponseHead head);
 
-  ApiException unreachable(Throwable cause);
+  ApiException unreachableError(Throwable cause);
 }

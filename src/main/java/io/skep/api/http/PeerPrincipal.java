@@ -19,7 +19,7 @@ import jdk.net.ExtendedSocketOptions;
  */
 final class PeerPrincipal {
 
-  private static final Path ACCOUNTS = Path.of("/etc/passwd");
+  private static final Path PASSWD_FILE = Path.of("/etc/passwd");
 
   private final ConcurrentMap<String, Principal> users = new ConcurrentHashMap<>();
 
@@ -28,17 +28,17 @@ final class PeerPrincipal {
       return Principal.tcp(address.getAddress().getHostAddress());
     }
     String user = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
-    return users.computeIfAbsent(user, PeerPrincipal::named);
+    return users.computeIfAbsent(user, PeerPrincipal::userPrincipal);
   }
 
   /** The JDK returns the name of the user, or the number if the user has no name. */
-  private static Principal named(String user) {
+  private static Principal userPrincipal(String user) {
     OptionalLong uid = user.matches("\\d+") ? OptionalLong.of(Long.parseLong(user)) : uid(user);
     return uid.isPresent() ? Principal.user(user, uid.getAsLong()) : new Principal("user", user);
   }
 
   private static OptionalLong uid(String user) {
-    try (Stream<String> lines = Files.lines(ACCOUNTS, StandardCharsets.ISO_8859_1)) {
+    try (Stream<String> lines = Files.lines(PASSWD_FILE, StandardCharsets.ISO_8859_1)) {
       return lines
           .map(line -> line.split(":", -1))
           .filter(fields -> fields.length > 2 && fields[0].equals(user))

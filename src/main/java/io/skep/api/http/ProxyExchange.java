@@ -27,35 +27,35 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyExchange.class);
 
   /** How long to wait for the rest of a request's body after the response has ended. */
-  private static final int GRACE_FOR_THE_BODY = 1000;
+  private static final int REQUEST_BODY_GRACE_MILLIS = 1000;
 
   /**
    * The connection to the engine, its parsed input, and the function that adapts response heads.
    */
-  record Server(Duplex duplex, MessageInput input, UnaryOperator<ResponseHead> change) {}
+  record Server(Duplex duplex, MessageInput input, UnaryOperator<ResponseHead> adaptHead) {}
 
   private final RequestHead request;
   private final Server server;
   private final Duplex client;
-  private final CompletableFuture<ConnectionUse> verdict = new CompletableFuture<>();
+  private final CompletableFuture<ConnectionUse> connectionUse = new CompletableFuture<>();
   private final CompletableFuture<Void> requestSent = new CompletableFuture<>();
   private final CompletableFuture<Void> readerDone;
-  private final IncomingRequest outcome;
+  private final IncomingRequest incoming;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
    * Creates an exchange that is not started yet.
    *
    * @param readerDone completes when the thread that reads from the client has ended
-   * @param outcome is notified of the status before the client is, and of how the response ended
+   * @param incoming is notified of the status before the client is, and of how the response ended
    */
   ProxyExchange(
       RequestHead request,
       Server server,
       Duplex client,
       CompletableFuture<Void> readerDone,
-      IncomingRequest outcome) {
-    this.outcome = outcome;
+      IncomingRequest incoming) {
+    this.incoming = incoming;
     this.request = request;
     this.server = server;
     this.client = client;
@@ -68,12 +68,12 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
 
   @Override
   public ConnectionUse awaitOutcome() {
-    return verdict.join();
+    return connectionUse.join();
   }
 
   @Override
-  public boolean isKept() {
-    return verdict.getNow(ConnectionUse.CLOSE) == ConnectionUse.KEEP;
+  public boolean isReusable() {
+    return connectionUse.getNow(ConnectionUse.CLOSE) == ConnectionUse.KEEP;
   }
 
   @Override
@@ -106,57 +106,58 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
     try {
       ResponseHead head = firstHead();
       if (head != null) {
-        relayAnswer(head);
+        relayResponse(head);
       }
     } catch (IOException broken) {
       LOG.debug("{} {} was cut off: {}", request.method(), request.target(), broken.toString());
       server.duplex().close();
       client.close();
     } finally {
-      outcome.ended(0);
-      verdict.complete(ConnectionUse.CLOSE);
+      incoming.ended(0);
+      connectionUse.complete(ConnectionUse.CLOSE);
       ended.complete(null);
-      settle();
+      closeAsNeeded();
     }
   }
 
   /** Reads the response head. If that fails, sends the client a 502 and returns null. */
   private @Nullable ResponseHead firstHead() throws IOException {
     try {
-      return server.input().readResponse();
+      return server.input().readResponseHead();
     } catch (IOException broken) {
       LOG.debug("no response to {} {}", request.method(), request.target(), broken);
       client.write(
-          PlainAnswer.of(new ApiException(502, "the engine broke off: " + broken.getMessage())));
+          ClosingErrorResponse.encode(
+              new ApiException(502, "the engine broke off: " + broken.getMessage())));
       return null;
     }
   }
 
-  private void relayAnswer(ResponseHead first) throws IOException {
+  private void relayResponse(ResponseHead first) throws IOException {
     ResponseHead head = first;
     while (head.isInterim()) {
       client.write(head.bytes());
-      head = server.input().readResponse();
+      head = server.input().readResponseHead();
     }
-    outcome.begunWith(head.status());
+    incoming.notifyStatus(head.status());
     BodyFraming framing = BodyFraming.of(request.method(), head);
-    client.write(server.change().apply(head).bytes());
+    client.write(server.adaptHead().apply(head).bytes());
     if (head.status() == 101 || framing instanceof BodyFraming.UntilClose) {
-      verdict.complete(ConnectionUse.TUNNEL);
+      connectionUse.complete(ConnectionUse.TUNNEL);
       relayBody(head, new BodyFraming.UntilClose());
       client.shutdownOutput();
       return;
     }
     relayBody(head, framing);
-    boolean keep = request.keepsAlive() && head.keepsAlive() && requestIsSent();
-    verdict.complete(keep ? ConnectionUse.KEEP : ConnectionUse.CLOSE);
+    boolean keepAlive = request.keepsAlive() && head.keepsAlive() && awaitRequestSent();
+    connectionUse.complete(keepAlive ? ConnectionUse.KEEP : ConnectionUse.CLOSE);
   }
 
   private void relayBody(ResponseHead head, BodyFraming framing) throws IOException {
-    if (outcome.awaitsWholeAnswer()) {
+    if (incoming.hasEndListeners()) {
       LastLine last = new LastLine();
       server.input().copyBody(framing, client, last);
-      outcome.ended(head.status(), last.bytes());
+      incoming.ended(head.status(), last.bytes());
     } else {
       server.input().copyBody(framing, client);
     }
@@ -166,9 +167,9 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
    * Waits briefly for the request to be sent in full. If a response ends before its request does,
    * the connection cannot be reused, because the rest of the request is still to come.
    */
-  private boolean requestIsSent() {
+  private boolean awaitRequestSent() {
     try {
-      requestSent.get(GRACE_FOR_THE_BODY, TimeUnit.MILLISECONDS);
+      requestSent.get(REQUEST_BODY_GRACE_MILLIS, TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException stillComing) {
       return false;
@@ -177,12 +178,12 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
     }
   }
 
-  private void settle() {
-    ConnectionUse reached = verdict.join();
-    if (reached != ConnectionUse.TUNNEL) {
+  private void closeAsNeeded() {
+    ConnectionUse use = connectionUse.join();
+    if (use != ConnectionUse.TUNNEL) {
       server.duplex().close();
     }
-    if (reached == ConnectionUse.CLOSE) {
+    if (use == ConnectionUse.CLOSE) {
       GracefulClose.close(client, readerDone);
     }
   }

@@ -20,7 +20,7 @@ public record Query(Map<String, List<String>> values) {
 
   public static final Query NONE = new Query(Map.of());
 
-  private static final Set<String> FALSE = Set.of("", "0", "no", "false", "none");
+  private static final Set<String> FALSE_VALUES = Set.of("", "0", "no", "false", "none");
 
   public Query {
     values = Map.copyOf(values);
@@ -75,6 +75,6 @@ public record Query(Map<String, List<String>> values) {
    * mean no.
    */
   public boolean flag(String name) {
-    return !FALSE.contains(text(name).trim().toLowerCase(Locale.ROOT));
+    return !FALSE_VALUES.contains(text(name).trim().toLowerCase(Locale.ROOT));
   }
 }

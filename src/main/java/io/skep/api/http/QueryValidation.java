@@ -9,7 +9,7 @@ import java.util.Optional;
  * <p>On all other routes, the engine ignores what it cannot decode; see {@link Query}.
  */
 final class QueryValidation {
-  private static final int ESCAPE = 3;
+  private static final int ESCAPE_LENGTH = 3;
 
   private static final List<Route> ROUTES =
       List.of(
@@ -44,26 +44,26 @@ final class QueryValidation {
 
   /** Returns the error response with Go's message; empty if the query is valid or not checked. */
   static Optional<ApiResponse> refusal(String method, RequestTarget target) {
-    Optional<String> fault = fault(target.rawQuery());
-    return fault
-        .filter(words -> readsForm(method, target.segments()))
-        .map(words -> ApiResponse.error(400, words));
+    Optional<String> error = parseError(target.rawQuery());
+    return error
+        .filter(message -> isValidatedRoute(method, target.segments()))
+        .map(message -> ApiResponse.error(400, message));
   }
 
-  private static boolean readsForm(String method, List<String> segments) {
+  private static boolean isValidatedRoute(String method, List<String> segments) {
     return ROUTES.stream()
         .anyMatch(
             route -> route.method().equals(method) && route.pattern().match(segments).isPresent());
   }
 
   /** Go's error for the first pair that cannot be decoded; empty if there is none. */
-  static Optional<String> fault(String rawQuery) {
+  static Optional<String> parseError(String rawQuery) {
     for (String pair : rawQuery.split("&", -1)) {
       if (pair.contains(";")) {
         return Optional.of("invalid semicolon separator in query");
       }
       for (int at = pair.indexOf('%'); at >= 0; at = pair.indexOf('%', at + 1)) {
-        String escape = pair.substring(at, Math.min(pair.length(), at + ESCAPE));
+        String escape = pair.substring(at, Math.min(pair.length(), at + ESCAPE_LENGTH));
         if (!escape.matches("%[0-9a-fA-F]{2}")) {
           return Optional.of("invalid URL escape \"" + escape + "\"");
         }

@@ -18,17 +18,17 @@ import org.apache.pekko.util.ByteString;
 /**
  * Reads the complete body of one request, within the size limits.
  *
- * @param use the client's memory reservation, which grows as the body arrives
+ * @param memory the client's memory reservation, which grows as the body arrives
  */
-record RequestBody(Limits limits, Allowances.Use use) {
+record RequestBody(Limits limits, ClientQuotas.Reservation memory) {
   private static final int TOO_LARGE = 413;
-  private static final int FIRST_BYTES = 4096;
+  private static final int INITIAL_BUFFER_BYTES = 4096;
 
   /** Each byte is in memory four times: raw, in a JSON tree, in a record and in an event. */
-  private static final long BYTE_WEIGHT = 4;
+  private static final long MEMORY_PER_BYTE = 4;
 
   /** The memory that a JSON value takes in a tree and in a record, besides its text. */
-  private static final long VALUE_BYTES = 128;
+  private static final long MEMORY_PER_VALUE = 128;
 
   private static final byte[] CONTINUE =
       "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -46,30 +46,30 @@ record RequestBody(Limits limits, Allowances.Use use) {
     if (head.headers().hasToken("Expect", "100-continue")) {
       client.write(CONTINUE);
     }
-    ByteArrayOutputStream whole = new ByteArrayOutputStream(FIRST_BYTES);
-    input.decodeBody(framing, piece -> append(whole, piece));
-    byte[] body = whole.toByteArray();
-    long values = values(body);
+    ByteArrayOutputStream buffer = new ByteArrayOutputStream(INITIAL_BUFFER_BYTES);
+    input.decodeBody(framing, chunk -> append(buffer, chunk));
+    byte[] body = buffer.toByteArray();
+    long values = countValues(body);
     limits
         .check(Limit.JSON_VALUES, "values in the JSON", values)
         .ifPresent(
             excess -> {
               throw new ApiException(TOO_LARGE, excess.message());
             });
-    use.take(values * VALUE_BYTES);
+    memory.reserve(values * MEMORY_PER_VALUE);
     return ByteString.fromArrayUnsafe(body);
   }
 
-  private void append(ByteArrayOutputStream whole, ByteBuffer piece) {
-    requireWithin((long) whole.size() + piece.remaining());
-    use.take(piece.remaining() * BYTE_WEIGHT);
-    byte[] bytes = new byte[piece.remaining()];
-    piece.get(bytes);
-    whole.writeBytes(bytes);
+  private void append(ByteArrayOutputStream buffer, ByteBuffer chunk) {
+    requireWithin((long) buffer.size() + chunk.remaining());
+    memory.reserve(chunk.remaining() * MEMORY_PER_BYTE);
+    byte[] bytes = new byte[chunk.remaining()];
+    chunk.get(bytes);
+    buffer.writeBytes(bytes);
   }
 
   private void requireWithin(long bytes) {
-    if (bytes > limits.most(Limit.REQUEST_BYTES)) {
+    if (bytes > limits.max(Limit.REQUEST_BYTES)) {
       throw tooLarge(limits, bytes);
     }
   }
@@ -83,14 +83,14 @@ record RequestBody(Limits limits, Allowances.Use use) {
   }
 
   /** Counts the JSON values in the body and checks its nesting depth, without building a tree. */
-  private long values(byte[] body) {
+  private long countValues(byte[] body) {
     long values = 0;
     int depth = 0;
     try (JsonParser parser = JSON.createParser(body)) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
         values += token.isStructStart() || token.isScalarValue() ? 1 : 0;
-        if (depth > limits.most(Limit.JSON_DEPTH)) {
+        if (depth > limits.max(Limit.JSON_DEPTH)) {
           throw new ApiException(
               400, limits.exceeded(Limit.JSON_DEPTH, "depth of the JSON", depth).message());
         }

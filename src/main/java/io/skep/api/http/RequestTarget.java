@@ -25,21 +25,21 @@ public record RequestTarget(
   /** Parses the target of a request line. Of an absolute URL, scheme and host are dropped. */
   public static RequestTarget parse(String target) {
     Matcher absolute = ABSOLUTE.matcher(target);
-    String local = absolute.matches() ? absolute.group(1) : target;
-    int mark = local.indexOf('?');
-    String whole = mark < 0 ? local : local.substring(0, mark);
-    String query = mark < 0 ? "" : local.substring(mark + 1);
-    Matcher versioned = VERSIONED.matcher(whole);
+    String relative = absolute.matches() ? absolute.group(1) : target;
+    int queryStart = relative.indexOf('?');
+    String fullPath = queryStart < 0 ? relative : relative.substring(0, queryStart);
+    String query = queryStart < 0 ? "" : relative.substring(queryStart + 1);
+    Matcher versioned = VERSIONED.matcher(fullPath);
     if (versioned.matches()) {
       Optional<ApiVersion> version = ApiVersion.parse(versioned.group(1));
       if (version.isPresent()) {
         return new RequestTarget(version, versioned.group(1), versioned.group(2), query);
       }
     }
-    return new RequestTarget(Optional.empty(), "", whole, query);
+    return new RequestTarget(Optional.empty(), "", fullPath, query);
   }
 
-  public RequestTarget at(ApiVersion other) {
+  public RequestTarget withVersion(ApiVersion other) {
     return new RequestTarget(Optional.of(other), other.toString(), path, rawQuery);
   }
 

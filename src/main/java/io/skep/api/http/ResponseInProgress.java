@@ -16,7 +16,7 @@ interface ResponseInProgress {
   ConnectionUse awaitOutcome();
 
   /** Whether the response has ended and the connection can be used for another request. */
-  boolean isKept();
+  boolean isReusable();
 
   /** Called at the end of the client's input. Blocks until the whole response is forwarded. */
   void clientDone();

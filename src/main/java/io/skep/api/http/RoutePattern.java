@@ -15,7 +15,7 @@ public record RoutePattern(List<String> segments) {
 
   public RoutePattern {
     segments = List.copyOf(segments);
-    if (segments.stream().filter(RoutePattern::spans).count() > 1) {
+    if (segments.stream().filter(RoutePattern::isMultiSegment).count() > 1) {
       throw new IllegalArgumentException("segments: " + segments + " (expected: at most one {x*})");
     }
   }
@@ -35,13 +35,13 @@ public record RoutePattern(List<String> segments) {
       return Optional.empty();
     }
     int extra = path.size() - segments.size();
-    if (extra < 0 || (extra > 0 && segments.stream().noneMatch(RoutePattern::spans))) {
+    if (extra < 0 || (extra > 0 && segments.stream().noneMatch(RoutePattern::isMultiSegment))) {
       return Optional.empty();
     }
     Map<String, String> variables = new HashMap<>();
     int at = 0;
     for (String segment : segments) {
-      int taken = spans(segment) ? extra + 1 : 1;
+      int taken = isMultiSegment(segment) ? extra + 1 : 1;
       String value = String.join("/", path.subList(at, at + taken));
       at += taken;
       if (!segment.startsWith("{")) {
@@ -57,11 +57,11 @@ public record RoutePattern(List<String> segments) {
     return Optional.of(variables);
   }
 
-  private static boolean spans(String segment) {
+  private static boolean isMultiSegment(String segment) {
     return segment.startsWith("{") && segment.endsWith("*}");
   }
 
   private static String name(String segment) {
-    return segment.substring(1, segment.length() - (spans(segment) ? 2 : 1));
+    return segment.substring(1, segment.length() - (isMultiSegment(segment) ? 2 : 1));
   }
 }

@@ -26,9 +26,9 @@ final class SocketFile {
    * while it is missing.
    */
   static void prepare(Path path) throws IOException {
-    Path folder = path.toAbsolutePath().getParent();
-    if (folder != null) {
-      Files.createDirectories(folder);
+    Path directory = path.toAbsolutePath().getParent();
+    if (directory != null) {
+      Files.createDirectories(directory);
     }
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -61,19 +61,19 @@ final class SocketFile {
   /** Sets mode 0660 and the group that Docker's own socket has, if that group exists. */
   static void restrict(Path path) throws IOException {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
-    giveTo(path, GROUP);
+    setGroup(path, GROUP);
   }
 
   /** Sets the group of the file, if that group exists. */
-  static void giveTo(Path path, String name) throws IOException {
+  static void setGroup(Path path, String name) throws IOException {
     try {
       GroupPrincipal group =
           path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(name);
       Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
     } catch (UserPrincipalNotFoundException noSuchGroup) {
       return;
-    } catch (java.nio.file.FileSystemException notOurs) {
-      throw new IOException("cannot give unix://" + path + " to group " + name, notOurs);
+    } catch (java.nio.file.FileSystemException notPermitted) {
+      throw new IOException("cannot give unix://" + path + " to group " + name, notPermitted);
     }
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class TlsDuplex implements Duplex {
   private final SocketDuplex plain;
   private final SSLSocket socket;
-  private boolean ended;
+  private boolean inputEnded;
 
   /** Prepares the handshake. A client certificate is optional. */
   TlsDuplex(SocketDuplex plain, SSLContext context) throws IOException {
@@ -39,7 +39,7 @@ final class TlsDuplex implements Duplex {
   @Override
   @SuppressWarnings("ByteBufferBackingArray") // arrayOffset() is respected
   public int read(ByteBuffer into) throws IOException {
-    if (ended) {
+    if (inputEnded) {
       return -1; // reading again would throw, although the socket can still write
     }
     int read =
@@ -47,7 +47,7 @@ final class TlsDuplex implements Duplex {
             .getInputStream()
             .read(into.array(), into.arrayOffset() + into.position(), into.remaining());
     into.position(into.position() + Math.max(0, read));
-    ended = read < 0;
+    inputEnded = read < 0;
     return read;
   }
 

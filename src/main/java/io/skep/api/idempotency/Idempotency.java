@@ -19,61 +19,65 @@ import java.util.concurrent.ConcurrentMap;
  * leader. Only requests in progress are held in memory.
  */
 public final class Idempotency {
-  static final String KEY = "Idempotency-Key";
-  private static final int LONGEST_KEY = 255;
+  static final String KEY_HEADER = "Idempotency-Key";
+  private static final int MAX_KEY_LENGTH = 255;
 
-  private record UnderWay(String digest, CompletableFuture<ApiResponse> answer) {}
+  private record InFlight(String digest, CompletableFuture<ApiResponse> response) {}
 
   private final Gate gate;
-  private final Duration memory;
-  private final ConcurrentMap<String, UnderWay> underWay = new ConcurrentHashMap<>();
+  private final Duration keyRetention;
+  private final ConcurrentMap<String, InFlight> inFlight = new ConcurrentHashMap<>();
 
-  public Idempotency(Gate gate, Duration memory) {
+  public Idempotency(Gate gate, Duration keyRetention) {
     this.gate = gate;
-    this.memory = memory;
+    this.keyRetention = keyRetention;
   }
 
   /** Wraps a handler so that it runs once per key. Dry runs are exempt: they change nothing. */
   public Handler once(Handler handler) {
     return request -> {
-      Optional<String> key = request.headers().value(KEY);
+      Optional<String> key = request.headers().value(KEY_HEADER);
       return key.isEmpty() || request.isDryRun()
           ? handler.handle(request)
           : once(
-              new IdempotentRequest(gate.manager(), checked(key.get()), request, memory), handler);
+              new IdempotentRequest(gate.manager(), validateKey(key.get()), request, keyRetention),
+              handler);
     };
   }
 
-  private static String checked(String key) {
-    if (key.isEmpty() || key.length() > LONGEST_KEY || !key.chars().allMatch(Idempotency::shows)) {
-      throw new ApiException(400, KEY + ": expected 1 to " + LONGEST_KEY + " visible characters");
+  private static String validateKey(String key) {
+    if (key.isEmpty()
+        || key.length() > MAX_KEY_LENGTH
+        || !key.chars().allMatch(Idempotency::isVisibleAscii)) {
+      throw new ApiException(
+          400, KEY_HEADER + ": expected 1 to " + MAX_KEY_LENGTH + " visible characters");
     }
     return key;
   }
 
-  private static boolean shows(int character) {
+  private static boolean isVisibleAscii(int character) {
     return character > ' ' && character < 127;
   }
 
   private CompletionStage<ApiResponse> once(IdempotentRequest keyed, Handler handler) {
-    UnderWay mine = new UnderWay(keyed.digest(), new CompletableFuture<>());
-    UnderWay other = underWay.putIfAbsent(keyed.id(), mine);
-    if (other != null) {
-      return other.digest().equals(keyed.digest())
-          ? other.answer().thenApply(IdempotentRequest::replayed)
-          : CompletableFuture.failedFuture(IdempotentRequest.mismatch());
+    InFlight entry = new InFlight(keyed.digest(), new CompletableFuture<>());
+    InFlight existing = inFlight.putIfAbsent(keyed.id(), entry);
+    if (existing != null) {
+      return existing.digest().equals(keyed.digest())
+          ? existing.response().thenApply(IdempotentRequest::markReplayed)
+          : CompletableFuture.failedFuture(IdempotentRequest.mismatchError());
     }
     keyed
-        .answer(handler)
+        .execute(handler)
         .whenComplete(
-            (answer, failure) -> {
-              underWay.remove(keyed.id(), mine);
+            (response, failure) -> {
+              inFlight.remove(keyed.id(), entry);
               if (failure == null) {
-                mine.answer().complete(answer);
+                entry.response().complete(response);
               } else {
-                mine.answer().completeExceptionally(failure);
+                entry.response().completeExceptionally(failure);
               }
             });
-    return mine.answer();
+    return entry.response();
   }
 }

@@ -37,25 +37,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdempotentRequest {
   private static final int UNAVAILABLE = 503;
-  private static final Executor READER = Thread::startVirtualThread;
+  private static final Executor DISK_EXECUTOR = Thread::startVirtualThread;
 
   private final ActiveSwarm swarm;
   private final String id;
   private final String digest;
   private final ApiRequest request;
-  private final Duration memory;
+  private final Duration keyRetention;
 
-  IdempotentRequest(ActiveSwarm swarm, String key, ApiRequest request, Duration memory) {
-    this.memory = memory;
+  IdempotentRequest(ActiveSwarm swarm, String key, ApiRequest request, Duration keyRetention) {
+    this.keyRetention = keyRetention;
     this.swarm = swarm;
     this.id = HexFormat.of().formatHex(Sha256.of(key));
     this.request = request.withId("key-" + id);
-    byte[] asked =
+    byte[] content =
         ByteString.fromString(
                 request.method() + " " + request.path() + "?" + request.rawQuery() + "\n")
             .concat(request.body())
             .toArray();
-    this.digest = HexFormat.of().formatHex(Sha256.of(asked));
+    this.digest = HexFormat.of().formatHex(Sha256.of(content));
   }
 
   /** A hash of the key, which does not reveal the key itself. */
@@ -68,48 +68,48 @@ final class IdempotentRequest {
     return digest;
   }
 
-  static ApiException mismatch() {
+  static ApiException mismatchError() {
     return new ApiException(
         422,
         "this Idempotency-Key was used for another request before (expected: the same method, path"
             + " and body, or another key)");
   }
 
-  static ApiResponse replayed(ApiResponse answer) {
-    return answer.with("Idempotency-Replayed", "true");
+  static ApiResponse markReplayed(ApiResponse response) {
+    return response.with("Idempotency-Replayed", "true");
   }
 
   /** Returns the recorded response, or calls the handler, at most once. */
-  CompletionStage<ApiResponse> answer(Handler handler) {
-    return CompletableFuture.supplyAsync(this::remembered, READER)
+  CompletionStage<ApiResponse> execute(Handler handler) {
+    return CompletableFuture.supplyAsync(this::readRecorded, DISK_EXECUTOR)
         .thenCompose(
-            known ->
-                known.isEmpty()
-                    ? begin().thenCompose(begun -> carryOut(handler, false))
-                    : answer(known.get().answer(), handler));
+            recordedRequest ->
+                recordedRequest.isEmpty()
+                    ? begin().thenCompose(begun -> runHandler(handler, false))
+                    : replayOrRecover(recordedRequest.get().answer(), handler));
   }
 
-  private CompletionStage<ApiResponse> answer(@Nullable Answer remembered, Handler handler) {
-    return remembered == null
+  private CompletionStage<ApiResponse> replayOrRecover(@Nullable Answer recorded, Handler handler) {
+    return recorded == null
         ? recover(handler)
-        : CompletableFuture.completedFuture(replayed(response(remembered)));
+        : CompletableFuture.completedFuture(markReplayed(response(recorded)));
   }
 
   /** Reads what is recorded for the key; throws if the key was used for a different request. */
-  private Optional<Request> remembered() {
+  private Optional<Request> readRecorded() {
     @Nullable Request state = null;
     for (LoggedEvent event : events()) {
-      if (event.recorded().event() instanceof RequestEvent happened
-          && new RequestDecider().apply(state, happened, event.recorded().meta())
+      if (event.recorded().event() instanceof RequestEvent requestEvent
+          && new RequestDecider().apply(state, requestEvent, event.recorded().meta())
               instanceof Request next) {
         state = next;
       }
     }
-    if (state == null || state.begunAt().isBefore(request.receivedAt().minus(memory))) {
+    if (state == null || state.begunAt().isBefore(request.receivedAt().minus(keyRetention))) {
       return Optional.empty();
     }
-    if (!swarm.secrets().open(state.digest()).equals(digest)) {
-      throw mismatch();
+    if (!swarm.secrets().decrypt(state.digest()).equals(digest)) {
+      throw mismatchError();
     }
     return Optional.of(state);
   }
@@ -120,7 +120,7 @@ final class IdempotentRequest {
 
   private CompletionStage<?> begin() {
     BeginRequest begin =
-        new BeginRequest(swarm.secrets().seal(digest), request.receivedAt().minus(memory));
+        new BeginRequest(swarm.secrets().seal(digest), request.receivedAt().minus(keyRetention));
     return swarm
         .commands()
         .request(id, begin, ErrorResponses.meta(request))
@@ -135,31 +135,32 @@ final class IdempotentRequest {
    * Handles a request that began but has no recorded response, by searching the log for effects.
    */
   private CompletionStage<ApiResponse> recover(Handler handler) {
-    return CompletableFuture.supplyAsync(this::effect, READER)
+    return CompletableFuture.supplyAsync(this::responseFromLog, DISK_EXECUTOR)
         .thenCompose(
-            effect -> effect.isPresent() ? remember(effect.get()) : carryOut(handler, true));
+            effect ->
+                effect.isPresent() ? recordResponse(effect.get()) : runHandler(handler, true));
   }
 
   /**
    * Calls the handler and records the response.
    *
-   * @param again whether this is a retry, which may be refused because the first attempt has taken
-   *     effect in the meantime; the response for that effect is then used
+   * @param isRetry whether this is a retry, which may be refused because the first attempt has
+   *     taken effect in the meantime; the response for that effect is then used
    */
-  private CompletionStage<ApiResponse> carryOut(Handler handler, boolean again) {
-    return handled(handler)
-        .handle(IdempotentRequest::settled)
+  private CompletionStage<ApiResponse> runHandler(Handler handler, boolean isRetry) {
+    return invoke(handler)
+        .handle(IdempotentRequest::toResponse)
         .thenCompose(
-            answer -> {
-              Optional<ApiResponse> earlier =
-                  again && answer.status() >= 300 ? effect() : Optional.empty();
-              return answer.status() == UNAVAILABLE
-                  ? CompletableFuture.completedFuture(answer)
-                  : remember(earlier.orElse(answer));
+            response -> {
+              Optional<ApiResponse> firstAttempt =
+                  isRetry && response.status() >= 300 ? responseFromLog() : Optional.empty();
+              return response.status() == UNAVAILABLE
+                  ? CompletableFuture.completedFuture(response)
+                  : recordResponse(firstAttempt.orElse(response));
             });
   }
 
-  private CompletionStage<ApiResponse> handled(Handler handler) {
+  private CompletionStage<ApiResponse> invoke(Handler handler) {
     try {
       return handler.handle(request);
     } catch (ApiException refused) {
@@ -167,13 +168,14 @@ final class IdempotentRequest {
     }
   }
 
-  private static ApiResponse settled(@Nullable ApiResponse answer, @Nullable Throwable failure) {
-    if (answer != null) {
-      return answer;
+  private static ApiResponse toResponse(
+      @Nullable ApiResponse response, @Nullable Throwable failure) {
+    if (response != null) {
+      return response;
     }
     Throwable cause = failure == null ? null : Failures.unwrap(failure);
     if (cause instanceof ApiException refused) {
-      return ApiResponse.error(refused.status(), refused.words());
+      return ApiResponse.error(refused.status(), refused.message());
     }
     throw new CompletionException(cause);
   }
@@ -181,24 +183,26 @@ final class IdempotentRequest {
   /**
    * The response that matches the effects of the request since it began; empty if there are none.
    */
-  private Optional<ApiResponse> effect() {
-    long begun =
+  private Optional<ApiResponse> responseFromLog() {
+    long beginIndex =
         events().stream()
             .filter(event -> event.recorded().event() instanceof RequestEvent.RequestBegun)
             .mapToLong(LoggedEvent::index)
             .max()
             .orElse(Long.MAX_VALUE);
-    return LostAnswer.effect(swarm.history(), request, begun);
+    return ResponseRecovery.fromLog(swarm.history(), request, beginIndex);
   }
 
-  private CompletionStage<ApiResponse> remember(ApiResponse answer) {
-    if (!(answer.body() instanceof ApiResponse.Whole whole)) {
+  private CompletionStage<ApiResponse> recordResponse(ApiResponse response) {
+    if (!(response.body() instanceof ApiResponse.Whole whole)) {
       throw new IllegalStateException(request.path() + " answers a stream; it takes no key");
     }
     AnswerRequest command =
         new AnswerRequest(
             new Answer(
-                answer.status(), answer.contentType().orElse(null), whole.bytes().utf8String()));
+                response.status(),
+                response.contentType().orElse(null),
+                whole.bytes().utf8String()));
     return swarm
         .commands()
         .request(id, command, ErrorResponses.meta(request))
@@ -207,7 +211,7 @@ final class IdempotentRequest {
               if (commandResult instanceof CommandResult.Unavailable unavailable) {
                 throw new ApiException(UNAVAILABLE, unavailable.reason());
               }
-              return answer;
+              return response;
             });
   }
 

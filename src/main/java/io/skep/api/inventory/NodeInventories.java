@@ -36,10 +36,10 @@ import java.util.function.Supplier;
  * authorized its client to see the results.
  */
 public record NodeInventories(Gate gate) {
-  private static final String PATH = InternalRequest.PREFIX + "inventory";
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
-  private static final int RETRIES = 6;
-  private static final Executor SOON =
+  private static final String PATH = InternalRequest.PATH_PREFIX + "inventory";
+  private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(15);
+  private static final int MAX_RETRIES = 6;
+  private static final Executor RETRY_DELAY =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
   /** The answers by node id. Nodes whose release does not support the query have no entry. */
@@ -47,7 +47,7 @@ public record NodeInventories(Gate gate) {
 
   /** Adds the internal route through which other managers query the leader. */
   public void addTo(Router.Builder routes) {
-    routes.post(PATH, gate.leading(this::askAgents));
+    routes.post(PATH, gate.onLeader(this::askAgents));
   }
 
   /** Fails with {@link ApiException} if the query is too large or there is no leader. */
@@ -55,11 +55,11 @@ public record NodeInventories(Gate gate) {
     if (query.asksNothing()) {
       return CompletableFuture.completedStage(Inventories.NONE);
     }
-    if (query.excess().isPresent()) {
-      return CompletableFuture.failedStage(new ApiException(400, query.excess().get()));
+    if (query.checkSize().isPresent()) {
+      return CompletableFuture.failedStage(new ApiException(400, query.checkSize().get()));
     }
     Set<NodeId> nodes = Set.copyOf(gate.manager().view().current().nodes().keySet());
-    return InternalRequest.ask(gate, principal, PATH, query, this::askAgents, Answers.class)
+    return InternalRequest.call(gate, principal, PATH, query, this::askAgents, Answers.class)
         .exceptionally(
             failure -> {
               if (failure.getCause() instanceof ApiException refusal && refusal.status() == 404) {
@@ -69,21 +69,21 @@ public record NodeInventories(Gate gate) {
                   ? it
                   : new CompletionException(failure);
             })
-        .thenApply(answers -> sorted(nodes, answers));
+        .thenApply(answers -> classify(nodes, answers));
   }
 
-  private static Inventories sorted(Set<NodeId> nodes, Answers answers) {
+  private static Inventories classify(Set<NodeId> nodes, Answers answers) {
     Map<NodeId, Inventory> found = new HashMap<>();
-    Map<NodeId, String> silent = new HashMap<>();
-    Set<NodeId> old = new HashSet<>();
+    Map<NodeId, String> failed = new HashMap<>();
+    Set<NodeId> unsupported = new HashSet<>();
     for (NodeId node : nodes) {
       switch (answers.nodes().get(node.value())) {
         case AgentAnswer.Found(Inventory inventory) -> found.put(node, inventory);
-        case AgentAnswer.Unable(String reason) -> silent.put(node, reason);
-        case null, default -> old.add(node);
+        case AgentAnswer.Unable(String reason) -> failed.put(node, reason);
+        case null, default -> unsupported.add(node);
       }
     }
-    return new Inventories(found, silent, old);
+    return new Inventories(found, failed, unsupported);
   }
 
   private CompletionStage<ApiResponse> askAgents(ApiRequest request) {
@@ -96,11 +96,11 @@ public record NodeInventories(Gate gate) {
                 .filter(node -> node.getValue().value().release().supports(Feature.INVENTORY))
                 .map(
                     node ->
-                        askAgent(gate.manager(), node.getKey(), question, PATIENCE)
+                        askAgent(gate.manager(), node.getKey(), question, AGENT_TIMEOUT)
                             .thenAccept(answer -> answers.put(node.getKey().value(), answer))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> InternalRequest.answer(new Answers(answers)));
+        .thenApply(_ -> InternalRequest.response(new Answers(answers)));
   }
 
   /**
@@ -108,21 +108,21 @@ public record NodeInventories(Gate gate) {
    * node may not have found a new leader yet.
    */
   public static CompletionStage<AgentAnswer> askAgent(
-      ActiveSwarm swarm, NodeId id, AgentQuestion question, Duration limit) {
+      ActiveSwarm swarm, NodeId id, AgentQuestion question, Duration timeout) {
     return swarm.view().current().node(id).filter(node -> !node.value().isDown()).isEmpty()
         ? CompletableFuture.completedStage(new AgentAnswer.Unable("it is down"))
-        : askAgent(() -> swarm.agents().ask(id, question, limit), RETRIES);
+        : askAgent(() -> swarm.agents().ask(id, question, timeout), MAX_RETRIES);
   }
 
   private static CompletionStage<AgentAnswer> askAgent(
-      Supplier<CompletionStage<Optional<AgentAnswer>>> asking, int retries) {
-    return asking
+      Supplier<CompletionStage<Optional<AgentAnswer>>> attempt, int retries) {
+    return attempt
         .get()
         .thenCompose(
             answer ->
                 retries > 0 && answer.equals(Optional.of(AgentAnswer.Unable.NOT_CONNECTED))
-                    ? CompletableFuture.runAsync(() -> {}, SOON)
-                        .thenCompose(_ -> askAgent(asking, retries - 1))
+                    ? CompletableFuture.runAsync(() -> {}, RETRY_DELAY)
+                        .thenCompose(_ -> askAgent(attempt, retries - 1))
                     : CompletableFuture.completedStage(
                         answer.orElse(new AgentAnswer.Unable("it does not answer"))));
   }

@@ -49,12 +49,12 @@ public final class DockerMapper {
    * @throws ApiException 400 with the message of Go's decoder if a field has the wrong type
    */
   public static <T extends Record> T read(JsonNode node, Class<T> type) {
-    return convert(GoShape.fit(node, type), type);
+    return convert(GoShape.normalize(node, type), type);
   }
 
-  private static <T extends Record> T convert(JsonNode fitting, Class<T> type) {
+  private static <T extends Record> T convert(JsonNode normalized, Class<T> type) {
     try {
-      return MAPPER.treeToValue(fitting, type);
+      return MAPPER.treeToValue(normalized, type);
     } catch (JsonProcessingException e) {
       throw new ApiException(400, "json: " + e.getOriginalMessage());
     }
@@ -62,9 +62,9 @@ public final class DockerMapper {
 
   /** Reads a service spec, ignoring fields that this API version does not have. */
   public static ServiceSpec serviceSpec(JsonNode node, ApiVersion version) {
-    JsonNode fitting = GoShape.fit(node, ServiceSpec.class);
-    FieldGates.apply(fitting, version);
-    return convert(fitting, ServiceSpec.class);
+    JsonNode normalized = GoShape.normalize(node, ServiceSpec.class);
+    FieldGates.apply(normalized, version);
+    return convert(normalized, ServiceSpec.class);
   }
 
   /** Whether a service spec sets a field that Skep does not know, and so cannot check. */
@@ -96,11 +96,11 @@ public final class DockerMapper {
   }
 
   /** Encodes compact JSON with a generator, without a newline. */
-  public static byte[] write(Writing writing) {
+  public static byte[] write(JsonWriter writer) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
     try (JsonGenerator json = MAPPER.getFactory().createGenerator(out)) {
       json.setCodec(MAPPER);
-      writing.to(json);
+      writer.writeTo(json);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -108,8 +108,8 @@ public final class DockerMapper {
   }
 
   @FunctionalInterface
-  public interface Writing {
-    void to(JsonGenerator json) throws IOException;
+  public interface JsonWriter {
+    void writeTo(JsonGenerator json) throws IOException;
   }
 
   private static final class GoTimeSerializer extends JsonSerializer<Instant> {

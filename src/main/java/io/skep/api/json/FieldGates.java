@@ -9,18 +9,18 @@ import java.util.List;
 final class FieldGates {
   private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
 
-  private record Since(int minor, List<String> paths) {}
+  private record AddedFields(int minor, List<String> paths) {}
 
-  private static final List<Since> GATES =
+  private static final List<AddedFields> GATES =
       List.of(
-          new Since(
+          new AddedFields(
               40,
               List.of(
                   CONTAINER + "Sysctls",
                   CONTAINER + "Privileges.CredentialSpec.Config",
                   CONTAINER + "Configs.Runtime",
                   "TaskTemplate.Placement.MaxReplicas")),
-          new Since(
+          new AddedFields(
               41,
               List.of(
                   CONTAINER + "CapabilityAdd",
@@ -29,7 +29,7 @@ final class FieldGates {
                   "TaskTemplate.Resources.Limits.Pids",
                   "Mode.ReplicatedJob",
                   "Mode.GlobalJob")),
-          new Since(
+          new AddedFields(
               44,
               List.of(
                   CONTAINER + "Privileges.Seccomp",
@@ -38,9 +38,9 @@ final class FieldGates {
                   CONTAINER + "Healthcheck.StartInterval",
                   CONTAINER + "Mounts.BindOptions.ReadOnlyNonRecursive",
                   CONTAINER + "Mounts.BindOptions.ReadOnlyForceRecursive")),
-          new Since(
+          new AddedFields(
               46, List.of(CONTAINER + "OomScoreAdj", CONTAINER + "Mounts.TmpfsOptions.Options")),
-          new Since(
+          new AddedFields(
               52,
               List.of(
                   "TaskTemplate.Resources.SwapBytes", "TaskTemplate.Resources.MemorySwappiness")));
@@ -49,7 +49,7 @@ final class FieldGates {
 
   /** Removes from {@code spec}, in place, the fields that this version does not have. */
   static void apply(JsonNode spec, ApiVersion version) {
-    for (Since gate : GATES) {
+    for (AddedFields gate : GATES) {
       if (!version.atLeast(1, gate.minor())) {
         gate.paths().forEach(path -> remove(spec, List.of(path.split("\\.", -1))));
       }

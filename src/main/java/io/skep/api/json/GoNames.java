@@ -56,7 +56,7 @@ final class GoNames {
           Map.entry(ImageOptions.class, "mount.ImageOptions"),
           Map.entry(ClusterOptions.class, "mount.ClusterOptions"));
 
-  private static final Set<String> UNSIGNED =
+  private static final Set<String> UINT64_FIELDS =
       Set.of(
           "replicas",
           "maxConcurrent",
@@ -70,10 +70,10 @@ final class GoNames {
           "logEntriesForSlowFollowers",
           "forceRotate");
 
-  private static final Set<String> UNSIGNED_32 =
+  private static final Set<String> UINT32_FIELDS =
       Set.of("targetPort", "publishedPort", "dataPathPort", "subnetSize");
 
-  private static final Set<String> DURATIONS =
+  private static final Set<String> DURATION_FIELDS =
       Set.of(
           "delay",
           "monitor",
@@ -86,7 +86,7 @@ final class GoNames {
           "startInterval",
           "nodeCertExpiry");
 
-  private static final Map<String, String> ENUMS =
+  private static final Map<String, String> NAMED_FIELD_TYPES =
       Map.of(
           "NodeSpec.role", "swarm.NodeRole",
           "NodeSpec.availability", "swarm.NodeAvailability",
@@ -115,25 +115,26 @@ final class GoNames {
 
   /** The Go type of a field. */
   static String of(RecordComponent field) {
-    String java = field.getName();
-    String named = ENUMS.get(field.getDeclaringRecord().getSimpleName() + "." + java);
+    String fieldName = field.getName();
+    String named =
+        NAMED_FIELD_TYPES.get(field.getDeclaringRecord().getSimpleName() + "." + fieldName);
     if (named != null) {
       return named;
     }
     if (isInteger(field.getType())) {
-      return isFileMode(field) ? "fs.FileMode" : integer(java, field.getDeclaringRecord());
+      return isFileMode(field) ? "fs.FileMode" : integer(fieldName, field.getDeclaringRecord());
     }
     return of(field.getGenericType());
   }
 
   private static String integer(String name, Class<?> owner) {
-    if (UNSIGNED_32.contains(name)) {
+    if (UINT32_FIELDS.contains(name)) {
       return "uint32";
     }
-    if (UNSIGNED.contains(name)) {
+    if (UINT64_FIELDS.contains(name)) {
       return "uint64";
     }
-    if (DURATIONS.contains(name)) {
+    if (DURATION_FIELDS.contains(name)) {
       return "time.Duration";
     }
     return owner == Healthcheck.class || name.endsWith("Tick") ? "int" : "int64";

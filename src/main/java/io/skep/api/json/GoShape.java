@@ -26,15 +26,15 @@ final class GoShape {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   /** The position of a value in the document, as Go's errors name it. */
-  private record Place(String struct, String path) {
-    Place field(Class<?> owner, String name) {
-      return new Place(GoNames.struct(owner), path.isEmpty() ? name : path + "." + name);
+  private record Position(String struct, String path) {
+    Position field(Class<?> owner, String name) {
+      return new Position(GoNames.struct(owner), path.isEmpty() ? name : path + "." + name);
     }
   }
 
   private record Field(String json, RecordComponent component) {}
 
-  private static final Place ROOT = new Place("", "");
+  private static final Position ROOT = new Position("", "");
 
   private GoShape() {}
 
@@ -43,7 +43,7 @@ final class GoShape {
    *
    * @throws ApiException 400 if a value has the wrong type
    */
-  static JsonNode fit(JsonNode node, Class<? extends Record> type) {
+  static JsonNode normalize(JsonNode node, Class<? extends Record> type) {
     if (node.isNull()) {
       return NODES.objectNode();
     }
@@ -77,64 +77,64 @@ final class GoShape {
         : value.isNull() || value.asText().matches("|0|false");
   }
 
-  private static ObjectNode object(JsonNode node, Class<?> type, Place place) {
+  private static ObjectNode object(JsonNode node, Class<?> type, Position position) {
     if (!node.isObject()) {
-      throw wrong(node, GoNames.of(type), place);
+      throw typeError(node, GoNames.of(type), position);
     }
     Map<String, Field> fields = FIELDS.computeIfAbsent(type, GoShape::fields);
-    ObjectNode fitting = NODES.objectNode();
+    ObjectNode normalized = NODES.objectNode();
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
       Field field = fields.get(entry.getKey().toLowerCase(Locale.ROOT));
       if (field != null && !entry.getValue().isNull()) {
-        Place at = place.field(type, field.json());
-        fitting.set(field.json(), field(entry.getValue(), field.component(), at));
+        Position at = position.field(type, field.json());
+        normalized.set(field.json(), field(entry.getValue(), field.component(), at));
       }
     }
-    return fitting;
+    return normalized;
   }
 
-  private static JsonNode field(JsonNode node, RecordComponent component, Place place) {
+  private static JsonNode field(JsonNode node, RecordComponent component, Position position) {
     return GoNames.isInteger(component.getType())
-        ? integer(node, GoNames.of(component), place)
+        ? integer(node, GoNames.of(component), position)
         : component.getType() == String.class
-            ? text(node, GoNames.of(component), place)
-            : value(node, component.getGenericType(), place);
+            ? text(node, GoNames.of(component), position)
+            : value(node, component.getGenericType(), position);
   }
 
-  private static JsonNode value(JsonNode node, Type type, Place place) {
+  private static JsonNode value(JsonNode node, Type type, Position position) {
     if (type instanceof ParameterizedType generic) {
       Type[] arguments = generic.getActualTypeArguments();
       return generic.getRawType() == List.class
-          ? list(node, arguments[0], type, place)
-          : map(node, type, place);
+          ? list(node, arguments[0], type, position)
+          : map(node, type, position);
     }
     if (type == String.class) {
-      return text(node, "string", place);
+      return text(node, "string", position);
     }
     if (type == boolean.class || type == Boolean.class) {
-      return expect(node.isBoolean(), node, "bool", place);
+      return expect(node.isBoolean(), node, "bool", position);
     }
     if (type == Long.class) {
-      return integer(node, "int64", place);
+      return integer(node, "int64", position);
     }
     if (type == double.class) {
-      return expect(node.isNumber(), node, "float32", place);
+      return expect(node.isNumber(), node, "float32", position);
     }
     if (type instanceof Class<?> record && record.isRecord()) {
-      return object(node, record, place);
+      return object(node, record, position);
     }
     throw new IllegalStateException("no Go type for " + type);
   }
 
-  private static JsonNode list(JsonNode node, Type element, Type whole, Place place) {
+  private static JsonNode list(JsonNode node, Type element, Type containerType, Position position) {
     if (!node.isArray()) {
-      throw wrong(node, GoNames.of(whole), place);
+      throw typeError(node, GoNames.of(containerType), position);
     }
-    ArrayNode fitting = NODES.arrayNode(node.size());
+    ArrayNode normalized = NODES.arrayNode(node.size());
     for (JsonNode item : node) {
-      fitting.add(item.isNull() ? zero(element) : value(item, element, place));
+      normalized.add(item.isNull() ? zero(element) : value(item, element, position));
     }
-    return fitting;
+    return normalized;
   }
 
   private static JsonNode zero(Type element) {
@@ -144,40 +144,40 @@ final class GoShape {
     return element instanceof ParameterizedType ? NODES.arrayNode() : NODES.objectNode();
   }
 
-  private static JsonNode map(JsonNode node, Type whole, Place place) {
+  private static JsonNode map(JsonNode node, Type containerType, Position position) {
     if (!node.isObject()) {
-      throw wrong(node, GoNames.of(whole), place);
+      throw typeError(node, GoNames.of(containerType), position);
     }
-    ObjectNode fitting = NODES.objectNode();
+    ObjectNode normalized = NODES.objectNode();
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
       JsonNode value = entry.getValue();
-      fitting.set(
-          entry.getKey(), value.isNull() ? TextNode.valueOf("") : text(value, "string", place));
+      normalized.set(
+          entry.getKey(), value.isNull() ? TextNode.valueOf("") : text(value, "string", position));
     }
-    return fitting;
+    return normalized;
   }
 
-  private static JsonNode text(JsonNode node, String goType, Place place) {
-    return expect(node.isTextual(), node, goType, place);
+  private static JsonNode text(JsonNode node, String goType, Position position) {
+    return expect(node.isTextual(), node, goType, position);
   }
 
-  private static JsonNode integer(JsonNode node, String goType, Place place) {
-    boolean fits =
+  private static JsonNode integer(JsonNode node, String goType, Position position) {
+    boolean valid =
         node.isIntegralNumber()
             && node.canConvertToLong()
             && (GoNames.isSigned(goType) || node.longValue() >= 0)
             && node.longValue() <= GoNames.maximum(goType);
-    return expect(fits, node, goType, place);
+    return expect(valid, node, goType, position);
   }
 
-  private static JsonNode expect(boolean fits, JsonNode node, String goType, Place place) {
-    if (!fits) {
-      throw wrong(node, goType, place);
+  private static JsonNode expect(boolean valid, JsonNode node, String goType, Position position) {
+    if (!valid) {
+      throw typeError(node, goType, position);
     }
     return node;
   }
 
-  private static ApiException wrong(JsonNode node, String goType, Place place) {
+  private static ApiException typeError(JsonNode node, String goType, Position position) {
     boolean numeric = !goType.equals("string") && !goType.equals("bool");
     String kind =
         node.isNumber()
@@ -188,9 +188,9 @@ final class GoShape {
                 : "number"
             : kind(node);
     String where =
-        place.path().isEmpty()
+        position.path().isEmpty()
             ? "Go value of type "
-            : "Go struct field " + place.struct() + "." + place.path() + " of type ";
+            : "Go struct field " + position.struct() + "." + position.path() + " of type ";
     return new ApiException(400, "json: cannot unmarshal " + kind + " into " + where + goType);
   }
 

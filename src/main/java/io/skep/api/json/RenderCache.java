@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class RenderCache<K extends Comparable<K>, T> {
 
   /** Entries of removed objects are evicted when the cache exceeds twice the list by this many. */
-  private static final int SPARE = 1024;
+  private static final int EVICTION_SLACK = 1024;
 
   /** The cache is cleared at this size, because it may hold objects that were removed long ago. */
-  private static final int MOST = 25_000;
+  private static final int MAX_ENTRIES = 25_000;
 
-  private static final int LARGEST = 16 << 10;
+  private static final int MAX_CACHED_BYTES = 16 << 10;
 
   @FunctionalInterface
   public interface Renderer<K, T> {
@@ -34,7 +34,8 @@ public final class RenderCache<K extends Comparable<K>, T> {
 
   private record Rendered<T>(Versioned<T> entry, byte[] bytes) {}
 
-  private record Sorted<K, T>(Map<K, Versioned<T>> of, List<Map.Entry<K, Versioned<T>>> entries) {}
+  private record Sorted<K, T>(
+      Map<K, Versioned<T>> source, List<Map.Entry<K, Versioned<T>>> entries) {}
 
   private final Renderer<K, T> renderer;
   private final Map<K, Rendered<T>> rendered = new ConcurrentHashMap<>();
@@ -46,15 +47,15 @@ public final class RenderCache<K extends Comparable<K>, T> {
 
   /** Returns the JSON of an object. The array is shared and must not be modified. */
   public byte[] bytes(SwarmView view, K id, Versioned<T> entry) {
-    Rendered<T> known = rendered.get(id);
-    if (known != null && isSame(known.entry(), entry)) {
-      return known.bytes();
+    Rendered<T> cached = rendered.get(id);
+    if (cached != null && isSame(cached.entry(), entry)) {
+      return cached.bytes();
     }
     byte[] bytes = renderer.render(view, id, entry);
-    if (bytes.length > LARGEST) {
+    if (bytes.length > MAX_CACHED_BYTES) {
       return bytes;
     }
-    if (rendered.size() >= MOST) {
+    if (rendered.size() >= MAX_ENTRIES) {
       rendered.clear();
     }
     rendered.put(id, new Rendered<>(entry, bytes));
@@ -63,14 +64,14 @@ public final class RenderCache<K extends Comparable<K>, T> {
 
   /** Returns the objects, sorted by id. */
   public List<Map.Entry<K, Versioned<T>>> inOrder(Map<K, Versioned<T>> objects) {
-    Sorted<K, T> known = sorted;
-    if (known != null && isSame(known.of(), objects)) {
-      return known.entries();
+    Sorted<K, T> cached = sorted;
+    if (cached != null && isSame(cached.source(), objects)) {
+      return cached.entries();
     }
     List<Map.Entry<K, Versioned<T>>> entries =
         objects.entrySet().stream().sorted(Comparator.comparing(Map.Entry::getKey)).toList();
     sorted = new Sorted<>(objects, entries);
-    if (rendered.size() > 2 * entries.size() + SPARE) {
+    if (rendered.size() > 2 * entries.size() + EVICTION_SLACK) {
       rendered.keySet().retainAll(objects.keySet());
     }
     return entries;

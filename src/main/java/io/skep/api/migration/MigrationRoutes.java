@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * state, after which they cannot go back.
  */
 public record MigrationRoutes(Gate gate) {
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(15);
 
   /** The hosts that have each volume or path, and in {@code silent} those that did not respond. */
   private record Found(Map<String, List<String>> hosts, List<String> silent) {}
@@ -43,30 +43,37 @@ public record MigrationRoutes(Gate gate) {
 
   public void addTo(Router.Builder routes) {
     routes
-        .post("/skep/v1/migration/find-data", gate.viewing(this::find))
-        .post("/skep/v1/migration/finish", gate.leading(this::finish));
+        .post("/skep/v1/migration/find-data", gate.localRead(this::find))
+        .post("/skep/v1/migration/finish", gate.onLeader(this::finish));
   }
 
   private CompletionStage<ApiResponse> find(ApiRequest request) {
-    JsonNode asked = request.json().path("sources");
-    if (!asked.isArray() || !asked.valueStream().allMatch(JsonNode::isTextual)) {
+    JsonNode sourcesJson = request.json().path("sources");
+    if (!sourcesJson.isArray() || !sourcesJson.valueStream().allMatch(JsonNode::isTextual)) {
       throw new ApiException(
-          400, "sources: " + asked.getNodeType() + " (expected: a list of volumes and host paths)");
+          400,
+          "sources: "
+              + sourcesJson.getNodeType()
+              + " (expected: a list of volumes and host paths)");
     }
-    List<String> sources = asked.valueStream().map(JsonNode::asText).toList();
+    List<String> sources = sourcesJson.valueStream().map(JsonNode::asText).toList();
     InventoryQuery query = InventoryQuery.ofSources(sources);
     return new NodeInventories(gate)
         .ask(request.principal(), query)
-        .thenApply(answers -> ApiResponse.json(200, found(sources, answers)));
+        .thenApply(answers -> ApiResponse.json(200, hostsBySource(sources, answers)));
   }
 
-  private Found found(List<String> sources, Inventories answers) {
+  private Found hostsBySource(List<String> sources, Inventories answers) {
     SwarmView view = gate.manager().view().current();
     Map<String, List<String>> hosts = new TreeMap<>();
-    sources.forEach(source -> hosts.put(source, names(view, answers.nodesWith(source).stream())));
+    sources.forEach(
+        source -> hosts.put(source, hostnames(view, answers.nodesWith(source).stream())));
     return new Found(
         hosts,
-        names(view, Stream.concat(answers.silent().keySet().stream(), answers.old().stream())));
+        hostnames(
+            view,
+            Stream.concat(
+                answers.unresponsive().keySet().stream(), answers.unsupported().stream())));
   }
 
   private CompletionStage<ApiResponse> finish(ApiRequest request) {
@@ -82,7 +89,7 @@ public record MigrationRoutes(Gate gate) {
                             .thenAccept(
                                 answer -> {
                                   if (answer instanceof AgentAnswer.Unable(String reason)) {
-                                    unfinished.put(name(view, node.getKey()), reason);
+                                    unfinished.put(hostname(view, node.getKey()), reason);
                                   }
                                 })
                             .toCompletableFuture())
@@ -95,15 +102,15 @@ public record MigrationRoutes(Gate gate) {
         ? CompletableFuture.completedStage(new AgentAnswer.Unable("it is down"))
         : swarm
             .agents()
-            .ask(id, new AgentQuestion.FinishMigration(), PATIENCE)
+            .ask(id, new AgentQuestion.FinishMigration(), AGENT_TIMEOUT)
             .thenApply(answer -> answer.orElse(new AgentAnswer.Unable("it does not answer")));
   }
 
-  private static List<String> names(SwarmView view, Stream<NodeId> nodes) {
-    return nodes.map(id -> name(view, id)).sorted().toList();
+  private static List<String> hostnames(SwarmView view, Stream<NodeId> nodes) {
+    return nodes.map(id -> hostname(view, id)).sorted().toList();
   }
 
-  private static String name(SwarmView view, NodeId id) {
+  private static String hostname(SwarmView view, NodeId id) {
     return view.node(id)
         .flatMap(node -> Optional.ofNullable(node.value().description()))
         .map(NodeDescription::hostname)

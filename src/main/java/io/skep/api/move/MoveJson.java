@@ -35,7 +35,7 @@ final class MoveJson {
         each.put("refusal", entry.refusal());
       } else {
         entry.replaces().forEach(each.putArray("replaces")::add);
-        each.put("freeAfter", entry.free()).set("to", host(part.to()));
+        each.put("freeAfter", entry.freeBytes()).set("to", host(part.to()));
       }
     }
     return json;
@@ -48,7 +48,7 @@ final class MoveJson {
             .put("id", steps.id().value())
             .put("by", move.by())
             .put("startIndex", steps.entry().createdIndex())
-            .put("phase", move.phase().word())
+            .put("phase", move.phase().apiName())
             .put("part", Math.min(move.part(), move.spec().parts().size() - 1))
             .put("drain", move.spec().drain() != null)
             .put("waitsFor", waitsFor)
@@ -59,7 +59,7 @@ final class MoveJson {
       boolean moved = parts.size() < move.part();
       ObjectNode each = parts.addObject().put("bytes", part.bytes()).put("moved", moved);
       each.set("to", host(part.to()));
-      DataGroup.shown(steps.view(), part.uses()).forEach(each.putArray("slots")::add);
+      DataGroup.displayedSlots(steps.view(), part.uses()).forEach(each.putArray("slots")::add);
       part.volumes().forEach(each.putArray("volumes")::add);
       ArrayNode copies = each.putArray("oldCopies");
       part.volumes().stream()
@@ -71,7 +71,7 @@ final class MoveJson {
           .filter(Objects::nonNull)
           .forEach(each.putArray("replaced")::add);
       if (moved) {
-        steps.notBack(part).forEach(each.putObject("notRunning")::put);
+        steps.slotsNotRunning(part).forEach(each.putObject("notRunning")::put);
       }
     }
     return json;

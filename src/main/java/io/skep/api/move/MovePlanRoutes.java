@@ -2,7 +2,7 @@ package io.skep.api.move;
 
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -45,47 +45,49 @@ import java.util.stream.Stream;
  * The routes that plan and start a move of local volumes off a node; see {@link MovePlan}. They run
  * on the leader, because only the leader has sessions with the nodes' agents.
  */
-public record MovePlanRoutes(Gate gate, Idempotency keyed) {
+public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
   /** Long, because measuring a volume takes as long as {@code du}. */
-  private static final Duration PATIENCE = Duration.ofSeconds(45);
+  private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(45);
 
-  private record Planned(MoveSpec.Host from, List<MovePlan.Entry> entries) {}
+  private record ComputedPlan(MoveSpec.Host from, List<MovePlan.Entry> entries) {}
 
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/move-plan", gate.leading(this::plan));
+    routes.get("/skep/v1/move-plan", gate.onLeader(this::plan));
     Handler start = Mutations.ofObject(gate, EntityKind.NODE, MovePlanRoutes::start);
-    routes.post("/skep/v1/nodes/{id}/moves", gate.leading(keyed.once(start)));
+    routes.post("/skep/v1/nodes/{id}/moves", gate.onLeader(idempotency.once(start)));
   }
 
   private CompletionStage<ApiResponse> plan(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
-    MoveRequest asked =
+    MoveRequest moveRequest =
         new MoveRequest(
             request.query().text("slot"),
             request.query().text("to"),
             request.query().flag("leavePaths"),
             null);
     String node = request.query().text("node");
-    if (node.isEmpty() == asked.slot().isEmpty()) {
+    if (node.isEmpty() == moveRequest.slot().isEmpty()) {
       throw new ApiException(400, "expected either the parameter node or the parameter slot");
     }
     NodeId from =
         node.isEmpty()
-            ? orHttpError(asked.selection(view)::sourceNode)
+            ? orHttpError(moveRequest.selection(view)::sourceNode)
             : ObjectLookup.node(view, node).id();
-    return planned(swarm, request, from, asked)
+    return computePlan(swarm, request, from, moveRequest)
         .thenApply(plan -> ApiResponse.json(200, MoveJson.plan(plan.from(), plan.entries())));
   }
 
   private static CompletionStage<ApiResponse> start(
       ActiveSwarm swarm, ApiRequest request, String node) {
-    MoveRequest asked = MoveRequest.of(request.jsonOrEmpty());
+    MoveRequest moveRequest = MoveRequest.of(request.jsonOrEmpty());
     MoveId id = new MoveId(swarm.ids().next());
-    return planned(swarm, request, ObjectLookup.node(swarm.view().current(), node).id(), asked)
+    return computePlan(
+            swarm, request, ObjectLookup.node(swarm.view().current(), node).id(), moveRequest)
         .thenApply(
             plan ->
-                orHttpError(() -> MoveSelection.toSpec(plan.from(), plan.entries(), asked.drain())))
+                orHttpError(
+                    () -> MoveSelection.toSpec(plan.from(), plan.entries(), moveRequest.drain())))
         .thenApply(MoveCommand.StartMove::new)
         .thenCompose(start -> swarm.commands().move(id, start, ErrorResponses.meta(request)))
         .thenApply(
@@ -104,78 +106,79 @@ public record MovePlanRoutes(Gate gate, Idempotency keyed) {
     }
   }
 
-  private static CompletionStage<Planned> planned(
-      ActiveSwarm swarm, ApiRequest request, NodeId from, MoveRequest asked) {
+  private static CompletionStage<ComputedPlan> computePlan(
+      ActiveSwarm swarm, ApiRequest request, NodeId from, MoveRequest moveRequest) {
     SwarmView view = swarm.view().current();
     if (!view.allows(Feature.DATA_MOVES)) {
       throw ErrorResponses.of(Feature.DATA_MOVES.refusal());
     }
-    NodeId to = asked.to().isEmpty() ? null : ObjectLookup.node(view, asked.to()).id();
+    NodeId to = moveRequest.to().isEmpty() ? null : ObjectLookup.node(view, moveRequest.to()).id();
     Supplier<List<DataGroup>> groups =
-        () -> asked.selection(view).groupsOn(from, new DisplayNames(view)::node);
-    Questions questions = swarm.questions();
-    return questions
-        .answer(
-            Questions.Kind.PLANS,
+        () -> moveRequest.selection(view).groupsOn(from, new DisplayNames(view)::node);
+    QueryPools pools = swarm.questions();
+    return pools
+        .submit(
+            QueryPools.Kind.PLANS,
             request,
-            () -> new MovePlan(view, from, orHttpError(groups), to, asked.leavePaths()))
+            () -> new MovePlan(view, from, orHttpError(groups), to, moveRequest.leavePaths()))
         .thenCompose(
             plan ->
-                surveys(swarm, plan, from)
+                surveyVolumes(swarm, plan, from)
                     .thenCombine(
-                        paths(swarm, plan),
+                        findHostPaths(swarm, plan),
                         (found, paths) ->
-                            questions.answer(
-                                Questions.Kind.PLANS,
+                            pools.submit(
+                                QueryPools.Kind.PLANS,
                                 request,
-                                () -> new Planned(plan.host(from), plan.entries(found, paths))))
+                                () ->
+                                    new ComputedPlan(plan.host(from), plan.entries(found, paths))))
                     .thenCompose(planned -> planned));
   }
 
-  private static CompletionStage<Map<NodeId, List<String>>> paths(
+  private static CompletionStage<Map<NodeId, List<String>>> findHostPaths(
       ActiveSwarm swarm, MovePlan plan) {
     InventoryQuery query = InventoryQuery.ofSources(plan.paths());
-    return ask(
+    return queryNodes(
         swarm,
         plan.candidates().stream().filter(_ -> !query.asksNothing()),
         _ -> new AgentQuestion.ReadInventory(query),
         answer -> answer instanceof AgentAnswer.Found(Inventory found) ? found.paths() : List.of());
   }
 
-  private static CompletionStage<Map<NodeId, VolumeSurvey>> surveys(
+  private static CompletionStage<Map<NodeId, VolumeSurvey>> surveyVolumes(
       ActiveSwarm swarm, MovePlan plan, NodeId from) {
     List<String> volumes = plan.volumes();
-    if (volumes.size() > MoveSpec.MOST_VOLUMES) {
+    if (volumes.size() > MoveSpec.MAX_VOLUMES) {
       throw new ApiException(
           409,
           "volumes: %d (expected: at most %d); move some slots first"
-              .formatted(volumes.size(), MoveSpec.MOST_VOLUMES));
+              .formatted(volumes.size(), MoveSpec.MAX_VOLUMES));
     }
-    return ask(
+    return queryNodes(
         swarm,
         Stream.concat(Stream.of(from), plan.candidates().stream()),
         node -> new AgentQuestion.SurveyVolumes(volumes, node.equals(from)),
-        MovePlanRoutes::survey);
+        MovePlanRoutes::toSurvey);
   }
 
-  private static <T> CompletionStage<Map<NodeId, T>> ask(
+  private static <T> CompletionStage<Map<NodeId, T>> queryNodes(
       ActiveSwarm swarm,
       Stream<NodeId> nodes,
       Function<NodeId, AgentQuestion> question,
-      Function<AgentAnswer, T> reading) {
+      Function<AgentAnswer, T> extract) {
     Map<NodeId, T> found = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             nodes
                 .map(
                     node ->
-                        NodeInventories.askAgent(swarm, node, question.apply(node), PATIENCE)
-                            .thenAccept(answer -> found.put(node, reading.apply(answer)))
+                        NodeInventories.askAgent(swarm, node, question.apply(node), AGENT_TIMEOUT)
+                            .thenAccept(answer -> found.put(node, extract.apply(answer)))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> found);
   }
 
-  private static VolumeSurvey survey(AgentAnswer answer) {
+  private static VolumeSurvey toSurvey(AgentAnswer answer) {
     return answer instanceof AgentAnswer.Surveyed(VolumeSurvey survey)
         ? survey
         : new VolumeSurvey(

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param drain null unless the node is to be drained afterwards
  */
 record MoveRequest(String slot, String to, boolean leavePaths, MoveSpec.@Nullable Drain drain) {
-  private static final Set<String> TEXTS = Set.of("slot", "to", "deadline");
-  private static final Set<String> FLAGS = Set.of("drain", "leaveData", "leavePaths");
+  private static final Set<String> STRING_FIELDS = Set.of("slot", "to", "deadline");
+  private static final Set<String> BOOLEAN_FIELDS = Set.of("drain", "leaveData", "leavePaths");
 
   /** Rejects unknown fields, because a misspelt "slot" would otherwise select all slots. */
   static MoveRequest of(JsonNode body) {
@@ -34,7 +34,7 @@ record MoveRequest(String slot, String to, boolean leavePaths, MoveSpec.@Nullabl
     }
     String deadline = body.path("deadline").textValue();
     if (deadline != null) {
-      ErrorResponses.require(DrainDeadline.check("deadline", deadline));
+      ErrorResponses.require(DrainDeadline.validate("deadline", deadline));
     }
     MoveSpec.Drain drain =
         body.path("drain").asBoolean()
@@ -51,9 +51,9 @@ record MoveRequest(String slot, String to, boolean leavePaths, MoveSpec.@Nullabl
   }
 
   private static boolean isKnown(Map.Entry<String, JsonNode> field) {
-    return TEXTS.contains(field.getKey())
+    return STRING_FIELDS.contains(field.getKey())
         ? field.getValue().isTextual() && !field.getValue().asText().isEmpty()
-        : FLAGS.contains(field.getKey()) && field.getValue().isBoolean();
+        : BOOLEAN_FIELDS.contains(field.getKey()) && field.getValue().isBoolean();
   }
 
   MoveSelection selection(SwarmView view) {

@@ -33,17 +33,17 @@ import java.util.concurrent.CompletionStage;
  */
 public record MoveRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/moves", gate.leading(_ -> list()));
-    routes.get("/skep/v1/moves/{id}", gate.leading(this::show));
-    routes.post("/skep/v1/nodes/{id}/moves/{move}/cancel", gate.leading(this::cancel));
+    routes.get("/skep/v1/moves", gate.onLeader(_ -> list()));
+    routes.get("/skep/v1/moves/{id}", gate.onLeader(this::show));
+    routes.post("/skep/v1/nodes/{id}/moves/{move}/cancel", gate.onLeader(this::cancel));
   }
 
   private CompletionStage<ApiResponse> list() {
     SwarmView view = gate.manager().view().current();
-    ObjectNode answer = Json.object();
-    ArrayNode moves = answer.putArray("moves");
+    ObjectNode body = Json.object();
+    ArrayNode moves = body.putArray("moves");
     view.shared().moves().newest().forEach(id -> moves.add(json(view, id)));
-    return CompletableFuture.completedStage(ApiResponse.json(200, answer));
+    return CompletableFuture.completedStage(ApiResponse.json(200, body));
   }
 
   private CompletionStage<ApiResponse> show(ApiRequest request) {
@@ -79,30 +79,32 @@ public record MoveRoutes(Gate gate) {
   }
 
   /** Finds the newest move of a service, slot or source node, or else a move by id prefix. */
-  private static MoveId find(SwarmView view, String asked) {
+  private static MoveId find(SwarmView view, String name) {
     Moves moves = view.shared().moves();
     List<MoveId> all = moves.newest();
     return all.stream()
-        .filter(id -> moves.get(id).orElseThrow().value().spec().names().contains(asked))
+        .filter(id -> moves.get(id).orElseThrow().value().spec().names().contains(name))
         .findFirst()
         .or(
             () ->
-                Optional.of(all.stream().filter(id -> id.value().startsWith(asked)).toList())
+                Optional.of(all.stream().filter(id -> id.value().startsWith(name)).toList())
                     .filter(found -> found.size() == 1)
                     .map(List::getFirst))
-        .orElseThrow(() -> new ApiException(404, "move " + asked + " not found"));
+        .orElseThrow(() -> new ApiException(404, "move " + name + " not found"));
   }
 
   private ObjectNode json(SwarmView view, MoveId id) {
     MoveSteps steps = new MoveSteps(view, id, view.shared().moves().get(id).orElseThrow());
     TransferProgress progress = gate.manager().progress();
-    String place = VolumeCargo.place(steps.name());
+    String transferKey = VolumeCargo.destination(steps.partName());
     ObjectNode json =
         MoveJson.move(
             steps,
-            steps.next() instanceof MoveStep.Wait(String why) ? why : progress.trouble(place));
-    progress.lines().stream()
-        .filter(line -> line.cargo().place().equals(place))
+            steps.next() instanceof MoveStep.Wait(String why)
+                ? why
+                : progress.problem(transferKey));
+    progress.transfers().stream()
+        .filter(line -> line.cargo().destination().equals(transferKey))
         .forEach(
             line ->
                 json.putObject("progress").put("bytes", line.done()).put("total", line.total()));

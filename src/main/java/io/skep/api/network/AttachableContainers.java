@@ -7,7 +7,7 @@ import io.skep.agent.engine.NodeResolver;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.gate.ContainerAttachments;
-import io.skep.api.gate.ContainerAttachments.Place;
+import io.skep.api.gate.ContainerAttachments.Allocation;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
@@ -15,9 +15,9 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
-import io.skep.api.proxy.MadeNetwork;
 import io.skep.model.Failures;
 import io.skep.model.spec.DualStack;
 import io.skep.protocol.OverlayAttachment;
@@ -36,10 +36,10 @@ import java.util.concurrent.CompletionStage;
  * container keeps it for its lifetime, even across restarts of its host.
  */
 public final class AttachableContainers {
-  private static final Set<String> OF_EVERY_ENGINE =
+  private static final Set<String> BUILT_IN_NETWORKS =
       Set.of("", "default", "bridge", "host", "none");
 
-  private static final String MODE = "/HostConfig/NetworkMode";
+  private static final String NETWORK_MODE = "/HostConfig/NetworkMode";
   private static final String ENDPOINTS = "/NetworkingConfig/EndpointsConfig";
 
   private final LocalNetworks local;
@@ -56,44 +56,46 @@ public final class AttachableContainers {
   public CompletionStage<ApiResponse> start(ApiRequest request) {
     return lifecycle
         .attachments()
-        .map(ours -> ours.starting(request.variable("id")))
+        .map(attachments -> attachments.prepareStart(request.variable("id")))
         .orElseGet(() -> CompletableFuture.completedFuture(null))
-        .thenCompose(prepared -> local.answer(request));
+        .thenCompose(prepared -> local.forward(request));
   }
 
   /** Wraps the handler of {@code POST /containers/create}. */
-  public Handler attaching(Handler creation) {
+  public Handler withSwarmNetworks(Handler creation) {
     return request -> {
-      boolean outside = lifecycle.manager().isEmpty() && !gate.isWorker();
-      Set<String> named = outside || request.body().isEmpty() ? Set.of() : named(request.json());
-      return named.isEmpty()
+      boolean notInSwarm = lifecycle.manager().isEmpty() && !gate.isWorker();
+      Set<String> networkNames =
+          notInSwarm || request.body().isEmpty() ? Set.of() : networkNames(request.json());
+      return networkNames.isEmpty()
           ? creation.handle(request)
-          : ofSwarm(request, named)
+          : missingOnEngine(request, networkNames)
               .thenCompose(
-                  ours ->
-                      ours.isEmpty()
+                  swarmNetworks ->
+                      swarmNetworks.isEmpty()
                           ? creation.handle(request)
-                          : new Creation(request, creation).in(ours));
+                          : new Creation(request, creation).createIn(swarmNetworks));
     };
   }
 
-  private static Set<String> named(JsonNode container) {
+  private static Set<String> networkNames(JsonNode container) {
     Set<String> names = new TreeSet<>();
-    names.add(container.at(MODE).asText(""));
+    names.add(container.at(NETWORK_MODE).asText(""));
     container.at(ENDPOINTS).fieldNames().forEachRemaining(names::add);
-    names.removeIf(name -> OF_EVERY_ENGINE.contains(name) || name.startsWith("container:"));
+    names.removeIf(name -> BUILT_IN_NETWORKS.contains(name) || name.startsWith("container:"));
     return names;
   }
 
   /** Returns the named networks that the engine does not have, which may be swarm networks. */
-  private CompletionStage<List<String>> ofSwarm(ApiRequest request, Set<String> named) {
+  private CompletionStage<List<String>> missingOnEngine(
+      ApiRequest request, Set<String> networkNames) {
     CompletionStage<List<String>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    for (String name : named) {
+    for (String name : networkNames) {
       all =
           all.thenCombine(
               local.find(request, name),
-              (list, engines) -> {
-                if (engines.status() == 404) {
+              (list, engineResponse) -> {
+                if (engineResponse.status() == 404) {
                   list.add(name);
                 }
                 return list;
@@ -106,11 +108,11 @@ public final class AttachableContainers {
    * Leaves an unknown network to the engine, which refuses to start the container. A 404 on create
    * would make clients assume a missing image and pull it.
    */
-  private static CompletionStage<Optional<Place>> unlessUnknown(Throwable failure) {
-    Throwable why = Failures.unwrap(failure);
-    return why instanceof ApiException refusal && refusal.status() == 404
+  private static CompletionStage<Optional<Allocation>> ignoreNotFound(Throwable failure) {
+    Throwable cause = Failures.unwrap(failure);
+    return cause instanceof ApiException refusal && refusal.status() == 404
         ? CompletableFuture.completedFuture(Optional.empty())
-        : CompletableFuture.failedFuture(why);
+        : CompletableFuture.failedFuture(cause);
   }
 
   /** The creation of one container in swarm networks. */
@@ -127,22 +129,22 @@ public final class AttachableContainers {
       this.container = request.json().deepCopy();
     }
 
-    CompletionStage<ApiResponse> in(List<String> networks) {
+    CompletionStage<ApiResponse> createIn(List<String> networks) {
       CompletionStage<Void> all = CompletableFuture.completedFuture(null);
       for (String network : networks) {
         all = all.thenCompose(before -> attach(network));
       }
-      return all.thenCompose(done -> creation.handle(request.withBody(Json.line(resolving()))))
-          .thenCompose(this::withWayOut)
+      return all.thenCompose(done -> creation.handle(request.withBody(Json.line(withResolver()))))
+          .thenCompose(this::connectGateway)
           .thenApply(
-              answer -> {
-                if (answer.status() != 201) {
+              response -> {
+                if (response.status() != 201) {
                   release();
                 }
-                return answer;
+                return response;
               })
           .whenComplete(
-              (answer, failure) -> {
+              (response, failure) -> {
                 if (failure != null) {
                   release();
                 }
@@ -155,10 +157,10 @@ public final class AttachableContainers {
           endpoints.remove(network) instanceof ObjectNode given ? given : Json.object();
       String name = request.query().text("name");
       String hostname = container.path("Hostname").asText("");
-      return new Attaching(lifecycle, network)
+      return new AddressRequest(lifecycle, network)
           .attach(key, name.isEmpty() ? key.substring(0, 12) : name, hostname, endpoint)
           .thenApply(Optional::of)
-          .exceptionallyCompose(AttachableContainers::unlessUnknown)
+          .exceptionallyCompose(AttachableContainers::ignoreNotFound)
           .thenAccept(
               found -> {
                 if (found.isEmpty()) {
@@ -166,32 +168,33 @@ public final class AttachableContainers {
                   return;
                 }
                 attached.add(found.get().overlay());
-                String engines = found.get().overlay().name();
-                endpoints.set(engines, endpoint);
-                if (container.at(MODE).asText("").equals(network)) {
-                  container.withObject("/HostConfig").put("NetworkMode", engines);
+                String engineName = found.get().overlay().name();
+                endpoints.set(engineName, endpoint);
+                if (container.at(NETWORK_MODE).asText("").equals(network)) {
+                  container.withObject("/HostConfig").put("NetworkMode", engineName);
                 }
               });
     }
 
     /** Returns the container config; an attached container gets this node's DNS resolver. */
-    private ObjectNode resolving() {
+    private ObjectNode withResolver() {
       if (!attached.isEmpty()) {
-        NodeResolver.put(container, attached, container.at(ENDPOINTS).size() > attached.size());
+        NodeResolver.addTo(container, attached, container.at(ENDPOINTS).size() > attached.size());
         container.withObjectProperty("Labels").put(TaskLabels.CONTAINER, key);
       }
       return container;
     }
 
     /** Connects the new container to the gateway network, or removes it if that fails. */
-    private CompletionStage<ApiResponse> withWayOut(ApiResponse created) {
-      Optional<ContainerAttachments> ours = lifecycle.attachments();
-      if (created.status() != 201 || attached.isEmpty() || ours.isEmpty()) {
+    private CompletionStage<ApiResponse> connectGateway(ApiResponse created) {
+      Optional<ContainerAttachments> attachments = lifecycle.attachments();
+      if (created.status() != 201 || attached.isEmpty() || attachments.isEmpty()) {
         return CompletableFuture.completedFuture(created);
       }
-      String id = MadeNetwork.tree(created).path("Id").asText();
-      return ours.get()
-          .rewired(id)
+      String id = BackingNetworkJson.parseBody(created).path("Id").asText();
+      return attachments
+          .get()
+          .onNetworksChanged(id)
           .thenApply(done -> created)
           .exceptionallyCompose(
               failure ->
@@ -203,35 +206,38 @@ public final class AttachableContainers {
     private void release() {
       lifecycle
           .attachments()
-          .ifPresent(ours -> attached.forEach(each -> ours.detach(key, each.network().id())));
+          .ifPresent(
+              attachments ->
+                  attached.forEach(each -> attachments.detach(key, each.network().id())));
     }
   }
 
   /** Allocates an address in one swarm network for a container. */
-  record Attaching(SwarmLifecycle lifecycle, String network) {
+  record AddressRequest(SwarmLifecycle lifecycle, String network) {
     /**
      * Adds the address that the managers allocate to the container's endpoint settings.
      *
      * @param hostname the hostname that the user gave a new container; otherwise empty
      * @param endpoint may request an address, and aliases, which are hidden from the engine
      */
-    CompletionStage<Place> attach(String key, String name, String hostname, ObjectNode endpoint) {
+    CompletionStage<Allocation> attach(
+        String key, String name, String hostname, ObjectNode endpoint) {
       ContainerAttachments attachments =
           lifecycle
               .attachments()
               .orElseThrow(() -> new ApiException(404, "network " + network + " not found"));
       List<String> aliases = new ArrayList<>();
       endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asText()));
-      ShownContainer.keepAliases(endpoint, aliases);
+      ContainerDescription.stashAliases(endpoint, aliases);
       if (!hostname.isEmpty()) {
         aliases.add(hostname);
       }
-      String wanted = endpoint.at("/IPAMConfig/IPv4Address").asText("");
+      String requestedIp = endpoint.at("/IPAMConfig/IPv4Address").asText("");
       return attachments
-          .attach(key, name, network, aliases, wanted.isEmpty() ? null : wanted)
+          .attach(key, name, network, aliases, requestedIp.isEmpty() ? null : requestedIp)
           .thenApply(
-              place -> {
-                OverlayAttachment attachment = place.attachment();
+              allocation -> {
+                OverlayAttachment attachment = allocation.attachment();
                 String ip = OverlayNames.ip(attachment);
                 String ipv6 = DualStack.ipv6(attachment.network().pools(), ip);
                 ObjectNode ipam = endpoint.putObject("IPAMConfig").put("IPv4Address", ip);
@@ -239,7 +245,7 @@ public final class AttachableContainers {
                   ipam.put("IPv6Address", ipv6);
                 }
                 endpoint.put("MacAddress", OverlayNames.mac(ip));
-                return place;
+                return allocation;
               });
     }
   }

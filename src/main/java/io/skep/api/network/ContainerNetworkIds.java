@@ -7,10 +7,10 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
-import io.skep.api.proxy.LocalNetworks.Made;
-import io.skep.api.proxy.MadeNetwork;
+import io.skep.api.proxy.LocalNetworks.Backing;
 import io.skep.model.UrlText;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * Replaces the engine's network ids with the swarm's in container descriptions. Clients such as
  * Docker Compose compare these ids with the network list, and would re-create a container whose ids
- * differ on every run. See {@link ShownContainer} for what else is converted.
+ * differ on every run. See {@link ContainerDescription} for what else is converted.
  */
 public final class ContainerNetworkIds {
   private final LocalNetworks local;
@@ -35,64 +35,69 @@ public final class ContainerNetworkIds {
 
   /** Returns the handler that describes a single container. */
   public Handler inspection() {
-    return translating(local::answer);
+    return translating(local::forward);
   }
 
   /** Wraps a handler that describes one or more containers. */
   public Handler translating(Handler handler) {
     return request ->
-        filtered(request)
+        translateFilter(request)
             .thenCompose(handler::handle)
             .thenCompose(
-                answer ->
-                    answer.status() == 200 && lifecycle.attachments().isPresent()
-                        ? translated(request, answer)
-                        : CompletableFuture.completedFuture(answer));
+                response ->
+                    response.status() == 200 && lifecycle.attachments().isPresent()
+                        ? translateResponse(request, response)
+                        : CompletableFuture.completedFuture(response));
   }
 
   /** Adds the engine's names of the matching swarm networks to the {@code network} filter. */
-  private CompletionStage<ApiRequest> filtered(ApiRequest request) {
+  private CompletionStage<ApiRequest> translateFilter(ApiRequest request) {
     if (lifecycle.attachments().isEmpty() || !request.query().text("filters").contains("network")) {
       return CompletableFuture.completedFuture(request);
     }
-    return local.allMade(request).thenApply(made -> filtering(request, made));
+    return local
+        .listBacking(request)
+        .thenApply(backingNetworks -> withEngineNames(request, backingNetworks));
   }
 
-  private static ApiRequest filtering(ApiRequest request, List<Made> made) {
+  private static ApiRequest withEngineNames(ApiRequest request, List<Backing> backingNetworks) {
     Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
-    List<String> asked = filters.getOrDefault("network", List.of());
+    List<String> requested = filters.getOrDefault("network", List.of());
     List<String> names =
-        made.stream()
+        backingNetworks.stream()
             .filter(
                 network ->
-                    asked.stream()
+                    requested.stream()
                         .anyMatch(
                             each ->
                                 each.equals(network.swarmName())
                                     || (!each.isEmpty() && network.swarmId().startsWith(each))))
-            .map(Made::name)
+            .map(Backing::name)
             .toList();
-    if (asked.containsAll(names)) {
+    if (requested.containsAll(names)) {
       return request;
     }
-    filters.put("network", Stream.concat(asked.stream(), names.stream()).toList());
+    filters.put("network", Stream.concat(requested.stream(), names.stream()).toList());
     // Prepending overrides the old filters, because only a parameter's first value is used.
-    String first = UrlText.encode(Json.line(filters).utf8String().strip());
-    return request.withRawQuery("filters=" + first + "&" + request.rawQuery());
+    String encodedFilters = UrlText.encode(Json.line(filters).utf8String().strip());
+    return request.withRawQuery("filters=" + encodedFilters + "&" + request.rawQuery());
   }
 
-  private CompletionStage<ApiResponse> translated(ApiRequest request, ApiResponse answer) {
-    return local.allMade(request).thenApply(made -> translated(answer, made));
+  private CompletionStage<ApiResponse> translateResponse(ApiRequest request, ApiResponse response) {
+    return local
+        .listBacking(request)
+        .thenApply(backingNetworks -> translateResponse(response, backingNetworks));
   }
 
-  private static ApiResponse translated(ApiResponse answer, List<Made> made) {
-    JsonNode described = MadeNetwork.tree(answer);
-    JsonNode shown = described.deepCopy();
-    for (JsonNode each : shown.isArray() ? shown : List.of(shown)) {
+  private static ApiResponse translateResponse(
+      ApiResponse response, List<Backing> backingNetworks) {
+    JsonNode original = BackingNetworkJson.parseBody(response);
+    JsonNode converted = original.deepCopy();
+    for (JsonNode each : converted.isArray() ? converted : List.of(converted)) {
       if (each instanceof ObjectNode container) {
-        ShownContainer.convert(container, made);
+        ContainerDescription.convert(container, backingNetworks);
       }
     }
-    return shown.equals(described) ? answer : ApiResponse.json(200, shown);
+    return converted.equals(original) ? response : ApiResponse.json(200, converted);
   }
 }

@@ -17,7 +17,7 @@ public final class ForwardedNetworks {
     routes
         .post(
             "/networks/create",
-            gate.leading(
+            gate.onLeader(
                 request ->
                     networks.create(
                         request, DockerMapper.read(request.json(), NetworkRequest.class))))

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * networks.
  */
 public final class MissingNetworks {
-  private static final Pattern MISSING = Pattern.compile("network (.+) not found");
-  private static final String LOCAL =
+  private static final Pattern NOT_FOUND = Pattern.compile("network (.+) not found");
+  private static final String LOCAL_SCOPE_MESSAGE =
       " cannot be used with services. Only networks scoped to the swarm can be used, such as those"
           + " created with the overlay driver.";
 
@@ -34,12 +34,12 @@ public final class MissingNetworks {
   /** Wraps a handler so that a network missing from the swarm is looked up on the local engine. */
   public Handler explaining(Handler handler) {
     return request ->
-        carriedOut(handler, request)
-            .handle((answer, failure) -> explained(request, answer, failure))
-            .thenCompose(answer -> answer);
+        invoke(handler, request)
+            .handle((response, failure) -> explain(request, response, failure))
+            .thenCompose(response -> response);
   }
 
-  private static CompletionStage<ApiResponse> carriedOut(Handler handler, ApiRequest request) {
+  private static CompletionStage<ApiResponse> invoke(Handler handler, ApiRequest request) {
     try {
       return handler.handle(request);
     } catch (ApiException refused) {
@@ -47,37 +47,37 @@ public final class MissingNetworks {
     }
   }
 
-  private CompletionStage<ApiResponse> explained(
-      ApiRequest request, @Nullable ApiResponse answer, @Nullable Throwable failure) {
-    Matcher missing = MISSING.matcher(words(answer, failure));
-    CompletionStage<ApiResponse> unexplained =
-        answer == null
+  private CompletionStage<ApiResponse> explain(
+      ApiRequest request, @Nullable ApiResponse response, @Nullable Throwable failure) {
+    Matcher missing = NOT_FOUND.matcher(errorMessage(response, failure));
+    CompletionStage<ApiResponse> original =
+        response == null
             ? CompletableFuture.failedFuture(
                 failure == null ? new IllegalStateException("no answer") : failure)
-            : CompletableFuture.completedFuture(answer);
+            : CompletableFuture.completedFuture(response);
     return missing.matches()
         ? local
             .find(request, missing.group(1))
-            .thenCompose(found -> found.status() == 200 ? refused(found) : unexplained)
-        : unexplained;
+            .thenCompose(found -> found.status() == 200 ? localScopeError(found) : original)
+        : original;
   }
 
   /** The error message of a response with status 500; empty for any other response. */
-  private static String words(@Nullable ApiResponse answer, @Nullable Throwable failure) {
+  private static String errorMessage(@Nullable ApiResponse response, @Nullable Throwable failure) {
     Throwable cause = failure == null ? null : Failures.unwrap(failure);
     if (cause instanceof ApiException refusal) {
-      return refusal.status() == 500 ? refusal.words() : "";
+      return refusal.status() == 500 ? refusal.message() : "";
     }
-    return answer != null && answer.status() == 500 ? text(answer, "message") : "";
+    return response != null && response.status() == 500 ? text(response, "message") : "";
   }
 
-  private static CompletionStage<ApiResponse> refused(ApiResponse found) {
+  private static CompletionStage<ApiResponse> localScopeError(ApiResponse found) {
     return CompletableFuture.failedFuture(
-        new ApiException(403, "The network " + text(found, "Name") + LOCAL));
+        new ApiException(403, "The network " + text(found, "Name") + LOCAL_SCOPE_MESSAGE));
   }
 
-  private static String text(ApiResponse answer, String field) {
-    if (!(answer.body() instanceof ApiResponse.Whole whole)) {
+  private static String text(ApiResponse response, String field) {
+    if (!(response.body() instanceof ApiResponse.Whole whole)) {
       return "";
     }
     try {

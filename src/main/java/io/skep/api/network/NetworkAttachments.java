@@ -11,11 +11,11 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
-import io.skep.api.json.JsonType;
-import io.skep.api.network.AttachableContainers.Attaching;
+import io.skep.api.json.JsonContentType;
+import io.skep.api.network.AttachableContainers.AddressRequest;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.api.proxy.LocalNetworks;
-import io.skep.api.proxy.LocalNetworks.Made;
-import io.skep.api.proxy.MadeNetwork;
+import io.skep.api.proxy.LocalNetworks.Backing;
 import io.skep.entity.network.Network;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,21 +32,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetworkAttachments {
   /** How long a request waits for the managers to release an address. */
-  private static final long PATIENCE_SECONDS = 3;
+  private static final long RELEASE_TIMEOUT_SECONDS = 3;
 
   private final LocalNetworks local;
   private final SwarmLifecycle lifecycle;
-  private final Function<String, Optional<Network>> networks;
+  private final Function<String, Optional<Network>> findSwarmNetwork;
 
   NetworkAttachments(
-      LocalNetworks local, SwarmLifecycle lifecycle, Function<String, Optional<Network>> networks) {
+      LocalNetworks local,
+      SwarmLifecycle lifecycle,
+      Function<String, Optional<Network>> findSwarmNetwork) {
     this.local = local;
     this.lifecycle = lifecycle;
-    this.networks = networks;
+    this.findSwarmNetwork = findSwarmNetwork;
   }
 
   private record Attachment(@JsonProperty("Container") @Nullable String container) {
-    String named() {
+    String requireContainer() {
       if (container == null || container.isEmpty()) {
         throw new ApiException(400, "invalid name or ID supplied: \"\"");
       }
@@ -58,40 +60,42 @@ final class NetworkAttachments {
    * The container of a request.
    *
    * @param key identifies it to the managers; its id unless it was created in a swarm network
-   * @param networks its endpoints, by the names of their networks on the engine
-   * @param settled whether it runs or belongs to a task, so that its endpoints cannot change
+   * @param findSwarmNetwork its endpoints, by the names of their networks on the engine
+   * @param endpointsFixed whether it runs or belongs to a task, so that its endpoints cannot change
    */
-  private record Target(String id, String name, String key, JsonNode networks, boolean settled) {}
+  private record Target(
+      String id, String name, String key, JsonNode findSwarmNetwork, boolean endpointsFixed) {}
 
   CompletionStage<ApiResponse> connect(ApiRequest request) {
-    String asked = request.variable("id");
+    String nameOrId = request.variable("id");
     return local
-        .find(request, asked)
+        .find(request, nameOrId)
         .thenCompose(
-            engines ->
-                engines.status() == 404 && mayBeOurs(asked)
-                    ? container(request).thenCompose(target -> connect(request, asked, target))
-                    : local.answer(request))
-        .thenCompose(answer -> followed(request, answer));
+            engineResponse ->
+                engineResponse.status() == 404 && mayBeSwarmNetwork(nameOrId)
+                    ? inspectContainer(request)
+                        .thenCompose(target -> connect(request, nameOrId, target))
+                    : local.forward(request))
+        .thenCompose(response -> syncGateway(request, response));
   }
 
   /** Whether this may be a swarm network. A worker cannot tell, so its managers must decide. */
-  private boolean mayBeOurs(String asked) {
+  private boolean mayBeSwarmNetwork(String nameOrId) {
     return lifecycle.manager().isPresent()
-        ? networks.apply(asked).isPresent()
+        ? findSwarmNetwork.apply(nameOrId).isPresent()
         : lifecycle.attachments().isPresent();
   }
 
-  private CompletionStage<Target> container(ApiRequest request) {
-    JsonType.require(request);
-    String named = DockerMapper.read(request.json(), Attachment.class).named();
+  private CompletionStage<Target> inspectContainer(ApiRequest request) {
+    JsonContentType.require(request);
+    String containerName = DockerMapper.read(request.json(), Attachment.class).requireContainer();
     return local
-        .container(request, named)
+        .inspectContainer(request, containerName)
         .thenApply(
             found -> {
-              JsonNode container = MadeNetwork.tree(found);
+              JsonNode container = BackingNetworkJson.parseBody(found);
               if (found.status() != 200) {
-                throw new ApiException(found.status(), "No such container: " + named);
+                throw new ApiException(found.status(), "No such container: " + containerName);
               }
               String id = container.path("Id").asText();
               JsonNode labels = container.at("/Config/Labels");
@@ -104,19 +108,21 @@ final class NetworkAttachments {
             });
   }
 
-  private CompletionStage<ApiResponse> connect(ApiRequest request, String asked, Target target) {
-    networks.apply(asked).ifPresent(NetworkAttachments::requireAttachable);
+  private CompletionStage<ApiResponse> connect(ApiRequest request, String nameOrId, Target target) {
+    findSwarmNetwork.apply(nameOrId).ifPresent(NetworkAttachments::requireAttachable);
     ObjectNode endpoint =
         request.json().path("EndpointConfig") instanceof ObjectNode given
             ? given.deepCopy()
             : Json.object();
     return local
-        .madeFor(request, asked)
+        .findBacking(request, nameOrId)
         .thenCompose(
-            made ->
-                made.filter(there -> target.networks().has(there.name())).isPresent()
-                    ? reconnect(request, made.get(), target, endpoint)
-                    : attach(request, asked, target, endpoint));
+            backing ->
+                backing
+                        .filter(existing -> target.findSwarmNetwork().has(existing.name()))
+                        .isPresent()
+                    ? reconnect(request, backing.get(), target, endpoint)
+                    : attach(request, nameOrId, target, endpoint));
   }
 
   /**
@@ -124,50 +130,52 @@ final class NetworkAttachments {
    * and the managers would keep the old settings, and restores those if the new ones are refused.
    */
   private CompletionStage<ApiResponse> reconnect(
-      ApiRequest request, Made made, Target target, ObjectNode endpoint) {
-    if (target.settled()) {
+      ApiRequest request, Backing backing, Target target, ObjectNode endpoint) {
+    if (target.endpointsFixed()) {
       throw new ApiException(
-          409, target.name() + " is already attached to network " + made.swarmName());
+          409, target.name() + " is already attached to network " + backing.swarmName());
     }
-    ContainerAttachments ours =
-        lifecycle.attachments().orElseThrow(() -> notFound(made.swarmName()));
-    ObjectNode old = ShownContainer.settings(target.networks().path(made.name()));
+    ContainerAttachments attachments =
+        lifecycle.attachments().orElseThrow(() -> notFound(backing.swarmName()));
+    ObjectNode old = ContainerDescription.settings(target.findSwarmNetwork().path(backing.name()));
     Supplier<CompletionStage<?>> restore =
-        () -> attach(request, made.swarmId(), target, old).handle((answer, failure) -> true);
+        () -> attach(request, backing.swarmId(), target, old).handle((response, failure) -> true);
     // Detach at the managers first, so that nothing changes if they are unreachable.
-    return ours.detach(target.id(), made.swarmId())
-        .thenCompose(done -> ours.detach(target.key(), made.swarmId()))
+    return attachments
+        .detach(target.id(), backing.swarmId())
+        .thenCompose(done -> attachments.detach(target.key(), backing.swarmId()))
         .thenCompose(
             done ->
-                local.disconnect(request, made.name(), Json.object().put("Container", target.id())))
+                local.disconnect(
+                    request, backing.name(), Json.object().put("Container", target.id())))
         .thenCompose(
-            left ->
-                left.status() != 200
-                    ? CompletableFuture.completedFuture(left)
-                    : attach(request, made.swarmId(), target, endpoint))
+            disconnected ->
+                disconnected.status() != 200
+                    ? CompletableFuture.completedFuture(disconnected)
+                    : attach(request, backing.swarmId(), target, endpoint))
         .exceptionallyCompose(
             failure -> restore.get().thenCompose(done -> CompletableFuture.failedFuture(failure)))
         .thenCompose(
-            answer ->
-                answer.status() == 200
-                    ? CompletableFuture.completedFuture(answer)
-                    : restore.get().thenApply(done -> answer));
+            response ->
+                response.status() == 200
+                    ? CompletableFuture.completedFuture(response)
+                    : restore.get().thenApply(done -> response));
   }
 
   private CompletionStage<ApiResponse> attach(
-      ApiRequest request, String asked, Target target, ObjectNode endpoint) {
-    return new Attaching(lifecycle, asked)
+      ApiRequest request, String nameOrId, Target target, ObjectNode endpoint) {
+    return new AddressRequest(lifecycle, nameOrId)
         .attach(target.id(), target.name(), "", endpoint)
         .thenCompose(
-            place ->
+            allocation ->
                 local
-                    .connect(request, place.overlay().name(), target.id(), endpoint)
+                    .connect(request, allocation.overlay().name(), target.id(), endpoint)
                     .thenCompose(
-                        answer ->
-                            answer.status() == 200
+                        response ->
+                            response.status() == 200
                                 ? CompletableFuture.completedFuture(ApiResponse.empty(200))
-                                : release(target.id(), place.overlay().network().id())
-                                    .thenApply(released -> answer)));
+                                : release(target.id(), allocation.overlay().network().id())
+                                    .thenApply(released -> response)));
   }
 
   private static void requireAttachable(Network network) {
@@ -187,72 +195,79 @@ final class NetworkAttachments {
     return lifecycle
         .attachments()
         .<CompletionStage<Boolean>>map(
-            ours ->
-                ours.detach(container, network)
+            attachments ->
+                attachments
+                    .detach(container, network)
                     .handle((done, failure) -> failure == null)
                     .toCompletableFuture()
-                    .completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS))
+                    .completeOnTimeout(false, RELEASE_TIMEOUT_SECONDS, TimeUnit.SECONDS))
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
   CompletionStage<ApiResponse> disconnect(ApiRequest request) {
-    String asked = request.variable("id");
-    return left(request, asked)
+    String nameOrId = request.variable("id");
+    return findBackingNetwork(request, nameOrId)
         .thenCompose(
-            made ->
-                made.isPresent()
+            backing ->
+                backing.isPresent()
                     ? request.json().path("Force").asBoolean()
-                        ? forced(request, made.get())
-                        : container(request).thenCompose(it -> disconnect(request, made.get(), it))
-                    : networks.apply(asked).isPresent()
-                        ? container(request).thenApply(there -> notConnected(asked))
-                        : local.answer(request))
-        .thenCompose(answer -> followed(request, answer));
+                        ? forceDisconnect(request, backing.get())
+                        : inspectContainer(request)
+                            .thenCompose(it -> disconnect(request, backing.get(), it))
+                    : findSwarmNetwork.apply(nameOrId).isPresent()
+                        ? inspectContainer(request).thenApply(existing -> notConnected(nameOrId))
+                        : local.forward(request))
+        .thenCompose(response -> syncGateway(request, response));
   }
 
   /**
    * Finds the backing network to disconnect from. If a local network has the same name as a swarm
    * network, the name means the swarm network only if the container is connected to that.
    */
-  private CompletionStage<Optional<Made>> left(ApiRequest request, String asked) {
+  private CompletionStage<Optional<Backing>> findBackingNetwork(
+      ApiRequest request, String nameOrId) {
     return local
-        .allMade(request)
+        .listBacking(request)
         .thenCompose(
             all ->
                 all.stream()
-                    .filter(each -> each.swarmName().equals(asked) && !each.name().equals(asked))
+                    .filter(
+                        each -> each.swarmName().equals(nameOrId) && !each.name().equals(nameOrId))
                     .findFirst()
-                    .map(twin -> ifMember(request, twin))
-                    .orElseGet(() -> local.madeFor(request, asked)));
+                    .map(sameName -> ifConnected(request, sameName))
+                    .orElseGet(() -> local.findBacking(request, nameOrId)));
   }
 
-  private CompletionStage<Optional<Made>> ifMember(ApiRequest request, Made made) {
-    return container(request)
+  private CompletionStage<Optional<Backing>> ifConnected(ApiRequest request, Backing backing) {
+    return inspectContainer(request)
         .handle(
             (target, unknown) ->
-                Optional.of(made).filter(it -> target != null && target.networks().has(it.name())));
+                Optional.of(backing)
+                    .filter(it -> target != null && target.findSwarmNetwork().has(it.name())));
   }
 
   /** After a successful change, connects or disconnects the gateway network as needed. */
-  private CompletionStage<ApiResponse> followed(ApiRequest request, ApiResponse answer) {
-    Optional<ContainerAttachments> ours = lifecycle.attachments();
-    return answer.status() == 200 && ours.isPresent()
-        ? ours.get()
-            .rewired(DockerMapper.read(request.json(), Attachment.class).named())
-            .thenApply(done -> answer)
-        : CompletableFuture.completedFuture(answer);
+  private CompletionStage<ApiResponse> syncGateway(ApiRequest request, ApiResponse response) {
+    Optional<ContainerAttachments> attachments = lifecycle.attachments();
+    return response.status() == 200 && attachments.isPresent()
+        ? attachments
+            .get()
+            .onNetworksChanged(
+                DockerMapper.read(request.json(), Attachment.class).requireContainer())
+            .thenApply(done -> response)
+        : CompletableFuture.completedFuture(response);
   }
 
   /** Also removes the leftover endpoint of a container that no longer exists. */
-  private CompletionStage<ApiResponse> forced(ApiRequest request, Made made) {
-    return container(request)
+  private CompletionStage<ApiResponse> forceDisconnect(ApiRequest request, Backing backing) {
+    return inspectContainer(request)
         .thenApply(Optional::of)
         .exceptionally(unknown -> Optional.empty())
         .thenCompose(
             target ->
                 target.isPresent()
-                    ? disconnect(request, made, target.get())
-                    : local.disconnect(request, made.name(), request.json()));
+                    ? disconnect(request, backing, target.get())
+                    : local.disconnect(request, backing.name(), request.json()));
   }
 
   private static ApiResponse notConnected(String network) {
@@ -263,19 +278,20 @@ final class NetworkAttachments {
     return new ApiException(404, "network " + network + " not found");
   }
 
-  private CompletionStage<ApiResponse> disconnect(ApiRequest request, Made made, Target target) {
+  private CompletionStage<ApiResponse> disconnect(
+      ApiRequest request, Backing backing, Target target) {
     return local
-        .disconnect(request, made.name(), request.json())
+        .disconnect(request, backing.name(), request.json())
         .thenCompose(
-            answer ->
-                answer.status() == 200
-                    ? release(target.id(), made.swarmId())
+            response ->
+                response.status() == 200
+                    ? release(target.id(), backing.swarmId())
                         .thenCompose(
                             released ->
                                 target.key().equals(target.id())
                                     ? CompletableFuture.completedFuture(released)
-                                    : release(target.key(), made.swarmId()))
-                        .thenApply(released -> answer)
-                    : CompletableFuture.completedFuture(answer));
+                                    : release(target.key(), backing.swarmId()))
+                        .thenApply(released -> response)
+                    : CompletableFuture.completedFuture(response));
   }
 }

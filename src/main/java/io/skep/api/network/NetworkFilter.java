@@ -14,34 +14,34 @@ record NetworkFilter(FilterSet filters) {
     NetworkSpec spec = network.spec();
     return contains("id", id.value())
         && contains("name", network.name())
-        && filters.exact("driver", () -> String.valueOf(spec.driver()))
-        && filters.exact("scope", () -> "swarm")
-        && filters.exact("type", () -> "custom")
-        && labels("label", spec)
-        && dangling();
+        && filters.matchesExactly("driver", () -> String.valueOf(spec.driver()))
+        && filters.matchesExactly("scope", () -> "swarm")
+        && filters.matchesExactly("type", () -> "custom")
+        && matchesLabels("label", spec)
+        && passesDangling();
   }
 
   /** For Docker, all swarm networks except predefined ones are dangling, even if in use. */
-  private boolean dangling() {
-    List<String> wanted = filters.of("dangling");
-    return wanted.isEmpty()
-        || wanted.getFirst().equals("1")
-        || wanted.getFirst().equalsIgnoreCase("true");
+  private boolean passesDangling() {
+    List<String> values = filters.of("dangling");
+    return values.isEmpty()
+        || values.getFirst().equals("1")
+        || values.getFirst().equalsIgnoreCase("true");
   }
 
   /** Whether a prune request with these filters may remove the network. */
   boolean prunes(NetworkSpec spec) {
-    boolean kept = filters.has("label!") && labels("label!", spec);
-    return labels("label", spec) && !kept && !filters.has("until");
+    boolean excluded = filters.has("label!") && matchesLabels("label!", spec);
+    return matchesLabels("label", spec) && !excluded && !filters.has("until");
   }
 
-  private boolean labels(String kind, NetworkSpec spec) {
-    return filters.labels(kind, Objects.requireNonNullElse(spec.labels(), Map.of()));
+  private boolean matchesLabels(String kind, NetworkSpec spec) {
+    return filters.matchesLabels(kind, Objects.requireNonNullElse(spec.labels(), Map.of()));
   }
 
   /** Network names match on any substring, unlike the names of other objects. */
   private boolean contains(String kind, String text) {
-    List<String> wanted = filters.of(kind);
-    return wanted.isEmpty() || wanted.stream().anyMatch(text::contains);
+    List<String> values = filters.of(kind);
+    return values.isEmpty() || values.stream().anyMatch(text::contains);
   }
 }

@@ -41,27 +41,28 @@ public final class NetworkJson {
       Network network,
       AddressAllocations addresses,
       ApiVersion version,
-      boolean status) {
-    NetworkAddresses cut = addresses.of(id).orElse(null);
+      boolean withStatus) {
+    NetworkAddresses allocated = addresses.of(id).orElse(null);
     return DockerMapper.write(
         json -> {
           json.writeStartObject();
-          write(json, id, network, cut, version);
-          if (status && cut != null) {
-            taken(json, cut);
+          write(json, id, network, allocated, version);
+          if (withStatus && allocated != null) {
+            writeAddressUsage(json, allocated);
           }
           json.writeEndObject();
         });
   }
 
-  private static void taken(JsonGenerator json, NetworkAddresses cut) throws IOException {
+  private static void writeAddressUsage(JsonGenerator json, NetworkAddresses allocated)
+      throws IOException {
     json.writeObjectFieldStart("Status");
     json.writeObjectFieldStart("IPAM");
     json.writeObjectFieldStart("Subnets");
-    for (Subnet subnet : cut.subnets()) {
+    for (Subnet subnet : allocated.subnets()) {
       json.writeObjectFieldStart(subnet.block().toString());
-      json.writeNumberField("IPsInUse", subnet.taken());
-      json.writeNumberField("DynamicIPsAvailable", subnet.free());
+      json.writeNumberField("IPsInUse", subnet.usedCount());
+      json.writeNumberField("DynamicIPsAvailable", subnet.freeCount());
       json.writeEndObject();
     }
     json.writeEndObject();
@@ -73,21 +74,22 @@ public final class NetworkJson {
       JsonGenerator json,
       NetworkId id,
       Network network,
-      @Nullable NetworkAddresses cut,
+      @Nullable NetworkAddresses allocated,
       ApiVersion version)
       throws IOException {
     NetworkSpec spec = network.spec();
-    boolean local = !spec.spans();
+    boolean nodeLocal = !spec.spansSwarm();
     json.writeStringField("Name", network.name());
     json.writeStringField("Id", id.value());
     json.writeStringField("Created", GoTime.format(network.createdAt()));
     json.writeStringField("Scope", "swarm");
-    json.writeStringField("Driver", local || cut != null ? String.valueOf(spec.driver()) : "");
+    json.writeStringField(
+        "Driver", nodeLocal || allocated != null ? String.valueOf(spec.driver()) : "");
     if (version.atLeast(1, 48)) {
       json.writeBooleanField("EnableIPv4", true);
     }
     json.writeBooleanField("EnableIPv6", spec.ipv6());
-    pools(json, spec, cut, local);
+    writeIpam(json, spec, allocated, nodeLocal);
     json.writeBooleanField("Internal", spec.internal());
     json.writeBooleanField("Attachable", spec.attachable());
     json.writeBooleanField("Ingress", spec.ingress());
@@ -97,59 +99,62 @@ public final class NetworkJson {
     json.writeEndObject();
     json.writeBooleanField("ConfigOnly", false);
     json.writeNullField("Containers");
-    json.writeObjectField("Options", cut == null ? own(spec, local) : options(spec, cut));
+    json.writeObjectField(
+        "Options",
+        allocated == null ? nodeLocalOptions(spec, nodeLocal) : options(spec, allocated));
     Map<String, String> labels = spec.labels();
     json.writeObjectField("Labels", labels == null || labels.isEmpty() ? null : labels);
   }
 
-  private static void pools(
-      JsonGenerator json, NetworkSpec spec, @Nullable NetworkAddresses cut, boolean local)
+  private static void writeIpam(
+      JsonGenerator json, NetworkSpec spec, @Nullable NetworkAddresses allocated, boolean nodeLocal)
       throws IOException {
-    List<IpamPool> pools = shown(spec, cut, local);
+    List<IpamPool> pools = poolsToShow(spec, allocated, nodeLocal);
     boolean any = pools != null && !pools.isEmpty();
     json.writeObjectFieldStart("IPAM");
     json.writeStringField(
         "Driver", any ? Objects.requireNonNullElse(spec.ipamDriver(), "default") : "");
-    json.writeObjectField("Options", cut == null ? spec.ipamOptions() : ipamOptions(spec));
+    json.writeObjectField("Options", allocated == null ? spec.ipamOptions() : ipamOptions(spec));
     json.writeObjectField(
-        "Config", pools == null ? null : pools.stream().map(IpamPool::shown).toList());
+        "Config", pools == null ? null : pools.stream().map(IpamPool::normalized).toList());
     json.writeEndObject();
   }
 
   /** The allocated pools, or a node-local network's requested ones, to which nodes may add. */
-  private static @Nullable List<IpamPool> shown(
-      NetworkSpec spec, @Nullable NetworkAddresses cut, boolean local) {
-    if (cut != null) {
-      return cut.pools();
+  private static @Nullable List<IpamPool> poolsToShow(
+      NetworkSpec spec, @Nullable NetworkAddresses allocated, boolean nodeLocal) {
+    if (allocated != null) {
+      return allocated.pools();
     }
-    return local ? Objects.requireNonNullElse(spec.pools(), List.of()) : null;
+    return nodeLocal ? Objects.requireNonNullElse(spec.pools(), List.of()) : null;
   }
 
   /** Like Swarm, adds the option for serial address allocation if the client sent any options. */
   private static @Nullable Map<String, String> ipamOptions(NetworkSpec spec) {
-    Map<String, String> own = spec.ipamOptions();
-    if (own == null) {
+    Map<String, String> requested = spec.ipamOptions();
+    if (requested == null) {
       return null;
     }
-    Map<String, String> options = new TreeMap<>(own);
+    Map<String, String> options = new TreeMap<>(requested);
     options.putIfAbsent("com.docker.network.ipam.serial", "true");
     return options;
   }
 
-  private static @Nullable Map<String, String> own(NetworkSpec spec, boolean local) {
-    Map<String, String> own = spec.options();
-    return !local || own == null || own.isEmpty() ? null : own;
+  private static @Nullable Map<String, String> nodeLocalOptions(
+      NetworkSpec spec, boolean nodeLocal) {
+    Map<String, String> requested = spec.options();
+    return !nodeLocal || requested == null || requested.isEmpty() ? null : requested;
   }
 
-  public static Map<String, String> options(NetworkSpec spec, NetworkAddresses cut) {
+  public static Map<String, String> options(NetworkSpec spec, NetworkAddresses allocated) {
     Map<String, String> options = new TreeMap<>();
-    Map<String, String> own = spec.options();
-    if (own != null) {
-      options.putAll(own);
+    Map<String, String> requested = spec.options();
+    if (requested != null) {
+      options.putAll(requested);
     }
     options.put(
-        NetworkSpec.VXLANS,
-        cut.vxlans().stream().map(String::valueOf).collect(Collectors.joining(",")));
+        NetworkSpec.VXLANS_OPTION,
+        allocated.vxlans().stream().map(String::valueOf).collect(Collectors.joining(",")));
     return options;
   }
 }

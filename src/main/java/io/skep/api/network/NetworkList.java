@@ -9,8 +9,8 @@ import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.api.proxy.LocalNetworks;
-import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.resource.FilterSet;
 import io.skep.state.SharedObjects;
 import io.skep.state.SwarmView;
@@ -34,39 +34,41 @@ final class NetworkList implements Handler {
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     FilterSet filters = new FilterSet(request.filters(400));
     return local
-        .answer(request)
+        .forward(request)
         .thenApply(
-            engines ->
-                MadeNetwork.tree(engines) instanceof ArrayNode theirs
-                    ? ApiResponse.json(200, joined(theirs, new NetworkFilter(filters), request))
-                    : engines);
+            engineResponse ->
+                BackingNetworkJson.parseBody(engineResponse) instanceof ArrayNode engineNetworks
+                    ? ApiResponse.json(
+                        200, merge(engineNetworks, new NetworkFilter(filters), request))
+                    : engineResponse);
   }
 
   /** Lists the swarm's networks in a past view, without the engine's. */
-  CompletionStage<ApiResponse> past(ApiRequest request, Supplier<SwarmView> view) {
+  CompletionStage<ApiResponse> listPast(ApiRequest request, Supplier<SwarmView> view) {
     NetworkFilter filter = new NetworkFilter(new FilterSet(request.filters(400)));
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
-    add(all, view.get().shared(), filter, Map.of(), request);
+    addSwarmNetworks(all, view.get().shared(), filter, Map.of(), request);
     return CompletableFuture.completedFuture(ApiResponse.json(200, all));
   }
 
-  private ArrayNode joined(ArrayNode theirs, NetworkFilter filter, ApiRequest request) {
-    ArrayNode own = JsonNodeFactory.instance.arrayNode();
-    Map<String, JsonNode> made = new HashMap<>();
-    for (JsonNode each : theirs) {
-      MadeNetwork.swarmId(each)
+  private ArrayNode merge(ArrayNode engineNetworks, NetworkFilter filter, ApiRequest request) {
+    ArrayNode engineOnly = JsonNodeFactory.instance.arrayNode();
+    Map<String, JsonNode> backingBySwarmId = new HashMap<>();
+    for (JsonNode each : engineNetworks) {
+      BackingNetworkJson.swarmId(each)
           .ifPresentOrElse(
-              id -> made.put(id, MadeNetwork.shown(each)), () -> own.add(MadeNetwork.shown(each)));
-      made.remove(NetworkEngine.MESH);
+              id -> backingBySwarmId.put(id, BackingNetworkJson.forClient(each)),
+              () -> engineOnly.add(BackingNetworkJson.forClient(each)));
+      backingBySwarmId.remove(NetworkEngine.MESH);
     }
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     lifecycle
         .manager()
         .map(swarm -> swarm.view().current().shared())
         .ifPresentOrElse(
-            shared -> add(all, shared, filter, made, request),
-            () -> addLocal(all, made.values(), request));
-    addLocal(all, own, request);
+            shared -> addSwarmNetworks(all, shared, filter, backingBySwarmId, request),
+            () -> addLocal(all, backingBySwarmId.values(), request));
+    addLocal(all, engineOnly, request);
     return all;
   }
 
@@ -75,31 +77,31 @@ final class NetworkList implements Handler {
     for (JsonNode network : networks) {
       Map<String, String> labels = new HashMap<>();
       network.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
-      if (request.shows(Kind.NETWORK, labels)) {
+      if (request.canRead(Kind.NETWORK, labels)) {
         all.add(network);
       }
     }
   }
 
   /** Adds the swarm's networks, preferring the engine's description of node-local ones. */
-  private static void add(
+  private static void addSwarmNetworks(
       ArrayNode all,
       SharedObjects shared,
       NetworkFilter filter,
-      Map<String, JsonNode> made,
+      Map<String, JsonNode> backingBySwarmId,
       ApiRequest request) {
     shared.networks().entrySet().stream()
         .filter(each -> !each.getValue().value().spec().predefined())
-        .filter(each -> request.shows(Kind.NETWORK, each.getValue().value().spec().labels()))
+        .filter(each -> request.canRead(Kind.NETWORK, each.getValue().value().spec().labels()))
         .filter(each -> filter.passes(each.getKey(), each.getValue().value()))
         .map(
             each -> {
-              boolean spans = each.getValue().value().spec().spans();
-              JsonNode here = spans ? null : made.get(each.getKey().value());
-              return here == null
+              boolean isOverlay = each.getValue().value().spec().spansSwarm();
+              JsonNode backing = isOverlay ? null : backingBySwarmId.get(each.getKey().value());
+              return backing == null
                   ? NetworkJson.listed(
                       each.getKey(), each.getValue().value(), shared.addresses(), request.version())
-                  : here;
+                  : backing;
             })
         .forEach(all::add);
   }

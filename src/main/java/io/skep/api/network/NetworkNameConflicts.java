@@ -23,23 +23,24 @@ final class NetworkNameConflicts {
    * Calls {@code next} if the client gave the swarm network's {@code id}, or a name that the local
    * engine does not have. Otherwise fails with status 400 and the given message.
    */
-  CompletionStage<ApiResponse> unlessTwo(
-      ApiRequest request, String id, String words, Supplier<CompletionStage<ApiResponse>> next) {
-    String asked = request.variable("id");
-    if (asked.equals(id)) {
+  CompletionStage<ApiResponse> unlessAmbiguous(
+      ApiRequest request, String id, String message, Supplier<CompletionStage<ApiResponse>> next) {
+    String nameOrId = request.variable("id");
+    if (nameOrId.equals(id)) {
       return next.get();
     }
     return local
-        .find(request, asked)
+        .find(request, nameOrId)
         .thenCompose(
-            engines ->
-                isNamed(engines, asked)
-                    ? CompletableFuture.failedFuture(new ApiException(400, words))
+            engineResponse ->
+                isNamed(engineResponse, nameOrId)
+                    ? CompletableFuture.failedFuture(new ApiException(400, message))
                     : next.get());
   }
 
-  private static boolean isNamed(ApiResponse engines, String name) {
-    if (engines.status() != 200 || !(engines.body() instanceof ApiResponse.Whole whole)) {
+  private static boolean isNamed(ApiResponse engineResponse, String name) {
+    if (engineResponse.status() != 200
+        || !(engineResponse.body() instanceof ApiResponse.Whole whole)) {
       return false;
     }
     try {

@@ -50,15 +50,15 @@ final class NetworkPruning implements Handler {
     return local
         .prune(request)
         .thenCompose(
-            engines ->
-                engines.status() != 200 || lifecycle.manager().isEmpty()
-                    ? CompletableFuture.completedFuture(engines)
-                    : gate.leading(leader -> pruneHere(leader, filters))
+            engineResponse ->
+                engineResponse.status() != 200 || lifecycle.manager().isEmpty()
+                    ? CompletableFuture.completedFuture(engineResponse)
+                    : gate.onLeader(leaderRequest -> pruneSwarmNetworks(leaderRequest, filters))
                         .handle(request)
-                        .thenApply(ours -> joined(engines, ours)));
+                        .thenApply(swarmResponse -> merge(engineResponse, swarmResponse)));
   }
 
-  private CompletionStage<ApiResponse> pruneHere(ApiRequest request, FilterSet filters) {
+  private CompletionStage<ApiResponse> pruneSwarmNetworks(ApiRequest request, FilterSet filters) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
     List<CompletableFuture<Optional<String>>> removals = new ArrayList<>();
@@ -91,15 +91,15 @@ final class NetworkPruning implements Handler {
             all -> {
               ArrayNode names = JsonNodeFactory.instance.arrayNode();
               removals.forEach(each -> each.join().ifPresent(names::add));
-              ObjectNode answer = JsonNodeFactory.instance.objectNode();
-              answer.set("NetworksDeleted", names);
-              return ApiResponse.json(200, answer);
+              ObjectNode body = JsonNodeFactory.instance.objectNode();
+              body.set("NetworksDeleted", names);
+              return ApiResponse.json(200, body);
             });
   }
 
-  private static ApiResponse joined(ApiResponse engines, ApiResponse ours) {
+  private static ApiResponse merge(ApiResponse engineResponse, ApiResponse swarmResponse) {
     ArrayNode names = JsonNodeFactory.instance.arrayNode();
-    for (ApiResponse each : List.of(ours, engines)) {
+    for (ApiResponse each : List.of(swarmResponse, engineResponse)) {
       try {
         JsonNode tree = Json.tree(((ApiResponse.Whole) each.body()).bytes());
         tree.path("NetworksDeleted").forEach(names::add);
@@ -107,8 +107,8 @@ final class NetworkPruning implements Handler {
         throw new ApiException(502, "the engine's answer is no JSON: " + e.getMessage());
       }
     }
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer.set("NetworksDeleted", names.isEmpty() ? null : names);
-    return ApiResponse.json(200, answer);
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    body.set("NetworksDeleted", names.isEmpty() ? null : names);
+    return ApiResponse.json(200, body);
   }
 }

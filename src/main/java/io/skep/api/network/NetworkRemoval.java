@@ -20,17 +20,18 @@ import java.util.concurrent.TimeUnit;
  * a new one was never started.
  */
 record NetworkRemoval(ActiveSwarm swarm, NetworkId id) {
-  private static final int LOOKS_AT_RUNNING = 20;
-  private static final int LOOKS_AT_NEW = 150;
+  private static final int MAX_POLLS_FOR_RUNNING = 20;
+  private static final int MAX_POLLS_FOR_NEW = 150;
 
-  private static final Executor SOON =
+  private static final Executor POLL_DELAY =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
   CompletionStage<CommandResult> run(Meta meta) {
-    return news(0).thenCompose(heard -> swarm.commands().network(id, new RemoveNetwork(), meta));
+    return awaitNoContainers(0)
+        .thenCompose(ignored -> swarm.commands().network(id, new RemoveNetwork(), meta));
   }
 
-  private CompletionStage<Void> news(int looks) {
+  private CompletionStage<Void> awaitNoContainers(int polls) {
     Versioned<Network> network = swarm.view().current().shared().networks().get(id);
     List<ContainerEndpoint> users =
         network == null
@@ -39,8 +40,9 @@ record NetworkRemoval(ActiveSwarm swarm, NetworkId id) {
                 .filter(ContainerEndpoint::mayRun)
                 .toList();
     boolean onlyNew = users.stream().allMatch(user -> user.observed() == null);
-    return users.isEmpty() || looks >= (onlyNew ? LOOKS_AT_NEW : LOOKS_AT_RUNNING)
+    return users.isEmpty() || polls >= (onlyNew ? MAX_POLLS_FOR_NEW : MAX_POLLS_FOR_RUNNING)
         ? CompletableFuture.allOf()
-        : CompletableFuture.runAsync(() -> {}, SOON).thenCompose(waited -> news(looks + 1));
+        : CompletableFuture.runAsync(() -> {}, POLL_DELAY)
+            .thenCompose(waited -> awaitNoContainers(polls + 1));
   }
 }

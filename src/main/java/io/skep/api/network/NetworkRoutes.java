@@ -12,12 +12,12 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
-import io.skep.api.json.ByteLists;
 import io.skep.api.json.DockerMapper;
-import io.skep.api.json.JsonType;
+import io.skep.api.json.JsonContentType;
+import io.skep.api.json.JsonResponses;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
-import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.proxy.NetworkCreation;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.LimitedReads;
@@ -46,37 +46,37 @@ import java.util.function.Supplier;
  */
 public final class NetworkRoutes {
   /** The length of ids as clients print them. */
-  private static final int SHORT_ID = 12;
+  private static final int SHORT_ID_LENGTH = 12;
 
   private final LocalNetworks local;
   private final SwarmLifecycle lifecycle;
   private final Gate gate;
-  private final NetworkNameConflicts twins;
+  private final NetworkNameConflicts nameConflicts;
 
   NetworkRoutes(EngineProxy engineProxy, SwarmLifecycle lifecycle) {
     this.local = new LocalNetworks(engineProxy);
     this.lifecycle = lifecycle;
     this.gate = new Gate(lifecycle);
-    this.twins = new NetworkNameConflicts(local);
+    this.nameConflicts = new NetworkNameConflicts(local);
   }
 
   /** Adds the routes; outside a swarm all requests go to the engine. */
   public static void add(Router.Builder routes, EngineProxy engineProxy, SwarmLifecycle lifecycle) {
     NetworkRoutes networks = new NetworkRoutes(engineProxy, lifecycle);
     NetworkAttachments attachments =
-        new NetworkAttachments(networks.local, lifecycle, networks::attached);
-    UnmanagedNetworks engines = new UnmanagedNetworks(networks.gate, networks.local);
+        new NetworkAttachments(networks.local, lifecycle, networks::findForAttachment);
+    EngineNetworkFallback fallback = new EngineNetworkFallback(networks.gate, networks.local);
     NetworkList list = new NetworkList(networks.local, lifecycle);
     routes
-        .get("/networks", networks.orPast(list::past, engines.orLocal(list)))
+        .get("/networks", networks.withAsOf(list::listPast, fallback.orLocal(list)))
         .post("/networks/create", networks::create)
         .post("/networks/prune", new NetworkPruning(networks.local, lifecycle))
         .get(
             "/networks/{id}",
-            networks.orPast(NetworkRoutes::past, engines.orLocal(networks::inspect)))
-        .delete("/networks/{id}", engines.orLocal(networks::remove))
-        .post("/networks/{id}/connect", engines.orLocal(attachments::connect))
-        .post("/networks/{id}/disconnect", engines.orLocal(attachments::disconnect));
+            networks.withAsOf(NetworkRoutes::inspectPast, fallback.orLocal(networks::inspect)))
+        .delete("/networks/{id}", fallback.orLocal(networks::remove))
+        .post("/networks/{id}/connect", fallback.orLocal(attachments::connect))
+        .post("/networks/{id}/disconnect", fallback.orLocal(attachments::disconnect));
   }
 
   private Optional<ActiveSwarm> swarm() {
@@ -84,41 +84,43 @@ public final class NetworkRoutes {
   }
 
   /** Serves {@link AsOf} requests with swarm networks only, since engines keep no history. */
-  private Handler orPast(ViewHandler past, Handler present) {
+  private Handler withAsOf(ViewHandler past, Handler current) {
     Handler ofView = LimitedReads.reading(gate, gate.ofView(past));
     return request ->
         AsOf.of(request.query(), request.headers()).isPresent()
             ? ofView.handle(request)
-            : present.handle(request);
+            : current.handle(request);
   }
 
-  private static CompletionStage<ApiResponse> past(ApiRequest request, Supplier<SwarmView> source) {
+  private static CompletionStage<ApiResponse> inspectPast(
+      ApiRequest request, Supplier<SwarmView> source) {
     SwarmView view = source.get();
-    String asked = request.variable("id");
-    Found<NetworkId, Network> found = exact(view, asked, true).orElseGet(() -> find(view, asked));
-    ApiResponse shown = shown(request, found, view);
+    String nameOrId = request.variable("id");
+    Found<NetworkId, Network> found =
+        findExact(view, nameOrId, true).orElseGet(() -> find(view, nameOrId));
+    ApiResponse description = describe(request, found, view);
     return CompletableFuture.completedFuture(
-        found.value().spec().spans()
-            ? detailed(request, shown, found, view, Optional.empty())
-            : shown);
+        found.value().spec().spansSwarm()
+            ? withOverlayDetails(request, description, found, view, Optional.empty())
+            : description);
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request) {
-    String asked = request.variable("id");
+    String nameOrId = request.variable("id");
     String scope = request.query().text("scope");
     Optional<SwarmView> view = swarm().map(swarm -> swarm.view().current());
     if (view.isEmpty() && !scope.equals("local")) {
       return local
-          .madeFor(request, asked)
+          .findBacking(request, nameOrId)
           .thenCompose(
-              made ->
-                  made.isEmpty()
+              backing ->
+                  backing.isEmpty()
                       ? local.inspect(request)
                       : local
-                          .made(request, made.get().name(), made.get().swarmId())
+                          .inspectBacking(request, backing.get().name(), backing.get().swarmId())
                           .thenCompose(
-                              shown ->
-                                  shown
+                              description ->
+                                  description
                                       .map(CompletableFuture::completedStage)
                                       .orElseGet(() -> local.inspect(request))));
     }
@@ -126,73 +128,82 @@ public final class NetworkRoutes {
       return local.inspect(request);
     }
     if (!scope.isEmpty() && !scope.equals("swarm")) {
-      throw new ApiException(404, "network " + asked + " not found");
+      throw new ApiException(404, "network " + nameOrId + " not found");
     }
-    Optional<Found<NetworkId, Network>> exact = exact(view.get(), asked, scope.equals("swarm"));
+    Optional<Found<NetworkId, Network>> exact =
+        findExact(view.get(), nameOrId, scope.equals("swarm"));
     if (scope.equals("swarm")) {
-      return here(request, exact.orElseGet(() -> find(view.get(), asked)), view.get());
+      return inspectSwarmNetwork(
+          request, exact.orElseGet(() -> find(view.get(), nameOrId)), view.get());
     }
     if (exact.isPresent()) {
-      String words = "2 matches found based on name: network " + asked + " is ambiguous";
-      return twins.unlessTwo(
-          request, exact.get().id().value(), words, () -> here(request, exact.get(), view.get()));
+      String message = "2 matches found based on name: network " + nameOrId + " is ambiguous";
+      return nameConflicts.unlessAmbiguous(
+          request,
+          exact.get().id().value(),
+          message,
+          () -> inspectSwarmNetwork(request, exact.get(), view.get()));
     }
     // A leftover backing network of a removed swarm network counts as not found.
     return local
-        .find(request, asked)
+        .find(request, nameOrId)
         .thenCompose(
-            engines ->
-                engines.status() == 404
-                    ? here(request, find(view.get(), asked), view.get())
+            engineResponse ->
+                engineResponse.status() == 404
+                    ? inspectSwarmNetwork(request, find(view.get(), nameOrId), view.get())
                     : local.inspect(request));
   }
 
   /** Describes a swarm network, with details from its backing network on this node, if any. */
-  private CompletionStage<ApiResponse> here(
+  private CompletionStage<ApiResponse> inspectSwarmNetwork(
       ApiRequest request, Found<NetworkId, Network> found, SwarmView view) {
-    ApiResponse ours = shown(request, found, view);
+    ApiResponse base = describe(request, found, view);
     NetworkSpec spec = found.value().spec();
     if (spec.predefined()) {
-      return CompletableFuture.completedFuture(ours);
+      return CompletableFuture.completedFuture(base);
     }
     return local
-        .made(request, found.value().name(), found.id().value())
+        .inspectBacking(request, found.value().name(), found.id().value())
         .thenApply(
-            made -> spec.spans() ? detailed(request, ours, found, view, made) : made.orElse(ours));
+            backing ->
+                spec.spansSwarm()
+                    ? withOverlayDetails(request, base, found, view, backing)
+                    : backing.orElse(base));
   }
 
   /** Adds an overlay's containers (as in Docker, only this node's), peers and services. */
-  private static ApiResponse detailed(
+  private static ApiResponse withOverlayDetails(
       ApiRequest request,
-      ApiResponse ours,
+      ApiResponse base,
       Found<NetworkId, Network> found,
       SwarmView view,
-      Optional<ApiResponse> made) {
-    if (!(MadeNetwork.tree(ours) instanceof ObjectNode shown)) {
-      return ours;
+      Optional<ApiResponse> backing) {
+    if (!(BackingNetworkJson.parseBody(base) instanceof ObjectNode description)) {
+      return base;
     }
     OverlayDetails details = new OverlayDetails(view, found.id());
     // Docker has {} instead of null here if the network is in use on this node, as ingress is.
-    if (made.isPresent() || found.value().spec().ingress()) {
-      shown.withObjectProperty("Containers");
-      shown.withObjectProperty("Labels");
+    if (backing.isPresent() || found.value().spec().ingress()) {
+      description.withObjectProperty("Containers");
+      description.withObjectProperty("Labels");
     }
-    made.map(MadeNetwork::tree)
-        .filter(here -> here.hasNonNull("Containers"))
-        .ifPresent(here -> shown.set("Containers", here.get("Containers")));
+    backing
+        .map(BackingNetworkJson::parseBody)
+        .filter(backingJson -> backingJson.hasNonNull("Containers"))
+        .ifPresent(backingJson -> description.set("Containers", backingJson.get("Containers")));
     if (!details.peers().isEmpty()) {
-      shown.set("Peers", details.peers());
+      description.set("Peers", details.peers());
     }
     ObjectNode services = details.services();
     if (request.query().flag("verbose") && !services.isEmpty()) {
-      shown.set("Services", services);
+      description.set("Services", services);
     }
-    return ApiResponse.json(200, shown);
+    return ApiResponse.json(200, description);
   }
 
-  private static ApiResponse shown(
+  private static ApiResponse describe(
       ApiRequest request, Found<NetworkId, Network> found, SwarmView view) {
-    return ByteLists.one(
+    return JsonResponses.one(
         NetworkJson.inspected(
             found.id(), found.value(), view.shared().addresses(), request.version()));
   }
@@ -202,51 +213,51 @@ public final class NetworkRoutes {
    *
    * @param predefined whether to include networks that every engine has, such as {@code host}
    */
-  static Optional<Found<NetworkId, Network>> exact(
-      SwarmView view, String asked, boolean predefined) {
+  static Optional<Found<NetworkId, Network>> findExact(
+      SwarmView view, String nameOrId, boolean predefined) {
     SharedObjects shared = view.shared();
     return shared
-        .named(EntityKind.NETWORK, asked)
-        .or(() -> Optional.of(asked).filter(text -> !text.isEmpty()))
+        .named(EntityKind.NETWORK, nameOrId)
+        .or(() -> Optional.of(nameOrId).filter(text -> !text.isEmpty()))
         .map(NetworkId::new)
         .flatMap(id -> Optional.ofNullable(shared.networks().get(id)).map(e -> new Found<>(id, e)))
         .filter(found -> predefined || !found.value().spec().predefined());
   }
 
-  public static Found<NetworkId, Network> find(SwarmView view, String asked) {
-    return ObjectLookup.exact(view.shared().networks(), NetworkId::new, asked)
+  public static Found<NetworkId, Network> find(SwarmView view, String nameOrId) {
+    return ObjectLookup.byId(view.shared().networks(), NetworkId::new, nameOrId)
         .orElseGet(
             () ->
                 ObjectLookup.find(
                     EntityKind.NETWORK,
-                    asked,
+                    nameOrId,
                     view.shared().networks(),
                     NetworkId::value,
-                    (id, network) -> network.name().equals(asked)));
+                    (id, network) -> network.name().equals(nameOrId)));
   }
 
   private CompletionStage<ApiResponse> create(ApiRequest request) {
     if (lifecycle.state() == LocalNodeState.INACTIVE || request.body().isEmpty()) {
       return local.create(request);
     }
-    JsonType.require(request);
+    JsonContentType.require(request);
     NetworkRequest sent = DockerMapper.read(request.json(), NetworkRequest.class);
-    if (sent.spans() && gate.isWorker()) {
+    if (sent.hasSwarmScope() && gate.isWorker()) {
       throw new ApiException(
           403,
           "Cannot create a multi-host network from a worker node. Please create the network from a"
               + " manager node.");
     }
-    return sent.spans()
-        ? led(gate.leading(leader -> create(leader, sent)), request)
-        : requireFree(sent.spec())
+    return sent.hasSwarmScope()
+        ? invoke(gate.onLeader(leaderRequest -> create(leaderRequest, sent)), request)
+        : requireNameFree(sent.spec())
             .thenCompose(
                 free ->
-                    new SpanningDrivers(local)
+                    new GlobalScopeDrivers(local)
                         .create(request, sent.driver() == null ? "" : sent.driver()));
   }
 
-  private static CompletionStage<ApiResponse> led(Handler handler, ApiRequest request) {
+  private static CompletionStage<ApiResponse> invoke(Handler handler, ApiRequest request) {
     try {
       return handler.handle(request);
     } catch (ApiException refused) {
@@ -255,10 +266,12 @@ public final class NetworkRoutes {
   }
 
   /** Fails if a new engine network would have the name of a swarm network. */
-  private CompletionStage<Boolean> requireFree(NetworkSpec spec) {
+  private CompletionStage<Boolean> requireNameFree(NetworkSpec spec) {
     String name = String.valueOf(spec.name());
     boolean taken =
-        swarm().filter(in -> exact(in.view().current(), name, false).isPresent()).isPresent();
+        swarm()
+            .filter(swarm -> findExact(swarm.view().current(), name, false).isPresent())
+            .isPresent();
     return taken
         ? CompletableFuture.failedFuture(nameTaken(name))
         : CompletableFuture.completedFuture(true);
@@ -275,7 +288,8 @@ public final class NetworkRoutes {
   CompletionStage<ApiResponse> create(ApiRequest request, NetworkRequest sent) {
     ActiveSwarm swarm = gate.manager();
     NetworkSpec spec = sent.spec();
-    boolean alone = sent.checkDuplicate() || NetworkCreation.alwaysChecked(request.version());
+    boolean checkDuplicate =
+        sent.checkDuplicate() || NetworkCreation.enforcesUniqueNames(request.version());
     String name = spec.name() == null ? "" : spec.name();
     return Mutations.run(
         swarm,
@@ -283,7 +297,7 @@ public final class NetworkRoutes {
         EntityKind.NETWORK,
         name,
         () -> {
-          if (exact(swarm.view().current(), name, true).isPresent()) {
+          if (findExact(swarm.view().current(), name, true).isPresent()) {
             throw nameTaken(name);
           }
           if (name.isBlank()) {
@@ -292,13 +306,13 @@ public final class NetworkRoutes {
           if (sent.asksForLocalOverlay()) {
             throw new ApiException(403, "cannot downgrade network scope for overlay networks");
           }
-          ErrorResponses.require(NetworkSpecs.invalid(spec));
+          ErrorResponses.require(NetworkSpecs.validate(spec));
           NetworkId id = new NetworkId(swarm.ids().next());
           return local
               .find(request, name)
               .thenCompose(
-                  engines -> {
-                    if (alone && engines.status() == 200) {
+                  engineResponse -> {
+                    if (checkDuplicate && engineResponse.status() == 200) {
                       throw nameTaken(name);
                     }
                     return swarm
@@ -316,48 +330,50 @@ public final class NetworkRoutes {
   }
 
   private CompletionStage<ApiResponse> remove(ApiRequest request) {
-    String asked = request.variable("id");
+    String nameOrId = request.variable("id");
     Optional<SwarmView> view = swarm().map(swarm -> swarm.view().current());
     if (view.isEmpty()) {
       return local
-          .madeFor(request, asked)
+          .findBacking(request, nameOrId)
           .thenCompose(
-              made -> {
-                if (made.isPresent() && gate.isWorker()) {
+              backing -> {
+                if (backing.isPresent() && gate.isWorker()) {
                   gate.manager(); // Throws Swarm's error: only managers may remove it.
                 }
-                return local.answer(request);
+                return local.forward(request);
               });
     }
-    Handler ours = removal();
-    Optional<Found<NetworkId, Network>> exact = exact(view.get(), asked, false);
+    Handler removeOnLeader = removal();
+    Optional<Found<NetworkId, Network>> exact = findExact(view.get(), nameOrId, false);
     if (exact.isPresent()) {
-      String words = "network " + asked + " is ambiguous (2 matches found based on name)";
-      return twins.unlessTwo(request, exact.get().id().value(), words, () -> led(ours, request));
+      String message = "network " + nameOrId + " is ambiguous (2 matches found based on name)";
+      return nameConflicts.unlessAmbiguous(
+          request, exact.get().id().value(), message, () -> invoke(removeOnLeader, request));
     }
     return local
-        .answer(request)
+        .forward(request)
         .thenCompose(
-            engines ->
-                engines.status() == 404 && isPrefix(view.get(), asked)
-                    ? led(ours, request)
-                    : CompletableFuture.completedFuture(engines));
+            engineResponse ->
+                engineResponse.status() == 404 && isIdPrefix(view.get(), nameOrId)
+                    ? invoke(removeOnLeader, request)
+                    : CompletableFuture.completedFuture(engineResponse));
   }
 
-  private static boolean isPrefix(SwarmView view, String asked) {
+  private static boolean isIdPrefix(SwarmView view, String nameOrId) {
     return view.shared().networks().entrySet().stream()
         .filter(each -> !each.getValue().value().spec().predefined())
-        .anyMatch(each -> each.getKey().value().startsWith(asked));
+        .anyMatch(each -> each.getKey().value().startsWith(nameOrId));
   }
 
   /** Returns the handler that removes a swarm network on the leader. */
   Handler removal() {
-    return gate.leading(Mutations.ofObject(gate, EntityKind.NETWORK, NetworkRoutes::removeHere));
+    return gate.onLeader(
+        Mutations.ofObject(gate, EntityKind.NETWORK, NetworkRoutes::removeSwarmNetwork));
   }
 
-  private static CompletionStage<ApiResponse> removeHere(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
-    NetworkId id = find(swarm.view().current(), asked).id();
+  private static CompletionStage<ApiResponse> removeSwarmNetwork(
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
+    NetworkId id = find(swarm.view().current(), nameOrId).id();
     return new NetworkRemoval(swarm, id)
         .run(ErrorResponses.meta(request))
         .thenApply(
@@ -369,16 +385,16 @@ public final class NetworkRoutes {
   }
 
   /** Finds the swarm network to connect a container to, excluding the predefined ones. */
-  Optional<Network> attached(String asked) {
+  Optional<Network> findForAttachment(String nameOrId) {
     return swarm()
-        .map(in -> in.view().current())
+        .map(swarm -> swarm.view().current())
         .flatMap(
             view ->
-                exact(view, asked, false)
+                findExact(view, nameOrId, false)
                     .or(
                         () ->
-                            asked.length() >= SHORT_ID && isPrefix(view, asked)
-                                ? Optional.of(find(view, asked))
+                            nameOrId.length() >= SHORT_ID_LENGTH && isIdPrefix(view, nameOrId)
+                                ? Optional.of(find(view, nameOrId))
                                 : Optional.empty()))
         .map(Found::value);
   }

@@ -22,39 +22,43 @@ import java.util.UUID;
 /** Describes the nodes and services in an overlay network, for {@code docker network inspect}. */
 final class OverlayDetails {
   private final String network;
-  private final NetworkUpdate all;
+  private final NetworkUpdate topology;
   private final Map<String, Peer> nodes = new HashMap<>();
 
   OverlayDetails(SwarmView view, NetworkId network) {
     this.network = network.value();
-    this.all = NetworkFeed.all(view);
-    all.nodes().forEach(node -> nodes.put(node.id(), node));
+    this.topology = NetworkFeed.all(view);
+    topology.nodes().forEach(node -> nodes.put(node.id(), node));
   }
 
   private List<TaskEndpoint> members() {
-    return all.tasks().stream().filter(task -> task.addresses().containsKey(network)).toList();
+    return topology.tasks().stream().filter(task -> task.addresses().containsKey(network)).toList();
   }
 
   /** The nodes that have containers in the network; for the routing mesh, all that are up. */
   ArrayNode peers() {
-    Map<String, Peer> with = new TreeMap<>();
-    if (all.networks().stream().anyMatch(each -> each.id().equals(network) && each.ingress())) {
-      all.nodes().stream().filter(node -> !node.down()).forEach(node -> with.put(node.id(), node));
+    Map<String, Peer> peersById = new TreeMap<>();
+    if (topology.networks().stream()
+        .anyMatch(each -> each.id().equals(network) && each.ingress())) {
+      topology.nodes().stream()
+          .filter(node -> !node.down())
+          .forEach(node -> peersById.put(node.id(), node));
     }
     for (TaskEndpoint task : members()) {
       Peer node = nodes.get(task.node());
       if (node != null) {
-        with.put(node.id(), node);
+        peersById.put(node.id(), node);
       }
     }
     ArrayNode peers = Json.object().putArray("Peers");
-    with.values()
+    peersById
+        .values()
         .forEach(
             node ->
                 peers
                     .addObject()
                     .put("Name", node.id().substring(0, Math.min(12, node.id().length())))
-                    .put("IP", StrictAddresses.shownAddress(node.address())));
+                    .put("IP", StrictAddresses.normalizeAddress(node.address())));
     return peers;
   }
 
@@ -64,17 +68,17 @@ final class OverlayDetails {
    */
   ObjectNode services() {
     ObjectNode services = Json.object();
-    ArrayNode plain = tasksOf("");
-    if (!plain.isEmpty()) {
-      ObjectNode shown = services.putObject("").put("VIP", "");
-      shown.putArray("Ports");
-      shown.put("LocalLBIndex", 0).set("Tasks", plain);
+    ArrayNode standalone = tasksOf("");
+    if (!standalone.isEmpty()) {
+      ObjectNode json = services.putObject("").put("VIP", "");
+      json.putArray("Ports");
+      json.put("LocalLBIndex", 0).set("Tasks", standalone);
     }
-    for (ServiceEndpoint service : all.services()) {
+    for (ServiceEndpoint service : topology.services()) {
       String vip = service.virtualIps().get(network);
       if (vip != null || service.aliases().containsKey(network)) {
-        ObjectNode shown = services.putObject(service.name()).put("VIP", vip == null ? "" : vip);
-        ArrayNode ports = shown.putArray("Ports");
+        ObjectNode json = services.putObject(service.name()).put("VIP", vip == null ? "" : vip);
+        ArrayNode ports = json.putArray("Ports");
         service
             .ports()
             .forEach(
@@ -82,8 +86,8 @@ final class OverlayDetails {
                     ports.add(
                         "Target: %d, Publish: %d"
                             .formatted(port.targetPort(), port.publishedPort())));
-        shown.put("LocalLBIndex", 0);
-        shown.set("Tasks", tasksOf(service.id()));
+        json.put("LocalLBIndex", 0);
+        json.set("Tasks", tasksOf(service.id()));
       }
     }
     return services;
@@ -98,17 +102,17 @@ final class OverlayDetails {
   }
 
   private JsonNode task(TaskEndpoint task) {
-    ObjectNode shown = Json.object();
-    shown.put("Name", task.name());
-    shown.put("EndpointID", endpoint(task));
-    shown.put("EndpointIP", task.addresses().get(network));
+    ObjectNode json = Json.object();
+    json.put("Name", task.name());
+    json.put("EndpointID", endpointId(task));
+    json.put("EndpointIP", task.addresses().get(network));
     Peer node = nodes.get(task.node());
-    shown.putObject("Info").put("Host IP", node == null ? "" : node.address());
-    return shown;
+    json.putObject("Info").put("Host IP", node == null ? "" : node.address());
+    return json;
   }
 
   /** Derives a stable placeholder id, because only the task's node knows the real endpoint id. */
-  private String endpoint(TaskEndpoint task) {
+  private String endpointId(TaskEndpoint task) {
     byte[] key = (task.id() + network).getBytes(StandardCharsets.UTF_8);
     String half = UUID.nameUUIDFromBytes(key).toString().replace("-", "");
     return half + half;

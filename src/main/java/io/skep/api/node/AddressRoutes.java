@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** {@code POST /skep/v1/address}: changes this node's addresses or its list of managers. */
 public final class AddressRoutes {
   private static final String PATH = "/skep/v1/address";
-  private static final int MOST_MANAGERS = 16;
-  private static final int LONGEST_ADDRESS = 260;
+  private static final int MAX_MANAGERS = 16;
+  private static final int MAX_ADDRESS_LENGTH = 260;
 
   private final SwarmLifecycle lifecycle;
 
@@ -29,13 +29,16 @@ public final class AddressRoutes {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.post(PATH, this::move);
+    routes.post(PATH, this::changeAddresses);
   }
 
-  private CompletionStage<ApiResponse> move(ApiRequest request) {
+  private CompletionStage<ApiResponse> changeAddresses(ApiRequest request) {
     JsonNode body = request.json();
     NodeMove move =
-        new NodeMove(text(body, "address"), text(body, "dataPathAddress"), managers(body));
+        new NodeMove(
+            optionalText(body, "address"),
+            optionalText(body, "dataPathAddress"),
+            parseManagers(body));
     if (move.address() == null && move.dataPath() == null && move.managers().isEmpty()) {
       throw new ApiException(400, "address: missing (expected: an IP address or an interface)");
     }
@@ -50,27 +53,26 @@ public final class AddressRoutes {
                         .put("address", lifecycle.localStatus().address())));
   }
 
-  private static @Nullable String text(JsonNode body, String field) {
+  private static @Nullable String optionalText(JsonNode body, String field) {
     String text = body.path(field).asText("");
     return text.isEmpty() ? null : text;
   }
 
-  private static List<String> managers(JsonNode body) {
-    JsonNode given = body.path("managers");
-    if (body.hasNonNull("managers") && (!given.isArray() || given.size() > MOST_MANAGERS)) {
+  private static List<String> parseManagers(JsonNode body) {
+    JsonNode list = body.path("managers");
+    if (body.hasNonNull("managers") && (!list.isArray() || list.size() > MAX_MANAGERS)) {
       throw new ApiException(
           400,
-          "managers: not valid (expected: a list of at most %d addresses)"
-              .formatted(MOST_MANAGERS));
+          "managers: not valid (expected: a list of at most %d addresses)".formatted(MAX_MANAGERS));
     }
-    return given.valueStream().map(each -> manager(each.asText())).toList();
+    return list.valueStream().map(each -> parseManager(each.asText())).toList();
   }
 
-  private static String manager(String text) {
+  private static String parseManager(String text) {
     try {
       InetSocketAddress address = ControlClient.address(text);
       if (address.getPort() > 0
-          && text.length() <= LONGEST_ADDRESS
+          && text.length() <= MAX_ADDRESS_LENGTH
           && text.matches("[\\w.:\\[\\]-]+")) {
         return new AdvertiseAddress.HostPort(address.getHostString(), address.getPort()).toString();
       }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** Waits until a demoted manager has left the Raft group. */
 public final class Demotion {
   /** Longer than leaving usually takes. After the timeout, a removal of the node is rejected. */
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
   private Demotion() {}
 
@@ -24,27 +24,27 @@ public final class Demotion {
    * Completes when a demoted manager has left the Raft group, or after the timeout, so that a
    * client can demote a manager and remove it right away. Completes immediately for other nodes.
    */
-  public static CompletionStage<Void> ended(LiveView live, NodeId id) {
-    CompletableFuture<Void> ended = new CompletableFuture<>();
+  public static CompletionStage<Void> awaitCompletion(LiveView live, NodeId id) {
+    CompletableFuture<Void> completion = new CompletableFuture<>();
     ViewListener listener =
         (view, events) -> {
-          if (!isUnderWay(view, id)) {
-            ended.complete(null);
+          if (!isLeaving(view, id)) {
+            completion.complete(null);
           }
         };
-    if (!isUnderWay(live.listen(listener), id)) {
-      ended.complete(null);
+    if (!isLeaving(live.addListener(listener), id)) {
+      completion.complete(null);
     }
-    return ended
-        .completeOnTimeout(null, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((done, failure) -> live.unlisten(listener));
+    return completion
+        .completeOnTimeout(null, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((done, failure) -> live.removeListener(listener));
   }
 
-  private static boolean isUnderWay(SwarmView view, NodeId id) {
-    return view.node(id).map(Versioned::value).filter(Demotion::isUnderWay).isPresent();
+  private static boolean isLeaving(SwarmView view, NodeId id) {
+    return view.node(id).map(Versioned::value).filter(Demotion::isLeaving).isPresent();
   }
 
-  private static boolean isUnderWay(Node node) {
+  private static boolean isLeaving(Node node) {
     NodeSpec spec = node.spec();
     return node.managerStatus() != null && !NodeRole.MANAGER.is(spec.role());
   }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
@@ -32,11 +32,11 @@ public record DrainPlanRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/nodes/{id}/drain-plan",
-        gate.reading(
+        gate.consistentRead(
             request ->
                 gate.manager()
                     .questions()
-                    .answer(Questions.Kind.PLANS, request, () -> plan(request))));
+                    .submit(QueryPools.Kind.PLANS, request, () -> plan(request))));
   }
 
   private ApiResponse plan(ApiRequest request) {
@@ -50,7 +50,7 @@ public record DrainPlanRoutes(Gate gate) {
             .put("viewIndex", view.index());
     ArrayNode services = json.putArray("services");
     Optional<String> deadline = request.query().value("deadline");
-    ErrorResponses.require(deadline.flatMap(text -> DrainDeadline.check("deadline", text)));
+    ErrorResponses.require(deadline.flatMap(text -> DrainDeadline.validate("deadline", text)));
     Meta meta = ErrorResponses.meta(request);
     DrainForecast forecast =
         DrainForecast.of(
@@ -59,10 +59,10 @@ public record DrainPlanRoutes(Gate gate) {
             deadline.orElse(null),
             meta,
             () -> new TaskId(swarm.ids().next()),
-            swarm.questions().effort(request));
+            swarm.questions().planBudget(request));
     forecast
         .drain()
-        .end()
+        .finiteDeadline()
         .ifPresent(
             end ->
                 json.put(
@@ -72,29 +72,29 @@ public record DrainPlanRoutes(Gate gate) {
         .forEach(
             (id, outcome) -> {
               ObjectNode effects = DryRun.effects(view, id, outcome);
-              for (int i = 0; i < outcome.moves().size(); i++) {
-                Forecast.Move move = outcome.moves().get(i);
+              for (int i = 0; i < outcome.actions().size(); i++) {
+                Forecast.Action move = outcome.actions().get(i);
                 if (node.equals(move.node())
                     && forecast.drain().isOverdue(meta.time().plus(move.after()))) {
                   effects
                       .withObject("/moves/" + i)
                       .put("warning", "stays until the deadline stops it");
                 }
-                if (move.kind() == Forecast.Move.Kind.START) {
+                if (move.kind() == Forecast.Action.Kind.START) {
                   ObjectNode start = effects.withObject("/moves/" + i);
-                  VolumeWaits.ofSuccessor(view, node, id, move.slot())
+                  VolumeWaits.ofReplacement(view, node, id, move.slot())
                       .ifPresent(why -> start.put("warning", why));
                 }
               }
               services.add(
                   effects
-                      .put("goesDown", forecast.takesDown(id, meta.time()))
+                      .put("goesDown", forecast.causesOutage(id, meta.time()))
                       .put("staysWithData", forecast.staysWithData(id)));
             });
     List<DrainConflict> conflicts = DrainConflict.of(view, node);
-    List<String> fromDeployments =
-        conflicts.stream().flatMap(each -> each.withData().stream()).toList();
-    DrainDataRule.servicesLeavingData(view, node, forecast, fromDeployments)
+    List<String> statefulInDeployments =
+        conflicts.stream().flatMap(each -> each.servicesLosingData().stream()).toList();
+    DrainDataRule.servicesLeavingData(view, node, forecast, statefulInDeployments)
         .forEach(json.putArray("leavesData")::add);
     for (DrainConflict each : conflicts) {
       ObjectNode deployment =
@@ -102,7 +102,7 @@ public record DrainPlanRoutes(Gate gate) {
               .addObject()
               .put("id", each.id().value())
               .put("stack", each.stack());
-      each.withData().forEach(deployment.putArray("withData")::add);
+      each.servicesLosingData().forEach(deployment.putArray("withData")::add);
     }
     return ApiResponse.json(200, json);
   }

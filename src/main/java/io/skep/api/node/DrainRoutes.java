@@ -3,7 +3,7 @@ package io.skep.api.node;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
@@ -22,11 +22,11 @@ public record DrainRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/nodes/{id}/drain",
-        gate.reading(
+        gate.consistentRead(
             request ->
                 gate.manager()
                     .questions()
-                    .answer(Questions.Kind.PLANS, request, () -> progress(request))));
+                    .submit(QueryPools.Kind.PLANS, request, () -> progress(request))));
   }
 
   private ApiResponse progress(ApiRequest request) {
@@ -45,23 +45,23 @@ public record DrainRoutes(Gate gate) {
     found.ifPresent(
         progress -> {
           json.put("since", progress.drain().since().toString());
-          progress.drain().end().ifPresent(end -> json.put("deadline", end.toString()));
-          progress.tasks().forEach(each -> tasks.add(json(each, names)));
+          progress.drain().finiteDeadline().ifPresent(end -> json.put("deadline", end.toString()));
+          progress.tasks().forEach(each -> tasks.add(toJson(each, names)));
         });
     return ApiResponse.json(200, json);
   }
 
-  private static ObjectNode json(DrainProgress.Departure each, DisplayNames names) {
+  private static ObjectNode toJson(DrainProgress.Departure departure, DisplayNames names) {
     ObjectNode json =
         Json.object()
-            .put("task", each.id().value())
-            .put("service", each.task().serviceName())
-            .put("slot", each.task().slot())
-            .put("phase", each.phase().name().toLowerCase(Locale.ROOT))
-            .put("reason", each.reason())
-            .put("overdue", each.overdue())
-            .put("stays", each.stays());
-    Optional.ofNullable(each.to()).ifPresent(to -> json.put("to", names.node(to)));
+            .put("task", departure.id().value())
+            .put("service", departure.task().serviceName())
+            .put("slot", departure.task().slot())
+            .put("phase", departure.phase().name().toLowerCase(Locale.ROOT))
+            .put("reason", departure.reason())
+            .put("overdue", departure.overdue())
+            .put("stays", departure.stays());
+    Optional.ofNullable(departure.to()).ifPresent(to -> json.put("to", names.node(to)));
     return json;
   }
 }

@@ -27,8 +27,8 @@ final class NodeJson {
         json,
         id.value(),
         entry.index(),
-        entry.shownCreatedAt(node.createdAt()),
-        entry.shownUpdatedAt(node.updatedAt()));
+        entry.unshiftedCreatedAt(node.createdAt()),
+        entry.unshiftedUpdatedAt(node.updatedAt()));
     json.writeObjectField("Spec", node.spec());
     json.writeFieldName("Description");
     if (node.description() == null) {

@@ -8,8 +8,8 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.api.json.ByteLists;
 import io.skep.api.json.DockerMapper;
+import io.skep.api.json.JsonResponses;
 import io.skep.api.json.RenderCache;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.FilterSet;
@@ -53,7 +53,7 @@ public final class NodeRoutes {
       Set.of("id", "name", "label", "node.label", "role", "membership");
   private static final Set<String> ROLES = ApiString.all(NodeRole.values());
   private static final Set<String> AVAILABILITIES = ApiString.all(Availability.values());
-  private static final Set<String> KNOWN =
+  private static final Set<String> ROLES_AND_AVAILABILITIES =
       Stream.concat(ROLES.stream(), AVAILABILITIES.stream()).collect(Collectors.toSet());
   private static final Set<String> MEMBERSHIPS = Set.of("accepted", "pending");
 
@@ -75,47 +75,51 @@ public final class NodeRoutes {
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     FilterSet filters = new FilterSet(request.filters(500));
     SwarmView view = source.get();
-    filters.accepting(FILTERS);
-    requireWords(filters, "role", ROLES);
-    requireWords(filters, "membership", MEMBERSHIPS);
+    filters.requireKnown(FILTERS);
+    requireValidFilter(filters, "role", ROLES);
+    requireValidFilter(filters, "membership", MEMBERSHIPS);
     List<byte[]> nodes = new ArrayList<>();
     for (Map.Entry<NodeId, Versioned<Node>> each : cache.inOrder(view.nodes())) {
       Node node = each.getValue().value();
-      if (request.shows(Kind.NODE, node.spec().labels()) && passes(filters, each.getKey(), node)) {
+      if (request.canRead(Kind.NODE, node.spec().labels())
+          && matchesFilters(filters, each.getKey(), node)) {
         nodes.add(cache.bytes(view, each.getKey(), each.getValue()));
       }
     }
-    return CompletableFuture.completedFuture(ByteLists.array(nodes));
+    return CompletableFuture.completedFuture(JsonResponses.array(nodes));
   }
 
   /** Parses the body of an update. Clients may send role and availability in any case. */
-  public static NodeSpec sentSpec(JsonNode body) {
-    NodeSpec sent = DockerMapper.read(body, NodeSpec.class);
+  public static NodeSpec parseSpec(JsonNode body) {
+    NodeSpec spec = DockerMapper.read(body, NodeSpec.class);
     return new NodeSpec(
-        sent.name(), sent.labels(), lowered(sent.role()), lowered(sent.availability()));
+        spec.name(),
+        spec.labels(),
+        lowerCaseIfKnown(spec.role()),
+        lowerCaseIfKnown(spec.availability()));
   }
 
-  private static @Nullable String lowered(@Nullable String word) {
-    return word != null && KNOWN.contains(word.toLowerCase(Locale.ROOT))
-        ? word.toLowerCase(Locale.ROOT)
-        : word;
+  private static @Nullable String lowerCaseIfKnown(@Nullable String value) {
+    return value != null && ROLES_AND_AVAILABILITIES.contains(value.toLowerCase(Locale.ROOT))
+        ? value.toLowerCase(Locale.ROOT)
+        : value;
   }
 
-  private static void requireWords(FilterSet filters, String kind, Set<String> words) {
-    for (String word : filters.of(kind)) {
-      if (!word.isEmpty() && !words.contains(word.toLowerCase(Locale.ROOT))) {
-        throw new ApiException(500, "Invalid " + kind + " filter: '" + word + "'");
+  private static void requireValidFilter(FilterSet filters, String kind, Set<String> allowed) {
+    for (String value : filters.of(kind)) {
+      if (!value.isEmpty() && !allowed.contains(value.toLowerCase(Locale.ROOT))) {
+        throw new ApiException(500, "Invalid " + kind + " filter: '" + value + "'");
       }
     }
   }
 
-  private static boolean passes(FilterSet filters, NodeId id, Node node) {
-    return filters.prefix("id", id::value)
-        && filters.prefix("name", () -> ObjectLookup.hostname(node))
-        && filters.labels("label", engineLabels(node))
-        && filters.labels("node.label", orEmpty(node.spec().labels()))
-        && filters.word("role", () -> String.valueOf(node.spec().role()))
-        && filters.word("membership", () -> "accepted");
+  private static boolean matchesFilters(FilterSet filters, NodeId id, Node node) {
+    return filters.matchesPrefix("id", id::value)
+        && filters.matchesPrefix("name", () -> ObjectLookup.hostname(node))
+        && filters.matchesLabels("label", engineLabels(node))
+        && filters.matchesLabels("node.label", orEmpty(node.spec().labels()))
+        && filters.matchesIgnoreCase("role", () -> String.valueOf(node.spec().role()))
+        && filters.matchesIgnoreCase("membership", () -> "accepted");
   }
 
   private static Map<String, String> engineLabels(Node node) {
@@ -132,32 +136,37 @@ public final class NodeRoutes {
     SwarmView view = source.get();
     Found<NodeId, Node> found = ObjectLookup.node(view, request.variable("id"));
     return CompletableFuture.completedFuture(
-        ByteLists.one(cache.bytes(view, found.id(), found.entry())));
+        JsonResponses.one(cache.bytes(view, found.id(), found.entry())));
   }
 
   private CompletionStage<ApiResponse> update(ApiRequest request) {
-    NodeSpec sent = sentSpec(request.json());
+    NodeSpec spec = parseSpec(request.json());
     long version = Versions.parse(request, "node");
     ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
+    String nameOrId = request.variable("id");
     return Mutations.run(
-        swarm, request, EntityKind.NODE, asked, () -> update(swarm, request, sent, version, asked));
+        swarm,
+        request,
+        EntityKind.NODE,
+        nameOrId,
+        () -> update(swarm, request, spec, version, nameOrId));
   }
 
   private static CompletionStage<ApiResponse> update(
-      ActiveSwarm swarm, ApiRequest request, NodeSpec sent, long version, String asked) {
-    requireWord("Role", sent.role(), ROLES);
-    requireWord("Availability", sent.availability(), AVAILABILITIES);
+      ActiveSwarm swarm, ApiRequest request, NodeSpec spec, long version, String nameOrId) {
+    requireOneOf("Role", spec.role(), ROLES);
+    requireOneOf("Availability", spec.availability(), AVAILABILITIES);
     SwarmView view = swarm.view().current();
-    Found<NodeId, Node> found = ObjectLookup.node(view, asked);
-    Versions.require(found.entry(), version);
-    ErrorResponses.require(DrainDeadline.check(found.value().spec(), sent));
-    UpdateNode command = new UpdateNode(sent, found.value().revision());
+    Found<NodeId, Node> found = ObjectLookup.node(view, nameOrId);
+    Versions.requireCurrent(found.entry(), version);
+    ErrorResponses.require(DrainDeadline.validate(found.value().spec(), spec));
+    UpdateNode command = new UpdateNode(spec, found.value().revision());
     return swarm
         .commands()
         .node(found.id(), command, ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
-        .thenCompose(_ -> cancelMove(swarm, request, Moves.cancelledBy(view, found.id(), sent)))
+        .thenCompose(
+            _ -> cancelVolumeMove(swarm, request, Moves.cancelledBy(view, found.id(), spec)))
         .thenApply(_ -> ApiResponse.empty(200));
   }
 
@@ -165,7 +174,7 @@ public final class NodeRoutes {
    * Cancels the transfer of volumes that was started to drain the node, if any. Ignores a
    * rejection: such a transfer has already drained the node, and the update undoes the drain.
    */
-  private static CompletionStage<?> cancelMove(
+  private static CompletionStage<?> cancelVolumeMove(
       ActiveSwarm swarm, ApiRequest request, Optional<MoveId> move) {
     MoveCommand cancel = new MoveCommand.AbandonMove("the node was made active");
     return move.isEmpty()
@@ -173,17 +182,18 @@ public final class NodeRoutes {
         : swarm.commands().move(move.get(), cancel, ErrorResponses.meta(request));
   }
 
-  private static void requireWord(String field, @Nullable String word, Set<String> words) {
-    if (word == null || !words.contains(word)) {
-      throw new ApiException(400, "invalid " + field + ": \"" + (word == null ? "" : word) + "\"");
+  private static void requireOneOf(String field, @Nullable String value, Set<String> allowed) {
+    if (value == null || !allowed.contains(value)) {
+      throw new ApiException(
+          400, "invalid " + field + ": \"" + (value == null ? "" : value) + "\"");
     }
   }
 
   private static CompletionStage<ApiResponse> remove(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     boolean force = request.query().flag("force");
-    NodeId id = ObjectLookup.node(swarm.view().current(), asked).id();
-    return Demotion.ended(swarm.view(), id)
+    NodeId id = ObjectLookup.node(swarm.view().current(), nameOrId).id();
+    return Demotion.awaitCompletion(swarm.view(), id)
         .thenCompose(
             ended -> swarm.commands().node(id, new RemoveNode(force), ErrorResponses.meta(request)))
         .thenAccept(ErrorResponses::requireDone)

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Expands the OpenAPI schema {@code Event}, which the YAML defines with only the fields common to
- * all events, into a {@code oneOf} with one schema per event type.
+ * all events, into a {@code stringEnum} with one schema per event type.
  */
 final class EventSchemas {
   private EventSchemas() {}
@@ -36,11 +36,11 @@ final class EventSchemas {
     common.path("properties").forEach(field -> ((ObjectNode) field).remove("description"));
     event.putObject("discriminator").put("propertyName", "event");
     types.forEach(
-        (type, itsKinds) -> {
-          String stem = type.getSimpleName().replaceFirst("Event$", "");
-          ObjectNode data = records.reference(type, stem + "Data");
-          ObjectNode choice = RecordSchemas.to(stem + "Event");
-          schemas.set(stem + "Event", variant(common, type, itsKinds, data));
+        (type, entityKinds) -> {
+          String baseName = type.getSimpleName().replaceFirst("Event$", "");
+          ObjectNode data = records.reference(type, baseName + "Data");
+          ObjectNode choice = RecordSchemas.referenceTo(baseName + "Event");
+          schemas.set(baseName + "Event", variant(common, type, entityKinds, data));
           event.withArray("/properties/event/enum").add(type.getSimpleName());
           event.withArray("/oneOf").add(choice);
           event.withObject("/discriminator/mapping").set(type.getSimpleName(), choice.get("$ref"));
@@ -52,16 +52,16 @@ final class EventSchemas {
       ObjectNode common, Class<?> type, List<String> kinds, ObjectNode data) {
     ObjectNode variant = common.deepCopy();
     ObjectNode fields = variant.withObjectProperty("properties");
-    fields.set("kind", oneOf(kinds));
-    fields.set("event", oneOf(List.of(type.getSimpleName())));
+    fields.set("kind", stringEnum(kinds));
+    fields.set("event", stringEnum(List.of(type.getSimpleName())));
     fields.set("data", data);
     variant.withArrayProperty("required").add("data");
     return variant;
   }
 
-  private static ObjectNode oneOf(List<String> words) {
+  private static ObjectNode stringEnum(List<String> values) {
     ObjectNode schema = Json.object().put("type", "string");
-    words.forEach(schema.putArray("enum")::add);
+    values.forEach(schema.putArray("enum")::add);
     return schema;
   }
 }

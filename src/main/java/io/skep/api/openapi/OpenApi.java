@@ -73,19 +73,19 @@ public final class OpenApi {
           ClusterVolumeSpec.class,
           VolumeInfo.class);
 
-  private static @Nullable ByteString served;
+  private static @Nullable ByteString cached;
 
   private OpenApi() {}
 
   /** Returns the document as JSON. Builds it on first use and caches it. */
   public static synchronized ByteString document() {
-    if (served == null) {
-      served = Json.line(tree());
+    if (cached == null) {
+      cached = Json.line(build());
     }
-    return served;
+    return cached;
   }
 
-  public static ObjectNode tree() {
+  public static ObjectNode build() {
     YAMLMapper yaml = new YAMLMapper();
     ObjectNode document = Json.object();
     SUBJECTS.forEach(subject -> merge(document, read(yaml, subject + ".yaml"), ""));
@@ -96,7 +96,7 @@ public final class OpenApi {
     SPECS.forEach(records::reference);
     merge(schemas, records.all(), "/components/schemas");
 
-    CommonParts.addTo(document);
+    CommonDefinitions.addTo(document);
     return document;
   }
 
@@ -108,14 +108,14 @@ public final class OpenApi {
     }
   }
 
-  private static void merge(ObjectNode whole, JsonNode part, String path) {
-    for (Map.Entry<String, JsonNode> field : part.properties()) {
-      String place = path + "/" + field.getKey();
-      JsonNode known = whole.putIfAbsent(field.getKey(), field.getValue());
-      if (known instanceof ObjectNode object && field.getValue().isObject()) {
-        merge(object, field.getValue(), place);
-      } else if (known != null) {
-        throw new IllegalStateException(place + " is defined twice in the OpenAPI document");
+  private static void merge(ObjectNode target, JsonNode source, String path) {
+    for (Map.Entry<String, JsonNode> field : source.properties()) {
+      String fieldPath = path + "/" + field.getKey();
+      JsonNode existing = target.putIfAbsent(field.getKey(), field.getValue());
+      if (existing instanceof ObjectNode object && field.getValue().isObject()) {
+        merge(object, field.getValue(), fieldPath);
+      } else if (existing != null) {
+        throw new IllegalStateException(fieldPath + " is defined twice in the OpenAPI document");
       }
     }
   }

@@ -24,7 +24,7 @@ final class RecordSchemas {
 
   private final ObjectMapper mapper;
   private final SerializationConfig config;
-  private final Map<String, Class<?>> named = new HashMap<>();
+  private final Map<String, Class<?>> typesByName = new HashMap<>();
   private final ObjectNode schemas = Json.object();
 
   RecordSchemas(ObjectMapper mapper) {
@@ -33,7 +33,7 @@ final class RecordSchemas {
   }
 
   /** Returns a reference to the schema with this name. */
-  static ObjectNode to(String name) {
+  static ObjectNode referenceTo(String name) {
     return Json.object().put("$ref", "#/components/schemas/" + name);
   }
 
@@ -50,16 +50,16 @@ final class RecordSchemas {
 
   /** Derives a record's schema under the given name, and returns a reference to the schema. */
   ObjectNode reference(Class<?> type, String name) {
-    Class<?> known = named.putIfAbsent(name, type);
-    if (known == null) {
-      schemas.set(name, object(type));
-    } else if (known != type) {
-      throw new IllegalStateException(known + " and " + type + " both have the schema " + name);
+    Class<?> existing = typesByName.putIfAbsent(name, type);
+    if (existing == null) {
+      schemas.set(name, objectSchema(type));
+    } else if (existing != type) {
+      throw new IllegalStateException(existing + " and " + type + " both have the schema " + name);
     }
-    return to(name);
+    return referenceTo(name);
   }
 
-  private ObjectNode object(Class<?> type) {
+  private ObjectNode objectSchema(Class<?> type) {
     BeanDescription bean = config.introspect(mapper.constructType(type));
     Set<String> ignored =
         config
@@ -72,16 +72,16 @@ final class RecordSchemas {
       if (!field.couldSerialize() || ignored.contains(field.getName())) {
         continue;
       }
-      Include when =
+      Include inclusion =
           bean.findPropertyInclusion(config.getDefaultPropertyInclusion())
               .withOverrides(field.findInclusion())
               .getValueInclusion();
       boolean nullable = isNullable(field);
-      ObjectNode value = of(field.getPrimaryType());
-      fields.set(field.getName(), nullable && when == Include.ALWAYS ? orNull(value) : value);
+      ObjectNode value = schemaOf(field.getPrimaryType());
+      fields.set(field.getName(), nullable && inclusion == Include.ALWAYS ? orNull(value) : value);
       // Docker's records are also sent by clients, which may leave out any field.
       if (!type.isAnnotationPresent(DockerJson.class)
-          && (when == Include.ALWAYS || (when == Include.NON_NULL && !nullable))) {
+          && (inclusion == Include.ALWAYS || (inclusion == Include.NON_NULL && !nullable))) {
         schema.withArrayProperty("required").add(field.getName());
       }
     }
@@ -93,7 +93,7 @@ final class RecordSchemas {
         && accessor.getAnnotatedReturnType().isAnnotationPresent(Nullable.class);
   }
 
-  private ObjectNode of(JavaType type) {
+  private ObjectNode schemaOf(JavaType type) {
     Class<?> raw = type.getRawClass();
     if (raw == String.class || raw == byte[].class) {
       return typed("string");
@@ -106,15 +106,15 @@ final class RecordSchemas {
     } else if (raw == boolean.class || raw == Boolean.class) {
       return typed("boolean");
     } else if (type.isCollectionLikeType()) {
-      return typed("array").set("items", of(type.getContentType()));
+      return typed("array").set("items", schemaOf(type.getContentType()));
     } else if (type.isMapLikeType()) {
-      return typed("object").set("additionalProperties", of(type.getContentType()));
+      return typed("object").set("additionalProperties", schemaOf(type.getContentType()));
     } else if (type.isEnumType()) {
       return typed("string").set("enum", mapper.valueToTree(raw.getEnumConstants()));
     }
-    AnnotatedMember single = config.introspect(type).findJsonValueAccessor();
-    if (single != null) {
-      return of(single.getType());
+    AnnotatedMember jsonValue = config.introspect(type).findJsonValueAccessor();
+    if (jsonValue != null) {
+      return schemaOf(jsonValue.getType());
     } else if (raw.isRecord()) {
       return reference(raw);
     }

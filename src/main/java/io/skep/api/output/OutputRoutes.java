@@ -32,15 +32,15 @@ public final class OutputRoutes {
   private static final int UNAVAILABLE = 503;
 
   private final Gate gate;
-  private final Executor disk;
+  private final Executor blockingExecutor;
 
-  private interface Work {
-    ObjectNode on(LastOutput output, SwarmView view, ServiceId service);
+  private interface Operation {
+    ObjectNode apply(LastOutput output, SwarmView view, ServiceId service);
   }
 
-  public OutputRoutes(Gate gate, Executor disk) {
+  public OutputRoutes(Gate gate, Executor blockingExecutor) {
     this.gate = gate;
-    this.disk = disk;
+    this.blockingExecutor = blockingExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
@@ -52,12 +52,14 @@ public final class OutputRoutes {
   public Router.Builder addTo(
       Router.Builder routes, String path, BiFunction<SwarmView, ApiRequest, ServiceId> service) {
     return routes
-        .get(path, gate.leading(request -> answer(request, service, OutputRoutes::show)))
-        .delete(path, gate.leading(request -> answer(request, service, OutputRoutes::remove)));
+        .get(path, gate.onLeader(request -> respond(request, service, OutputRoutes::show)))
+        .delete(path, gate.onLeader(request -> respond(request, service, OutputRoutes::remove)));
   }
 
-  private CompletionStage<ApiResponse> answer(
-      ApiRequest request, BiFunction<SwarmView, ApiRequest, ServiceId> service, Work work) {
+  private CompletionStage<ApiResponse> respond(
+      ApiRequest request,
+      BiFunction<SwarmView, ApiRequest, ServiceId> service,
+      Operation operation) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
 
@@ -66,22 +68,23 @@ public final class OutputRoutes {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return ApiResponse.json(200, work.on(output, view, service.apply(view, request)));
+            return ApiResponse.json(
+                200, operation.apply(output, view, service.apply(view, request)));
           } catch (LastOutput.Unavailable | UncheckedIOException e) {
             throw new ApiException(UNAVAILABLE, e.getMessage() + "; try again");
           }
         },
-        disk);
+        blockingExecutor);
   }
 
   private static ObjectNode show(LastOutput output, SwarmView view, ServiceId service) {
-    LastOutput.Shown shown = output.show(service);
+    LastOutput.ServiceOutput saved = output.show(service);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("service", service.value())
         .put("name", new DisplayNames(view).service(service))
-        .put("off", shown.off().orElse(null));
+        .put("off", saved.disabledReason().orElse(null));
     ArrayNode tasks = json.putArray("tasks");
-    shown.entries().forEach(entry -> write(tasks.addObject(), entry));
+    saved.entries().forEach(entry -> write(tasks.addObject(), entry));
     return json;
   }
 

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
  */
 final class ContainerCreation implements Handler {
 
-  private static final ApiVersion MANY_NETWORKS = new ApiVersion(1, 44);
-  private static final ApiVersion GATEWAY = new ApiVersion(1, 48);
+  private static final ApiVersion MULTI_NETWORK_VERSION = new ApiVersion(1, 44);
+  private static final ApiVersion GW_PRIORITY_VERSION = new ApiVersion(1, 48);
 
   private final EngineProxy engineProxy;
 
@@ -35,54 +35,54 @@ final class ContainerCreation implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     return engineProxy
-        .lacksAny(request.version(), MANY_NETWORKS, GATEWAY)
-        .thenCompose(lacks -> lacks ? lowered(request) : passed(request));
+        .needsAnyEmulation(request.version(), MULTI_NETWORK_VERSION, GW_PRIORITY_VERSION)
+        .thenCompose(
+            engineTooOld -> engineTooOld ? downgradeAndForward(request) : forward(request));
   }
 
-  private CompletionStage<ApiResponse> passed(ApiRequest request) {
+  private CompletionStage<ApiResponse> forward(ApiRequest request) {
     return RelayedRequests.send(engineProxy, request, request.rawQuery(), request.body())
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 
-  private CompletionStage<ApiResponse> lowered(ApiRequest request) {
+  private CompletionStage<ApiResponse> downgradeAndForward(ApiRequest request) {
     if (!(request.json() instanceof ObjectNode container)) {
-      return passed(request);
+      return forward(request);
     }
-    DowngradedContainer lowered =
+    DowngradedContainer downgraded =
         DowngradedContainer.of(container, engineProxy.facts().apiVersion());
     return RelayedRequests.send(
-            engineProxy, request, request.rawQuery(), Json.line(lowered.container()))
+            engineProxy, request, request.rawQuery(), Json.line(downgraded.container()))
         .thenCompose(
             created ->
                 created.head().status() == 201
-                    ? connectAll(request, created, lowered.others())
-                    : CompletableFuture.completedStage(RelayedRequests.answer(created)));
+                    ? connectAll(request, created, downgraded.otherNetworks())
+                    : CompletableFuture.completedStage(RelayedRequests.toResponse(created)));
   }
 
   /** Connects the new container to the other networks, or removes it on the first failure. */
   private CompletionStage<ApiResponse> connectAll(
-      ApiRequest request, EngineClient.Answer created, Map<String, JsonNode> others) {
-    String id = id(created);
-    CompletionStage<List<EngineClient.Answer>> refused =
-        CompletableFuture.completedStage(List.of());
-    for (Map.Entry<String, JsonNode> other : others.entrySet()) {
-      refused =
-          refused.thenCompose(
-              before ->
-                  before.isEmpty()
+      ApiRequest request, EngineClient.Answer created, Map<String, JsonNode> otherNetworks) {
+    String id = containerId(created);
+    CompletionStage<List<EngineClient.Answer>> errors = CompletableFuture.completedStage(List.of());
+    for (Map.Entry<String, JsonNode> other : otherNetworks.entrySet()) {
+      errors =
+          errors.thenCompose(
+              errorsSoFar ->
+                  errorsSoFar.isEmpty()
                       ? connect(request, id, other.getKey(), other.getValue())
-                      : CompletableFuture.completedStage(before));
+                      : CompletableFuture.completedStage(errorsSoFar));
     }
-    return refused.thenCompose(
+    return errors.thenCompose(
         failed ->
             failed.isEmpty()
-                ? CompletableFuture.completedStage(RelayedRequests.answer(created))
+                ? CompletableFuture.completedStage(RelayedRequests.toResponse(created))
                 : engineProxy
                     .delete(request.version(), "/containers/" + id + "?force=1&v=1")
-                    .thenApply(removed -> RelayedRequests.answer(failed.getFirst())));
+                    .thenApply(removed -> RelayedRequests.toResponse(failed.getFirst())));
   }
 
-  private static String id(EngineClient.Answer created) {
+  private static String containerId(EngineClient.Answer created) {
     try {
       return Json.tree(created.body()).path("Id").asText();
     } catch (IOException malformed) {

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class ContainerList implements Handler {
   private static final String FILTER = "is-task";
-  private static final String TASK = "com.docker.swarm.task.id";
+  private static final String TASK_ID_LABEL = "com.docker.swarm.task.id";
 
   private final EngineProxy engineProxy;
 
@@ -35,28 +35,28 @@ final class ContainerList implements Handler {
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
-    Optional<Boolean> tasks = tasks(request);
-    if (tasks.isEmpty()) {
+    Optional<Boolean> isTask = isTaskFilter(request);
+    if (isTask.isEmpty()) {
       return RelayedRequests.send(engineProxy, request, request.rawQuery(), request.body())
-          .thenApply(RelayedRequests::answer);
+          .thenApply(RelayedRequests::toResponse);
     }
-    return RelayedRequests.send(engineProxy, request, allOf(request), request.body())
+    return RelayedRequests.send(engineProxy, request, unfilteredQuery(request), request.body())
         .thenApply(
             all ->
                 all.head().status() == 200
-                    ? ApiResponse.json(200, those(all, tasks.get(), most(request)))
-                    : RelayedRequests.answer(all));
+                    ? ApiResponse.json(200, filter(all, isTask.get(), limit(request)))
+                    : RelayedRequests.toResponse(all));
   }
 
   /** The filter's value; empty if it is missing or malformed, which the engine will reject. */
-  private static Optional<Boolean> tasks(ApiRequest request) {
-    List<String> asked = request.filters(400).getOrDefault(FILTER, List.of());
-    return asked.size() == 1 && List.of("true", "false").contains(asked.getFirst())
-        ? Optional.of(asked.getFirst().equals("true"))
+  private static Optional<Boolean> isTaskFilter(ApiRequest request) {
+    List<String> values = request.filters(400).getOrDefault(FILTER, List.of());
+    return values.size() == 1 && List.of("true", "false").contains(values.getFirst())
+        ? Optional.of(values.getFirst().equals("true"))
         : Optional.empty();
   }
 
-  private static int most(ApiRequest request) {
+  private static int limit(ApiRequest request) {
     try {
       int limit = Integer.parseInt(request.query().text("limit"));
       return limit > 0 ? limit : Integer.MAX_VALUE;
@@ -69,7 +69,7 @@ final class ContainerList implements Handler {
    * Returns the query without {@code is-task} and {@code limit}, which applies after filtering.
    * Sets {@code all} in place of a limit, because a limit implies stopped containers too.
    */
-  private static String allOf(ApiRequest request) {
+  private static String unfilteredQuery(ApiRequest request) {
     StringJoiner query = new StringJoiner("&");
     for (Map.Entry<String, List<String>> each : request.query().values().entrySet()) {
       String name = each.getKey();
@@ -77,31 +77,31 @@ final class ContainerList implements Handler {
         each.getValue().forEach(value -> query.add(name + "=" + UrlText.encode(value)));
       }
     }
-    if (most(request) < Integer.MAX_VALUE) {
+    if (limit(request) < Integer.MAX_VALUE) {
       query.add("all=1");
     }
-    ObjectNode others = JsonNodeFactory.instance.objectNode();
+    ObjectNode otherFilters = JsonNodeFactory.instance.objectNode();
     request.filters(400).entrySet().stream()
         .filter(each -> !each.getKey().equals(FILTER))
         .forEach(
             each -> {
-              ArrayNode values = others.putArray(each.getKey());
+              ArrayNode values = otherFilters.putArray(each.getKey());
               each.getValue().forEach(values::add);
             });
-    return query.add("filters=" + UrlText.encode(others.toString())).toString();
+    return query.add("filters=" + UrlText.encode(otherFilters.toString())).toString();
   }
 
-  private static ArrayNode those(EngineClient.Answer all, boolean tasks, int most) {
-    ArrayNode left = JsonNodeFactory.instance.arrayNode();
+  private static ArrayNode filter(EngineClient.Answer all, boolean isTask, int limit) {
+    ArrayNode matching = JsonNodeFactory.instance.arrayNode();
     try {
       for (JsonNode container : Json.tree(all.body())) {
-        if (left.size() < most && container.path("Labels").has(TASK) == tasks) {
-          left.add(container);
+        if (matching.size() < limit && container.path("Labels").has(TASK_ID_LABEL) == isTask) {
+          matching.add(container);
         }
       }
     } catch (IOException malformed) {
       throw new ApiException(502, "the engine's answer is no JSON: " + malformed.getMessage());
     }
-    return left;
+    return matching;
   }
 }

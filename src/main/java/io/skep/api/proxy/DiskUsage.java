@@ -24,8 +24,8 @@ import org.apache.pekko.util.ByteString;
  */
 final class DiskUsage implements Handler {
 
-  private static final ApiVersion SUMS = new ApiVersion(1, 52);
-  private static final Set<String> IN_USE = Set.of("running", "paused", "restarting");
+  private static final ApiVersion TOTALS_VERSION = new ApiVersion(1, 52);
+  private static final Set<String> ACTIVE_STATES = Set.of("running", "paused", "restarting");
 
   private static final List<Kind> KINDS =
       List.of(
@@ -39,7 +39,7 @@ final class DiskUsage implements Handler {
               "container",
               "Container",
               "Containers",
-              container -> IN_USE.contains(container.path("State").asText()),
+              container -> ACTIVE_STATES.contains(container.path("State").asText()),
               container -> container.path("SizeRw").asLong()),
           new Kind(
               "volume",
@@ -65,30 +65,30 @@ final class DiskUsage implements Handler {
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     String query = request.rawQuery().isEmpty() ? "" : "?" + request.rawQuery();
     return engineProxy
-        .lacks(engineProxy.meantBy(request), SUMS)
+        .needsEmulation(engineProxy.responseVersion(request), TOTALS_VERSION)
         .thenCombine(
             engineProxy.stream(request.version(), "/system/df" + query),
-            (lacks, answer) -> {
-              int status = answer.head().status();
-              Source<ByteString, NotUsed> body = answer.body();
+            (engineTooOld, response) -> {
+              int status = response.head().status();
+              Source<ByteString, NotUsed> body = response.body();
               return ApiResponse.stream(
                   status,
-                  answer.head().headers().value("Content-Type"),
-                  lacks && status == 200
+                  response.head().headers().value("Content-Type"),
+                  engineTooOld && status == 200
                       ? body.fold(ByteString.emptyByteString(), ByteString::concat)
-                          .map(lists -> Json.line(sums(Json.tree(lists), request.query())))
+                          .map(lists -> Json.line(totals(Json.tree(lists), request.query())))
                       : body);
             });
   }
 
-  private static ObjectNode sums(JsonNode lists, Query query) {
+  private static ObjectNode totals(JsonNode lists, Query query) {
     boolean verbose = query.flag("verbose");
     List<String> types = query.all("type");
     ObjectNode usage =
         !verbose && lists instanceof ObjectNode all ? all : JsonNodeFactory.instance.objectNode();
     for (Kind kind : KINDS) {
       if (types.isEmpty() || types.contains(kind.type())) {
-        usage.set(kind.named() + "Usage", kind.sum(lists, verbose));
+        usage.set(kind.responseName() + "Usage", kind.sum(lists, verbose));
       }
     }
     return usage;
@@ -99,32 +99,32 @@ final class DiskUsage implements Handler {
    * clients.
    *
    * @param type name in the request's {@code type} parameter
-   * @param named name in the response
-   * @param list name of the list in the engine's response
+   * @param responseName name in the response
+   * @param listName name of the list in the engine's response
    */
   private record Kind(
       String type,
-      String named,
-      String list,
+      String responseName,
+      String listName,
       Predicate<JsonNode> active,
       ToLongFunction<JsonNode> size) {
 
     ObjectNode sum(JsonNode lists, boolean verbose) {
-      JsonNode items = lists.path(list);
-      long count = 0;
+      JsonNode items = lists.path(listName);
+      long activeCount = 0;
       long total = 0;
       long reclaimable = 0;
       for (JsonNode item : items) {
         long bytes = size.applyAsLong(item);
         boolean used = active.test(item);
-        count += used ? 1 : 0;
+        activeCount += used ? 1 : 0;
         total += bytes;
         reclaimable += used ? 0 : bytes;
       }
       ObjectNode sum =
           JsonNodeFactory.instance
               .objectNode()
-              .put("ActiveCount", count)
+              .put("ActiveCount", activeCount)
               .put("TotalCount", items.size())
               .put("Reclaimable", reclaimable)
               // Layers shared by several images count once, which only the engine can compute.

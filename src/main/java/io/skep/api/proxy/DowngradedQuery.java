@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  */
 final class DowngradedQuery {
 
-  private static final String KEPT_SINCE_48 = "reserved-space=";
-  private static final ApiVersion RESERVED_SPACE = new ApiVersion(1, 48);
+  private static final String RESERVED_SPACE_PARAMETER = "reserved-space=";
+  private static final ApiVersion RESERVED_SPACE_VERSION = new ApiVersion(1, 48);
 
   /** A query parameter and the API version that introduced it. */
   private record Rule(String method, Pattern path, String parameter, ApiVersion since) {
@@ -23,8 +23,8 @@ final class DowngradedQuery {
       this(method, Pattern.compile(path), parameter, new ApiVersion(1, since));
     }
 
-    boolean isBroken(String asked, RequestTarget target, ApiVersion engine) {
-      return method.equals(asked)
+    boolean isViolated(String requestMethod, RequestTarget target, ApiVersion engine) {
+      return method.equals(requestMethod)
           && engine.compareTo(since) < 0
           && path.matcher(target.path()).matches()
           && !Query.parse(target.rawQuery()).text(parameter).isEmpty();
@@ -49,14 +49,14 @@ final class DowngradedQuery {
     if (target.rawQuery().isEmpty()) {
       return target;
     }
-    Optional<Rule> broken =
-        RULES.stream().filter(rule -> rule.isBroken(method, target, engine)).findFirst();
-    if (broken.isPresent()) {
-      Rule rule = broken.get();
-      throw DowngradedContainer.lacking("\"" + rule.parameter() + "\"", rule.since(), engine);
+    Optional<Rule> violated =
+        RULES.stream().filter(rule -> rule.isViolated(method, target, engine)).findFirst();
+    if (violated.isPresent()) {
+      Rule rule = violated.get();
+      throw DowngradedContainer.unsupported("\"" + rule.parameter() + "\"", rule.since(), engine);
     }
-    return target.path().equals("/build/prune") && engine.compareTo(RESERVED_SPACE) < 0
-        ? target.withRawQuery(target.rawQuery().replace(KEPT_SINCE_48, "keep-storage="))
+    return target.path().equals("/build/prune") && engine.compareTo(RESERVED_SPACE_VERSION) < 0
+        ? target.withRawQuery(target.rawQuery().replace(RESERVED_SPACE_PARAMETER, "keep-storage="))
         : target;
   }
 }

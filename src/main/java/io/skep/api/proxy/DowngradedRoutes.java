@@ -25,22 +25,22 @@ public final class DowngradedRoutes {
    * Adds the routes. If the engine supports the requested version, requests are passed on
    * unchanged.
    *
-   * @param listing wraps the handler that lists containers
-   * @param creating wraps the handler that creates containers
-   * @param spared returns the volumes that a prune must skip; its argument is whether the prune
-   *     includes named volumes
+   * @param wrapList wraps the handler that lists containers
+   * @param wrapCreate wraps the handler that creates containers
+   * @param sparedVolumes returns the volumes that a prune must skip; its argument is whether the
+   *     prune includes named volumes
    */
   public static void add(
       Router.Builder routes,
       EngineProxy engineProxy,
-      UnaryOperator<Handler> listing,
-      UnaryOperator<Handler> creating,
-      Function<Boolean, CompletionStage<SparedVolumes>> spared) {
+      UnaryOperator<Handler> wrapList,
+      UnaryOperator<Handler> wrapCreate,
+      Function<Boolean, CompletionStage<SparedVolumes>> sparedVolumes) {
     routes
-        .get("/containers/json", listing.apply(new ContainerList(engineProxy)))
+        .get("/containers/json", wrapList.apply(new ContainerList(engineProxy)))
         .get("/system/df", new DiskUsage(engineProxy))
-        .post("/volumes/prune", new VolumePruning(engineProxy, spared))
+        .post("/volumes/prune", new VolumePruning(engineProxy, sparedVolumes))
         .post("/networks/create", new NetworkCreation(engineProxy))
-        .post("/containers/create", creating.apply(new ContainerCreation(engineProxy)));
+        .post("/containers/create", wrapCreate.apply(new ContainerCreation(engineProxy)));
   }
 }

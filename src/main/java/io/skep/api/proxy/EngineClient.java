@@ -27,13 +27,13 @@ public final class EngineClient {
   private static final Logger LOG = LoggerFactory.getLogger(EngineClient.class);
 
   /** Timeout for a complete response that is not streamed. */
-  private static final long DEADLINE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   /** Timeout for requests that make the engine walk files or mount a container's volumes. */
-  private static final long SLOW_SECONDS = 600;
+  private static final long SLOW_TIMEOUT_SECONDS = 600;
 
   /** Limit for responses to {@link #call}, so that no worker can fill a manager's memory. */
-  private static final int LARGEST_CALL = 4 << 20;
+  private static final int MAX_CALL_RESPONSE_BYTES = 4 << 20;
 
   private final ListenAddress address;
 
@@ -65,37 +65,37 @@ public final class EngineClient {
   /** Like {@link #get}, with any method and a body. */
   public CompletionStage<Answer> send(
       String method, String path, Headers headers, ByteString body) {
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    CompletableFuture<Answer> response = new CompletableFuture<>();
     onVirtualThread(
-        answer,
+        response,
         () -> {
           Duplex engine = open();
           CompletionStage<Answer> bounded =
-              answer.orTimeout(timeoutSeconds(method, path), TimeUnit.SECONDS);
+              response.orTimeout(timeoutSeconds(method, path), TimeUnit.SECONDS);
           bounded.whenComplete((done, failure) -> engine.close());
-          answer.complete(exchange(engine, method, path, headers, body, Integer.MAX_VALUE));
+          response.complete(exchange(engine, method, path, headers, body, Integer.MAX_VALUE));
         });
-    return answer;
+    return response;
   }
 
   /** Sends a GET; completes when the headers arrive. The caller must consume or close the body. */
   public CompletionStage<EngineStream> stream(String path) {
-    CompletableFuture<EngineStream> answer = new CompletableFuture<>();
+    CompletableFuture<EngineStream> response = new CompletableFuture<>();
     onVirtualThread(
-        answer,
+        response,
         () -> {
           Duplex engine = open();
           try {
             engine.write(head("GET", path, Headers.NONE, 0).bytes());
             MessageInput input = new MessageInput(engine);
-            ResponseHead head = input.readResponse();
-            answer.complete(new EngineStream(head, engine, input, BodyFraming.of("GET", head)));
+            ResponseHead head = input.readResponseHead();
+            response.complete(new EngineStream(head, engine, input, BodyFraming.of("GET", head)));
           } catch (IOException broken) {
             engine.close();
             throw broken;
           }
         });
-    return answer;
+    return response;
   }
 
   /**
@@ -105,25 +105,27 @@ public final class EngineClient {
    * @throws ApiException if the engine does not respond
    */
   public static Answer call(PassThrough engine, String method, String path, ByteString body) {
-    String lowered =
-        engine.request(head(method, path, Headers.NONE, 0), RequestTarget.parse(path)).target();
+    String downgradedPath =
+        engine
+            .adaptRequest(head(method, path, Headers.NONE, 0), RequestTarget.parse(path))
+            .target();
     try (Duplex connection = engine.open()) {
-      CompletableFuture.delayedExecutor(DEADLINE_SECONDS, TimeUnit.SECONDS)
+      CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .execute(connection::close);
       return exchange(
           connection,
           method,
-          lowered,
+          downgradedPath,
           Headers.NONE.with("Content-Type", "application/json"),
           body,
-          LARGEST_CALL);
+          MAX_CALL_RESPONSE_BYTES);
     } catch (IOException e) {
-      throw engine.unreachable(e);
+      throw engine.unreachableError(e);
     }
   }
 
   private static Answer exchange(
-      Duplex engine, String method, String path, Headers headers, ByteString body, int largest)
+      Duplex engine, String method, String path, Headers headers, ByteString body, int maxBytes)
       throws IOException {
     engine.write(head(method, path, headers, body.size()).bytes());
     try {
@@ -133,18 +135,18 @@ public final class EngineClient {
       LOG.debug("the engine stopped reading the request", cutOff);
     }
     MessageInput input = new MessageInput(engine);
-    ResponseHead head = input.readResponse();
-    ByteStrings bytes = new ByteStrings();
+    ResponseHead head = input.readResponseHead();
+    BodyCollector bytes = new BodyCollector();
     AtomicLong size = new AtomicLong();
     input.decodeBody(
         BodyFraming.of(method, head),
-        piece -> {
-          if (size.addAndGet(piece.remaining()) > largest) {
-            throw new IOException("the response is larger than " + largest + " bytes");
+        chunk -> {
+          if (size.addAndGet(chunk.remaining()) > maxBytes) {
+            throw new IOException("the response is larger than " + maxBytes + " bytes");
           }
-          bytes.write(piece);
+          bytes.write(chunk);
         });
-    return new Answer(head, bytes.all());
+    return new Answer(head, bytes.result());
   }
 
   private static RequestHead head(String method, String path, Headers headers, int length) {
@@ -157,11 +159,11 @@ public final class EngineClient {
     return new RequestHead(method, path, "HTTP/1.1", new Headers(all));
   }
 
-  private interface Blocking {
+  private interface BlockingTask {
     void run() throws IOException;
   }
 
-  private static void onVirtualThread(CompletableFuture<?> result, Blocking work) {
+  private static void onVirtualThread(CompletableFuture<?> result, BlockingTask work) {
     Thread.ofVirtual()
         .name("engine-client")
         .start(
@@ -183,6 +185,6 @@ public final class EngineClient {
         path.contains("size=")
             || path.contains("/system/df")
             || (method.equals("DELETE") && path.contains("/volumes/"));
-    return walksFiles || path.contains("/start") ? SLOW_SECONDS : DEADLINE_SECONDS;
+    return walksFiles || path.contains("/start") ? SLOW_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
   }
 }

@@ -28,7 +28,7 @@ public record EngineFacts(
   /** Reads the facts from the response to a ping, which lacks only the oldest version. */
   static EngineFacts of(ResponseHead ping) {
     return new EngineFacts(
-        newest(ping),
+        apiVersionOf(ping),
         ApiVersion.MINIMUM,
         software(ping),
         ping.headers().value("Builder-Version").orElse(""),
@@ -36,22 +36,22 @@ public record EngineFacts(
         ping.headers().value("Ostype").orElse("linux"));
   }
 
-  private static ApiVersion newest(ResponseHead answer) {
-    return answer
+  private static ApiVersion apiVersionOf(ResponseHead response) {
+    return response
         .headers()
         .value("Api-Version")
         .flatMap(ApiVersion::parse)
         .orElse(ApiVersion.MINIMUM);
   }
 
-  private static String software(ResponseHead answer) {
-    return answer.headers().value("Server").orElse("");
+  private static String software(ResponseHead response) {
+    return response.headers().value("Server").orElse("");
   }
 
   /** Whether a response seems to come from the engine that these facts describe. */
-  boolean isOf(ResponseHead answer) {
-    return answer.headers().value("Api-Version").isEmpty()
-        || (software.equals(software(answer)) && apiVersion.equals(newest(answer)));
+  boolean matches(ResponseHead response) {
+    return response.headers().value("Api-Version").isEmpty()
+        || (software.equals(software(response)) && apiVersion.equals(apiVersionOf(response)));
   }
 
   EngineFacts withOldest(ApiVersion oldest) {
@@ -59,7 +59,7 @@ public record EngineFacts(
   }
 
   /** Clamps the API version that a client requested to the range that the engine supports. */
-  ApiVersion spokenFor(ApiVersion asked) {
-    return asked.lowerOf(apiVersion).higherOf(oldestVersion);
+  ApiVersion clamp(ApiVersion requested) {
+    return requested.lowerOf(apiVersion).higherOf(oldestVersion);
   }
 }

@@ -25,118 +25,121 @@ import org.jspecify.annotations.Nullable;
  */
 final class EngineInfoCache {
 
-  private static final long FACTS_LAST = TimeUnit.SECONDS.toNanos(1);
-  private static final long RANGE_LASTS = TimeUnit.MINUTES.toNanos(1);
+  private static final long FACTS_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MIN_VERSION_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** How long a client's ping waits for a slow engine. */
-  private static final int PATIENCE = 250;
+  private static final int REFRESH_TIMEOUT_MILLIS = 250;
 
   private final EngineClient client;
-  private final AtomicReference<Known> known;
-  private final AtomicBoolean away = new AtomicBoolean();
-  private final AtomicReference<@Nullable CompletableFuture<EngineFacts>> question =
+  private final AtomicReference<CacheEntry> cached;
+  private final AtomicBoolean unreachable = new AtomicBoolean();
+  private final AtomicReference<@Nullable CompletableFuture<EngineFacts>> pendingRefresh =
       new AtomicReference<>();
 
   /** Cached facts, with the {@link System#nanoTime} of the last ping and version request. */
-  private record Known(EngineFacts facts, long at, long rangeAt) {}
+  private record CacheEntry(EngineFacts facts, long pingedAt, long versionCheckedAt) {}
 
   EngineInfoCache(EngineClient client) {
     this.client = client;
     long now = System.nanoTime();
-    this.known =
-        new AtomicReference<>(new Known(EngineFacts.UNKNOWN, now - FACTS_LAST, now - RANGE_LASTS));
+    this.cached =
+        new AtomicReference<>(
+            new CacheEntry(
+                EngineFacts.UNKNOWN, now - FACTS_TTL_NANOS, now - MIN_VERSION_TTL_NANOS));
   }
 
   /** The last known facts; never blocks, and refreshes them in the background if they are old. */
   EngineFacts facts() {
-    Known last = known.get();
-    if (isOld(last)) {
-      CompletionStage<EngineFacts> _ = ask();
+    CacheEntry last = cached.get();
+    if (isStale(last)) {
+      CompletionStage<EngineFacts> _ = refresh();
     }
     return last.facts();
   }
 
   /** Current facts, or the last known ones if the engine does not respond in time; never fails. */
-  CompletionStage<EngineFacts> fresh() {
-    Known last = known.get();
-    return isOld(last)
-        ? ask()
+  CompletionStage<EngineFacts> freshFacts() {
+    CacheEntry last = cached.get();
+    return isStale(last)
+        ? refresh()
             .copy()
-            .completeOnTimeout(last.facts(), PATIENCE, TimeUnit.MILLISECONDS)
-            .exceptionally(down -> last.facts())
+            .completeOnTimeout(last.facts(), REFRESH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+            .exceptionally(failure -> last.facts())
         : CompletableFuture.completedStage(last.facts());
   }
 
-  private static boolean isOld(Known last) {
-    return System.nanoTime() - last.at() >= FACTS_LAST;
+  private static boolean isStale(CacheEntry last) {
+    return System.nanoTime() - last.pingedAt() >= FACTS_TTL_NANOS;
   }
 
   /** Refreshes the facts if a response shows that the engine has changed. */
-  void heard(ResponseHead answer) {
-    if (!known.get().facts().isOf(answer)) {
-      forget();
-      CompletionStage<EngineFacts> _ = ask();
+  void checkResponse(ResponseHead response) {
+    if (!cached.get().facts().matches(response)) {
+      invalidate();
+      CompletionStage<EngineFacts> _ = refresh();
     }
   }
 
   /** Also invalidates the cached facts. Returns whether the engine was reachable before. */
-  boolean lost() {
-    forget();
-    return !away.getAndSet(true);
+  boolean markUnreachable() {
+    invalidate();
+    return !unreachable.getAndSet(true);
   }
 
-  private void forget() {
+  private void invalidate() {
     long now = System.nanoTime();
-    known.updateAndGet(last -> new Known(last.facts(), now - FACTS_LAST, now - RANGE_LASTS));
+    cached.updateAndGet(
+        last -> new CacheEntry(last.facts(), now - FACTS_TTL_NANOS, now - MIN_VERSION_TTL_NANOS));
   }
 
   /** Requests the facts, or joins a request in progress; fails if the engine does not respond. */
-  CompletableFuture<EngineFacts> ask() {
-    CompletableFuture<EngineFacts> mine = new CompletableFuture<>();
-    CompletableFuture<EngineFacts> other = question.compareAndExchange(null, mine);
-    if (other != null) {
-      return other;
+  CompletableFuture<EngineFacts> refresh() {
+    CompletableFuture<EngineFacts> result = new CompletableFuture<>();
+    CompletableFuture<EngineFacts> inProgress = pendingRefresh.compareAndExchange(null, result);
+    if (inProgress != null) {
+      return inProgress;
     }
     client
         .send("HEAD", "/_ping", Headers.NONE, ByteString.emptyByteString())
-        .thenCompose(ping -> range(EngineFacts.of(ping.head())))
+        .thenCompose(ping -> completeAndCache(EngineFacts.of(ping.head())))
         .whenComplete(
-            (facts, down) -> {
-              question.set(null);
-              if (down == null) {
-                away.set(false);
-                mine.complete(facts);
+            (facts, failure) -> {
+              pendingRefresh.set(null);
+              if (failure == null) {
+                unreachable.set(false);
+                result.complete(facts);
               } else {
-                forget();
-                mine.completeExceptionally(down);
+                invalidate();
+                result.completeExceptionally(failure);
               }
             });
-    return mine;
+    return result;
   }
 
   /** Adds the oldest API version to the facts from a ping, and caches the result. */
-  private CompletionStage<EngineFacts> range(EngineFacts ping) {
-    Known last = known.get();
+  private CompletionStage<EngineFacts> completeAndCache(EngineFacts ping) {
+    CacheEntry last = cached.get();
     long now = System.nanoTime();
-    EngineFacts same = ping.withOldest(last.facts().oldestVersion());
-    if (same.equals(last.facts()) && now - last.rangeAt() < RANGE_LASTS) {
-      known.set(new Known(same, now, last.rangeAt()));
-      return CompletableFuture.completedStage(same);
+    EngineFacts assumed = ping.withOldest(last.facts().oldestVersion());
+    if (assumed.equals(last.facts()) && now - last.versionCheckedAt() < MIN_VERSION_TTL_NANOS) {
+      cached.set(new CacheEntry(assumed, now, last.versionCheckedAt()));
+      return CompletableFuture.completedStage(assumed);
     }
     return client
         .get("/version")
         .thenApply(
-            answer -> {
-              EngineFacts facts = ping.withOldest(oldest(answer.body()));
-              known.set(new Known(facts, System.nanoTime(), now));
+            response -> {
+              EngineFacts facts = ping.withOldest(parseMinVersion(response.body()));
+              cached.set(new CacheEntry(facts, System.nanoTime(), now));
               return facts;
             });
   }
 
-  private static ApiVersion oldest(ByteString version) {
+  private static ApiVersion parseMinVersion(ByteString version) {
     try {
-      JsonNode said = Json.tree(version);
-      return ApiVersion.parse(said.path("MinAPIVersion").asText()).orElse(ApiVersion.MINIMUM);
+      JsonNode json = Json.tree(version);
+      return ApiVersion.parse(json.path("MinAPIVersion").asText()).orElse(ApiVersion.MINIMUM);
     } catch (IOException malformed) {
       return ApiVersion.MINIMUM;
     }

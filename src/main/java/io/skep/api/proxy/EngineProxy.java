@@ -67,7 +67,7 @@ public final class EngineProxy implements PassThrough {
 
   /** The engine's current versions, or the last known ones if it does not respond in time. */
   public CompletionStage<EngineFacts> freshFacts() {
-    return engineInfoCache.fresh();
+    return engineInfoCache.freshFacts();
   }
 
   @Override
@@ -76,28 +76,28 @@ public final class EngineProxy implements PassThrough {
   }
 
   /** The oldest API version that Skep supports in front of an engine with this oldest version. */
-  public static ApiVersion oldestServed(ApiVersion engines) {
-    return engines.higherOf(ApiVersion.MINIMUM).lowerOf(ApiVersion.MAXIMUM);
+  public static ApiVersion oldestServed(ApiVersion engineOldest) {
+    return engineOldest.higherOf(ApiVersion.MINIMUM).lowerOf(ApiVersion.MAXIMUM);
   }
 
   /**
    * The API version whose format a client expects in a response from the engine. Without a version
    * in the path, that is the engine's newest, which may be older than Skep's.
    */
-  public ApiVersion meantBy(ApiRequest request) {
+  public ApiVersion responseVersion(ApiRequest request) {
     return request.versioned()
         ? request.version()
         : request.version().lowerOf(engineInfoCache.facts().apiVersion());
   }
 
   /** Like {@link #facts}, but waits for the engine's first response; for virtual threads only. */
-  private EngineFacts factsNow() {
+  private EngineFacts awaitFacts() {
     EngineFacts facts = facts();
     if (!facts.equals(EngineFacts.UNKNOWN)) {
       return facts;
     }
     try {
-      return engineInfoCache.ask().join();
+      return engineInfoCache.refresh().join();
     } catch (CompletionException unreachable) {
       LOG.debug("cannot read the engine's API version", unreachable);
       return facts;
@@ -113,52 +113,56 @@ public final class EngineProxy implements PassThrough {
   private CompletionStage<EngineFacts> knownFacts() {
     EngineFacts last = facts();
     return last.equals(EngineFacts.UNKNOWN)
-        ? engineInfoCache.ask()
+        ? engineInfoCache.refresh()
         : CompletableFuture.completedStage(last);
   }
 
-  private CompletionStage<String> path(ApiVersion asked, String pathAndQuery) {
-    return knownFacts().thenApply(facts -> "/v" + facts.spokenFor(asked) + pathAndQuery);
+  private CompletionStage<String> versionedPath(ApiVersion requested, String pathAndQuery) {
+    return knownFacts().thenApply(facts -> "/v" + facts.clamp(requested) + pathAndQuery);
   }
 
   /** Whether the requested API version includes a feature that the engine is too old for. */
-  CompletionStage<Boolean> lacks(ApiVersion asked, ApiVersion rule) {
+  CompletionStage<Boolean> needsEmulation(ApiVersion requested, ApiVersion since) {
     return knownFacts()
-        .thenApply(facts -> asked.compareTo(rule) >= 0 && facts.apiVersion().compareTo(rule) < 0)
-        .exceptionallyCompose(failure -> CompletableFuture.failedStage(unreachable(failure)));
+        .thenApply(
+            facts -> requested.compareTo(since) >= 0 && facts.apiVersion().compareTo(since) < 0)
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(unreachableError(failure)));
   }
 
-  /** Whether {@link #lacks} is true for any of the versions that introduced features. */
-  CompletionStage<Boolean> lacksAny(ApiVersion asked, ApiVersion... rules) {
+  /** Whether {@link #needsEmulation} is true for any of the versions that introduced features. */
+  CompletionStage<Boolean> needsAnyEmulation(ApiVersion requested, ApiVersion... versions) {
     CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
-    for (ApiVersion rule : rules) {
-      any = any.thenCombine(lacks(asked, rule), Boolean::logicalOr);
+    for (ApiVersion since : versions) {
+      any = any.thenCombine(needsEmulation(requested, since), Boolean::logicalOr);
     }
     return any;
   }
 
   @Override
-  public RequestHead request(RequestHead sent, RequestTarget target) {
+  public RequestHead adaptRequest(RequestHead sent, RequestTarget target) {
     RequestHead head = new RegistryLookup(this).withLogin(sent, target);
     if (target.version().isEmpty()) {
       return head;
     }
-    EngineFacts facts = factsNow();
-    ApiVersion spoken = facts.apiVersion();
-    if (target.version().get().compareTo(spoken) <= 0 || facts.equals(EngineFacts.UNKNOWN)) {
+    EngineFacts facts = awaitFacts();
+    ApiVersion engineVersion = facts.apiVersion();
+    if (target.version().get().compareTo(engineVersion) <= 0 || facts.equals(EngineFacts.UNKNOWN)) {
       return head;
     }
-    return head.withTarget(DowngradedQuery.of(head.method(), target, spoken).at(spoken).toString());
+    return head.withTarget(
+        DowngradedQuery.of(head.method(), target, engineVersion)
+            .withVersion(engineVersion)
+            .toString());
   }
 
   /** Replaces the engine's API version in the headers with Skep's, as clients negotiate by it. */
   @Override
-  public ResponseHead response(ResponseHead head) {
-    engineInfoCache.heard(head);
+  public ResponseHead adaptResponse(ResponseHead head) {
+    engineInfoCache.checkResponse(head);
     if (head.headers().value("Api-Version").isEmpty()) {
       return head;
     }
-    List<Headers.Header> ours =
+    List<Headers.Header> rewritten =
         head.headers().all().stream()
             .map(
                 header ->
@@ -166,35 +170,35 @@ public final class EngineProxy implements PassThrough {
                         ? new Headers.Header(header.name(), ApiVersion.MAXIMUM.toString())
                         : header)
             .toList();
-    return head.withHeaders(new Headers(ours));
+    return head.withHeaders(new Headers(rewritten));
   }
 
   /** Sends a GET at an API version that the engine supports; fails with 503 if it is down. */
-  public CompletionStage<EngineClient.Answer> get(ApiVersion asked, String pathAndQuery) {
-    return send("GET", asked, pathAndQuery, Headers.NONE, ByteString.emptyByteString());
+  public CompletionStage<EngineClient.Answer> get(ApiVersion requested, String pathAndQuery) {
+    return send("GET", requested, pathAndQuery, Headers.NONE, ByteString.emptyByteString());
   }
 
-  CompletionStage<EngineClient.Answer> delete(ApiVersion asked, String pathAndQuery) {
-    return send("DELETE", asked, pathAndQuery, Headers.NONE, ByteString.emptyByteString());
+  CompletionStage<EngineClient.Answer> delete(ApiVersion requested, String pathAndQuery) {
+    return send("DELETE", requested, pathAndQuery, Headers.NONE, ByteString.emptyByteString());
   }
 
   CompletionStage<EngineClient.Answer> send(
-      String method, ApiVersion asked, String pathAndQuery, Headers headers, ByteString body) {
-    return path(asked, pathAndQuery)
+      String method, ApiVersion requested, String pathAndQuery, Headers headers, ByteString body) {
+    return versionedPath(requested, pathAndQuery)
         .thenCompose(path -> client.send(method, path, headers, body))
-        .exceptionallyCompose(failure -> CompletableFuture.failedStage(unreachable(failure)));
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(unreachableError(failure)));
   }
 
   /** Like {@link #get}, with a streaming response, which the caller must consume or close. */
-  public CompletionStage<EngineStream> stream(ApiVersion asked, String pathAndQuery) {
-    return path(asked, pathAndQuery)
+  public CompletionStage<EngineStream> stream(ApiVersion requested, String pathAndQuery) {
+    return versionedPath(requested, pathAndQuery)
         .thenCompose(client::stream)
-        .exceptionallyCompose(failure -> CompletableFuture.failedStage(unreachable(failure)));
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(unreachableError(failure)));
   }
 
   @Override
-  public ApiException unreachable(Throwable cause) {
-    if (engineInfoCache.lost()) {
+  public ApiException unreachableError(Throwable cause) {
+    if (engineInfoCache.markUnreachable()) {
       LOG.warn("the engine at {} does not answer: {}", client.address(), cause.toString());
     }
     return new ApiException(
@@ -202,11 +206,11 @@ public final class EngineProxy implements PassThrough {
         "Cannot connect to the Docker daemon at "
             + client.address()
             + ". Is the docker daemon running?"
-            + place());
+            + hostSuffix());
   }
 
   /** Names this host, because engines on all nodes may have the same address. */
-  private static String place() {
+  private static String hostSuffix() {
     try {
       return " (on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip() + ")";
     } catch (IOException _) {

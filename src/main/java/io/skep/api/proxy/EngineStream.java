@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
 /** A streaming HTTP response from Docker Engine. */
 public final class EngineStream implements AutoCloseable {
 
-  private static final int PIECES_IN_FLIGHT = 4;
+  private static final int BUFFERED_CHUNKS = 4;
 
   private final ResponseHead head;
   private final Duplex engine;
@@ -39,7 +39,7 @@ public final class EngineStream implements AutoCloseable {
    * source fails if the engine closes the connection early.
    */
   public Source<ByteString, NotUsed> body() {
-    return Source.<ByteString>queue(PIECES_IN_FLIGHT, OverflowStrategy.backpressure())
+    return Source.<ByteString>queue(BUFFERED_CHUNKS, OverflowStrategy.backpressure())
         .mapMaterializedValue(
             queue -> {
               queue.watchCompletion().whenComplete((done, failure) -> engine.close());
@@ -50,16 +50,16 @@ public final class EngineStream implements AutoCloseable {
 
   /** Blocks until the body ends, and discards it. */
   public void awaitEnd() throws IOException {
-    input.decodeBody(framing, piece -> {});
+    input.decodeBody(framing, chunk -> {});
   }
 
   private void pump(SourceQueueWithComplete<ByteString> queue) {
     try {
       input.decodeBody(
           framing,
-          piece -> {
+          chunk -> {
             try {
-              queue.offer(ByteString.fromByteBuffer(piece)).toCompletableFuture().join();
+              queue.offer(ByteString.fromByteBuffer(chunk)).toCompletableFuture().join();
             } catch (CompletionException | CancellationException cancelled) {
               throw new IOException("nobody reads the engine's answer any more", cancelled);
             }

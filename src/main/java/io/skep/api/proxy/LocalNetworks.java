@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
  * network</em> is an engine network that Skep has created on this node for a swarm network.
  */
 public final class LocalNetworks {
-  private static final int SHORT_ID = 12;
+  private static final int SHORT_ID_LENGTH = 12;
 
   private final EngineProxy engineProxy;
   private final Handler creation;
@@ -35,9 +35,9 @@ public final class LocalNetworks {
   }
 
   /** Forwards the request unchanged. */
-  public CompletionStage<ApiResponse> answer(ApiRequest request) {
+  public CompletionStage<ApiResponse> forward(ApiRequest request) {
     return RelayedRequests.send(engineProxy, request, request.rawQuery(), request.body())
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 
   /** Creates a network, with the rules of the API version that the client requested. */
@@ -47,7 +47,7 @@ public final class LocalNetworks {
 
   /** Inspects an engine network; a backing network is shown as its swarm network. */
   public CompletionStage<ApiResponse> inspect(ApiRequest request) {
-    return answer(request).thenApply(MadeNetwork::shown);
+    return forward(request).thenApply(BackingNetworkJson::forClient);
   }
 
   /** Prunes the engine's networks, except backing networks. */
@@ -57,36 +57,39 @@ public final class LocalNetworks {
     filters.putIfAbsent("label!", List.of(TaskLabels.NETWORK_ID));
     String query = "filters=" + UrlText.encode(Json.line(filters).utf8String().strip());
     return RelayedRequests.send(engineProxy, request, query, request.body())
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 
   /** Finds an engine network by name or ID; responds with 404 for a backing network. */
   public CompletionStage<ApiResponse> find(ApiRequest request, String name) {
-    return about(request, "/networks/" + UrlText.encode(name))
+    return get(request, "/networks/" + UrlText.encode(name))
         .thenApply(
             found ->
-                MadeNetwork.swarmId(MadeNetwork.tree(found)).isEmpty()
+                BackingNetworkJson.swarmId(BackingNetworkJson.parseBody(found)).isEmpty()
                     ? found
                     : ApiResponse.error(404, "network " + name + " not found"));
   }
 
   /** Inspects the backing network of a swarm network; empty if this node has none. */
-  public CompletionStage<Optional<ApiResponse>> made(ApiRequest request, String name, String id) {
-    return inspected(request, name, id)
+  public CompletionStage<Optional<ApiResponse>> inspectBacking(
+      ApiRequest request, String name, String id) {
+    return inspectIfBacking(request, name, id)
         .thenCompose(
             found ->
                 found.isPresent()
                     ? CompletableFuture.completedFuture(found)
-                    : inspected(request, OverlayNames.besideLocal(name, id), id));
+                    : inspectIfBacking(request, OverlayNames.disambiguatedName(name, id), id));
   }
 
-  private CompletionStage<Optional<ApiResponse>> inspected(
+  private CompletionStage<Optional<ApiResponse>> inspectIfBacking(
       ApiRequest request, String name, String id) {
-    return about(request, "/networks/" + UrlText.encode(name))
+    return get(request, "/networks/" + UrlText.encode(name))
         .thenApply(
             found ->
-                MadeNetwork.swarmId(MadeNetwork.tree(found)).filter(id::equals).isPresent()
-                    ? Optional.of(MadeNetwork.shown(found))
+                BackingNetworkJson.swarmId(BackingNetworkJson.parseBody(found))
+                        .filter(id::equals)
+                        .isPresent()
+                    ? Optional.of(BackingNetworkJson.forClient(found))
                     : Optional.empty());
   }
 
@@ -95,30 +98,31 @@ public final class LocalNetworks {
    *
    * @param name the name on the engine
    * @param swarmName the name in the swarm; differs if a local network already has that name
-   * @param oldAddresses see {@link NodeResolver#oldAddresses}
+   * @param oldAddresses see {@link NodeResolver#legacyAddresses}
    */
-  public record Made(
+  public record Backing(
       String name, String swarmId, String swarmName, boolean overlay, List<String> oldAddresses) {
-    private static Made of(JsonNode network) {
+    private static Backing of(JsonNode network) {
       String name = network.path("Name").asText();
-      return new Made(
+      return new Backing(
           name,
-          MadeNetwork.swarmId(network).orElse(""),
+          BackingNetworkJson.swarmId(network).orElse(""),
           network.path("Labels").path(TaskLabels.NETWORK_NAME).asText(name),
-          OverlayNames.isOverlay(network.path("Options").path(OverlayNames.BRIDGE).asText()),
-          NodeResolver.oldAddresses(network));
+          OverlayNames.isOverlay(
+              network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText()),
+          NodeResolver.legacyAddresses(network));
     }
   }
 
   /** Lists the backing networks, without that of the routing mesh. */
-  public CompletionStage<List<Made>> allMade(ApiRequest request) {
+  public CompletionStage<List<Backing>> listBacking(ApiRequest request) {
     String filters = UrlText.encode("{\"label\":[\"" + TaskLabels.NETWORK_ID + "\"]}");
-    return about(request, "/networks?filters=" + filters)
+    return get(request, "/networks?filters=" + filters)
         .thenApply(
             all ->
-                MadeNetwork.tree(all)
+                BackingNetworkJson.parseBody(all)
                     .valueStream()
-                    .map(Made::of)
+                    .map(Backing::of)
                     .filter(each -> !List.of("", NetworkEngine.MESH).contains(each.swarmId()))
                     .toList());
   }
@@ -127,24 +131,25 @@ public final class LocalNetworks {
    * Finds a backing network by its name on the engine, or by the swarm network's ID or short ID.
    * The name in the swarm also matches, unless a local network has that name.
    */
-  public CompletionStage<Optional<Made>> madeFor(ApiRequest request, String asked) {
-    return allMade(request)
+  public CompletionStage<Optional<Backing>> findBacking(ApiRequest request, String nameOrId) {
+    return listBacking(request)
         .thenCompose(
             all -> {
-              Optional<Made> found =
+              Optional<Backing> found =
                   all.stream()
                       .filter(
                           each ->
-                              each.name().equals(asked)
-                                  || each.swarmId().equals(asked)
-                                  || (asked.length() >= SHORT_ID
-                                      && each.swarmId().startsWith(asked)))
+                              each.name().equals(nameOrId)
+                                  || each.swarmId().equals(nameOrId)
+                                  || (nameOrId.length() >= SHORT_ID_LENGTH
+                                      && each.swarmId().startsWith(nameOrId)))
                       .findFirst();
-              Optional<Made> twin =
-                  all.stream().filter(each -> each.swarmName().equals(asked)).findFirst();
-              return found.isPresent() || twin.isEmpty()
+              Optional<Backing> bySwarmName =
+                  all.stream().filter(each -> each.swarmName().equals(nameOrId)).findFirst();
+              return found.isPresent() || bySwarmName.isEmpty()
                   ? CompletableFuture.completedFuture(found)
-                  : find(request, asked).thenApply(own -> twin.filter(it -> own.status() == 404));
+                  : find(request, nameOrId)
+                      .thenApply(local -> bySwarmName.filter(it -> local.status() == 404));
             });
   }
 
@@ -152,46 +157,46 @@ public final class LocalNetworks {
       ApiRequest request, String network, String container, JsonNode endpoint) {
     ObjectNode body = Json.object().put("Container", container);
     body.set("EndpointConfig", endpoint);
-    return change(request, network, "connect", body);
+    return post(request, network, "connect", body);
   }
 
   public CompletionStage<ApiResponse> disconnect(
       ApiRequest request, String network, JsonNode body) {
-    return change(request, network, "disconnect", body);
+    return post(request, network, "disconnect", body);
   }
 
-  private CompletionStage<ApiResponse> change(
+  private CompletionStage<ApiResponse> post(
       ApiRequest request, String network, String action, JsonNode body) {
     Headers json = new Headers(List.of(new Headers.Header("Content-Type", "application/json")));
     String path = "/networks/" + UrlText.encode(network) + "/" + action;
     return engineProxy
         .send("POST", request.version(), path, json, Json.line(body))
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 
   public CompletionStage<ApiResponse> remove(ApiRequest request, String id) {
     return engineProxy
         .delete(request.version(), "/networks/" + UrlText.encode(id))
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 
   /** Inspects a managed plugin; the engine does not find a legacy one. */
-  public CompletionStage<ApiResponse> plugin(ApiRequest request, String name) {
-    return about(request, "/plugins/" + UrlText.encode(name) + "/json");
+  public CompletionStage<ApiResponse> inspectPlugin(ApiRequest request, String name) {
+    return get(request, "/plugins/" + UrlText.encode(name) + "/json");
   }
 
-  public CompletionStage<ApiResponse> container(ApiRequest request, String name) {
-    return about(request, "/containers/" + UrlText.encode(name) + "/json");
+  public CompletionStage<ApiResponse> inspectContainer(ApiRequest request, String name) {
+    return get(request, "/containers/" + UrlText.encode(name) + "/json");
   }
 
   /** Removes a container that has just been created, with its anonymous volumes. */
   public CompletionStage<ApiResponse> removeContainer(ApiRequest request, String id) {
     return engineProxy
         .delete(request.version(), "/containers/" + UrlText.encode(id) + "?force=1&v=1")
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 
-  private CompletionStage<ApiResponse> about(ApiRequest request, String path) {
-    return engineProxy.get(request.version(), path).thenApply(RelayedRequests::answer);
+  private CompletionStage<ApiResponse> get(ApiRequest request, String path) {
+    return engineProxy.get(request.version(), path).thenApply(RelayedRequests::toResponse);
   }
 }

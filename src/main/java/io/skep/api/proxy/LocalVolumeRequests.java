@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 /** Forwards volume requests unchanged to the local engine, at the client's API version. */
 public record LocalVolumeRequests(EngineProxy engineProxy) {
 
-  public CompletionStage<ApiResponse> answer(ApiRequest request) {
+  public CompletionStage<ApiResponse> forward(ApiRequest request) {
     return RelayedRequests.send(engineProxy, request, request.rawQuery(), request.body())
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 }

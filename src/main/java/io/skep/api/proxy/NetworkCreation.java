@@ -15,8 +15,8 @@ import org.apache.pekko.util.ByteString;
  */
 public final class NetworkCreation implements Handler {
 
-  private static final ApiVersion ALWAYS_CHECKED = new ApiVersion(1, 44);
-  private static final ApiVersion WITHOUT_IPV4 = new ApiVersion(1, 48);
+  private static final ApiVersion UNIQUE_NAMES_VERSION = new ApiVersion(1, 44);
+  private static final ApiVersion OPTIONAL_IPV4_VERSION = new ApiVersion(1, 48);
 
   private final EngineProxy engineProxy;
 
@@ -25,32 +25,35 @@ public final class NetworkCreation implements Handler {
   }
 
   /** Whether network names are always unique in this API version, whatever the request says. */
-  public static boolean alwaysChecked(ApiVersion version) {
-    return version.compareTo(ALWAYS_CHECKED) >= 0;
+  public static boolean enforcesUniqueNames(ApiVersion version) {
+    return version.compareTo(UNIQUE_NAMES_VERSION) >= 0;
   }
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     return engineProxy
-        .lacksAny(request.version(), ALWAYS_CHECKED, WITHOUT_IPV4)
+        .needsAnyEmulation(request.version(), UNIQUE_NAMES_VERSION, OPTIONAL_IPV4_VERSION)
         .thenCompose(
-            lacks ->
+            engineTooOld ->
                 RelayedRequests.send(
                     engineProxy,
                     request,
                     request.rawQuery(),
-                    lacks ? lowered(request) : request.body()))
-        .thenApply(RelayedRequests::answer);
+                    engineTooOld ? downgradedBody(request) : request.body()))
+        .thenApply(RelayedRequests::toResponse);
   }
 
-  private ByteString lowered(ApiRequest request) {
+  private ByteString downgradedBody(ApiRequest request) {
     if (!(request.json() instanceof ObjectNode network)) {
       return request.body();
     }
-    ApiVersion spoken = engineProxy.facts().apiVersion();
+    ApiVersion engineVersion = engineProxy.facts().apiVersion();
     if (!network.path("EnableIPv4").asBoolean(true)) {
-      throw DowngradedContainer.lacking("a network without IPv4", WITHOUT_IPV4, spoken);
+      throw DowngradedContainer.unsupported(
+          "a network without IPv4", OPTIONAL_IPV4_VERSION, engineVersion);
     }
-    return alwaysChecked(spoken) ? request.body() : Json.line(network.put("CheckDuplicate", true));
+    return enforcesUniqueNames(engineVersion)
+        ? request.body()
+        : Json.line(network.put("CheckDuplicate", true));
   }
 }

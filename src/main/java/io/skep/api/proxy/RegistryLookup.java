@@ -30,11 +30,11 @@ import org.apache.pekko.util.ByteString;
  * root certificates. A <em>login</em> is the value of an {@code X-Registry-Auth} header.
  */
 public final class RegistryLookup implements RegistryEngine, LoginCheck {
-  private static final String AUTH = "X-Registry-Auth";
-  private static final int CHECK = 10;
+  private static final String AUTH_HEADER = "X-Registry-Auth";
+  private static final int LOGIN_CHECK_TIMEOUT_SECONDS = 10;
 
   /** The same timeout as Docker Swarm's manager uses to find a digest. */
-  private static final int PATIENCE = 20;
+  private static final int LOOKUP_TIMEOUT_SECONDS = 20;
 
   private final EngineProxy engineProxy;
 
@@ -49,8 +49,8 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
    * @return fails if the registry does not provide it
    */
   public CompletionStage<String> digest(String image, String auth) {
-    return CompletableFuture.supplyAsync(() -> login(image, auth), Thread::startVirtualThread)
-        .thenCompose(login -> ask(image, login));
+    return CompletableFuture.supplyAsync(() -> selectLogin(image, auth), Thread::startVirtualThread)
+        .thenCompose(login -> requestDigest(image, login));
   }
 
   /** Adds the login that a pull on this node would use to a client's image lookup. Blocks. */
@@ -68,21 +68,21 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     if (!engineProxy.logins().covers(image)) {
       return head;
     }
-    String login = login(image, head.headers().value(AUTH).orElse(""));
-    Headers others = head.headers().without(AUTH::equalsIgnoreCase);
-    return head.withHeaders(login.isEmpty() ? others : others.with(AUTH, login));
+    String login = selectLogin(image, head.headers().value(AUTH_HEADER).orElse(""));
+    Headers others = head.headers().without(AUTH_HEADER::equalsIgnoreCase);
+    return head.withHeaders(login.isEmpty() ? others : others.with(AUTH_HEADER, login));
   }
 
   /** Selects the client's login or one of the node's, passing over those that are refused. */
-  private String login(String image, String sent) {
+  private String selectLogin(String image, String clientLogin) {
     NodeLogins logins = engineProxy.logins();
     try {
       return logins
-          .trying(
+          .tryLogins(
               image,
-              sent,
+              clientLogin,
               login ->
-                  Map.entry(login, logins.covers(image) && of(image, login) == Verdict.REFUSED),
+                  Map.entry(login, logins.covers(image) && check(image, login) == Verdict.REFUSED),
               Map.Entry::getValue)
           .result()
           .getKey();
@@ -93,15 +93,15 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   }
 
   @Override
-  public Verdict of(String image, String login) {
+  public Verdict check(String image, String login) {
     if (PinnedImage.of(image).isPresent()) {
       return Verdict.UNKNOWN; // An image pinned on a node is in no registry.
     }
     try {
-      var _ = await(ask(image, login), CHECK);
+      var _ = await(requestDigest(image, login), LOGIN_CHECK_TIMEOUT_SECONDS);
       return Verdict.ACCEPTED;
     } catch (IOException e) {
-      return switch (PullFailure.ofAnswer(String.valueOf(e.getMessage()))) {
+      return switch (PullFailure.ofEngineError(String.valueOf(e.getMessage()))) {
         case LOGIN_REFUSED, LOGIN_REFUSED_OR_MISSING -> Verdict.REFUSED;
         case MISSING -> Verdict.ACCEPTED;
         case OTHER -> Verdict.UNKNOWN;
@@ -115,9 +115,9 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   @Override
   public Optional<JsonNode> describe(String image, String login) {
     try {
-      EngineClient.Answer answer = await(send(image, login), PATIENCE);
-      return answer.head().status() == 200
-          ? Optional.of(Json.tree(answer.body()))
+      EngineClient.Answer response = await(send(image, login), LOOKUP_TIMEOUT_SECONDS);
+      return response.head().status() == 200
+          ? Optional.of(Json.tree(response.body()))
           : Optional.empty();
     } catch (IOException _) {
       return Optional.empty();
@@ -127,32 +127,33 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     }
   }
 
-  private CompletionStage<String> ask(String image, String login) {
-    return send(image, login).thenApply(RegistryLookup::digest);
+  private CompletionStage<String> requestDigest(String image, String login) {
+    return send(image, login).thenApply(RegistryLookup::parseDigest);
   }
 
   private CompletionStage<EngineClient.Answer> send(String image, String login) {
-    Headers headers = login.isEmpty() ? Headers.NONE : Headers.NONE.with(AUTH, login);
+    Headers headers = login.isEmpty() ? Headers.NONE : Headers.NONE.with(AUTH_HEADER, login);
     String path = "/distribution/" + encoded(image) + "/json";
     return engineProxy
         .send("GET", ApiVersion.MAXIMUM, path, headers, ByteString.emptyByteString())
         .toCompletableFuture()
-        .orTimeout(PATIENCE, TimeUnit.SECONDS);
+        .orTimeout(LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override
   public String fetchDigest(String image, String credentials)
       throws IOException, InterruptedException {
-    return await(ask(image, credentials), PATIENCE);
+    return await(requestDigest(image, credentials), LOOKUP_TIMEOUT_SECONDS);
   }
 
   @Override
   public byte[] info() throws IOException, InterruptedException {
-    EngineClient.Answer answer = await(engineProxy.get(ApiVersion.MAXIMUM, "/info"), PATIENCE);
-    if (answer.head().status() != 200) {
-      throw new IOException("the engine answers with status " + answer.head().status());
+    EngineClient.Answer response =
+        await(engineProxy.get(ApiVersion.MAXIMUM, "/info"), LOOKUP_TIMEOUT_SECONDS);
+    if (response.head().status() != 200) {
+      throw new IOException("the engine answers with status " + response.head().status());
     }
-    return answer.body().toArray();
+    return response.body().toArray();
   }
 
   private static <T> T await(CompletionStage<T> stage, int seconds)
@@ -169,12 +170,12 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     }
   }
 
-  private static String digest(EngineClient.Answer answer) {
+  private static String parseDigest(EngineClient.Answer response) {
     try {
-      JsonNode said = Json.tree(answer.body());
-      String digest = said.at("/Descriptor/digest").asText("");
+      JsonNode json = Json.tree(response.body());
+      String digest = json.at("/Descriptor/digest").asText("");
       if (digest.isEmpty()) {
-        throw new ApiException(answer.head().status(), said.path("message").asText());
+        throw new ApiException(response.head().status(), json.path("message").asText());
       }
       return digest;
     } catch (IOException malformed) {

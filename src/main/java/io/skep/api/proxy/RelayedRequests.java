@@ -13,11 +13,11 @@ import org.apache.pekko.util.ByteString;
 public final class RelayedRequests {
 
   /** Headers that concern only one connection, or that are recomputed from the body. */
-  private static final Set<String> OF_THE_CONNECTION =
+  private static final Set<String> DROPPED_REQUEST_HEADERS =
       Set.of("host", "content-length", "transfer-encoding", "connection", "expect");
 
   /** Response headers that Skep's server sets itself. */
-  private static final Set<String> OF_THE_FRAME =
+  private static final Set<String> DROPPED_RESPONSE_HEADERS =
       Set.of(
           "api-version",
           "docker-experimental",
@@ -39,23 +39,23 @@ public final class RelayedRequests {
         request.method(),
         request.version(),
         target,
-        without(request.headers(), OF_THE_CONNECTION),
+        without(request.headers(), DROPPED_REQUEST_HEADERS),
         body);
   }
 
-  public static ApiResponse answer(EngineClient.Answer answer) {
+  public static ApiResponse toResponse(EngineClient.Answer answer) {
     return new ApiResponse(
         answer.head().status(),
         answer.head().headers().value("Content-Type"),
-        without(answer.head().headers(), OF_THE_FRAME).all(),
+        without(answer.head().headers(), DROPPED_RESPONSE_HEADERS).all(),
         new ApiResponse.Whole(answer.body()));
   }
 
   private static Headers without(Headers headers, Set<String> names) {
-    List<Headers.Header> kept =
+    List<Headers.Header> remaining =
         headers.all().stream()
             .filter(header -> !names.contains(header.name().toLowerCase(Locale.ROOT)))
             .toList();
-    return new Headers(kept);
+    return new Headers(remaining);
   }
 }

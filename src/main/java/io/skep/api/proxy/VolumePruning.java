@@ -29,67 +29,70 @@ import java.util.regex.Pattern;
  */
 final class VolumePruning implements Handler {
 
-  private static final ApiVersion NAMED_ARE_SPARED = new ApiVersion(1, 42);
+  private static final ApiVersion ALL_FILTER_VERSION = new ApiVersion(1, 42);
   private static final Set<String> TRUE = Set.of("1", "true");
 
   /** The generated names of anonymous volumes. Newer engines also label these volumes. */
-  private static final Pattern NAMELESS = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern ANONYMOUS_NAME = Pattern.compile("[0-9a-f]{64}");
 
-  private static final String NAMELESS_LABEL = "com.docker.volume.anonymous";
+  private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
 
   private final EngineProxy engineProxy;
 
-  private final Function<Boolean, CompletionStage<SparedVolumes>> spared;
+  private final Function<Boolean, CompletionStage<SparedVolumes>> neededVolumes;
 
-  VolumePruning(EngineProxy engineProxy, Function<Boolean, CompletionStage<SparedVolumes>> spared) {
+  VolumePruning(
+      EngineProxy engineProxy, Function<Boolean, CompletionStage<SparedVolumes>> neededVolumes) {
     this.engineProxy = engineProxy;
-    this.spared = spared;
+    this.neededVolumes = neededVolumes;
   }
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     List<String> all = request.filters(400).get("all");
-    boolean named =
-        engineProxy.meantBy(request).compareTo(NAMED_ARE_SPARED) < 0
+    boolean includeNamed =
+        engineProxy.responseVersion(request).compareTo(ALL_FILTER_VERSION) < 0
             || (all != null && TRUE.containsAll(all));
-    return spared
-        .apply(named)
+    return neededVolumes
+        .apply(includeNamed)
         .thenCompose(
             needed ->
                 engineProxy
-                    .lacks(request.version(), NAMED_ARE_SPARED)
+                    .needsEmulation(request.version(), ALL_FILTER_VERSION)
                     .thenCompose(
-                        lacks ->
-                            lacks || !needed.isEmpty()
-                                ? prune(request, lacks, named, needed)
-                                : passed(request, request.rawQuery())));
+                        engineTooOld ->
+                            engineTooOld || !needed.isEmpty()
+                                ? prune(request, engineTooOld, includeNamed, needed)
+                                : forward(request, request.rawQuery())));
   }
 
-  private CompletionStage<ApiResponse> passed(ApiRequest request, String query) {
+  private CompletionStage<ApiResponse> forward(ApiRequest request, String query) {
     return RelayedRequests.send(engineProxy, request, query, request.body())
-        .thenApply(RelayedRequests::answer);
+        .thenApply(RelayedRequests::toResponse);
   }
 
   private CompletionStage<ApiResponse> prune(
-      ApiRequest request, boolean engineLacksAll, boolean named, SparedVolumes needed) {
+      ApiRequest request, boolean engineLacksAll, boolean includeNamed, SparedVolumes needed) {
     Map<String, List<String>> filters = new HashMap<>(request.filters(400));
     filters.remove("all");
-    if ((named && needed.isEmpty()) || !Set.of("label", "label!").containsAll(filters.keySet())) {
-      return passed(
+    if ((includeNamed && needed.isEmpty())
+        || !Set.of("label", "label!").containsAll(filters.keySet())) {
+      return forward(
           request,
           engineLacksAll
               ? filterQuery(filters)
               : request.rawQuery()); // The engine rejects an unknown filter itself.
     }
-    List<String> unwanted = filters.getOrDefault("label!", List.of());
-    Map<String, List<String>> listed = new HashMap<>(filters);
-    listed.remove("label!");
-    listed.put("dangling", List.of("true"));
-    return read(request, "/volumes?" + filterQuery(listed))
+    List<String> excludedLabels = filters.getOrDefault("label!", List.of());
+    Map<String, List<String>> listFilters = new HashMap<>(filters);
+    listFilters.remove("label!");
+    listFilters.put("dangling", List.of("true"));
+    return read(request, "/volumes?" + filterQuery(listFilters))
         .thenCombine(
             read(request, "/system/df"),
-            (volumes, usage) -> unused(volumes.path("Volumes"), named, unwanted, sizes(usage)))
-        .thenCompose(sizes -> removeAll(request, named, sizes));
+            (volumes, usage) ->
+                prunable(volumes.path("Volumes"), includeNamed, excludedLabels, sizes(usage)))
+        .thenCompose(sizes -> removeAll(request, includeNamed, sizes));
   }
 
   private static String filterQuery(Map<String, List<String>> filters) {
@@ -101,11 +104,11 @@ final class VolumePruning implements Handler {
     return engineProxy
         .get(request.version(), path)
         .thenApply(
-            answer -> {
+            response -> {
               try {
-                JsonNode body = Json.tree(answer.body());
-                if (answer.head().status() != 200) {
-                  throw new ApiException(answer.head().status(), body.path("message").asText());
+                JsonNode body = Json.tree(response.body());
+                if (response.head().status() != 200) {
+                  throw new ApiException(response.head().status(), body.path("message").asText());
                 }
                 return body;
               } catch (IOException malformed) {
@@ -123,24 +126,27 @@ final class VolumePruning implements Handler {
   }
 
   /** Returns sizes by name. Like the engine, skips volumes with options or a non-local driver. */
-  private static Map<String, Long> unused(
-      JsonNode volumes, boolean alsoNamed, List<String> unwanted, Map<String, Long> sizes) {
-    Map<String, Long> unused = new LinkedHashMap<>();
+  private static Map<String, Long> prunable(
+      JsonNode volumes,
+      boolean includeNamed,
+      List<String> excludedLabels,
+      Map<String, Long> sizes) {
+    Map<String, Long> prunable = new LinkedHashMap<>();
     for (JsonNode volume : volumes) {
       String name = volume.path("Name").asText();
       JsonNode labels = volume.path("Labels");
-      boolean named = !labels.has(NAMELESS_LABEL) && !NAMELESS.matcher(name).matches();
-      if ((alsoNamed || !named)
+      boolean named = !labels.has(ANONYMOUS_LABEL) && !ANONYMOUS_NAME.matcher(name).matches();
+      if ((includeNamed || !named)
           && volume.path("Driver").asText("local").equals("local")
           && volume.path("Options").isEmpty()
-          && unwanted.stream().noneMatch(label -> has(labels, label))) {
-        unused.put(name, Math.max(0, sizes.getOrDefault(name, 0L)));
+          && excludedLabels.stream().noneMatch(label -> hasLabel(labels, label))) {
+        prunable.put(name, Math.max(0, sizes.getOrDefault(name, 0L)));
       }
     }
-    return unused;
+    return prunable;
   }
 
-  private static boolean has(JsonNode labels, String label) {
+  private static boolean hasLabel(JsonNode labels, String label) {
     int equals = label.indexOf('=');
     return equals < 0
         ? labels.has(label)
@@ -149,14 +155,14 @@ final class VolumePruning implements Handler {
 
   /** Removes the volumes, skipping those that the engine refuses because they are in use by now. */
   private CompletionStage<ApiResponse> removeAll(
-      ApiRequest request, boolean named, Map<String, Long> volumes) {
+      ApiRequest request, boolean includeNamed, Map<String, Long> volumes) {
     ObjectNode report = JsonNodeFactory.instance.objectNode();
     ArrayNode deleted = report.putArray("VolumesDeleted");
     report.put("SpaceReclaimed", 0L);
     CompletionStage<ObjectNode> done = CompletableFuture.completedStage(report);
     for (Map.Entry<String, Long> volume : volumes.entrySet()) {
       done =
-          done.thenCompose(_ -> remove(request, named, volume.getKey()))
+          done.thenCompose(_ -> remove(request, includeNamed, volume.getKey()))
               .thenApply(
                   removed -> {
                     if (removed) {
@@ -171,15 +177,15 @@ final class VolumePruning implements Handler {
   }
 
   /** Rechecks first, because a deployment or volume move may have begun to need the volume. */
-  private CompletionStage<Boolean> remove(ApiRequest request, boolean named, String name) {
-    return spared
-        .apply(named)
+  private CompletionStage<Boolean> remove(ApiRequest request, boolean includeNamed, String name) {
+    return neededVolumes
+        .apply(includeNamed)
         .thenCompose(
             needed ->
                 needed.contains(name)
                     ? CompletableFuture.completedStage(false)
                     : engineProxy
                         .delete(request.version(), "/volumes/" + name)
-                        .thenApply(answer -> answer.head().status() == 204));
+                        .thenApply(response -> response.head().status() == 204));
   }
 }

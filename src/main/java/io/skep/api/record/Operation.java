@@ -19,27 +19,27 @@ import java.util.Objects;
 record Operation(String action, String kind, String name, List<String> parameters) {
   private record Row(String method, RoutePattern path, Operation operation) {}
 
-  private static final List<Row> ROWS = read();
+  private static final List<Row> ROWS = loadRows();
 
   /** Looks up a request's operation; without a matching row, describes it by method and path. */
   static Operation of(String method, RequestTarget target) {
     List<String> segments = target.segments();
     for (Row row : ROWS) {
-      Map<String, String> parts =
+      Map<String, String> variables =
           row.method().equals(method) ? row.path().match(segments).orElse(null) : null;
-      if (parts != null) {
+      if (variables != null) {
         Operation it = row.operation();
-        return new Operation(it.action, it.kind, parts.getOrDefault("name", ""), it.parameters);
+        return new Operation(it.action, it.kind, variables.getOrDefault("name", ""), it.parameters);
       }
     }
     return new Operation("send", "request", method + " " + target.path(), List.of());
   }
 
-  boolean is(String wantedAction, String wantedKind) {
-    return action.equals(wantedAction) && kind.equals(wantedKind);
+  boolean is(String expectedAction, String expectedKind) {
+    return action.equals(expectedAction) && kind.equals(expectedKind);
   }
 
-  private static List<Row> read() {
+  private static List<Row> loadRows() {
     try (InputStream in =
         Objects.requireNonNull(Operation.class.getResourceAsStream("operations.txt"))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)

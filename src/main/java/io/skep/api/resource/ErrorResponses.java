@@ -20,7 +20,7 @@ public final class ErrorResponses {
         request.receivedAt(),
         request.principal(),
         Cause.command(request.id(), request.method() + " " + request.path()),
-        ApprovalHeader.consent(request.headers()));
+        ApprovalHeader.authorizingApproval(request.headers()));
   }
 
   /** Returns if the command was carried out; otherwise throws {@link ApiException}. */
@@ -36,32 +36,33 @@ public final class ErrorResponses {
   /**
    * Like {@link #requireDone}, for removals. If several clients remove an object concurrently, its
    * entity reports success to all of them, treating the later commands as retries. This method lets
-   * only the first succeed, and rejects the others with {@code gone}.
+   * only the first succeed, and rejects the others with {@code notFound}.
    */
-  public static void requireRemoved(CommandResult commandResult, Rejection gone) {
+  public static void requireRemoved(CommandResult commandResult, Rejection notFound) {
     requireDone(commandResult);
     if (commandResult instanceof CommandResult.Done done && !done.changed()) {
-      throw of(gone);
+      throw of(notFound);
     }
   }
 
   /** Throws {@link ApiException} if a rejection is present. */
-  public static void require(Optional<? extends Rejection> fault) {
-    fault.ifPresent(
+  public static void require(Optional<? extends Rejection> rejection) {
+    rejection.ifPresent(
         found -> {
           throw of(found);
         });
   }
 
   /** The error response that Swarm's managers, or the engine in front of them, would send. */
-  public static ApiException of(Rejection why) {
-    boolean byManager = !(why instanceof SpecFault fault) || fault.byManager();
-    boolean bare = !byManager || why.code() == Rejection.Code.UNAVAILABLE;
-    return new ApiException(status(why.code()), bare ? why.message() : words(why));
+  public static ApiException of(Rejection rejection) {
+    boolean byManager = !(rejection instanceof SpecFault fault) || fault.byManager();
+    boolean withoutGrpcPrefix = !byManager || rejection.code() == Rejection.Code.UNAVAILABLE;
+    return new ApiException(
+        status(rejection.code()), withoutGrpcPrefix ? rejection.message() : grpcMessage(rejection));
   }
 
-  private static String words(Rejection why) {
-    return "rpc error: code = " + why.code().words() + " desc = " + why.message();
+  private static String grpcMessage(Rejection rejection) {
+    return "rpc error: code = " + rejection.code().grpcName() + " desc = " + rejection.message();
   }
 
   private static int status(Rejection.Code code) {

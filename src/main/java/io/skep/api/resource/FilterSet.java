@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 public record FilterSet(Map<String, List<String>> values) {
   /** Returns this set; throws {@link ApiException} 400 if it has an unknown kind of filter. */
-  public FilterSet accepting(Set<String> known) {
+  public FilterSet requireKnown(Set<String> known) {
     for (String kind : values.keySet()) {
       if (!known.contains(kind)) {
         throw new ApiException(400, "Invalid filter '" + kind + "'");
@@ -31,36 +31,36 @@ public record FilterSet(Map<String, List<String>> values) {
   }
 
   /** Whether the text starts with one of the values; true if there is no filter of this kind. */
-  public boolean prefix(String kind, Supplier<String> text) {
-    List<String> wanted = of(kind);
-    return wanted.isEmpty() || any(wanted, text.get()::startsWith);
+  public boolean matchesPrefix(String kind, Supplier<String> text) {
+    List<String> filterValues = of(kind);
+    return filterValues.isEmpty() || anyMatch(filterValues, text.get()::startsWith);
   }
 
   /** Whether the text equals one of the values; true if there is no filter of this kind. */
-  public boolean exact(String kind, Supplier<String> text) {
-    List<String> wanted = of(kind);
-    return wanted.isEmpty() || any(wanted, text.get()::equals);
+  public boolean matchesExactly(String kind, Supplier<String> text) {
+    List<String> filterValues = of(kind);
+    return filterValues.isEmpty() || anyMatch(filterValues, text.get()::equals);
   }
 
-  /** Like {@link #exact}, but ignores case. */
-  public boolean word(String kind, Supplier<String> text) {
-    List<String> wanted = of(kind);
-    return wanted.isEmpty() || any(wanted, text.get()::equalsIgnoreCase);
+  /** Like {@link #matchesExactly}, but ignores case. */
+  public boolean matchesIgnoreCase(String kind, Supplier<String> text) {
+    List<String> filterValues = of(kind);
+    return filterValues.isEmpty() || anyMatch(filterValues, text.get()::equalsIgnoreCase);
   }
 
-  private static boolean any(List<String> wanted, Predicate<String> test) {
-    return wanted.stream().anyMatch(test);
+  private static boolean anyMatch(List<String> filterValues, Predicate<String> test) {
+    return filterValues.stream().anyMatch(test);
   }
 
   /** Whether the labels include all that are asked for, as {@code key} or {@code key=value}. */
-  public boolean labels(String kind, Map<String, String> labels) {
-    return of(kind).stream().allMatch(wanted -> hasLabel(labels, wanted));
+  public boolean matchesLabels(String kind, Map<String, String> labels) {
+    return of(kind).stream().allMatch(filter -> hasLabel(labels, filter));
   }
 
-  private static boolean hasLabel(Map<String, String> labels, String wanted) {
-    int equals = wanted.indexOf('=');
-    String key = equals < 0 ? wanted : wanted.substring(0, equals);
-    String value = equals < 0 ? "" : wanted.substring(equals + 1);
+  private static boolean hasLabel(Map<String, String> labels, String filter) {
+    int equals = filter.indexOf('=');
+    String key = equals < 0 ? filter : filter.substring(0, equals);
+    String value = equals < 0 ? "" : filter.substring(equals + 1);
     String actual = labels.get(key);
     return actual != null && (value.isEmpty() || value.equals(actual));
   }

@@ -10,10 +10,12 @@ import io.skep.api.http.Handler;
 public final class LimitedReads {
   private LimitedReads() {}
 
-  /** Like {@link Gate#reading}, but never forwards a request whose response must be filtered. */
+  /**
+   * Like {@link Gate#consistentRead}, but never forwards a request whose response must be filtered.
+   */
   public static Handler reading(Gate gate, Handler handler) {
-    Handler anywhere = gate.reading(handler);
-    Handler here = gate.viewing(handler);
-    return request -> (request.isLimited() ? here : anywhere).handle(request);
+    Handler forwardable = gate.consistentRead(handler);
+    Handler localOnly = gate.localRead(handler);
+    return request -> (request.isRestricted() ? localOnly : forwardable).handle(request);
   }
 }

@@ -20,16 +20,16 @@ public final class Mutations {
 
   /** Changes one object, identified by the name or ID that the client sent. */
   @FunctionalInterface
-  public interface OfObject {
-    CompletionStage<ApiResponse> run(ActiveSwarm swarm, ApiRequest request, String asked);
+  public interface ObjectMutation {
+    CompletionStage<ApiResponse> run(ActiveSwarm swarm, ApiRequest request, String nameOrId);
   }
 
   /** Returns a handler that mutates the object named by the only variable in the path. */
-  public static Handler ofObject(Gate gate, EntityKind kind, OfObject mutation) {
+  public static Handler ofObject(Gate gate, EntityKind kind, ObjectMutation mutation) {
     return request -> {
       ActiveSwarm swarm = gate.manager();
-      String asked = List.copyOf(request.variables().values()).getFirst();
-      return run(swarm, request, kind, asked, () -> mutation.run(swarm, request, asked));
+      String nameOrId = List.copyOf(request.variables().values()).getFirst();
+      return run(swarm, request, kind, nameOrId, () -> mutation.run(swarm, request, nameOrId));
     };
   }
 
@@ -46,20 +46,20 @@ public final class Mutations {
       EntityKind kind,
       String id,
       Supplier<CompletionStage<ApiResponse>> mutation) {
-    return started(mutation)
+    return start(mutation)
         .whenComplete(
-            (answer, failure) -> {
+            (response, failure) -> {
               if (failure != null
                   && Failures.unwrap(failure) instanceof ApiException refusal
                   && !request.isDryRun()) {
-                Meta of = ErrorResponses.meta(request);
-                Meta unapproved = new Meta(of.time(), of.principal(), of.cause());
-                swarm.refusals().refused(unapproved, kind, id, refusal.words());
+                Meta meta = ErrorResponses.meta(request);
+                Meta unapproved = new Meta(meta.time(), meta.principal(), meta.cause());
+                swarm.refusals().refused(unapproved, kind, id, refusal.message());
               }
             });
   }
 
-  private static CompletionStage<ApiResponse> started(
+  private static CompletionStage<ApiResponse> start(
       Supplier<CompletionStage<ApiResponse>> mutation) {
     try {
       return mutation.get();

@@ -28,46 +28,46 @@ public final class ObjectLookup {
   }
 
   /** Returns the service; throws {@link ApiException} 404 if none matches, 400 if several do. */
-  public static Found<ServiceId, Service> service(SwarmView view, String asked) {
-    return exact(view.services(), ServiceId::new, asked)
+  public static Found<ServiceId, Service> service(SwarmView view, String nameOrId) {
+    return byId(view.services(), ServiceId::new, nameOrId)
         .or(
             () ->
-                view.serviceNamed(asked)
-                    .flatMap(id -> exact(view.services(), ServiceId::new, id.value())))
+                view.serviceNamed(nameOrId)
+                    .flatMap(id -> byId(view.services(), ServiceId::new, id.value())))
         .orElseGet(
             () ->
                 find(
                     EntityKind.SERVICE,
-                    asked,
+                    nameOrId,
                     view.services(),
                     ServiceId::value,
                     (id, s) -> false));
   }
 
   /** Returns the node; throws {@link ApiException} 404 if there is none, 400 if several match. */
-  public static Found<NodeId, Node> node(SwarmView view, String asked) {
-    return exact(view.nodes(), NodeId::new, asked)
+  public static Found<NodeId, Node> node(SwarmView view, String nameOrId) {
+    return byId(view.nodes(), NodeId::new, nameOrId)
         .orElseGet(
             () ->
                 find(
                     EntityKind.NODE,
-                    asked,
+                    nameOrId,
                     view.nodes(),
                     NodeId::value,
-                    (id, node) -> hostname(node).equals(asked)));
+                    (id, node) -> hostname(node).equals(nameOrId)));
   }
 
   /** Returns the task; throws {@link ApiException} 404 if there is none, 400 if several match. */
-  public static Found<TaskId, Task> task(SwarmView view, String asked) {
-    return exact(view.tasks(), TaskId::new, asked)
+  public static Found<TaskId, Task> task(SwarmView view, String nameOrId) {
+    return byId(view.tasks(), TaskId::new, nameOrId)
         .orElseGet(
             () ->
                 find(
                     EntityKind.TASK,
-                    asked,
+                    nameOrId,
                     view.tasks(),
                     TaskId::value,
-                    (id, task) -> task.name(id).equals(asked)));
+                    (id, task) -> task.name(id).equals(nameOrId)));
   }
 
   public static String hostname(Node node) {
@@ -77,29 +77,29 @@ public final class ObjectLookup {
   }
 
   /** Returns the object with exactly this ID, without scanning the map. */
-  public static <K, T> Optional<Found<K, T>> exact(
-      Map<K, Versioned<T>> all, Function<String, K> key, String asked) {
-    return Optional.of(asked)
+  public static <K, T> Optional<Found<K, T>> byId(
+      Map<K, Versioned<T>> all, Function<String, K> toId, String nameOrId) {
+    return Optional.of(nameOrId)
         .filter(text -> !text.isEmpty())
-        .map(key)
+        .map(toId)
         .flatMap(id -> Optional.ofNullable(all.get(id)).map(entry -> new Found<>(id, entry)));
   }
 
   /** Searches all objects; throws {@link ApiException} 404 if none matches, 400 if several do. */
   public static <K, T> Found<K, T> find(
       EntityKind kind,
-      String asked,
+      String nameOrId,
       Map<K, Versioned<T>> all,
-      Function<K, String> text,
-      BiPredicate<K, T> named) {
-    for (BiPredicate<K, T> way :
+      Function<K, String> idText,
+      BiPredicate<K, T> hasName) {
+    for (BiPredicate<K, T> matcher :
         List.<BiPredicate<K, T>>of(
-            (id, object) -> text.apply(id).equals(asked),
-            named,
-            (id, object) -> !asked.isEmpty() && text.apply(id).startsWith(asked))) {
+            (id, object) -> idText.apply(id).equals(nameOrId),
+            hasName,
+            (id, object) -> !nameOrId.isEmpty() && idText.apply(id).startsWith(nameOrId))) {
       List<Found<K, T>> found =
           all.entrySet().stream()
-              .filter(entry -> way.test(entry.getKey(), entry.getValue().value()))
+              .filter(entry -> matcher.test(entry.getKey(), entry.getValue().value()))
               .map(entry -> new Found<>(entry.getKey(), entry.getValue()))
               .toList();
       if (found.size() == 1) {
@@ -107,9 +107,9 @@ public final class ObjectLookup {
       }
       if (!found.isEmpty()) {
         throw new ApiException(
-            400, "%s %s is ambiguous (%d matches found)".formatted(kind, asked, found.size()));
+            400, "%s %s is ambiguous (%d matches found)".formatted(kind, nameOrId, found.size()));
       }
     }
-    throw new ApiException(404, kind + " " + asked + " not found");
+    throw new ApiException(404, kind + " " + nameOrId + " not found");
   }
 }

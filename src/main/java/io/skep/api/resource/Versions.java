@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public final class Versions {
   private static final Pattern DIGITS = Pattern.compile("[0-9]{1,40}");
-  private static final BigInteger RANGE = BigInteger.ONE.shiftLeft(Long.SIZE);
+  private static final BigInteger UINT64_LIMIT = BigInteger.ONE.shiftLeft(Long.SIZE);
 
   private Versions() {}
 
@@ -24,24 +24,24 @@ public final class Versions {
   public static long parse(ApiRequest request, String kind) {
     String text = request.query().text("version");
     if (!DIGITS.matcher(text).matches()) {
-      throw bad(kind, text, "invalid syntax");
+      throw invalidVersion(kind, text, "invalid syntax");
     }
     BigInteger number = new BigInteger(text);
-    if (number.compareTo(RANGE) >= 0) {
-      throw bad(kind, text, "value out of range");
+    if (number.compareTo(UINT64_LIMIT) >= 0) {
+      throw invalidVersion(kind, text, "value out of range");
     }
     return number.bitLength() < Long.SIZE ? number.longValue() : Long.MAX_VALUE;
   }
 
-  private static ApiException bad(String kind, String text, String why) {
+  private static ApiException invalidVersion(String kind, String text, String reason) {
     return new ApiException(
         400,
         "invalid %s version '%s': strconv.ParseUint: parsing \"%s\": %s"
-            .formatted(kind, text, text, why));
+            .formatted(kind, text, text, reason));
   }
 
   /** Throws if the desired state has changed since this version, or the version is too new. */
-  public static void require(Versioned<?> entry, long version) {
+  public static void requireCurrent(Versioned<?> entry, long version) {
     if (version < entry.desiredIndex() || version > entry.index()) {
       throw outOfSequence();
     }

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * @param fold whether consecutive scheduled runs, or automatic scalings, merge into one line
  */
 record PageQuery(long before, int limit, boolean fold) {
-  private static final int USUAL = 50;
-  private static final int MOST = 1_000;
+  private static final int DEFAULT_LIMIT = 50;
+  private static final int MAX_LIMIT = 1_000;
 
   /** Parses the query; empty if it has no paging parameter, which requests all revisions. */
   static Optional<PageQuery> of(Query query) {
@@ -24,18 +24,18 @@ record PageQuery(long before, int limit, boolean fold) {
     return Optional.of(
         new PageQuery(
             number(query, "before", Long.MAX_VALUE).orElse(Long.MAX_VALUE),
-            number(query, "limit", MOST).map(Long::intValue).orElse(USUAL),
+            number(query, "limit", MAX_LIMIT).map(Long::intValue).orElse(DEFAULT_LIMIT),
             query.flag("fold")));
   }
 
-  private static Optional<Long> number(Query query, String name, long most) {
+  private static Optional<Long> number(Query query, String name, long max) {
     return query
         .value(name)
         .map(
             text -> {
               long number = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
-              if (number < 1 || number > most) {
-                String range = most == Long.MAX_VALUE ? "from 1" : "from 1 to " + most;
+              if (number < 1 || number > max) {
+                String range = max == Long.MAX_VALUE ? "from 1" : "from 1 to " + max;
                 throw new ApiException(
                     400, name + ": '" + text + "' (expected: a number " + range + ")");
               }

@@ -24,7 +24,7 @@ final class RevisionJson {
   private RevisionJson() {}
 
   /** {@code before} is the revision to compare with; null if the client may read none. */
-  static ObjectNode of(Line line, @Nullable Revision before, long newest, Differences specs) {
+  static ObjectNode of(Line line, @Nullable Revision before, long newest, Differences differ) {
     Revision revision = line.revision();
     ObjectNode json = Json.object();
     json.put("revision", revision.number());
@@ -36,8 +36,8 @@ final class RevisionJson {
     }
     json.put("cause", revision.meta().cause().toString());
     json.put("origin", revision.origin().name().toLowerCase(Locale.ROOT));
-    if (revision.sameAs() != null) {
-      json.put("sameAs", revision.sameAs());
+    if (revision.restoredRevision() != null) {
+      json.put("sameAs", revision.restoredRevision());
     }
     Automatic.Kind automatic = revision.automatic();
     if (automatic != null) {
@@ -49,7 +49,7 @@ final class RevisionJson {
             && (before == null || !before.spec().equals(revision.spec())));
     Series series = line.series();
     if (series != null) {
-      json.set("folded", folded(series, revision));
+      json.set("folded", seriesJson(series, revision));
     }
     if (revision.outcome() != null) {
       json.set("updateStatus", DockerMapper.tree(revision.outcome()));
@@ -59,32 +59,32 @@ final class RevisionJson {
     }
     JsonNode spec = DockerMapper.tree(revision.spec());
     json.set("spec", spec);
-    json.put("changed", changed(line, before, specs));
+    json.put("changed", changeSummary(line, before, differ));
     json.set(
         "differences",
         Difference.json(
-            before == null ? List.of() : specs.between(before.spec(), revision.spec())));
+            before == null ? List.of() : differ.between(before.spec(), revision.spec())));
     json.set(
         "changes",
         SpecDiff.of(before == null ? Json.object() : DockerMapper.tree(before.spec()), spec));
     return json;
   }
 
-  private static ObjectNode folded(Series series, Revision last) {
+  private static ObjectNode seriesJson(Series series, Revision last) {
     ObjectNode json = Json.object().put("count", last.number() - series.first() + 1);
     json.put("firstRevision", series.first());
-    Instant begun = series.begun();
-    return begun == null ? json : json.put("firstTime", begun.toString());
+    Instant firstTime = series.startedAt();
+    return firstTime == null ? json : json.put("firstTime", firstTime.toString());
   }
 
-  private static String changed(Line line, @Nullable Revision before, Differences specs) {
+  private static String changeSummary(Line line, @Nullable Revision before, Differences differ) {
     Revision last = line.revision();
     Series series = line.series();
     if (line.before() == null && (series == null ? last.number() : series.first()) > 1) {
       return "the archive has the differences";
     }
     if (series == null || before == null) {
-      return last.changed(before, specs);
+      return last.describeChanges(before, differ);
     }
     long count = last.number() - series.first() + 1;
     return last.automatic() == Automatic.Kind.RUN

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
 import io.skep.api.audit.HistoryLists;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.HistoryLookup;
 import io.skep.api.gate.LostHistory;
-import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -20,7 +20,7 @@ import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceChanges;
 import io.skep.audit.difference.Differences;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.NamedObject;
 import io.skep.audit.history.Revision;
@@ -54,55 +54,59 @@ public final class RevisionRoutes {
   private static final int GONE = 410;
 
   private final Gate gate;
-  private final Idempotency keyed;
-  private final Executor reader;
+  private final Idempotency idempotency;
+  private final Executor diskExecutor;
 
-  public RevisionRoutes(Gate gate, Idempotency keyed, Executor reader) {
+  public RevisionRoutes(Gate gate, Idempotency idempotency, Executor diskExecutor) {
     this.gate = gate;
-    this.keyed = keyed;
-    this.reader = reader;
+    this.idempotency = idempotency;
+    this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes
-        .get("/skep/v1/services/{id}/revisions", gate.reading(gate.ofView(this::list)))
-        .post("/skep/v1/services/{id}/rollback", gate.leading(keyed.once(this::rollBack)));
+        .get("/skep/v1/services/{id}/revisions", gate.consistentRead(gate.ofView(this::list)))
+        .post("/skep/v1/services/{id}/rollback", gate.onLeader(idempotency.once(this::rollBack)));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = source.get();
-    String asked = request.variable("id");
-    Optional<PageQuery> paged = PageQuery.of(request.query());
-    return CompletableFuture.supplyAsync(() -> list(swarm, request, view, asked, paged), reader);
+    String nameOrId = request.variable("id");
+    Optional<PageQuery> pageQuery = PageQuery.of(request.query());
+    return CompletableFuture.supplyAsync(
+        () -> list(swarm, request, view, nameOrId, pageQuery), diskExecutor);
   }
 
   private ApiResponse list(
       ActiveSwarm swarm,
       ApiRequest request,
       SwarmView view,
-      String asked,
-      Optional<PageQuery> paged) {
-    SwarmHistory history = swarm.history().readFor(request);
-    EventSight sight = Sights.of(request, swarm);
-    HistoryLookup lookup = new HistoryLookup(history, view, sight::hasSeen);
-    NamedObject found = lookup.object(EntityKind.SERVICE, asked);
-    if (!sight.hasSeen(found.persistenceId())) {
-      throw LostHistory.notFound(view, "service " + asked + " not found");
+      String nameOrId,
+      Optional<PageQuery> pageQuery) {
+    SwarmHistory history = swarm.history().cancellableBy(request);
+    EventVisibility visibility = ClientVisibility.of(request, swarm);
+    HistoryLookup lookup = new HistoryLookup(history, view, visibility::canSeeAnyEventOf);
+    NamedObject found = lookup.object(EntityKind.SERVICE, nameOrId);
+    if (!visibility.canSeeAnyEventOf(found.persistenceId())) {
+      throw LostHistory.notFound(view, "service " + nameOrId + " not found");
     }
     ServiceId id = new ServiceId(found.id());
-    boolean needsView = found.isRemoved() && history.eventsOf(found.persistenceId()).isShortened();
+    boolean needsPastView =
+        found.isRemoved() && history.eventsOf(found.persistenceId()).isPartlyArchived();
     ServiceRevisions revisions =
         revisions(
             history,
-            needsView
+            needsPastView
                 ? swarm
                     .view()
-                    .at(found.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE))
+                    .at(
+                        found.lastIndex() - 1,
+                        after -> history.after(after, SwarmHistory.PAGE_SIZE))
                 : view,
             id);
     RevisionPage page =
-        paged
+        pageQuery
             .map(query -> revisions.page(query.before(), query.limit(), query.fold()))
             .orElseGet(() -> new RevisionPage(revisions.all(), OptionalLong.empty()));
     String name =
@@ -113,9 +117,11 @@ public final class RevisionRoutes {
             .orElse("");
     ObjectNode json = Json.object().put("id", id.value()).put("name", name);
     page.next().ifPresent(next -> json.put("next", next));
-    Differences specs =
-        new Differences(networks(history, view), Masking.unless(request.query().flag("reveal")));
-    Predicate<Revision> readable = each -> sight.sight().reads(Kind.SERVICE, each.spec().labels());
+    Differences differ =
+        new Differences(
+            networkNames(history, view), Masking.unless(request.query().flag("reveal")));
+    Predicate<Revision> readable =
+        each -> visibility.sight().canSeeObject(Kind.SERVICE, each.spec().labels());
     Iterator<ObjectNode> lines =
         page.lines()
             .filter(line -> readable.test(line.revision()))
@@ -125,13 +131,13 @@ public final class RevisionRoutes {
                         line,
                         Optional.ofNullable(line.before()).filter(readable).orElse(null),
                         revisions.newest(),
-                        specs))
+                        differ))
             .iterator();
-    return lookup.noting(
-        new HistoryLists(reader).within(json, "revisions", lines),
+    return lookup.withPreviousIds(
+        new HistoryLists(diskExecutor).objectWithArray(json, "revisions", lines),
         found,
-        asked,
-        each -> sight.hasSeen(each.persistenceId()));
+        nameOrId,
+        each -> visibility.canSeeAnyEventOf(each.persistenceId()));
   }
 
   private static ServiceRevisions revisions(SwarmHistory history, SwarmView view, ServiceId id) {
@@ -141,7 +147,7 @@ public final class RevisionRoutes {
   }
 
   /** Maps network IDs to names; a removed network's name is read from its first event. */
-  private static UnaryOperator<String> networks(SwarmHistory history, SwarmView view) {
+  private static UnaryOperator<String> networkNames(SwarmHistory history, SwarmView view) {
     Map<String, String> names = new HashMap<>();
     return network ->
         names.computeIfAbsent(
@@ -166,22 +172,23 @@ public final class RevisionRoutes {
 
   private CompletionStage<ApiResponse> rollBack(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
-    long number = number(request);
+    String nameOrId = request.variable("id");
+    long number = parseRevisionNumber(request);
     return Mutations.run(
         swarm,
         request,
         EntityKind.SERVICE,
-        asked,
+        nameOrId,
         () ->
-            CompletableFuture.supplyAsync(() -> revision(swarm, asked, number), reader)
-                .thenCompose(revision -> ServiceChanges.rollBack(swarm, request, asked, revision)));
+            CompletableFuture.supplyAsync(() -> readRevision(swarm, nameOrId, number), diskExecutor)
+                .thenCompose(
+                    revision -> ServiceChanges.rollBack(swarm, request, nameOrId, revision)));
   }
 
   /** Reads a revision of a service from disk; throws {@link ApiException} if there is none. */
-  public static Revision revision(ActiveSwarm swarm, String asked, long number) {
+  public static Revision readRevision(ActiveSwarm swarm, String nameOrId, long number) {
     SwarmView view = swarm.view().current();
-    var service = ObjectLookup.service(view, asked);
+    var service = ObjectLookup.service(view, nameOrId);
     long newest = service.value().revision();
     if (number < 1 || number > newest) {
       throw ErrorResponses.of(new NoSuchRevision(service.id().value(), number, newest));
@@ -202,7 +209,7 @@ public final class RevisionRoutes {
   }
 
   /** Parses the revision that a rollback names; throws {@link ApiException} 400. */
-  public static long number(ApiRequest request) {
+  public static long parseRevisionNumber(ApiRequest request) {
     String text = request.query().text("revision");
     if (text.matches("[0-9]{1,18}")) {
       return Long.parseLong(text);

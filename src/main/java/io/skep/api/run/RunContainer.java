@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
  */
 record RunContainer(PassThrough engine, boolean isLocal, String name) {
   /** The engine cannot disable detach keys, and its default would swallow Ctrl-P in editors. */
-  private static final String UNLIKELY_KEYS = "ctrl-%5E,ctrl-%40,ctrl-%5E,ctrl-%40,ctrl-_";
+  private static final String UNLIKELY_DETACH_KEYS = "ctrl-%5E,ctrl-%40,ctrl-%5E,ctrl-%40,ctrl-_";
 
   /** A connection that the engine has upgraded to a raw stream. */
   record Attached(Duplex connection, MessageInput bytes) {}
@@ -34,7 +34,7 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
 
   /** Uses a separate connection, which breaks if the command exits before reading all input. */
   Duplex attachInput() {
-    return attach("stdin=1&detachKeys=" + UNLIKELY_KEYS).connection();
+    return attach("stdin=1&detachKeys=" + UNLIKELY_DETACH_KEYS).connection();
   }
 
   private Attached attach(String query) {
@@ -46,7 +46,7 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
         connection.write(
             new RequestHead("POST", path("attach?stream=1&" + query), "HTTP/1.1", headers).bytes());
         MessageInput bytes = new MessageInput(connection);
-        int status = bytes.readResponse().status();
+        int status = bytes.readResponseHead().status();
         if (status != 101) {
           throw new ApiException(409, "the engine refuses to attach, with status " + status);
         }
@@ -56,7 +56,7 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
         throw e;
       }
     } catch (IOException e) {
-      throw engine.unreachable(e);
+      throw engine.unreachableError(e);
     }
   }
 
@@ -68,7 +68,7 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
           ? Optional.empty()
           : Optional.of(Instant.parse(state.path("FinishedAt").asText()));
     } catch (IOException | DateTimeParseException e) {
-      throw engine.unreachable(e);
+      throw engine.unreachableError(e);
     }
   }
 
@@ -81,12 +81,12 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
   }
 
   private ByteString call(String method, String operation) {
-    EngineClient.Answer answer =
+    EngineClient.Answer response =
         EngineClient.call(engine, method, path(operation), ByteString.emptyByteString());
-    if (answer.head().status() >= 300) {
-      throw new ApiException(409, "the engine refuses: " + answer.body().utf8String().strip());
+    if (response.head().status() >= 300) {
+      throw new ApiException(409, "the engine refuses: " + response.body().utf8String().strip());
     }
-    return answer.body();
+    return response.body();
   }
 
   private String path(String operation) {

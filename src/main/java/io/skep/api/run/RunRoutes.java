@@ -36,8 +36,8 @@ import java.util.stream.Stream;
  * long response, and input arrives in separate requests.
  */
 public final class RunRoutes {
-  private static final String STEP = "/skep/v1/runs/{id}/";
-  private static final Duration PLACEMENT = Duration.ofSeconds(20);
+  private static final String RUN_PATH = "/skep/v1/runs/{id}/";
+  private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(20);
   private static final List<String> SIGNALS =
       List.of("HUP", "INT", "QUIT", "KILL", "TERM", "USR1", "USR2");
   private static final List<String> FIELDS =
@@ -48,25 +48,25 @@ public final class RunRoutes {
                       + field.getName().substring(1))
           .toList();
 
-  private record Key(String subject, String task) {}
+  private record SessionKey(String subject, String task) {}
 
-  private final Map<Key, RunSession> sessions = new ConcurrentHashMap<>();
+  private final Map<SessionKey, RunSession> sessions = new ConcurrentHashMap<>();
   private final Gate gate;
-  private final RunOrders orders;
+  private final RunLeaderRequests leaderRequests;
   private final NodeEngines engines;
 
-  public RunRoutes(Gate gate, RunOrders orders, NodeEngines engines) {
+  public RunRoutes(Gate gate, RunLeaderRequests leaderRequests, NodeEngines engines) {
     this.gate = gate;
-    this.orders = orders;
+    this.leaderRequests = leaderRequests;
     this.engines = engines;
   }
 
   public void addTo(Router.Builder routes) {
     routes
         .post("/skep/v1/services/{id}/run", blocking(this::run))
-        .post(STEP + "input", blocking(this::input))
-        .post(STEP + "resize", blocking(this::resize))
-        .post(STEP + "signal", blocking(this::signal));
+        .post(RUN_PATH + "input", blocking(this::input))
+        .post(RUN_PATH + "resize", blocking(this::resize))
+        .post(RUN_PATH + "signal", blocking(this::signal));
   }
 
   private static Handler blocking(Function<ApiRequest, ApiResponse> handler) {
@@ -75,7 +75,7 @@ public final class RunRoutes {
   }
 
   /** Parses the body of a run request; throws {@link ApiException} 400 if it is invalid. */
-  public static RunRequest read(JsonNode body) {
+  public static RunRequest parseRequest(JsonNode body) {
     RunRequest request = DockerMapper.read(body, RunRequest.class);
     Optional<String> fault =
         body.propertyStream()
@@ -83,7 +83,7 @@ public final class RunRoutes {
             .filter(key -> FIELDS.stream().noneMatch(key::equalsIgnoreCase))
             .map(key -> "field: " + key + " (expected: " + String.join(", ", FIELDS) + ")")
             .findFirst()
-            .or(request::fault);
+            .or(request::validationError);
     if (fault.isPresent()) {
       throw new ApiException(400, fault.get());
     }
@@ -91,7 +91,7 @@ public final class RunRoutes {
   }
 
   private ApiResponse run(ApiRequest request) {
-    RunRequest asked = read(request.json());
+    RunRequest runRequest = parseRequest(request.json());
     long revision = BoundedNumber.of(request.query(), "version", 0, Long.MAX_VALUE).orElse(0);
     ApiException.await(gate.upToDate(request));
     ActiveSwarm swarm = gate.manager();
@@ -99,14 +99,14 @@ public final class RunRoutes {
     if (!swarm.view().current().allows(Feature.ONE_OFF_TASKS)) {
       throw new ApiException(409, Feature.ONE_OFF_TASKS.refusal().message());
     }
-    if (asked.restores() != null && !swarm.view().current().allows(Feature.VOLUME_BACKUPS)) {
+    if (runRequest.restores() != null && !swarm.view().current().allows(Feature.VOLUME_BACKUPS)) {
       throw new ApiException(409, Feature.VOLUME_BACKUPS.refusal().message());
     }
-    RunOrders.Run run =
-        RunOrders.Run.of(new TaskId(swarm.ids().next()), ErrorResponses.meta(request));
-    orders.create(run, request.variable("id"), revision, asked);
-    RunSession session = placed(new RunTask(swarm.view(), orders, run), asked);
-    Key key = new Key(request.principal().subject(), run.task().value());
+    RunLeaderRequests.Run run =
+        RunLeaderRequests.Run.of(new TaskId(swarm.ids().next()), ErrorResponses.meta(request));
+    leaderRequests.create(run, request.variable("id"), revision, runRequest);
+    RunSession session = awaitPlacement(new RunTask(swarm.view(), leaderRequests, run), runRequest);
+    SessionKey key = new SessionKey(request.principal().subject(), run.task().value());
     return RunStream.response(
         client -> {
           sessions.put(key, session);
@@ -118,30 +118,30 @@ public final class RunRoutes {
         });
   }
 
-  private RunSession placed(RunTask task, RunRequest asked) {
+  private RunSession awaitPlacement(RunTask task, RunRequest runRequest) {
     RunTask.await(
-        PLACEMENT,
-        () -> task.hasReached(TaskState.ASSIGNED) || (task.now().isPresent() && task.isOver()));
-    Task now = task.now().orElse(null);
-    NodeId node = now == null ? null : now.nodeId();
-    if (now == null || node == null) {
-      String why =
+        PLACEMENT_TIMEOUT,
+        () -> task.hasReached(TaskState.ASSIGNED) || (task.current().isPresent() && task.isOver()));
+    Task current = task.current().orElse(null);
+    NodeId node = current == null ? null : current.nodeId();
+    if (current == null || node == null) {
+      String reason =
           task.outcome().map(RunOutcome::error).orElse("the scheduler has not placed its task");
       task.remove();
-      throw new ApiException(409, "cannot run the command: " + why);
+      throw new ApiException(409, "cannot run the command: " + reason);
     }
     String host =
         task.view().node(node).map(it -> ObjectLookup.hostname(it.value())).orElse(node.value());
     return new RunSession(
         task,
-        asked,
-        new RunContainer(engines.of(node), engines.isLocal(node), now.name(task.id())),
+        runRequest,
+        new RunContainer(engines.of(node), engines.isLocal(node), current.name(task.id())),
         host);
   }
 
   private RunSession session(ApiRequest request) {
     String id = request.variable("id");
-    RunSession session = sessions.get(new Key(request.principal().subject(), id));
+    RunSession session = sessions.get(new SessionKey(request.principal().subject(), id));
     if (session == null) {
       throw new ApiException(
           404, "run " + id + " not found (expected: an open one of this client at this manager)");
@@ -150,7 +150,7 @@ public final class RunRoutes {
   }
 
   private ApiResponse input(ApiRequest request) {
-    session(request).type(request.body(), request.query().flag("close"));
+    session(request).writeInput(request.body(), request.query().flag("close"));
     return ApiResponse.empty(204);
   }
 
@@ -160,7 +160,7 @@ public final class RunRoutes {
   }
 
   private static long size(ApiRequest request, String name) {
-    return BoundedNumber.of(request.query(), name, 0, RunRequest.LARGEST_CONSOLE)
+    return BoundedNumber.of(request.query(), name, 0, RunRequest.MAX_CONSOLE_SIZE)
         .orElseThrow(
             () -> new ApiException(400, name + ": missing (expected: a number of characters)"));
   }

@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
  */
 final class RunSession {
   private static final Logger LOG = LoggerFactory.getLogger(RunSession.class);
-  private static final Duration ROUND = Duration.ofSeconds(2);
-  private static final Duration NOTICEABLE = Duration.ofSeconds(5);
-  private static final Duration SKEW = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration NOTICE_DELAY = Duration.ofSeconds(5);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMillis(500);
 
   /** How long to wait for a connection, or for the rest of the output. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final String BROKEN =
+  private static final String CONNECTION_LOST =
       "the connection to the task's node broke, so output or input may be missing";
 
   private final RunTask task;
@@ -42,7 +42,7 @@ final class RunSession {
   private final String node;
   private final AtomicReference<List<Long>> unsentSize;
   private volatile @Nullable Duplex input;
-  private @Nullable OutputCopy output;
+  private @Nullable OutputCopier output;
   private volatile boolean incomplete;
   private volatile boolean signalled;
 
@@ -57,16 +57,18 @@ final class RunSession {
   /** Returns when the command has ended, the client has gone, or a detached command runs. */
   void serve(RunStream client) {
     try (task) {
-      task.keepLease();
-      client.created(task.id(), container.name(), node);
-      task.now().stream()
+      task.keepLeaseAlive();
+      client.sendCreated(task.id(), container.name(), node);
+      task.current().stream()
           .flatMap(
               it ->
                   new LocalData(task.view())
-                      .kept().anonymous(OneOff.ownerName(it.serviceName()), it.slot()).stream())
+                          .keptVolumes()
+                          .namesForSlot(OneOff.ownerName(it.serviceName()), it.slot())
+                          .stream())
           .forEach(
               volume ->
-                  client.notice(
+                  client.sendNotice(
                       "the command gets an empty volume in place of the anonymous volume "
                           + volume
                           + "; use docker exec for its files"));
@@ -76,20 +78,20 @@ final class RunSession {
           return;
         }
       } catch (ApiException e) {
-        failure = new RunOutcome(null, e.words());
+        failure = new RunOutcome(null, e.message());
       }
       RunOutcome outcome =
           task.outcome().map(it -> signalled ? it.afterOwnSignal() : it).orElse(failure);
       task.remove();
       task.close();
       if (outcome != null) {
-        client.ended(
+        client.sendEnded(
             incomplete && outcome.error() == null
-                ? new RunOutcome(outcome.exitCode(), BROKEN)
+                ? new RunOutcome(outcome.exitCode(), CONNECTION_LOST)
                 : outcome);
       }
       // Stay connected until the task stops, or the command would see a normal end of input.
-      RunTask.await(PATIENCE, task::isOver);
+      RunTask.await(STREAM_TIMEOUT, task::isOver);
     } finally {
       disconnect();
     }
@@ -97,16 +99,16 @@ final class RunSession {
 
   /** Waits for the container and attaches to it; returns whether the command is to start. */
   private boolean prepare(RunStream client) {
-    await(client, TaskState.READY, "preparing the image and the container");
+    awaitState(client, TaskState.READY, "preparing the image and the container");
     long since = System.nanoTime();
     while (!request.detach() && output == null && !isOver(client)) {
       try {
         connect(client, request.attachStdin());
       } catch (ApiException e) {
-        if (e.status() < 500 || System.nanoTime() - since > PATIENCE.toNanos()) {
-          throw new ApiException(e.status(), "the command was not started: " + e.words());
+        if (e.status() < 500 || System.nanoTime() - since > STREAM_TIMEOUT.toNanos()) {
+          throw new ApiException(e.status(), "the command was not started: " + e.message());
         }
-        RunTask.await(ROUND, () -> isOver(client));
+        RunTask.await(POLL_INTERVAL, () -> isOver(client));
       }
     }
     return !isOver(client);
@@ -117,53 +119,54 @@ final class RunSession {
     try {
       task.start();
     } catch (ApiException e) {
-      throw new ApiException(e.status(), "the command may have started: " + e.words());
+      throw new ApiException(e.status(), "the command may have started: " + e.message());
     }
     if (!request.detach()) {
-      client.started();
+      client.sendStarted();
     }
-    await(client, TaskState.RUNNING, "");
-    boolean hasRun = task.now().map(Task::runningAt).isPresent();
+    awaitState(client, TaskState.RUNNING, "");
+    boolean hasRun = task.current().map(Task::runningAt).isPresent();
     if (!request.detach()) {
       follow(client);
     } else if (hasRun) {
-      client.started();
+      client.sendStarted();
     }
     return hasRun;
   }
 
   /** Waits for a state. If that is slow, reports the task's error or else the default reason. */
-  private void await(RunStream client, TaskState state, String usual) {
-    String told = "";
-    while (!RunTask.await(NOTICEABLE, () -> isOver(client) || task.hasReached(state))) {
-      String why = task.now().map(it -> it.status().err()).orElse(usual);
-      if (!why.isEmpty() && !why.equals(told)) {
-        client.notice("waiting for " + node + ": " + why);
-        told = why;
+  private void awaitState(RunStream client, TaskState state, String defaultReason) {
+    String lastReason = "";
+    while (!RunTask.await(NOTICE_DELAY, () -> isOver(client) || task.hasReached(state))) {
+      String reason = task.current().map(it -> it.status().err()).orElse(defaultReason);
+      if (!reason.isEmpty() && !reason.equals(lastReason)) {
+        client.sendNotice("waiting for " + node + ": " + reason);
+        lastReason = reason;
       }
     }
   }
 
   private void follow(RunStream client) {
-    boolean isDoubtful = false;
+    boolean outputEndedEarly = false;
     while (!isOver(client)) {
-      OutputCopy copy = Objects.requireNonNull(output);
+      OutputCopier copier = Objects.requireNonNull(output);
       sendSize();
-      if (!copy.hasEnded()) {
-        RunTask.await(ROUND, () -> isOver(client) || copy.hasEnded() || !unsentSize().isEmpty());
-      } else if (!RunTask.await(ROUND, () -> isOver(client))) {
-        isDoubtful = true;
-        reconnect(client, copy);
+      if (!copier.hasEnded()) {
+        RunTask.await(
+            POLL_INTERVAL, () -> isOver(client) || copier.hasEnded() || !unsentSize().isEmpty());
+      } else if (!RunTask.await(POLL_INTERVAL, () -> isOver(client))) {
+        outputEndedEarly = true;
+        reconnect(client, copier);
       }
     }
-    OutputCopy last = Objects.requireNonNull(output);
-    Duration patience =
-        task.outcome().map(RunOutcome::exitCode).isPresent() ? PATIENCE : Duration.ZERO;
+    OutputCopier last = Objects.requireNonNull(output);
+    Duration timeout =
+        task.outcome().map(RunOutcome::exitCode).isPresent() ? STREAM_TIMEOUT : Duration.ZERO;
     boolean done;
     do {
-      done = RunTask.await(patience, () -> last.hasEnded() || client.isClosed());
-    } while (!done && !patience.isZero() && !last.isSilentFor(patience));
-    if (!last.isWhole() || (isDoubtful && hasOutlived(last))) {
+      done = RunTask.await(timeout, () -> last.hasEnded() || client.isClosed());
+    } while (!done && !timeout.isZero() && !last.isSilentFor(timeout));
+    if (!last.endedCleanly() || (outputEndedEarly && outlivedOutput(last))) {
       incomplete = true;
     }
   }
@@ -172,9 +175,12 @@ final class RunSession {
    * Whether the container may have run on after its output stream ended. A node's daemon that stops
    * closes the stream cleanly, and the command may exit before the daemon is back.
    */
-  private boolean hasOutlived(OutputCopy copy) {
+  private boolean outlivedOutput(OutputCopier copier) {
     try {
-      return container.endedAt().filter(end -> end.isBefore(copy.endedAt().plus(SKEW))).isEmpty();
+      return container
+          .endedAt()
+          .filter(end -> end.isBefore(copier.endedAt().plus(MAX_CLOCK_SKEW)))
+          .isEmpty();
     } catch (ApiException unknown) {
       return true;
     }
@@ -184,19 +190,19 @@ final class RunSession {
    * Reattaches if the output has ended although the container still runs, as when the node's daemon
    * restarts. If the container has exited, only the task's status report is late.
    */
-  private void reconnect(RunStream client, OutputCopy ended) {
+  private void reconnect(RunStream client, OutputCopier ended) {
     try {
       if (container.endedAt().isEmpty()) {
         // Reattach stdin only for a TTY, because the engine has closed any other stdin.
         disconnect();
         incomplete = true;
         connect(client, request.attachStdin() && request.tty());
-        client.notice("connected to " + node + " again");
+        client.sendNotice("connected to " + node + " again");
       }
     } catch (ApiException e) {
-      if (!incomplete && !ended.isWhole()) {
+      if (!incomplete && !ended.endedCleanly()) {
         incomplete = true;
-        client.notice("lost the connection to " + node + ", where the command may go on");
+        client.sendNotice("lost the connection to " + node + ", where the command may go on");
       }
     }
   }
@@ -205,12 +211,12 @@ final class RunSession {
     if (withInput && input == null) {
       input = container.attachInput();
     }
-    output = OutputCopy.start(container.attachOutput(), client, request.tty());
+    output = OutputCopier.start(container.attachOutput(), client, request.tty());
   }
 
   private void disconnect() {
     Optional.ofNullable(input).ifPresent(Duplex::close);
-    Optional.ofNullable(output).ifPresent(OutputCopy::close);
+    Optional.ofNullable(output).ifPresent(OutputCopier::close);
     input = null;
   }
 
@@ -229,7 +235,7 @@ final class RunSession {
         container.resize(size);
       }
     } catch (ApiException e) {
-      LOG.debug("task {}: not resized: {}", task.id(), e.words());
+      LOG.debug("task {}: not resized: {}", task.id(), e.message());
     }
   }
 
@@ -244,7 +250,7 @@ final class RunSession {
   }
 
   /** Writes to the command's stdin; blocks while the command does not read. */
-  synchronized void type(ByteString bytes, boolean isLast) {
+  synchronized void writeInput(ByteString bytes, boolean isLast) {
     Duplex open = input;
     if (open == null) {
       throw new ApiException(

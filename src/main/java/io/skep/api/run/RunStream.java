@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 /** The response to {@code skep run}: one JSON object per line. Blocks on a slow client. */
 final class RunStream {
   /** Keep-alives stop proxies from closing the connection, and reveal a dead peer. */
-  private static final Duration QUIET = Duration.ofSeconds(10);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   private final SourceQueueWithComplete<ByteString> lines;
   private final CompletableFuture<?> closed;
@@ -35,7 +35,7 @@ final class RunStream {
         200,
         Optional.of("application/x-ndjson"),
         Source.<ByteString>queue(1, OverflowStrategy.backpressure())
-            .keepAlive(QUIET, () -> Json.line(event("alive")))
+            .keepAlive(KEEP_ALIVE_INTERVAL, () -> Json.line(event("alive")))
             .mapMaterializedValue(
                 lines ->
                     Thread.ofVirtual().name("run").start(() -> new RunStream(lines).fill(writer))));
@@ -53,26 +53,26 @@ final class RunStream {
     return closed.isDone();
   }
 
-  void created(TaskId task, String container, String node) {
+  void sendCreated(TaskId task, String container, String node) {
     send(event("created").put("id", task.value()).put("container", container).put("node", node));
   }
 
-  void notice(String message) {
+  void sendNotice(String message) {
     send(event("notice").put("message", message));
   }
 
-  void started() {
+  void sendStarted() {
     send(event("started"));
   }
 
-  void output(String stream, byte[] bytes) {
+  void sendOutput(String stream, byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
     boolean isText =
         text.indexOf(0) < 0 && Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
     send(isText ? event(stream).put("text", text) : event(stream).put("base64", bytes));
   }
 
-  void ended(RunOutcome outcome) {
+  void sendEnded(RunOutcome outcome) {
     send(event("ended").put("exitCode", outcome.exitCode()).put("error", outcome.error()));
   }
 

@@ -24,16 +24,16 @@ import org.slf4j.LoggerFactory;
  */
 final class RunTask implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RunTask.class);
-  private static final Duration GLANCE = Duration.ofMillis(25);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   private final LiveView live;
-  private final RunOrders orders;
-  private final RunOrders.Run run;
+  private final RunLeaderRequests leaderRequests;
+  private final RunLeaderRequests.Run run;
   private volatile boolean closed;
 
-  RunTask(LiveView live, RunOrders orders, RunOrders.Run run) {
+  RunTask(LiveView live, RunLeaderRequests leaderRequests, RunLeaderRequests.Run run) {
     this.live = live;
-    this.orders = orders;
+    this.leaderRequests = leaderRequests;
     this.run = run;
   }
 
@@ -45,12 +45,12 @@ final class RunTask implements AutoCloseable {
     return live.current();
   }
 
-  Optional<Task> now() {
+  Optional<Task> current() {
     return view().task(id()).map(Versioned::value);
   }
 
   boolean hasReached(TaskState state) {
-    return now().filter(task -> !state.isAfter(task.state())).isPresent();
+    return current().filter(task -> !state.isAfter(task.state())).isPresent();
   }
 
   Optional<RunOutcome> outcome() {
@@ -60,7 +60,7 @@ final class RunTask implements AutoCloseable {
                 Optional.of(
                         new RunOutcome(
                             null, "the outcome of the command is unknown: this manager stops"))
-                    .filter(_ -> live.hasEnded()));
+                    .filter(_ -> live.isClosed()));
   }
 
   boolean isOver() {
@@ -68,13 +68,13 @@ final class RunTask implements AutoCloseable {
   }
 
   /** Polls the condition until it holds or the timeout expires; returns whether it holds. */
-  static boolean await(Duration limit, BooleanSupplier condition) {
+  static boolean await(Duration timeout, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > limit.toNanos()) {
+      if (System.nanoTime() - start > timeout.toNanos()) {
         return false;
       }
-      LockSupport.parkNanos(GLANCE.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     return true;
   }
@@ -83,30 +83,30 @@ final class RunTask implements AutoCloseable {
    * Renews the lease periodically. Each renewal has its own thread, so that neither a slow client
    * nor a dead leader delays the next.
    */
-  void keepLease() {
+  void keepLeaseAlive() {
     if (!closed) {
-      CompletableFuture.delayedExecutor(Leases.RENEWAL.toSeconds(), TimeUnit.SECONDS)
-          .execute(this::keepLease);
-      Thread.startVirtualThread(() -> attempt(() -> orders.renew(run)));
+      CompletableFuture.delayedExecutor(Leases.RENEWAL_INTERVAL.toSeconds(), TimeUnit.SECONDS)
+          .execute(this::keepLeaseAlive);
+      Thread.startVirtualThread(() -> runIgnoringErrors(() -> leaderRequests.renewLease(run)));
     }
   }
 
   void start() {
-    orders.desire(run, TaskState.COMPLETE);
+    leaderRequests.setDesiredState(run, TaskState.COMPLETE);
   }
 
   /** Requests the task's removal. If the request fails, the lease's expiry removes the task. */
   void remove() {
-    if (now().isPresent()) {
-      attempt(() -> orders.desire(run, TaskState.REMOVE));
+    if (current().isPresent()) {
+      runIgnoringErrors(() -> leaderRequests.setDesiredState(run, TaskState.REMOVE));
     }
   }
 
-  private void attempt(Runnable order) {
+  private void runIgnoringErrors(Runnable request) {
     try {
-      order.run();
+      request.run();
     } catch (ApiException e) {
-      LOG.debug("task {}: {}", id(), e.words());
+      LOG.debug("task {}: {}", id(), e.message());
     }
   }
 

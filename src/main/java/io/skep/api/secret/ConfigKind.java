@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 /** The config-specific part of the routes for secrets and configs. */
 public final class ConfigKind implements PayloadKind<ConfigId> {
   @Override
-  public EntityKind entity() {
+  public EntityKind entityKind() {
     return EntityKind.CONFIG;
   }
 
@@ -35,13 +35,13 @@ public final class ConfigKind implements PayloadKind<ConfigId> {
   }
 
   @Override
-  public Set<String> filters() {
+  public Set<String> supportedFilters() {
     return Set.of("id", "label", "name");
   }
 
   /** Removes the driver. Configs have none, and Swarm ignores it too. */
   @Override
-  public PayloadSpec kept(PayloadSpec sent) {
+  public PayloadSpec storedSpec(PayloadSpec sent) {
     return new PayloadSpec(sent.name(), sent.labels(), null, sent.templating());
   }
 
@@ -56,12 +56,12 @@ public final class ConfigKind implements PayloadKind<ConfigId> {
   }
 
   @Override
-  public Optional<SpecFault> fault(PayloadSpec spec, int size) {
-    return PayloadSpecs.config(spec, size);
+  public Optional<SpecFault> validate(PayloadSpec spec, int size) {
+    return PayloadSpecs.validateConfig(spec, size);
   }
 
   @Override
-  public CompletionStage<CommandResult> ask(
+  public CompletionStage<CommandResult> execute(
       Commands commands, ConfigId id, PayloadCommand command, Meta meta) {
     return commands.config(id, command, meta);
   }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The differences between secrets and configs, which share routes; {@code K} is the ID type. */
 public interface PayloadKind<K extends Comparable<K>> {
-  EntityKind entity();
+  EntityKind entityKind();
 
   /** Whether the API returns the payload. */
   boolean showsPayload();
@@ -29,41 +29,42 @@ public interface PayloadKind<K extends Comparable<K>> {
   /** The name of the spec's type in Docker's Go code, which appears in error messages. */
   String goName();
 
-  Set<String> filters();
+  Set<String> supportedFilters();
 
   /** Returns the part of a client's spec that is stored. */
-  PayloadSpec kept(PayloadSpec sent);
+  PayloadSpec storedSpec(PayloadSpec sent);
 
   K id(String text);
 
   Map<K, Versioned<SealedPayload>> all(SwarmView view);
 
   /** The first error in the spec of a new object with a payload of this size in bytes. */
-  Optional<SpecFault> fault(PayloadSpec spec, int size);
+  Optional<SpecFault> validate(PayloadSpec spec, int size);
 
-  CompletionStage<CommandResult> ask(Commands commands, K id, PayloadCommand command, Meta meta);
+  CompletionStage<CommandResult> execute(
+      Commands commands, K id, PayloadCommand command, Meta meta);
 
   /** Parses the spec in a request body; throws {@link ApiException} 400 if it is malformed. */
-  default PayloadSpec sentSpec(JsonNode body) {
-    return kept(PayloadRequest.read(body, this).spec());
+  default PayloadSpec parseSpec(JsonNode body) {
+    return storedSpec(PayloadRequest.read(body, this).spec());
   }
 
   /** Finds an object; throws {@link ApiException} if there is not exactly one. */
-  default Found<K, SealedPayload> find(SwarmView view, String asked) {
-    return ObjectLookup.exact(all(view), this::id, asked)
+  default Found<K, SealedPayload> find(SwarmView view, String nameOrId) {
+    return ObjectLookup.byId(all(view), this::id, nameOrId)
         .or(
             () ->
                 view.shared()
-                    .named(entity(), asked)
-                    .flatMap(id -> ObjectLookup.exact(all(view), this::id, id))
-                    .filter(found -> found.value().name().equals(asked)))
+                    .named(entityKind(), nameOrId)
+                    .flatMap(id -> ObjectLookup.byId(all(view), this::id, id))
+                    .filter(found -> found.value().name().equals(nameOrId)))
         .orElseGet(
             () ->
                 ObjectLookup.find(
-                    entity(),
-                    asked,
+                    entityKind(),
+                    nameOrId,
                     all(view),
                     Object::toString,
-                    (id, object) -> object.name().equals(asked)));
+                    (id, object) -> object.name().equals(nameOrId)));
   }
 }

@@ -19,15 +19,16 @@ record PayloadRequest(
     @Nullable String data,
     @Nullable LogDriver driver,
     @Nullable LogDriver templating) {
-  private static final int GROUP = 4;
+  private static final int BASE64_GROUP_CHARS = 4;
 
   /** Parses a body. Errors name Docker's Go type for the kind instead of this record. */
   static PayloadRequest read(JsonNode body, PayloadKind<?> kind) {
     try {
       return DockerMapper.read(body, PayloadRequest.class);
-    } catch (ApiException wrong) {
-      String ours = PayloadRequest.class.getSimpleName();
-      throw new ApiException(wrong.status(), wrong.words().replace(ours, kind.goName()));
+    } catch (ApiException invalid) {
+      String recordName = PayloadRequest.class.getSimpleName();
+      throw new ApiException(
+          invalid.status(), invalid.message().replace(recordName, kind.goName()));
     }
   }
 
@@ -41,7 +42,7 @@ record PayloadRequest(
     try {
       return Base64.getDecoder().decode(withoutNewlines(text));
     } catch (IllegalArgumentException e) {
-      throw new ApiException(400, "illegal base64 data at input byte " + firstBad(text));
+      throw new ApiException(400, "illegal base64 data at input byte " + firstInvalidIndex(text));
     }
   }
 
@@ -53,14 +54,14 @@ record PayloadRequest(
         bytes.write(c < 128 ? c : '?');
       }
     }
-    if (bytes.size() % GROUP != 0) {
+    if (bytes.size() % BASE64_GROUP_CHARS != 0) {
       throw new IllegalArgumentException("base64 comes in groups of four");
     }
     return bytes.toByteArray();
   }
 
   /** The position at which Go's decoder reports the error: the first invalid character. */
-  private static int firstBad(String text) {
+  private static int firstInvalidIndex(String text) {
     int count = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -70,12 +71,12 @@ record PayloadRequest(
       if (!((c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'))
           && c != '+'
           && c != '/'
-          && !(c == '=' && count % GROUP >= 2)) {
+          && !(c == '=' && count % BASE64_GROUP_CHARS >= 2)) {
         return i;
       }
       count++;
     }
-    return text.length() - count % GROUP;
+    return text.length() - count % BASE64_GROUP_CHARS;
   }
 
   /** Leaves out the payload. */

@@ -7,8 +7,8 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.api.json.ByteLists;
 import io.skep.api.json.DockerMapper;
+import io.skep.api.json.JsonResponses;
 import io.skep.api.json.MetaJson;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.FilterSet;
@@ -48,71 +48,74 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   }
 
   public void addTo(Router.Builder routes) {
-    String path = "/" + kind.entity() + "s";
+    String path = "/" + kind.entityKind() + "s";
     routes
         .get(path, gate.ofView(this::list))
         .post(path + "/create", this::create)
         .get(path + "/{id}", gate.ofView(this::inspect))
-        .delete(path + "/{id}", Mutations.ofObject(gate, kind.entity(), this::remove))
+        .delete(path + "/{id}", Mutations.ofObject(gate, kind.entityKind(), this::remove))
         .post(path + "/{id}/update", this::update);
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
-    FilterSet filters = new FilterSet(request.filters(500)).accepting(kind.filters());
+    FilterSet filters = new FilterSet(request.filters(500)).requireKnown(kind.supportedFilters());
     ActiveSwarm swarm = gate.manager();
-    Kind listed = kind.entity() == EntityKind.SECRET ? Kind.SECRET : Kind.CONFIG;
+    Kind accessKind = kind.entityKind() == EntityKind.SECRET ? Kind.SECRET : Kind.CONFIG;
     var found =
         kind.all(source.get()).entrySet().stream()
             .sorted(Map.Entry.comparingByKey())
-            .filter(each -> request.shows(listed, each.getValue().value().spec().labels()))
-            .filter(each -> passes(filters, each.getKey(), each.getValue().value()))
+            .filter(each -> request.canRead(accessKind, each.getValue().value().spec().labels()))
+            .filter(each -> matchesFilters(filters, each.getKey(), each.getValue().value()))
             .toList();
     return CompletableFuture.completedFuture(
-        ByteLists.array(found, each -> json(swarm, each.getKey(), each.getValue())));
+        JsonResponses.array(found, each -> json(swarm, each.getKey(), each.getValue())));
   }
 
-  private boolean passes(FilterSet filters, K id, SealedPayload held) {
-    return filters.prefix("id", id::toString)
-        && filters.prefix("name", held::name)
-        && filters.exact("names", held::name)
-        && filters.labels("label", Objects.requireNonNullElse(held.spec().labels(), Map.of()));
+  private boolean matchesFilters(FilterSet filters, K id, SealedPayload stored) {
+    return filters.matchesPrefix("id", id::toString)
+        && filters.matchesPrefix("name", stored::name)
+        && filters.matchesExactly("names", stored::name)
+        && filters.matchesLabels(
+            "label", Objects.requireNonNullElse(stored.spec().labels(), Map.of()));
   }
 
   private byte[] json(ActiveSwarm swarm, K id, Versioned<SealedPayload> entry) {
-    SealedPayload held = entry.value();
+    SealedPayload stored = entry.value();
     byte[] payload =
         kind.showsPayload()
-            ? swarm.secrets().payload(object(id), held.sealed()).orElse(new byte[0])
+            ? swarm.secrets().decryptPayload(persistenceId(id), stored.sealed()).orElse(new byte[0])
             : new byte[0];
     return DockerMapper.write(
         json -> {
           json.writeStartObject();
-          MetaJson.write(json, id.toString(), entry.index(), held.createdAt(), held.updatedAt());
+          MetaJson.write(
+              json, id.toString(), entry.index(), stored.createdAt(), stored.updatedAt());
           json.writeObjectFieldStart("Spec");
-          json.writeStringField("Name", held.name());
-          json.writeObjectField("Labels", held.spec().labels());
+          json.writeStringField("Name", stored.name());
+          json.writeObjectField("Labels", stored.spec().labels());
           if (payload.length > 0) {
             json.writeBinaryField("Data", payload);
           }
-          if (held.spec().driver() != null) {
-            json.writeObjectField("Driver", held.spec().driver());
+          if (stored.spec().driver() != null) {
+            json.writeObjectField("Driver", stored.spec().driver());
           }
-          if (held.spec().templating() != null) {
-            json.writeObjectField("Templating", held.spec().templating());
+          if (stored.spec().templating() != null) {
+            json.writeObjectField("Templating", stored.spec().templating());
           }
           json.writeEndObject();
           json.writeEndObject();
         });
   }
 
-  private String object(K id) {
-    return kind.entity().persistenceId(id.toString());
+  private String persistenceId(K id) {
+    return kind.entityKind().persistenceId(id.toString());
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     ActiveSwarm swarm = gate.manager();
     Found<K, SealedPayload> found = kind.find(source.get(), request.variable("id"));
-    return CompletableFuture.completedFuture(ByteLists.one(json(swarm, found.id(), found.entry())));
+    return CompletableFuture.completedFuture(
+        JsonResponses.one(json(swarm, found.id(), found.entry())));
   }
 
   private record Created(@com.fasterxml.jackson.annotation.JsonProperty("ID") String id) {}
@@ -121,11 +124,11 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     PayloadRequest sent = PayloadRequest.read(request.json(), kind);
     byte[] payload = sent.payload();
     ActiveSwarm swarm = gate.manager();
-    PayloadSpec spec = kind.kept(sent.spec());
+    PayloadSpec spec = kind.storedSpec(sent.spec());
     if (spec.templating() != null && !request.version().atLeast(1, 37)) {
       throw new ApiException(
           400,
-          kind.entity()
+          kind.entityKind()
               + " templating is not supported on the specified API version: "
               + request.version());
     }
@@ -133,10 +136,10 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     return Mutations.run(
         swarm,
         request,
-        kind.entity(),
+        kind.entityKind(),
         name,
         () -> {
-          ErrorResponses.require(kind.fault(spec, payload.length));
+          ErrorResponses.require(kind.validate(spec, payload.length));
           return requireDriver(swarm, spec).thenCompose(_ -> store(swarm, request, spec, payload));
         });
   }
@@ -149,15 +152,16 @@ public final class PayloadRoutes<K extends Comparable<K>> {
         ? CompletableFuture.completedFuture(null)
         : swarm
             .secretDrivers()
-            .lookUp(name)
-            .thenAccept(absence -> ErrorResponses.require(absence.map(why -> why.refusal(name))));
+            .checkEnabled(name)
+            .thenAccept(
+                problem -> ErrorResponses.require(problem.map(why -> why.toSpecFault(name))));
   }
 
   private CompletionStage<ApiResponse> store(
       ActiveSwarm swarm, ApiRequest request, PayloadSpec spec, byte[] payload) {
     K id = kind.id(swarm.ids().next());
-    SealedBytes sealed = swarm.secrets().sealPayload(object(id), payload);
-    return kind.ask(
+    SealedBytes sealed = swarm.secrets().sealPayload(persistenceId(id), payload);
+    return kind.execute(
             swarm.commands(), id, new CreatePayload(spec, sealed), ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(_ -> ApiResponse.json(201, new Created(id.toString())));
@@ -168,53 +172,54 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     byte[] payload = sent.payload();
     String version = request.query().text("version");
     if (!VERSION.matcher(version).matches()) {
-      throw new ApiException(400, "invalid " + kind.entity() + " version");
+      throw new ApiException(400, "invalid " + kind.entityKind() + " version");
     }
     ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
+    String nameOrId = request.variable("id");
     return Mutations.run(
         swarm,
         request,
-        kind.entity(),
-        asked,
+        kind.entityKind(),
+        nameOrId,
         () -> {
-          Found<K, SealedPayload> found = kind.find(swarm.view().current(), asked);
-          SealedPayload held = found.value();
-          requireLabelsOnly(swarm, found.id(), held, sent, payload);
-          Versions.require(found.entry(), Long.parseLong(version));
-          PayloadSpec wanted = held.spec().labelled(sent.labels());
-          return kind.ask(
+          Found<K, SealedPayload> found = kind.find(swarm.view().current(), nameOrId);
+          SealedPayload stored = found.value();
+          requireOnlyLabelsChanged(swarm, found.id(), stored, sent, payload);
+          Versions.requireCurrent(found.entry(), Long.parseLong(version));
+          PayloadSpec newSpec = stored.spec().withLabels(sent.labels());
+          return kind.execute(
                   swarm.commands(),
                   found.id(),
-                  new UpdatePayload(wanted, held.revision()),
+                  new UpdatePayload(newSpec, stored.revision()),
                   ErrorResponses.meta(request))
               .thenAccept(ErrorResponses::requireDone)
               .thenApply(_ -> ApiResponse.empty(200));
         });
   }
 
-  private void requireLabelsOnly(
-      ActiveSwarm swarm, K id, SealedPayload held, PayloadRequest sent, byte[] payload) {
-    boolean renamed = !held.name().equals(sent.name());
+  private void requireOnlyLabelsChanged(
+      ActiveSwarm swarm, K id, SealedPayload stored, PayloadRequest sent, byte[] payload) {
+    boolean renamed = !stored.name().equals(sent.name());
     boolean changed =
         payload.length > 0
             && !swarm
                 .secrets()
-                .payload(object(id), held.sealed())
-                .filter(present -> Arrays.equals(present, payload))
+                .decryptPayload(persistenceId(id), stored.sealed())
+                .filter(current -> Arrays.equals(current, payload))
                 .isPresent();
     if (renamed || changed) {
       throw ErrorResponses.of(new OnlyLabels());
     }
   }
 
-  private CompletionStage<ApiResponse> remove(ActiveSwarm swarm, ApiRequest request, String asked) {
-    K id = kind.find(swarm.view().current(), asked).id();
-    return kind.ask(swarm.commands(), id, new RemovePayload(), ErrorResponses.meta(request))
+  private CompletionStage<ApiResponse> remove(
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
+    K id = kind.find(swarm.view().current(), nameOrId).id();
+    return kind.execute(swarm.commands(), id, new RemovePayload(), ErrorResponses.meta(request))
         .thenApply(
             commandResult -> {
               ErrorResponses.requireRemoved(
-                  commandResult, new NotFound(kind.entity(), id.toString()));
+                  commandResult, new NotFound(kind.entityKind(), id.toString()));
               return ApiResponse.empty(204);
             });
   }

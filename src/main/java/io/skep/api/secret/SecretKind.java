@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 /** The secret-specific part of the routes for secrets and configs. */
 public final class SecretKind implements PayloadKind<SecretId> {
   @Override
-  public EntityKind entity() {
+  public EntityKind entityKind() {
     return EntityKind.SECRET;
   }
 
@@ -35,12 +35,12 @@ public final class SecretKind implements PayloadKind<SecretId> {
   }
 
   @Override
-  public Set<String> filters() {
+  public Set<String> supportedFilters() {
     return Set.of("id", "label", "name", "names");
   }
 
   @Override
-  public PayloadSpec kept(PayloadSpec sent) {
+  public PayloadSpec storedSpec(PayloadSpec sent) {
     return sent;
   }
 
@@ -55,12 +55,12 @@ public final class SecretKind implements PayloadKind<SecretId> {
   }
 
   @Override
-  public Optional<SpecFault> fault(PayloadSpec spec, int size) {
-    return PayloadSpecs.secret(spec, size);
+  public Optional<SpecFault> validate(PayloadSpec spec, int size) {
+    return PayloadSpecs.validateSecret(spec, size);
   }
 
   @Override
-  public CompletionStage<CommandResult> ask(
+  public CompletionStage<CommandResult> execute(
       Commands commands, SecretId id, PayloadCommand command, Meta meta) {
     return commands.secret(id, command, meta);
   }

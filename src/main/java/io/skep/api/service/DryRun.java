@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApprovalHeader;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * each task would be placed. The real rules run on a copy of the swarm's state; nothing is written.
  */
 public final class DryRun {
-  private static final int MILLIS = 1000;
+  private static final int MILLIS_PER_SECOND = 1000;
 
   private final SwarmView view;
   private final ServiceId id;
@@ -64,7 +64,7 @@ public final class DryRun {
   }
 
   /** Responds with 200, or refuses the request just as the command itself would be refused. */
-  static CompletionStage<ApiResponse> of(
+  static CompletionStage<ApiResponse> respond(
       ActiveSwarm swarm, ServiceId id, ServiceCommand command, ApiRequest request) {
     SwarmView view = swarm.view().current();
     Service before = view.service(id).map(Versioned::value).orElse(null);
@@ -73,15 +73,15 @@ public final class DryRun {
     specs
         .values()
         .forEach(
-            each -> ErrorResponses.require(LimitRules.against(swarm.limits(), view, id, each)));
+            each -> ErrorResponses.require(LimitRules.checkAlone(swarm.limits(), view, id, each)));
     List<ServiceEvent> events = events(view, id, before, command);
     return swarm
         .questions()
-        .answer(
-            Questions.Kind.PLANS,
+        .submit(
+            QueryPools.Kind.PLANS,
             request,
             () -> {
-              ErrorResponses.require(LimitRules.against(swarm.limits(), view, specs));
+              ErrorResponses.require(LimitRules.checkTogether(swarm.limits(), view, specs));
               Forecast.Outcome outcome =
                   Forecast.of(
                       view,
@@ -89,11 +89,11 @@ public final class DryRun {
                       events,
                       ErrorResponses.meta(request),
                       () -> new TaskId(swarm.ids().next()),
-                      swarm.questions().effort(request));
+                      swarm.questions().planBudget(request));
               Masking masking = Masking.unless(request.query().flag("reveal"));
               return ApiResponse.json(
                   200,
-                  ApprovalHeader.announced(
+                  ApprovalHeader.markIfApprovalNeeded(
                       request, new DryRun(view, id, before, outcome).json(masking)));
             });
   }
@@ -109,20 +109,20 @@ public final class DryRun {
   private static List<ServiceEvent> events(
       SwarmView view, ServiceId id, @Nullable Service before, ServiceCommand command) {
     ServiceRules.of(view, id, command)
-        .against(view)
+        .check(view)
         .ifPresent(
             why -> {
               throw ErrorResponses.of(why);
             });
     return switch (new ServiceDecider(id.value())
-        .decide(before, ServiceRules.inFormat(view, command))) {
+        .decide(before, ServiceRules.forStorageFormat(view, command))) {
       case Decision.Accepted<ServiceEvent> accepted -> accepted.events();
       case Decision.Refused<ServiceEvent> refused -> throw ErrorResponses.of(refused.why());
     };
   }
 
   private ObjectNode json(Masking masking) {
-    Service after = outcome.end().service(id).map(Versioned::value).orElseThrow();
+    Service after = outcome.finalView().service(id).map(Versioned::value).orElseThrow();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("dryRun", true);
     json.put("viewIndex", view.index());
@@ -139,8 +139,8 @@ public final class DryRun {
     JsonNode to = DockerMapper.tree(after.spec());
     json.set("changes", SpecDiff.of(from, to));
     if (old != null) {
-      List<Difference> differences = Differences.in(masking, view).between(from, to);
-      json.put("told", Difference.words(differences));
+      List<Difference> differences = Differences.of(masking, view).between(from, to);
+      json.put("told", Difference.summary(differences));
       json.set("differences", Difference.json(differences));
     }
     json.set("moves", moves());
@@ -151,8 +151,8 @@ public final class DryRun {
     if (status != null) {
       json.put("updateStatus", status.state());
     }
-    json.put("seconds", seconds(outcome.length()));
-    json.put("whole", outcome.whole());
+    json.put("seconds", seconds(outcome.duration()));
+    json.put("whole", outcome.converged());
     boolean promotes =
         after.canaries() != null
             && !after.awaitsPromotion()
@@ -165,14 +165,14 @@ public final class DryRun {
   }
 
   private static double seconds(Duration duration) {
-    return duration.toMillis() / (double) MILLIS;
+    return duration.toMillis() / (double) MILLIS_PER_SECOND;
   }
 
   private ArrayNode moves() {
     ArrayNode array = JsonNodeFactory.instance.arrayNode();
-    for (Forecast.Move move : outcome.moves()) {
+    for (Forecast.Action move : outcome.actions()) {
       ObjectNode json = array.addObject();
-      boolean start = move.kind() == Forecast.Move.Kind.START;
+      boolean start = move.kind() == Forecast.Action.Kind.START;
       json.put("after", seconds(move.after()));
       json.put("action", start ? "start" : "stop");
       json.put("slot", move.slot());
@@ -182,9 +182,9 @@ public final class DryRun {
       if (view.tasks().containsKey(move.task())) {
         json.put("task", move.task().value());
       }
-      node(json, move.node());
+      writeNode(json, move.node());
       if (!move.leftBehind().isEmpty()) {
-        json.put("warning", LeftData.words(move.leftBehind()));
+        json.put("warning", LeftData.describe(move.leftBehind()));
         ArrayNode left = json.putArray("leftBehind");
         for (LeftData each : move.leftBehind()) {
           left.addObject()
@@ -202,35 +202,40 @@ public final class DryRun {
   /** The tasks that the service would have in the end: kept, new, and waiting for a node. */
   private ArrayNode tasks() {
     ArrayNode array = JsonNodeFactory.instance.arrayNode();
-    outcome.end().tasksOf(id).stream()
+    outcome.finalView().tasksOf(id).stream()
         .flatMap(
-            task -> outcome.end().task(task).map(entry -> Map.entry(task, entry.value())).stream())
+            task ->
+                outcome
+                    .finalView()
+                    .task(task)
+                    .map(entry -> Map.entry(task, entry.value()))
+                    .stream())
         .filter(task -> task.getValue().isWanted())
         .sorted(
             Comparator.comparingLong((Map.Entry<TaskId, Task> task) -> task.getValue().slot())
                 .thenComparing(task -> String.valueOf(task.getValue().nodeId())))
-        .forEach(task -> task(array.addObject(), task.getKey(), task.getValue()));
+        .forEach(task -> writeTask(array.addObject(), task.getKey(), task.getValue()));
     return array;
   }
 
-  private void task(ObjectNode json, TaskId task, Task end) {
-    boolean stays = view.tasks().containsKey(task);
-    boolean waits = end.state() == TaskState.PENDING;
-    json.put("slot", end.slot());
-    if (outcome.end().service(id).orElseThrow().value().isCanary(end.revision())) {
+  private void writeTask(ObjectNode json, TaskId task, Task finalState) {
+    boolean exists = view.tasks().containsKey(task);
+    boolean pending = finalState.state() == TaskState.PENDING;
+    json.put("slot", finalState.slot());
+    if (outcome.finalView().service(id).orElseThrow().value().isCanary(finalState.revision())) {
       json.put("canary", true);
     }
-    json.put("action", waits ? "wait" : stays ? "keep" : "start");
-    if (stays) {
+    json.put("action", pending ? "wait" : exists ? "keep" : "start");
+    if (exists) {
       json.put("task", task.value());
     }
-    if (waits && end.status().err() != null) {
-      json.put("error", end.status().err());
+    if (pending && finalState.status().err() != null) {
+      json.put("error", finalState.status().err());
     }
-    node(json, end.nodeId());
+    writeNode(json, finalState.nodeId());
   }
 
-  private void node(ObjectNode json, @Nullable NodeId node) {
+  private void writeNode(ObjectNode json, @Nullable NodeId node) {
     if (node != null) {
       json.put("node", node.value());
       json.put("name", new DisplayNames(view).node(node));

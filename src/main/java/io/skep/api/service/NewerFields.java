@@ -14,37 +14,40 @@ import org.jspecify.annotations.Nullable;
 
 /** Removes fields from services and tasks that an older API version does not have. */
 public final class NewerFields {
-  private static final List<String> SINCE_52 = List.of("SwapBytes", "MemorySwappiness");
+  private static final List<String> SINCE_API_1_52 = List.of("SwapBytes", "MemorySwappiness");
 
   private NewerFields() {}
 
   /** Returns the JSON for a service; the same array if there is nothing to remove. */
-  static byte[] shown(byte[] json, Service service, ApiVersion version) {
-    return version.atLeast(1, 52) || !(has(service.spec()) || has(service.previousSpec()))
+  static byte[] strip(byte[] json, Service service, ApiVersion version) {
+    return version.atLeast(1, 52)
+            || !(hasNewerFields(service.spec()) || hasNewerFields(service.previousSpec()))
         ? json
         : without(json, "/Spec/TaskTemplate/Resources", "/PreviousSpec/TaskTemplate/Resources");
   }
 
   /** Returns the JSON for a task; the same array if there is nothing to remove. */
-  public static byte[] shown(byte[] json, Task task, ApiVersion version) {
-    return version.atLeast(1, 52) || !has(task.spec()) ? json : without(json, "/Spec/Resources");
+  public static byte[] strip(byte[] json, Task task, ApiVersion version) {
+    return version.atLeast(1, 52) || !hasNewerFields(task.spec())
+        ? json
+        : without(json, "/Spec/Resources");
   }
 
-  private static boolean has(@Nullable ServiceSpec spec) {
-    return spec != null && has(spec.taskTemplate());
+  private static boolean hasNewerFields(@Nullable ServiceSpec spec) {
+    return spec != null && hasNewerFields(spec.taskTemplate());
   }
 
-  private static boolean has(@Nullable TaskSpec spec) {
+  private static boolean hasNewerFields(@Nullable TaskSpec spec) {
     ResourceRequirements resources = spec == null ? null : spec.resources();
     return resources != null
         && (resources.swapBytes() != null || resources.memorySwappiness() != null);
   }
 
-  private static byte[] without(byte[] json, String... places) {
+  private static byte[] without(byte[] json, String... pointers) {
     JsonNode tree = DockerMapper.parse(json);
-    for (String place : places) {
-      if (tree.at(place) instanceof ObjectNode resources) {
-        resources.remove(SINCE_52);
+    for (String pointer : pointers) {
+      if (tree.at(pointer) instanceof ObjectNode resources) {
+        resources.remove(SINCE_API_1_52);
       }
     }
     return DockerMapper.bytes(tree);

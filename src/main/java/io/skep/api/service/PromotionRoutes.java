@@ -38,7 +38,7 @@ import java.util.concurrent.CompletionStage;
 /** Promotes the canaries of a service or of a whole stack, so that the update continues. */
 public final class PromotionRoutes {
   /** The body field in which access control maps service IDs to the revisions it authorized. */
-  public static final String JUDGED = "judged";
+  public static final String AUTHORIZED_REVISIONS_FIELD = "judged";
 
   private final Gate gate;
 
@@ -47,17 +47,17 @@ public final class PromotionRoutes {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.post("/skep/v1/services/{id}/promote", handler(PromotionRoutes::service));
-    routes.post("/skep/v1/stacks/{name}/promote", handler(PromotionRoutes::stack));
+    routes.post("/skep/v1/services/{id}/promote", handler(PromotionRoutes::promoteService));
+    routes.post("/skep/v1/stacks/{name}/promote", handler(PromotionRoutes::promoteStack));
   }
 
-  private Handler handler(Mutations.OfObject promotion) {
+  private Handler handler(Mutations.ObjectMutation promotion) {
     Handler handler = Mutations.ofObject(gate, EntityKind.SERVICE, promotion);
-    return gate.changing(handler, handler);
+    return gate.onLeaderWithDryRun(handler, handler);
   }
 
   /** Returns the services of a stack whose canaries await promotion, sorted by name. */
-  public static List<ServiceId> waitingIn(SwarmView view, String stack) {
+  public static List<ServiceId> awaitingPromotion(SwarmView view, String stack) {
     return view.services().entrySet().stream()
         .filter(each -> each.getValue().value().awaitsPromotion())
         .filter(
@@ -72,28 +72,28 @@ public final class PromotionRoutes {
         .toList();
   }
 
-  private static CompletionStage<ApiResponse> service(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
-    String named = request.query().text("revision");
-    if (!named.matches("\\d{0,18}")) {
+  private static CompletionStage<ApiResponse> promoteService(
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
+    String revision = request.query().text("revision");
+    if (!revision.matches("\\d{0,18}")) {
       throw new ApiException(
-          400, "revision: " + SpecFaults.quoted(named) + " (expected: a number)");
+          400, "revision: " + SpecFaults.quoted(revision) + " (expected: a number)");
     }
     SwarmView view = swarm.view().current();
-    ServiceId id = ObjectLookup.service(view, asked).id();
-    if (!named.isEmpty()) {
-      require(view, id, new PromoteCanaries(Long.parseLong(named)));
+    ServiceId id = ObjectLookup.service(view, nameOrId).id();
+    if (!revision.isEmpty()) {
+      requirePromotable(view, id, new PromoteCanaries(Long.parseLong(revision)));
     }
     return promote(swarm, view, request, List.of(id));
   }
 
-  private static CompletionStage<ApiResponse> stack(
+  private static CompletionStage<ApiResponse> promoteStack(
       ActiveSwarm swarm, ApiRequest request, String stack) {
     SwarmView view = swarm.view().current();
-    JsonNode judged = judged(request);
+    JsonNode authorized = authorizedRevisions(request);
     List<ServiceId> ids =
-        waitingIn(view, stack).stream()
-            .filter(id -> judged.isMissingNode() || judged.has(id.value()))
+        awaitingPromotion(view, stack).stream()
+            .filter(id -> authorized.isMissingNode() || authorized.has(id.value()))
             .toList();
     if (ids.isEmpty()) {
       throw new ApiException(404, "no canaries wait in stack " + SpecFaults.quoted(stack));
@@ -101,8 +101,8 @@ public final class PromotionRoutes {
     return promote(swarm, view, request, ids);
   }
 
-  private static JsonNode judged(ApiRequest request) {
-    return request.jsonOrEmpty().path(JUDGED);
+  private static JsonNode authorizedRevisions(ApiRequest request) {
+    return request.jsonOrEmpty().path(AUTHORIZED_REVISIONS_FIELD);
   }
 
   /** Promotes the services; checks all first, so that none is promoted if one is rejected. */
@@ -110,12 +110,12 @@ public final class PromotionRoutes {
       ActiveSwarm swarm, SwarmView view, ApiRequest request, List<ServiceId> ids) {
     ObjectNode result = Json.object();
     ArrayNode promoted = result.putArray("promoted");
-    JsonNode judged = judged(request);
+    JsonNode authorized = authorizedRevisions(request);
     Map<ServiceId, PromoteCanaries> commands = new LinkedHashMap<>();
     for (ServiceId id : ids) {
       Service service = view.service(id).orElseThrow().value();
-      var command = new PromoteCanaries(judged.path(id.value()).asLong(service.revision()));
-      require(view, id, command);
+      var command = new PromoteCanaries(authorized.path(id.value()).asLong(service.revision()));
+      requirePromotable(view, id, command);
       commands.put(id, command);
       promoted
           .addObject()
@@ -125,7 +125,8 @@ public final class PromotionRoutes {
     }
     if (request.isDryRun()) {
       return CompletableFuture.completedStage(
-          ApiResponse.json(200, ApprovalHeader.announced(request, result.put("dryRun", true))));
+          ApiResponse.json(
+              200, ApprovalHeader.markIfApprovalNeeded(request, result.put("dryRun", true))));
     }
     Meta meta = ErrorResponses.meta(request);
     return CompletableFuture.allOf(
@@ -136,12 +137,12 @@ public final class PromotionRoutes {
         .thenApply(_ -> ApiResponse.json(200, result));
   }
 
-  private static void require(SwarmView view, ServiceId id, PromoteCanaries command) {
+  private static void requirePromotable(SwarmView view, ServiceId id, PromoteCanaries command) {
     Service service = view.service(id).orElseThrow().value();
     if (new ServiceDecider(id.value()).decide(service, command)
         instanceof Decision.Refused<ServiceEvent> refused) {
       throw ErrorResponses.of(refused.why());
     }
-    ErrorResponses.require(CanaryRules.againstPromotion(view, id));
+    ErrorResponses.require(CanaryRules.checkPromotion(view, id));
   }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -24,7 +24,7 @@ import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limit;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 /** {@code POST /skep/v1/rebalance}: moves tasks to spread them evenly over the nodes. */
 public final class RebalanceRoutes {
   /** The body field in which access control lists the services that may be rebalanced, by ID. */
-  public static final String AMONG = "among";
+  public static final String ALLOWED_SERVICES_FIELD = "among";
 
   private final Gate gate;
 
@@ -46,49 +46,52 @@ public final class RebalanceRoutes {
   public void addTo(Router.Builder routes) {
     routes.post(
         "/skep/v1/rebalance",
-        gate.leading(
+        gate.onLeader(
             request ->
                 gate.manager()
                     .questions()
-                    .answer(Questions.Kind.PLANS, request, () -> rebalance(request))));
+                    .submit(QueryPools.Kind.PLANS, request, () -> rebalance(request))));
   }
 
   private ApiResponse rebalance(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
-    SwarmView start = swarm.view().current();
-    List<ServiceId> named =
+    SwarmView initialView = swarm.view().current();
+    List<ServiceId> requested =
         request
             .json()
             .path("services")
             .valueStream()
-            .map(name -> ObjectLookup.service(start, name.asText()).id())
+            .map(name -> ObjectLookup.service(initialView, name.asText()).id())
             .distinct()
             .toList();
     Meta meta = ErrorResponses.meta(request);
-    DisplayNames names = new DisplayNames(start);
+    DisplayNames names = new DisplayNames(initialView);
     ObjectNode result = Json.object();
     ArrayNode moves = result.putArray("moves");
     ObjectNode skipped = result.putObject("skipped");
-    SwarmView view = start;
-    for (ServiceId id : named.isEmpty() ? all(start, request.json().path(AMONG)) : named) {
-      request.requireClient();
-      Service service = start.service(id).orElseThrow().value();
-      Optional<String> obstacle = Rebalancing.obstacle(start, id, !named.isEmpty());
-      Effort effort = swarm.questions().effort(request);
+    SwarmView view = initialView;
+    for (ServiceId id :
+        requested.isEmpty()
+            ? allowedServices(initialView, request.json().path(ALLOWED_SERVICES_FIELD))
+            : requested) {
+      request.requireConnected();
+      Service service = initialView.service(id).orElseThrow().value();
+      Optional<String> skipReason = Rebalancing.obstacle(initialView, id, !requested.isEmpty());
+      ForecastBudget effort = swarm.questions().planBudget(request);
       Rebalancing plan =
-          obstacle.isPresent()
+          skipReason.isPresent()
               ? null
               : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next()), effort)
                   .orElse(null);
-      if (plan == null && !effort.goesOn().getAsBoolean()) {
-        obstacle =
+      if (plan == null && !effort.shouldContinue().getAsBoolean()) {
+        skipReason =
             Optional.of("its plan takes too long; see the setting " + Limit.PLAN_TIME.setting());
       }
       if (plan != null && !request.isDryRun()) {
-        obstacle = update(swarm, id, plan.command(), meta);
+        skipReason = update(swarm, id, plan.command(), meta);
       }
-      if (obstacle.isPresent()) {
-        skipped.put(service.name(), obstacle.get());
+      if (skipReason.isPresent()) {
+        skipped.put(service.name(), skipReason.get());
       } else if (plan != null) {
         plan.moves()
             .forEach(
@@ -102,19 +105,24 @@ public final class RebalanceRoutes {
           if (!move.leftBehind().isEmpty()) {
             result
                 .withArrayProperty("warnings")
-                .add(service.name() + "." + move.slot() + " " + LeftData.words(move.leftBehind()));
+                .add(
+                    service.name()
+                        + "."
+                        + move.slot()
+                        + " "
+                        + LeftData.describe(move.leftBehind()));
           }
         }
         view = plan.end();
       }
     }
-    return ApiResponse.json(200, ApprovalHeader.announced(request, result));
+    return ApiResponse.json(200, ApprovalHeader.markIfApprovalNeeded(request, result));
   }
 
-  private static List<ServiceId> all(SwarmView view, JsonNode among) {
-    Set<String> ids = among.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+  private static List<ServiceId> allowedServices(SwarmView view, JsonNode allowedIds) {
+    Set<String> ids = allowedIds.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
     return new TreeMap<>(view.serviceNames())
-        .values().stream().filter(id -> !among.isArray() || ids.contains(id.value())).toList();
+        .values().stream().filter(id -> !allowedIds.isArray() || ids.contains(id.value())).toList();
   }
 
   /** Runs the command. Returns the reason if rejected, so that other services can proceed. */

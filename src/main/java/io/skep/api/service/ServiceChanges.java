@@ -41,8 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates and executes requests that create, update or roll back a service. */
 public final class ServiceChanges {
-  private static final Set<String> AUTH_FROM = Set.of("", "spec", "previous-spec");
-  private static final Set<String> PREDEFINED = Set.of("ingress", "host", "bridge", "none");
+  private static final Set<String> REGISTRY_AUTH_SOURCES = Set.of("", "spec", "previous-spec");
+  private static final Set<String> PREDEFINED_NETWORKS =
+      Set.of("ingress", "host", "bridge", "none");
   private final Gate gate;
 
   ServiceChanges(Gate gate) {
@@ -50,7 +51,7 @@ public final class ServiceChanges {
   }
 
   CompletionStage<ApiResponse> create(ApiRequest request) {
-    ServiceSpec sent = ServiceWrite.sentSpec(request);
+    ServiceSpec sent = ServiceWrite.parseSpec(request);
     ActiveSwarm swarm = gate.manager();
     return Mutations.run(
         swarm,
@@ -59,7 +60,7 @@ public final class ServiceChanges {
         Objects.requireNonNullElse(sent.name(), ""),
         () -> {
           SwarmView view = swarm.view().current();
-          ServiceSpec spec = checked(view, sent, null);
+          ServiceSpec spec = validatedSpec(view, sent, null);
           var write =
               ServiceWrite.ofCreate(request, swarm, view, sent, String.valueOf(spec.name()));
           return send(swarm, request, write);
@@ -74,39 +75,39 @@ public final class ServiceChanges {
   private record Updated(@JsonProperty("Warnings") @Nullable List<String> warnings) {}
 
   CompletionStage<ApiResponse> update(ApiRequest request) {
-    ServiceSpec sent = ServiceWrite.sentSpec(request);
+    ServiceSpec sent = ServiceWrite.parseSpec(request);
     Versions.parse(request, "service"); // As in Docker, a malformed version is reported first.
     ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
+    String nameOrId = request.variable("id");
     return Mutations.run(
         swarm,
         request,
         EntityKind.SERVICE,
-        asked,
+        nameOrId,
         () -> {
           SwarmView view = swarm.view().current();
-          Found<ServiceId, Service> found = checkUpdate(request, view, asked, sent);
+          Found<ServiceId, Service> found = checkUpdate(request, view, nameOrId, sent);
           return send(swarm, request, ServiceWrite.ofUpdate(request, swarm, view, found, sent));
         });
   }
 
   /** Returns the service to update; throws {@link ApiException} if the request is invalid. */
   public static Found<ServiceId, Service> checkUpdate(
-      ApiRequest request, SwarmView view, String asked, ServiceSpec sent) {
-    requireUnmoved(sent);
-    ErrorResponses.require(ServiceSpecs.unreadable(sent));
-    Found<ServiceId, Service> found = ObjectLookup.service(view, asked);
-    requireOptions(request, found.value());
-    checked(view, sent, found);
+      ApiRequest request, SwarmView view, String nameOrId, ServiceSpec sent) {
+    rejectLegacyNetworks(sent);
+    ErrorResponses.require(ServiceSpecs.validateSyntax(sent));
+    Found<ServiceId, Service> found = ObjectLookup.service(view, nameOrId);
+    requireValidOptions(request, found.value());
+    validatedSpec(view, sent, found);
     ServiceVersions.require(request, found.entry());
     return found;
   }
 
   /** Rolls a service back to the given revision; the response is the same as for an update. */
   public static CompletionStage<ApiResponse> rollBack(
-      ActiveSwarm swarm, ApiRequest request, String asked, Revision revision) {
+      ActiveSwarm swarm, ApiRequest request, String nameOrId, Revision revision) {
     SwarmView view = swarm.view().current();
-    Found<ServiceId, Service> found = ObjectLookup.service(view, asked);
+    Found<ServiceId, Service> found = ObjectLookup.service(view, nameOrId);
     if (!request.query().text("version").isEmpty()) {
       ServiceVersions.require(request, found.entry());
     }
@@ -117,8 +118,8 @@ public final class ServiceChanges {
       ActiveSwarm swarm, ApiRequest request, ServiceWrite write) {
     // Warn that other registry credentials were used only if the client sent its own.
     boolean warns = ServiceWrite.sentAuth(request).isPresent();
-    return new WorkingLogin(swarm)
-        .of(write.asked().image(), write.login(), write.otherLogins())
+    return new LoginSelector(swarm)
+        .select(write.requestedSpec().image(), write.login(), write.fallbackLogins())
         .thenCompose(
             choice ->
                 Objects.equals(choice.login(), write.login())
@@ -131,39 +132,40 @@ public final class ServiceChanges {
   }
 
   private static CompletionStage<ApiResponse> send(
-      ActiveSwarm swarm, ApiRequest request, ServiceWrite write, List<String> aboutLogin) {
+      ActiveSwarm swarm, ApiRequest request, ServiceWrite write, List<String> loginWarnings) {
     if (request.isDryRun()) {
-      return DryRun.of(swarm, write.id(), write.command(), request);
+      return DryRun.respond(swarm, write.id(), write.command(), request);
     }
     SwarmView before = swarm.view().current();
     return swarm
         .commands()
         .service(write.id(), write.command(), ErrorResponses.meta(request))
         .thenAccept(ErrorResponses::requireDone)
-        .thenApply(_ -> response(swarm, before, write, aboutLogin));
+        .thenApply(_ -> response(swarm, before, write, loginWarnings));
   }
 
   private static ApiResponse response(
-      ActiveSwarm swarm, SwarmView before, ServiceWrite write, List<String> aboutLogin) {
+      ActiveSwarm swarm, SwarmView before, ServiceWrite write, List<String> loginWarnings) {
     if (write.command() instanceof CreateService create) {
-      var warnings = ServiceWarnings.of(swarm, create.spec(), AutomationNotices.of(create.spec()));
+      var warnings =
+          ServiceWarnings.of(swarm, create.spec(), AutomationNotices.forCreate(create.spec()));
       return ApiResponse.json(201, new Created(write.id().value(), warnings));
     }
     if (write.command() instanceof UpdateService update) {
-      var notices = new ArrayList<>(aboutLogin);
+      var notices = new ArrayList<>(loginWarnings);
       Service old = Objects.requireNonNull(write.old());
-      notices.addAll(AutomationNotices.of(old, update));
-      notices.addAll(DataRisks.ofUpdate(before, old.spec(), update.spec()));
+      notices.addAll(AutomationNotices.forUpdate(old, update));
+      notices.addAll(DataRisks.updateWarnings(before, old.spec(), update.spec()));
       return ApiResponse.json(200, new Updated(ServiceWarnings.of(swarm, update.spec(), notices)));
     }
-    return updated();
+    return updateResponse();
   }
 
   /** Returns the spec that an update would store; throws if the update would be rejected. */
-  public static ServiceSpec updated(
+  public static ServiceSpec specAfterUpdate(
       SwarmView view, Found<ServiceId, Service> before, ServiceSpec sent) {
-    requireUnmoved(sent);
-    ServiceSpec spec = checked(view, sent, before);
+    rejectLegacyNetworks(sent);
+    ServiceSpec spec = validatedSpec(view, sent, before);
     Service service = before.value();
     UpdateService update =
         new UpdateService(spec, service.revision(), null, ServiceWrite.source(sent));
@@ -174,16 +176,16 @@ public final class ServiceChanges {
     return AutomatedSpecs.updated(service, update);
   }
 
-  public static ApiResponse updated() {
+  public static ApiResponse updateResponse() {
     return ApiResponse.json(200, new Updated(null));
   }
 
-  private static void requireOptions(ApiRequest request, Service service) {
+  private static void requireValidOptions(ApiRequest request, Service service) {
     if (ServiceWrite.sentAuth(request).isEmpty()) {
-      if (!AUTH_FROM.contains(request.query().text("registryAuthFrom"))) {
+      if (!REGISTRY_AUTH_SOURCES.contains(request.query().text("registryAuthFrom"))) {
         throw new ApiException(500, "unsupported registryAuthFrom value");
       }
-      if (ServiceWrite.takesPreviousAuth(request) && service.previousSpec() == null) {
+      if (ServiceWrite.usesPreviousAuth(request) && service.previousSpec() == null) {
         throw new ApiException(500, "service does not have a previous spec");
       }
     }
@@ -197,42 +199,42 @@ public final class ServiceChanges {
    * Returns the spec in the form that commands take; throws {@link ApiException} if it is invalid.
    * Conflicts with other objects are checked when the command is executed.
    */
-  public static ServiceSpec checked(
+  public static ServiceSpec validatedSpec(
       SwarmView view, ServiceSpec sent, @Nullable Found<ServiceId, Service> before) {
     ServiceSpec spec =
         before == null
-            ? ServiceWrite.stored(view, sent, freeName(view))
-            : ServiceWrite.stored(view, sent, before.value());
-    if (before != null && ServiceNetworks.changedAtOldPlace(before.value().spec(), spec)) {
-      throw moved();
+            ? ServiceWrite.toStoredSpec(view, sent, generateName(view))
+            : ServiceWrite.toStoredSpec(view, sent, before.value());
+    if (before != null && ServiceNetworks.changesLegacyField(before.value().spec(), spec)) {
+      throw migrationRequired();
     }
     ErrorResponses.require(
-        ServiceSpecs.invalid(before == null ? null : before.value().spec(), spec));
-    ErrorResponses.require(TemplateChecks.fault(spec));
+        ServiceSpecs.validate(before == null ? null : before.value().spec(), spec));
+    ErrorResponses.require(TemplateChecks.firstError(spec));
     SocketLabels socket = SocketLabels.of(spec);
     if (before == null || !socket.equals(SocketLabels.of(before.value().spec()))) {
       ErrorResponses.require(socket.checkRole(view.policy().roleNames()));
     }
-    return ServiceSpecs.asked(sent, spec);
+    return ServiceSpecs.forCommand(sent, spec);
   }
 
-  private static String freeName(SwarmView view) {
+  private static String generateName(SwarmView view) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     String name = ServiceNames.next(random);
     return view.serviceNamed(name).isEmpty() ? name : name + random.nextInt(1, 1_000_000);
   }
 
   /** Refuses predefined networks in the deprecated field of the spec. */
-  private static void requireUnmoved(ServiceSpec sent) {
+  private static void rejectLegacyNetworks(ServiceSpec sent) {
     List<NetworkAttachment> networks = sent.networks();
     if (networks != null
         && !networks.isEmpty()
-        && PREDEFINED.contains(String.valueOf(networks.getFirst().target()))) {
-      throw moved();
+        && PREDEFINED_NETWORKS.contains(String.valueOf(networks.getFirst().target()))) {
+      throw migrationRequired();
     }
   }
 
-  private static ApiException moved() {
+  private static ApiException migrationRequired() {
     return ErrorResponses.of(
         new SpecFault(
             true,

@@ -45,21 +45,21 @@ public final class ServiceJson {
     Service service = entry.value();
     json.writeStartObject();
     MetaJson.write(json, id.value(), entry.index(), service.createdAt(), service.updatedAt());
-    json.writeObjectField("Spec", StrictFields.shown(spec));
+    json.writeObjectField("Spec", StrictFields.forDisplay(spec));
     if (service.previousSpec() != null) {
-      json.writeObjectField("PreviousSpec", StrictFields.shown(service.previousSpec()));
+      json.writeObjectField("PreviousSpec", StrictFields.forDisplay(service.previousSpec()));
     }
-    endpoint(json, service.spec().endpointSpec(), addresses);
+    writeEndpoint(json, service.spec().endpointSpec(), addresses);
     if (service.updateStatus() != null) {
       json.writeObjectField("UpdateStatus", service.updateStatus());
     }
     if (service.spec().runsToCompletion()) {
-      job(json, service);
+      writeJobStatus(json, service);
     }
     json.writeEndObject();
   }
 
-  private static void endpoint(
+  private static void writeEndpoint(
       JsonGenerator json, @Nullable EndpointSpec spec, @Nullable ServiceAddresses addresses)
       throws IOException {
     json.writeObjectFieldStart("Endpoint");
@@ -84,7 +84,7 @@ public final class ServiceJson {
   }
 
   /** For a job, each revision of the spec is an iteration. */
-  private static void job(JsonGenerator json, Service service) throws IOException {
+  private static void writeJobStatus(JsonGenerator json, Service service) throws IOException {
     json.writeObjectFieldStart("JobStatus");
     MetaJson.version(json, "JobIteration", service.revision() - 1);
     json.writeStringField("LastExecution", GoTime.format(service.updatedAt()));
@@ -92,7 +92,7 @@ public final class ServiceJson {
   }
 
   /** Appends the {@code ServiceStatus} field to a service's encoded JSON. */
-  static byte[] plus(byte[] object, ServiceStatus status) {
+  static byte[] withStatus(byte[] object, ServiceStatus status) {
     byte[] field = DockerMapper.bytes(new WithStatus(status));
     byte[] both = new byte[object.length + field.length - 1];
     System.arraycopy(object, 0, both, 0, object.length - 1);

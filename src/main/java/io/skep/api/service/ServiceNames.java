@@ -5,11 +5,11 @@ import java.util.random.RandomGenerator;
 
 /** Generates names for services that are created without one. */
 final class ServiceNames {
-  private static final List<String> HOW =
+  private static final List<String> ADJECTIVES =
       List.of(
           "amber", "brave", "calm", "eager", "gentle", "golden", "humming", "lively", "mellow",
           "nimble", "patient", "quiet", "steady", "sunny", "swift", "warm");
-  private static final List<String> WHO =
+  private static final List<String> NOUNS =
       List.of(
           "aphid",
           "beetle",
@@ -32,6 +32,8 @@ final class ServiceNames {
 
   /** Two random words, joined as in Docker's names. */
   static String next(RandomGenerator random) {
-    return HOW.get(random.nextInt(HOW.size())) + "_" + WHO.get(random.nextInt(WHO.size()));
+    return ADJECTIVES.get(random.nextInt(ADJECTIVES.size()))
+        + "_"
+        + NOUNS.get(random.nextInt(NOUNS.size()));
   }
 }

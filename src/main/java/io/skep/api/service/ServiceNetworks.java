@@ -16,28 +16,28 @@ public final class ServiceNetworks {
   private ServiceNetworks() {}
 
   /** Returns the spec with network ids; throws {@link ApiException} if a network does not exist. */
-  public static ServiceSpec resolved(SwarmView view, ServiceSpec spec) {
+  public static ServiceSpec resolve(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
-    List<NetworkAttachment> ofTask = task == null ? null : task.networks();
-    return task == null || ofTask == null || ofTask.isEmpty()
-        ? spec.withNetworks(ids(view, spec.networks()))
-        : spec.withTaskTemplate(task.withNetworks(ids(view, ofTask)));
+    List<NetworkAttachment> taskNetworks = task == null ? null : task.networks();
+    return task == null || taskNetworks == null || taskNetworks.isEmpty()
+        ? spec.withNetworks(resolveAll(view, spec.networks()))
+        : spec.withTaskTemplate(task.withNetworks(resolveAll(view, taskNetworks)));
   }
 
-  private static @Nullable List<NetworkAttachment> ids(
+  private static @Nullable List<NetworkAttachment> resolveAll(
       SwarmView view, @Nullable List<NetworkAttachment> networks) {
-    return networks == null ? null : networks.stream().map(each -> id(view, each)).toList();
+    return networks == null ? null : networks.stream().map(each -> resolveOne(view, each)).toList();
   }
 
-  private static NetworkAttachment id(SwarmView view, NetworkAttachment each) {
-    String target = Objects.requireNonNullElse(each.target(), "");
+  private static NetworkAttachment resolveOne(SwarmView view, NetworkAttachment attachment) {
+    String target = Objects.requireNonNullElse(attachment.target(), "");
     if (target.equals("none")) {
       throw new ApiException(
           404, "could not find the corresponding predefined swarm network: network none not found");
     }
     try {
       NetworkId id = NetworkRoutes.find(view, target).id();
-      return new NetworkAttachment(id.value(), each.aliases(), each.driverOpts());
+      return new NetworkAttachment(id.value(), attachment.aliases(), attachment.driverOpts());
     } catch (ApiException missing) {
       throw missing.status() == 404
           ? new ApiException(500, "network " + target + " not found")
@@ -50,14 +50,14 @@ public final class ServiceNetworks {
    * either spec has networks in the new field, the change is allowed, so that clients can move them
    * there.
    */
-  static boolean changedAtOldPlace(ServiceSpec before, ServiceSpec after) {
-    return ofTasks(before).isEmpty()
-        && ofTasks(after).isEmpty()
+  static boolean changesLegacyField(ServiceSpec before, ServiceSpec after) {
+    return taskNetworks(before).isEmpty()
+        && taskNetworks(after).isEmpty()
         && !Objects.requireNonNullElse(before.networks(), List.of())
             .equals(Objects.requireNonNullElse(after.networks(), List.of()));
   }
 
-  private static List<NetworkAttachment> ofTasks(ServiceSpec spec) {
+  private static List<NetworkAttachment> taskNetworks(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     return task == null ? List.of() : Objects.requireNonNullElse(task.networks(), List.of());
   }

@@ -7,7 +7,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.api.json.ByteLists;
+import io.skep.api.json.JsonResponses;
 import io.skep.api.json.RenderCache;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.FilterSet;
@@ -52,33 +52,35 @@ public final class ServiceRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
-    FilterSet filters = new FilterSet(request.filters(400)).accepting(FILTERS);
-    boolean status = request.version().atLeast(1, 41) && flag(request, "status");
+    FilterSet filters = new FilterSet(request.filters(400)).requireKnown(FILTERS);
+    boolean status = request.version().atLeast(1, 41) && parseFlag(request, "status");
     SwarmView view = source.get();
     List<Map.Entry<ServiceId, Versioned<Service>>> services =
         cache.inOrder(view.services()).stream()
-            .filter(each -> request.shows(Kind.SERVICE, labels(each.getValue().value())))
-            .filter(each -> passes(filters, each.getKey(), each.getValue().value()))
+            .filter(each -> request.canRead(Kind.SERVICE, labels(each.getValue().value())))
+            .filter(each -> matchesFilters(filters, each.getKey(), each.getValue().value()))
             .toList();
     return CompletableFuture.completedFuture(
-        ByteLists.array(
+        JsonResponses.array(
             services,
             each -> {
               ServiceId id = each.getKey();
               Service service = each.getValue().value();
               byte[] json =
-                  NewerFields.shown(
+                  NewerFields.strip(
                       cache.bytes(view, id, each.getValue()), service, request.version());
-              return status ? ServiceJson.plus(json, ServiceStatus.of(view, id, service)) : json;
+              return status
+                  ? ServiceJson.withStatus(json, ServiceStatus.of(view, id, service))
+                  : json;
             }));
   }
 
-  private static boolean passes(FilterSet filters, ServiceId id, Service service) {
-    return filters.prefix("id", id::value)
-        && filters.prefix("name", service::name)
-        && filters.labels("label", labels(service))
-        && filters.exact("mode", () -> ServiceMode.nameOf(service.spec().mode()))
-        && filters.exact("runtime", () -> "container");
+  private static boolean matchesFilters(FilterSet filters, ServiceId id, Service service) {
+    return filters.matchesPrefix("id", id::value)
+        && filters.matchesPrefix("name", service::name)
+        && filters.matchesLabels("label", labels(service))
+        && filters.matchesExactly("mode", () -> ServiceMode.nameOf(service.spec().mode()))
+        && filters.matchesExactly("runtime", () -> "container");
   }
 
   private static Map<String, String> labels(Service service) {
@@ -87,7 +89,7 @@ public final class ServiceRoutes {
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
-    boolean defaults = flag(request, "insertDefaults");
+    boolean defaults = parseFlag(request, "insertDefaults");
     SwarmView view = source.get();
     Found<ServiceId, Service> found = ObjectLookup.service(view, request.variable("id"));
     byte[] json =
@@ -95,11 +97,11 @@ public final class ServiceRoutes {
             ? ServiceJson.renderWithDefaults(view, found.id(), found.entry())
             : cache.bytes(view, found.id(), found.entry());
     return CompletableFuture.completedFuture(
-        ByteLists.one(NewerFields.shown(json, found.value(), request.version())));
+        JsonResponses.one(NewerFields.strip(json, found.value(), request.version())));
   }
 
   /** Parses a flag as Go does; other values are refused. */
-  private static boolean flag(ApiRequest request, String name) {
+  private static boolean parseFlag(ApiRequest request, String name) {
     String text = request.query().text(name);
     return switch (text) {
       case "", "0", "f", "F", "false", "FALSE", "False" -> false;
@@ -118,8 +120,8 @@ public final class ServiceRoutes {
   }
 
   private static CompletionStage<ApiResponse> remove(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
-    ServiceId id = ObjectLookup.service(swarm.view().current(), asked).id();
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
+    ServiceId id = ObjectLookup.service(swarm.view().current(), nameOrId).id();
     return swarm
         .commands()
         .service(id, new RemoveService(), ErrorResponses.meta(request))

@@ -24,7 +24,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
 
   public static ServiceStatus of(SwarmView view, ServiceId id, Service service) {
     long running = 0;
-    long wanted = 0;
+    long shouldRunCount = 0;
     long completed = 0;
     for (TaskId taskId : view.tasksOf(id)) {
       Task task = view.task(taskId).map(Versioned::value).orElse(null);
@@ -34,11 +34,11 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
       if (task.isRunning()
           && !task.status().hasLostContainer()
           && !task.status().wasStoppedByUser()
-          && isReached(view, task)) {
+          && isNodeUp(view, task)) {
         running++;
       }
-      if (isToldToRun(task)) {
-        wanted++;
+      if (shouldRun(task)) {
+        shouldRunCount++;
       }
       if (task.state() == TaskState.COMPLETE && task.revision() == service.revision()) {
         completed++;
@@ -46,25 +46,25 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
     }
     return new ServiceStatus(
         running,
-        desired(service.stable().spec().mode(), wanted),
+        desiredCount(service.stable().spec().mode(), shouldRunCount),
         service.spec().runsToCompletion() ? completed : 0);
   }
 
   /** Whether the task should run now: not if it awaits its turn, or is an ended job task. */
-  private static boolean isToldToRun(Task task) {
+  private static boolean shouldRun(Task task) {
     return task.desired() == TaskState.RUNNING
         || (task.desired() == TaskState.COMPLETE && !task.state().isTerminal());
   }
 
-  private static boolean isReached(SwarmView view, Task task) {
+  private static boolean isNodeUp(SwarmView view, Task task) {
     NodeId node = task.nodeId();
     return node != null && view.node(node).filter(entry -> !entry.value().isDown()).isPresent();
   }
 
   /** As in Swarm, a replicated job desires its concurrency limit, even after it has completed. */
-  private static long desired(@Nullable ServiceMode mode, long wanted) {
+  private static long desiredCount(@Nullable ServiceMode mode, long shouldRunCount) {
     if (mode == null) {
-      return wanted;
+      return shouldRunCount;
     }
     if (mode.replicated() != null) {
       Long replicas = mode.replicated().replicas();
@@ -72,7 +72,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
     }
     ReplicatedJob job = mode.replicatedJob();
     if (job == null) {
-      return wanted;
+      return shouldRunCount;
     }
     return job.maxConcurrent() == null ? 1 : job.maxConcurrent();
   }

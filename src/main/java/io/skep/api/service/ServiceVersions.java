@@ -18,20 +18,20 @@ final class ServiceVersions {
   static long seenRevision(ApiRequest request, Versioned<Service> entry) {
     String text = request.query().text("version");
     long version = text.matches("\\d{1,18}") ? Long.parseLong(text) : entry.index();
-    Automatic last = entry.value().automation().automatic();
-    long before = entry.value().revision() - 1;
-    return last != null
-            && last.spares(before)
-            && version >= last.version()
+    Automatic lastAutomatic = entry.value().automation().automatic();
+    long previous = entry.value().revision() - 1;
+    return lastAutomatic != null
+            && lastAutomatic.allowsUpdateFrom(previous)
+            && version >= lastAutomatic.version()
             && version < entry.desiredIndex()
-        ? before
+        ? previous
         : entry.value().revision();
   }
 
   /** Throws {@link ApiException} if the version is malformed, too old or too new. */
   static void require(ApiRequest request, Versioned<Service> entry) {
     if (seenRevision(request, entry) == entry.value().revision()) {
-      Versions.require(entry, Versions.parse(request, "service"));
+      Versions.requireCurrent(entry, Versions.parse(request, "service"));
     }
   }
 }

@@ -17,8 +17,8 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.SecretReference;
-import io.skep.model.spec.validation.OwnLabels;
-import io.skep.model.spec.validation.Unsupported;
+import io.skep.model.spec.validation.SkepLabels;
+import io.skep.model.spec.validation.WindowsOnlySettings;
 import io.skep.model.template.Template;
 import io.skep.orchestrator.data.DataRisks;
 import io.skep.scheduler.VolumeSharers;
@@ -37,12 +37,12 @@ public final class ServiceWarnings {
   /** Returns the warnings followed by the notices; null if there are none, as in Swarm. */
   static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec, List<String> notices) {
     SwarmView view = swarm.view().current();
-    List<String> warnings = new ArrayList<>(in(view, swarm, spec));
+    List<String> warnings = new ArrayList<>(forSpec(view, swarm, spec));
     Optional.ofNullable(spec.name())
         .flatMap(view::serviceNamed)
         .flatMap(view::service)
         .ifPresent(entry -> warnings.addAll(CanaryNotices.of(entry.value())));
-    if (StoppedLabel.isOn(spec)) {
+    if (StoppedLabel.isStopped(spec)) {
       warnings.add(
           "service %s is stopped, and gets no tasks until you run 'skep start %s'"
               .formatted(spec.name(), spec.name()));
@@ -52,13 +52,13 @@ public final class ServiceWarnings {
   }
 
   /** Returns the warnings for a spec, looking up its secrets and configs in {@code view}. */
-  public static List<String> in(SwarmView view, ActiveSwarm swarm, ServiceSpec spec) {
-    List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
+  public static List<String> forSpec(SwarmView view, ActiveSwarm swarm, ServiceSpec spec) {
+    List<String> warnings = new ArrayList<>(WindowsOnlySettings.warnings(spec));
     warnings.addAll(SocketLabels.warnings(spec));
-    warnings.addAll(OwnLabels.warnings(spec));
-    warnings.addAll(VolumeAdvice.of(view, spec));
+    warnings.addAll(SkepLabels.warnings(spec));
+    warnings.addAll(VolumeAdvice.warnings(view, spec));
     warnings.addAll(VolumeSharers.warnings(view, spec));
-    DataRisks.emptyNamesake(view, spec).ifPresent(warnings::add);
+    DataRisks.emptyVolumeWarning(view, spec).ifPresent(warnings::add);
     Optional.ofNullable(spec.name())
         .flatMap(view::serviceNamed)
         .flatMap(view::service)
@@ -72,7 +72,7 @@ public final class ServiceWarnings {
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec);
     for (ConfigReference each : container.map(ContainerSpec::configs).orElse(List.of())) {
       String id = String.valueOf(each.configId());
-      templateFault(
+      templateError(
               swarm,
               EntityKind.CONFIG.persistenceId(id),
               view.shared().configs().get(new ConfigId(id)))
@@ -82,7 +82,7 @@ public final class ServiceWarnings {
     for (SecretReference each : container.map(ContainerSpec::secrets).orElse(List.of())) {
       String id = String.valueOf(each.secretId());
       // Omit the reason, because it quotes the secret.
-      templateFault(
+      templateError(
               swarm,
               EntityKind.SECRET.persistenceId(id),
               view.shared().secrets().get(new SecretId(id)))
@@ -94,13 +94,13 @@ public final class ServiceWarnings {
     return warnings;
   }
 
-  private static Optional<String> templateFault(
-      ActiveSwarm swarm, String object, @Nullable Versioned<SealedPayload> held) {
-    return held == null || held.value().spec().templating() == null
+  private static Optional<String> templateError(
+      ActiveSwarm swarm, String persistenceId, @Nullable Versioned<SealedPayload> stored) {
+    return stored == null || stored.value().spec().templating() == null
         ? Optional.empty()
         : swarm
             .secrets()
-            .payload(object, held.value().sealed())
-            .flatMap(bytes -> Template.payloadFault(new String(bytes, StandardCharsets.UTF_8)));
+            .decryptPayload(persistenceId, stored.value().sealed())
+            .flatMap(bytes -> Template.findSyntaxError(new String(bytes, StandardCharsets.UTF_8)));
   }
 }

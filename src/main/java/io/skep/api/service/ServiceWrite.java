@@ -1,8 +1,8 @@
 package io.skep.api.service;
 
 import io.skep.access.Action;
-import io.skep.access.Needs;
-import io.skep.access.References;
+import io.skep.access.ReferenceResolver;
+import io.skep.access.RequiredActions;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -50,29 +50,29 @@ import org.jspecify.annotations.Nullable;
  * its errors. A <em>login</em> is a set of registry credentials.
  *
  * @param old the service before the request; null for a new service
- * @param asked the spec that permissions and approvals apply to. It has no replica count if the
- *     autoscaler sets that, so that a scaling does not invalidate an approval.
+ * @param requestedSpec the spec that permissions and approvals apply to. It has no replica count if
+ *     the autoscaler sets that, so that a scaling does not invalidate an approval.
  * @param credentialOwners the specs whose stored logins may be reused for the new spec
- * @param otherLogins fallbacks in case the registry refuses the command's login
+ * @param fallbackLogins fallbacks in case the registry refuses the command's login
  */
 public record ServiceWrite(
     ServiceId id,
     @Nullable Service old,
     ServiceCommand command,
-    ServiceSpec asked,
+    ServiceSpec requestedSpec,
     List<ServiceSpec> credentialOwners,
-    List<Sealed> otherLogins) {
+    List<Sealed> fallbackLogins) {
   /** Parses the body; throws {@link ApiException} 400 if it is not a service spec. */
-  public static ServiceSpec sentSpec(ApiRequest request) {
+  public static ServiceSpec parseSpec(ApiRequest request) {
     return DockerMapper.serviceSpec(request.json(), request.version());
   }
 
   /** Translates a create request; {@code name} is used if the spec has no name. */
   public static ServiceWrite ofCreate(
       ApiRequest request, ActiveSwarm swarm, SwarmView view, ServiceSpec sent, String name) {
-    ServiceSpec stored = stored(view, sent, name);
+    ServiceSpec stored = toStoredSpec(view, sent, name);
     Sealed auth = sentAuth(request).map(swarm.secrets()::seal).orElse(null);
-    var create = new CreateService(ServiceSpecs.asked(sent, stored), auth);
+    var create = new CreateService(ServiceSpecs.forCommand(sent, stored), auth);
     return new ServiceWrite(
         new ServiceId(swarm.ids().next()), null, create, stored, List.of(), List.of());
   }
@@ -85,34 +85,38 @@ public record ServiceWrite(
       Found<ServiceId, Service> found,
       ServiceSpec sent) {
     Service old = found.value();
-    long seen = ServiceVersions.seenRevision(request, found.entry());
+    long seenRevision = ServiceVersions.seenRevision(request, found.entry());
     if (isRollback(request)) {
-      boolean keepsLogin = RollbackLogin.stays(view, found.id());
+      boolean keepsLogin = RollbackLogin.keepsCurrent(view, found.id());
       return rollback(
           found,
-          new RollBackService(seen, manualRollback(request), keepsLogin),
+          new RollBackService(seenRevision, manualRollback(request), keepsLogin),
           Objects.requireNonNullElse(old.previousSpec(), old.spec()),
           null);
     }
-    ServiceSpec stored = stored(view, sent, old);
+    ServiceSpec stored = toStoredSpec(view, sent, old);
     var update =
         new UpdateService(
-            ServiceSpecs.asked(sent, stored), seen, auth(request, swarm, old), source(sent));
+            ServiceSpecs.forCommand(sent, stored),
+            seenRevision,
+            registryAuth(request, swarm, old),
+            source(sent));
     boolean keepsReplicas =
         AutomatedSpecs.staysAutoscaled(old, stored)
-            && AutomatedSpecs.askedReplicas(old, update) == null;
-    ServiceSpec asked = keepsReplicas ? withoutReplicas(stored) : stored;
-    List<Sealed> others =
-        RollbackLogin.isKept(old, update.registryAuth(), stored.image())
+            && AutomatedSpecs.requestedReplicas(old, update) == null;
+    ServiceSpec requestedSpec = keepsReplicas ? withoutReplicas(stored) : stored;
+    List<Sealed> fallbacks =
+        RollbackLogin.isUnchanged(old, update.registryAuth(), stored.image())
             ? List.of()
-            : RollbackLogin.known(old, stored.image());
-    return new ServiceWrite(found.id(), old, update, asked, credentialOwners(request, old), others);
+            : RollbackLogin.credentialsFor(old, stored.image());
+    return new ServiceWrite(
+        found.id(), old, update, requestedSpec, credentialOwners(request, old), fallbacks);
   }
 
   /** Translates a request to roll back to the given revision. */
   public static ServiceWrite ofRollback(
       ApiRequest request, SwarmView view, Found<ServiceId, Service> found, Revision revision) {
-    boolean keepsLogin = RollbackLogin.stays(view, found.id(), revision.spec());
+    boolean keepsLogin = RollbackLogin.keepsCurrent(view, found.id(), revision.spec());
     ServiceSpec spec = StoppedLabel.started(revision.spec());
     var revert =
         new RevertService(
@@ -135,7 +139,7 @@ public record ServiceWrite(
     return command instanceof UpdateService update ? update.registryAuth() : null;
   }
 
-  /** Returns a copy whose command uses the given login, one of {@link #otherLogins}. */
+  /** Returns a copy whose command uses the given login, one of {@link #fallbackLogins}. */
   ServiceWrite withLogin(@Nullable Sealed login) {
     ServiceCommand changed = command;
     if (command instanceof RollBackService it && old != null) {
@@ -147,19 +151,20 @@ public record ServiceWrite(
     } else if (command instanceof UpdateService it) {
       changed = new UpdateService(it.spec(), it.expectedRevision(), login, it.source(), it.rest());
     }
-    return new ServiceWrite(id, old, changed, asked, credentialOwners, List.of());
+    return new ServiceWrite(id, old, changed, requestedSpec, credentialOwners, List.of());
   }
 
   /** Returns the spec that takes effect, with the replicas and image that automation sets. */
-  public ServiceSpec result(SwarmView view) {
-    return Objects.requireNonNullElse(ServiceRules.specAfter(view, id, command), asked);
+  public ServiceSpec effectiveSpec(SwarmView view) {
+    return Objects.requireNonNullElse(ServiceRules.specAfter(view, id, command), requestedSpec);
   }
 
   /** Returns the permissions required in addition to {@code create} or {@code update}. */
-  public List<Action> needs(References references) {
+  public List<Action> requiredActions(ReferenceResolver references) {
     return Stream.concat(
-            Needs.toKeepCredentials(credentialOwners, asked).stream(),
-            Needs.toDeploy(old == null ? null : old.spec(), asked, references).stream())
+            RequiredActions.toKeepCredentials(credentialOwners, requestedSpec).stream(),
+            RequiredActions.toDeploy(old == null ? null : old.spec(), requestedSpec, references)
+                .stream())
         .toList();
   }
 
@@ -188,42 +193,43 @@ public record ServiceWrite(
 
   /** Returns whether the client edited a spec that it had read, or declared one from scratch. */
   static Source source(ServiceSpec sent) {
-    return ServiceSpecs.wasRead(sent) ? Source.EDITED : Source.DECLARED;
+    return ServiceSpecs.wasReadFromSwarm(sent) ? Source.EDITED : Source.DECLARED;
   }
 
   /** Returns the spec in its stored form; throws {@link ApiException} if that is impossible. */
-  static ServiceSpec stored(SwarmView view, ServiceSpec sent, String name) {
-    ErrorResponses.require(ServiceSpecs.unreadable(sent));
-    return ServiceSpecs.stored(ServiceNetworks.resolved(view, sent), name);
+  static ServiceSpec toStoredSpec(SwarmView view, ServiceSpec sent, String name) {
+    ErrorResponses.require(ServiceSpecs.validateSyntax(sent));
+    return ServiceSpecs.normalize(ServiceNetworks.resolve(view, sent), name);
   }
 
   /**
    * Returns the stored form for an update. A declared spec that does not mention anonymous volumes
    * inherits the old spec's setting to keep them, if they contain files.
    */
-  static ServiceSpec stored(SwarmView view, ServiceSpec sent, Service old) {
-    ServiceSpec spec = StrictFields.restored(stored(view, sent, ""), old.spec());
+  static ServiceSpec toStoredSpec(SwarmView view, ServiceSpec sent, Service old) {
+    ServiceSpec spec = StrictFields.restoreStoredValues(toStoredSpec(view, sent, ""), old.spec());
     return source(sent) == Source.DECLARED
-            && !new LocalData(view).kept().keptFiles(old.name()).isEmpty()
-        ? AnonymousVolumes.keptIn(spec, old.spec())
+            && !new LocalData(view).keptVolumes().nonEmptyVolumes(old.name()).isEmpty()
+        ? AnonymousVolumes.carryOverLabel(spec, old.spec())
         : spec;
   }
 
   private static ServiceWrite rollback(
       Found<ServiceId, Service> found,
       ServiceCommand command,
-      ServiceSpec earlier,
-      @Nullable Sealed earlierLogin) {
+      ServiceSpec targetSpec,
+      @Nullable Sealed targetLogin) {
     Service old = found.value();
-    ServiceSpec asked =
-        AutomatedSpecs.staysAutoscaled(old, earlier)
-            ? withoutReplicas(earlier)
-            : AutomatedSpecs.restored(old, earlier);
-    List<Sealed> others =
+    ServiceSpec requestedSpec =
+        AutomatedSpecs.staysAutoscaled(old, targetSpec)
+            ? withoutReplicas(targetSpec)
+            : AutomatedSpecs.forRollback(old, targetSpec);
+    List<Sealed> fallbacks =
         Stream.concat(
-                RollbackLogin.known(old, asked.image()).stream(), Stream.ofNullable(earlierLogin))
+                RollbackLogin.credentialsFor(old, requestedSpec.image()).stream(),
+                Stream.ofNullable(targetLogin))
             .toList();
-    return new ServiceWrite(found.id(), old, command, asked, List.of(), others);
+    return new ServiceWrite(found.id(), old, command, requestedSpec, List.of(), fallbacks);
   }
 
   private static ServiceSpec withoutReplicas(ServiceSpec spec) {
@@ -240,31 +246,31 @@ public record ServiceWrite(
   }
 
   /** Whether a request without registry credentials asks for those of the previous spec. */
-  static boolean takesPreviousAuth(ApiRequest request) {
+  static boolean usesPreviousAuth(ApiRequest request) {
     return request.query().text("registryAuthFrom").equals("previous-spec");
   }
 
-  private static @Nullable Sealed auth(ApiRequest request, ActiveSwarm swarm, Service old) {
+  private static @Nullable Sealed registryAuth(ApiRequest request, ActiveSwarm swarm, Service old) {
     String sent = sentAuth(request).orElse(null);
-    Sealed kept = old.registryAuth();
+    Sealed currentAuth = old.registryAuth();
     if (sent == null) {
-      return takesPreviousAuth(request) ? old.previousRegistryAuth() : kept;
+      return usesPreviousAuth(request) ? old.previousRegistryAuth() : currentAuth;
     }
     // Reuse the old ciphertext: encrypting again gives other bytes, which look like a change.
-    return kept != null && swarm.secrets().open(kept).equals(sent)
-        ? kept
+    return currentAuth != null && swarm.secrets().decrypt(currentAuth).equals(sent)
+        ? currentAuth
         : swarm.secrets().seal(sent);
   }
 
   /**
-   * Includes the current spec even if the previous login is requested, because {@link ImagePins}
-   * looks up the image with the current login.
+   * Includes the current spec even if the previous login is requested, because {@link
+   * ImageDigestResolver} looks up the image with the current login.
    */
   private static List<ServiceSpec> credentialOwners(ApiRequest request, Service old) {
     if (sentAuth(request).isPresent()) {
       return List.of();
     }
-    boolean fromPrevious = takesPreviousAuth(request) && old.previousRegistryAuth() != null;
+    boolean fromPrevious = usesPreviousAuth(request) && old.previousRegistryAuth() != null;
     return Stream.concat(
             Stream.ofNullable(fromPrevious ? old.previousSpec() : null),
             Stream.ofNullable(old.registryAuth() == null ? null : old.spec()))

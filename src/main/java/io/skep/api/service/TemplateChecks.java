@@ -18,17 +18,17 @@ final class TemplateChecks {
   private TemplateChecks() {}
 
   /** The error of the first template that cannot be expanded; empty if all are valid. */
-  static Optional<SpecFault> fault(ServiceSpec spec) {
+  static Optional<SpecFault> firstError(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     ContainerSpec container = task == null ? null : task.containerSpec();
     if (container == null) {
       return Optional.empty();
     }
     try {
-      SpecTemplates.expand(container, TaskContext.TRIAL);
+      SpecTemplates.expand(container, TaskContext.SAMPLE);
       return Optional.empty();
     } catch (TemplateException e) {
-      return Optional.of(new SpecFault(true, Rejection.Code.INVALID_ARGUMENT, e.words()));
+      return Optional.of(new SpecFault(true, Rejection.Code.INVALID_ARGUMENT, e.message()));
     }
   }
 }

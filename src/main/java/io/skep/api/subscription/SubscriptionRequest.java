@@ -29,21 +29,22 @@ import org.jspecify.annotations.Nullable;
  */
 record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional<SigningKey> key) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
-  private static final long RETRY_SECONDS = 3_600;
-  private static final long MOST_RETRY_SECONDS = 7L * 24 * 3_600;
+  private static final long DEFAULT_RETRY_SECONDS = 3_600;
+  private static final long MAX_RETRY_SECONDS = 7L * 24 * 3_600;
 
   /** Reads and checks the body; throws {@link ApiException} 400 if a field is wrong. */
-  static SubscriptionRequest read(JsonNode sent, Instant now, SecureRandom random) {
-    String name = sent.path("name").asText();
+  static SubscriptionRequest read(JsonNode json, Instant now, SecureRandom random) {
+    String name = json.path("name").asText();
     require(NAME.matcher(name).matches(), "name", name, "1 to 64 of a-z, A-Z, 0-9, _, . and -");
     EventSelection events =
         new EventSelection(
-            text(sent, "service"),
-            text(sent, "principal"),
-            types(sent.path("types")),
-            sent.path("commands").asBoolean());
-    JsonNode webhook = sent.path("webhook");
-    Optional<When> after = sent.has("after") ? Optional.of(after(sent, now)) : Optional.empty();
+            text(json, "service"),
+            text(json, "principal"),
+            types(json.path("types")),
+            json.path("commands").asBoolean());
+    JsonNode webhook = json.path("webhook");
+    Optional<When> after =
+        json.has("after") ? Optional.of(parseAfter(json, now)) : Optional.empty();
     return webhook.isObject()
         ? new SubscriptionRequest(
             new SubscriptionSpec(name, events, webhook(webhook)),
@@ -53,18 +54,18 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
             new SubscriptionSpec(name, events, null), after, Optional.empty());
   }
 
-  private static When after(JsonNode sent, Instant now) {
-    String text = sent.path("after").textValue();
+  private static When parseAfter(JsonNode json, Instant now) {
+    String text = json.path("after").textValue();
     return text == null
-        ? new When.Event(number(sent, "after", 0, 0, Long.MAX_VALUE))
+        ? new When.Event(number(json, "after", 0, 0, Long.MAX_VALUE))
         : new MomentText(now, ZoneOffset.UTC)
             .parse(text)
-            .orElseThrow(() -> AsOf.unreadable("after", text));
+            .orElseThrow(() -> AsOf.parseError("after", text));
   }
 
-  private static @Nullable List<String> types(JsonNode sent) {
+  private static @Nullable List<String> types(JsonNode json) {
     List<String> types = new ArrayList<>();
-    sent.forEach(type -> types.add(type.asText()));
+    json.forEach(type -> types.add(type.asText()));
     try {
       var _ = new EventTypes(Set.copyOf(types));
       return types.isEmpty() ? null : types;
@@ -73,10 +74,11 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
     }
   }
 
-  private static Webhook webhook(JsonNode sent) {
-    String url = sent.path("url").asText();
+  private static Webhook webhook(JsonNode json) {
+    String url = json.path("url").asText();
     require(isWebAddress(url), "url", url, "http://HOST/... or https://HOST/..., without a user");
-    return new Webhook(url, number(sent, "retrySeconds", RETRY_SECONDS, 1, MOST_RETRY_SECONDS));
+    return new Webhook(
+        url, number(json, "retrySeconds", DEFAULT_RETRY_SECONDS, 1, MAX_RETRY_SECONDS));
   }
 
   private static boolean isWebAddress(String text) {
@@ -90,36 +92,32 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
     }
   }
 
-  private static SigningKey key(JsonNode sent, SecureRandom random) {
-    String secret = text(sent, "secret");
+  private static SigningKey key(JsonNode json, SecureRandom random) {
+    String secret = text(json, "secret");
     try {
-      return secret == null ? SigningKey.create(random) : SigningKey.parse(secret);
+      return secret == null ? SigningKey.generate(random) : SigningKey.parse(secret);
     } catch (IllegalArgumentException wrong) {
       throw new ApiException(400, String.valueOf(wrong.getMessage()));
     }
   }
 
-  private static @Nullable String text(JsonNode sent, String field) {
-    String text = sent.path(field).asText("");
+  private static @Nullable String text(JsonNode json, String field) {
+    String text = json.path(field).asText("");
     return text.isEmpty() ? null : text;
   }
 
-  private static long number(JsonNode sent, String field, long missing, long least, long most) {
-    if (!sent.has(field)) {
-      return missing;
+  private static long number(JsonNode json, String field, long defaultValue, long min, long max) {
+    if (!json.has(field)) {
+      return defaultValue;
     }
-    JsonNode value = sent.path(field);
+    JsonNode value = json.path(field);
     long number = value.canConvertToLong() ? value.asLong() : -1;
-    require(
-        number >= least && number <= most,
-        field,
-        value.toString(),
-        "from " + least + " to " + most);
+    require(number >= min && number <= max, field, value.toString(), "from " + min + " to " + max);
     return number;
   }
 
-  private static void require(boolean holds, String field, String value, String expected) {
-    if (!holds) {
+  private static void require(boolean valid, String field, String value, String expected) {
+    if (!valid) {
       throw new ApiException(400, field + ": " + value + " (expected: " + expected + ")");
     }
   }

@@ -55,28 +55,28 @@ public final class SubscriptionRoutes {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get(PATH, gate.leading(this::list))
-        .post(PATH, gate.leading(this::create))
-        .get(PATH + "/{id}", gate.leading(this::inspect))
+        .get(PATH, gate.onLeader(this::list))
+        .post(PATH, gate.onLeader(this::create))
+        .get(PATH + "/{id}", gate.onLeader(this::inspect))
         .delete(
             PATH + "/{id}",
-            gate.leading(
+            gate.onLeader(
                 Mutations.ofObject(gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::remove)))
-        .post(PATH + "/{id}/ack", gate.leading(this::acknowledge))
+        .post(PATH + "/{id}/ack", gate.onLeader(this::acknowledge))
         .post(
             PATH + "/{id}/redeliver",
-            gate.leading(
+            gate.onLeader(
                 Mutations.ofObject(gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::redeliver)));
   }
 
   /** Returns a subscription by its name or id; throws {@link ApiException} 404 if there is none. */
-  public static Found<SubscriptionId, Subscription> find(SwarmView view, String asked) {
+  public static Found<SubscriptionId, Subscription> find(SwarmView view, String nameOrId) {
     return ObjectLookup.find(
         EntityKind.SUBSCRIPTION,
-        asked,
+        nameOrId,
         view.shared().subscriptions(),
         SubscriptionId::value,
-        (id, subscription) -> subscription.name().equals(asked));
+        (id, subscription) -> subscription.name().equals(nameOrId));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request) {
@@ -85,7 +85,7 @@ public final class SubscriptionRoutes {
     ArrayNode all = json.putArray("subscriptions");
     swarm.view().current().shared().subscriptions().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
-        .forEach(each -> all.add(show(swarm, each.getKey(), each.getValue().value())));
+        .forEach(each -> all.add(toJson(swarm, each.getKey(), each.getValue().value())));
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
   }
 
@@ -94,11 +94,13 @@ public final class SubscriptionRoutes {
     Found<SubscriptionId, Subscription> found =
         find(swarm.view().current(), request.variable("id"));
     return CompletableFuture.completedFuture(
-        ApiResponse.json(200, show(swarm, found.id(), found.value())));
+        ApiResponse.json(200, toJson(swarm, found.id(), found.value())));
   }
 
-  private static ObjectNode show(ActiveSwarm swarm, SubscriptionId id, Subscription subscription) {
-    long cursor = Math.max(subscription.progress().cursor(), swarm.commands().acknowledged(id));
+  private static ObjectNode toJson(
+      ActiveSwarm swarm, SubscriptionId id, Subscription subscription) {
+    long cursor =
+        Math.max(subscription.progress().cursor(), swarm.commands().highestUnstoredAck(id));
     return SubscriptionJson.of(id, subscription, cursor);
   }
 
@@ -113,28 +115,29 @@ public final class SubscriptionRoutes {
     SubscriptionRequest sent =
         SubscriptionRequest.read(request.json(), request.receivedAt(), random);
     SubscriptionId id = new SubscriptionId(swarm.ids().next());
-    SealedBytes secret = sent.key().map(key -> sealed(swarm, id, key)).orElse(null);
-    long now = swarm.view().current().index();
+    SealedBytes secret = sent.key().map(key -> encryptKey(swarm, id, key)).orElse(null);
+    long lastIndex = swarm.view().current().index();
     long after =
-        switch (sent.after().orElse(new When.Event(now))) {
+        switch (sent.after().orElse(new When.Event(lastIndex))) {
           case When.Event(long index) -> index;
           case When.Time time ->
-              EventTimes.lastUntil(index -> swarm.history().after(index, 1), now, time.last());
+              EventTimes.lastIndexAt(
+                  index -> swarm.history().after(index, 1), lastIndex, time.last());
         };
-    if (after > now) {
-      throw new ApiException(400, "after: " + after + " (expected: at most " + now + ")");
+    if (after > lastIndex) {
+      throw new ApiException(400, "after: " + after + " (expected: at most " + lastIndex + ")");
     }
-    return carryOut(swarm, id, new CreateSubscription(sent.spec(), after, secret), request)
+    return execute(swarm, id, new CreateSubscription(sent.spec(), after, secret), request)
         .thenApply(
             done -> {
-              Subscription made = find(swarm.view().current(), id.value()).value();
-              ObjectNode json = show(swarm, id, made);
+              Subscription created = find(swarm.view().current(), id.value()).value();
+              ObjectNode json = toJson(swarm, id, created);
               sent.key().ifPresent(key -> json.put("secret", key.text()));
               return ApiResponse.json(201, json);
             });
   }
 
-  private static SealedBytes sealed(ActiveSwarm swarm, SubscriptionId id, SigningKey key) {
+  private static SealedBytes encryptKey(ActiveSwarm swarm, SubscriptionId id, SigningKey key) {
     return swarm
         .secrets()
         .sealPayload(
@@ -143,8 +146,8 @@ public final class SubscriptionRoutes {
   }
 
   private static CompletionStage<ApiResponse> remove(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
-    SubscriptionId id = find(swarm.view().current(), asked).id();
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
+    SubscriptionId id = find(swarm.view().current(), nameOrId).id();
     return swarm
         .commands()
         .subscription(id, new RemoveSubscription(), ErrorResponses.meta(request))
@@ -157,10 +160,10 @@ public final class SubscriptionRoutes {
   }
 
   private static CompletionStage<ApiResponse> redeliver(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
-    Found<SubscriptionId, Subscription> found = find(swarm.view().current(), asked);
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
+    Found<SubscriptionId, Subscription> found = find(swarm.view().current(), nameOrId);
     ErrorResponses.require(found.value().lostSecret(found.id(), swarm.secrets()));
-    return carryOut(swarm, found.id(), new Redeliver(), request)
+    return execute(swarm, found.id(), new Redeliver(), request)
         .thenApply(done -> ApiResponse.empty(204));
   }
 
@@ -176,13 +179,13 @@ public final class SubscriptionRoutes {
       throw new ApiException(400, "index: " + text + " (expected: the index of an event)");
     }
     long index = Long.parseLong(text);
-    return known(swarm, index)
-        .thenCompose(there -> carryOut(swarm, id, new Acknowledge(index, false), request))
+    return requireExistingIndex(swarm, index)
+        .thenCompose(synced -> execute(swarm, id, new Acknowledge(index, false), request))
         .thenApply(done -> ApiResponse.empty(204));
   }
 
   /** Refuses the index of an event that does not exist yet, as the subscriber would miss it. */
-  private static CompletionStage<Void> known(ActiveSwarm swarm, long index) {
+  private static CompletionStage<Void> requireExistingIndex(ActiveSwarm swarm, long index) {
     if (index <= swarm.view().current().index()) {
       return CompletableFuture.completedStage(null);
     }
@@ -190,7 +193,7 @@ public final class SubscriptionRoutes {
         .leader()
         .upToDate()
         .thenAccept(
-            there -> {
+            synced -> {
               long last = swarm.view().current().index();
               if (index > last) {
                 throw new ApiException(
@@ -203,22 +206,22 @@ public final class SubscriptionRoutes {
    * Fetches from the leader the index up to which the request's subscriber has received all events.
    * Fails with {@link ApiException} if there is no such subscription.
    */
-  public static CompletionStage<Long> cursor(Gate gate, ApiRequest events) {
+  public static CompletionStage<Long> cursor(Gate gate, ApiRequest eventsRequest) {
     ApiRequest inspect =
         new ApiRequest(
-            events.id(),
-            events.principal(),
-            events.receivedAt(),
-            events.version(),
-            events.versioned(),
+            eventsRequest.id(),
+            eventsRequest.principal(),
+            eventsRequest.receivedAt(),
+            eventsRequest.version(),
+            eventsRequest.versioned(),
             "GET",
-            events.path().replaceFirst("/events$", ""),
-            events.variables(),
+            eventsRequest.path().replaceFirst("/events$", ""),
+            eventsRequest.variables(),
             "",
             Query.NONE,
-            events.headers(),
+            eventsRequest.headers(),
             ByteString.emptyByteString());
-    return gate.leading(new SubscriptionRoutes(gate)::inspect)
+    return gate.onLeader(new SubscriptionRoutes(gate)::inspect)
         .handle(inspect)
         .thenApply(SubscriptionRoutes::cursor);
   }
@@ -238,7 +241,7 @@ public final class SubscriptionRoutes {
     }
   }
 
-  private static CompletionStage<Void> carryOut(
+  private static CompletionStage<Void> execute(
       ActiveSwarm swarm, SubscriptionId id, SubscriptionCommand command, ApiRequest request) {
     return swarm
         .commands()

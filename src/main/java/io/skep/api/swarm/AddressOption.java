@@ -13,42 +13,42 @@ import org.jspecify.annotations.Nullable;
  */
 record AddressOption(String host, int port, @Nullable String device) {
   static final int DEFAULT_PORT = 2377;
-  private static final int LARGEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /** Parses {@code host}, {@code host:port} or {@code [v6]:port}; throws 400 if it is invalid. */
-  static AddressOption parse(String text, int defaultPort, String refusal) {
+  static AddressOption parse(String text, int defaultPort, String errorMessage) {
     String plain = text.startsWith("tcp://") ? text.substring("tcp://".length()) : text;
     int colon = plain.lastIndexOf(':');
-    boolean bare =
+    boolean hasNoPort =
         colon < 0 || plain.endsWith("]") || (plain.indexOf(':') != colon && !plain.startsWith("["));
-    String host = bare ? plain : plain.substring(0, colon);
-    int port = bare ? defaultPort : port(plain.substring(colon + 1), refusal);
+    String host = hasNoPort ? plain : plain.substring(0, colon);
+    int port = hasNoPort ? defaultPort : parsePort(plain.substring(colon + 1), errorMessage);
     String inner =
         host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     return new AddressOption(inner, port, null);
   }
 
-  private static int port(String text, String refusal) {
+  private static int parsePort(String text, String errorMessage) {
     try {
       int port = Integer.parseInt(text);
-      if (port > 0 && port <= LARGEST_PORT) {
+      if (port > 0 && port <= MAX_PORT) {
         return port;
       }
     } catch (NumberFormatException notANumber) {
-      throw new ApiException(400, refusal);
+      throw new ApiException(400, errorMessage);
     }
-    throw new ApiException(400, refusal);
+    throw new ApiException(400, errorMessage);
   }
 
   /** Replaces the host, which may also be a network interface, with its IP address. */
-  AddressOption resolved(String refusal) {
-    String named = AdvertiseAddress.literal(host).isPresent() ? null : host;
+  AddressOption resolve(String errorMessage) {
+    String interfaceName = AdvertiseAddress.literal(host).isPresent() ? null : host;
     return AdvertiseAddress.ipOf(host)
-        .map(address -> new AddressOption(address, port, named))
-        .orElseThrow(() -> new ApiException(400, refusal));
+        .map(address -> new AddressOption(address, port, interfaceName))
+        .orElseThrow(() -> new ApiException(400, errorMessage));
   }
 
-  boolean isAny() {
+  boolean isWildcard() {
     return AddressText.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 }

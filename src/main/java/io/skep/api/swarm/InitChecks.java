@@ -24,35 +24,38 @@ import org.jspecify.annotations.Nullable;
  * engine.
  */
 public final class InitChecks {
-  private static final String LISTEN =
+  private static final String BAD_LISTEN_ADDRESS =
       "listen address must be an IP address or network interface (with optional port number)";
-  private static final String ADVERTISE =
+  private static final String BAD_ADVERTISE_ADDRESS =
       "advertise address must be a non-zero IP address or network interface (with optional port"
           + " number)";
-  private static final String REMOTE = "invalid remote address: %s (expected: host[:port])";
-  private static final String DATA_PATH =
+  private static final String BAD_REMOTE_ADDRESS =
+      "invalid remote address: %s (expected: host[:port])";
+  private static final String BAD_DATA_PATH_ADDRESS =
       "data path address must be a non-zero IP address or network interface";
   private static final Set<String> AVAILABILITIES = ApiString.all(Availability.values());
 
   private InitChecks() {}
 
   /** Validates a request to create a swarm; throws {@link ApiException}. */
-  static SwarmInit check(InitRequest asked, Instant now) {
-    ErrorResponses.require(SwarmSpecs.unreadable(asked.spec()));
-    String listenText = asked.listenAddr() == null ? "" : asked.listenAddr();
+  static SwarmInit check(InitRequest request, Instant now) {
+    ErrorResponses.require(SwarmSpecs.validateSyntax(request.spec()));
+    String listenText = request.listenAddr() == null ? "" : request.listenAddr();
     if (listenText.isEmpty()) {
       throw new ApiException(400, "invalid ListenAddr \"\": invalid empty address");
     }
     AddressOption listen =
-        AddressOption.parse(listenText, AddressOption.DEFAULT_PORT, LISTEN).resolved(LISTEN);
-    AddressOption advertise = advertise(asked.advertiseAddr(), listen);
-    AddressOption dataPath = nonZero(asked.dataPathAddr(), 0, DATA_PATH);
+        AddressOption.parse(listenText, AddressOption.DEFAULT_PORT, BAD_LISTEN_ADDRESS)
+            .resolve(BAD_LISTEN_ADDRESS);
+    AddressOption advertise = advertise(request.advertiseAddr(), listen);
+    AddressOption dataPath = parseNonWildcard(request.dataPathAddr(), 0, BAD_DATA_PATH_ADDRESS);
     ErrorResponses.require(
-        OverlaySettings.fault(asked.dataPathPort(), asked.defaultAddrPool(), asked.subnetSize()));
+        OverlaySettings.validate(
+            request.dataPathPort(), request.defaultAddrPool(), request.subnetSize()));
     OverlaySettings overlays =
-        OverlaySettings.of(asked.dataPathPort(), asked.defaultAddrPool(), asked.subnetSize());
-    String availability = availability(asked.availability());
-    SwarmSpec spec = SwarmSpecs.initial(asked.spec());
+        OverlaySettings.of(request.dataPathPort(), request.defaultAddrPool(), request.subnetSize());
+    String availability = availability(request.availability());
+    SwarmSpec spec = SwarmSpecs.initial(request.spec());
     requireValid(spec);
     return new SwarmInit(
         listen.host(),
@@ -63,22 +66,22 @@ public final class InitChecks {
         (int) overlays.dataPathPort(),
         spec,
         availability,
-        asked.autoLockManagers() || spec.locksManagers(),
+        request.autoLockManagers() || spec.locksManagers(),
         overlays.pools(),
         overlays.subnetSize(),
         interfaces(listen, advertise, dataPath),
-        identity(asked, now));
+        identity(request, now));
   }
 
-  private static @Nullable SwarmIdentity identity(InitRequest asked, Instant now) {
-    SwarmIdentity identity = asked.skepIdentity();
+  private static @Nullable SwarmIdentity identity(InitRequest request, Instant now) {
+    SwarmIdentity identity = request.skepIdentity();
     Optional<String> fault =
         Optional.ofNullable(identity)
             .flatMap(
                 given ->
-                    asked.forceNewCluster()
+                    request.forceNewCluster()
                         ? Optional.of("is set (expected: none with ForceNewCluster)")
-                        : given.fault(now));
+                        : given.validationError(now));
     if (fault.isPresent()) {
       throw new ApiException(400, "SkepIdentity: " + fault.get());
     }
@@ -86,31 +89,32 @@ public final class InitChecks {
   }
 
   /** Validates a request to join a swarm; throws {@link ApiException}. */
-  static SwarmJoin check(JoinRequest asked) {
-    String listenText = asked.listenAddr() == null ? "" : asked.listenAddr();
+  static SwarmJoin check(JoinRequest request) {
+    String listenText = request.listenAddr() == null ? "" : request.listenAddr();
     if (listenText.isEmpty()) {
       throw new ApiException(400, "invalid ListenAddr \"\": invalid empty address");
     }
     AddressOption listen =
-        AddressOption.parse(listenText, AddressOption.DEFAULT_PORT, LISTEN).resolved(LISTEN);
-    List<String> remote = asked.remoteAddrs();
+        AddressOption.parse(listenText, AddressOption.DEFAULT_PORT, BAD_LISTEN_ADDRESS)
+            .resolve(BAD_LISTEN_ADDRESS);
+    List<String> remote = request.remoteAddrs();
     if (remote == null || remote.isEmpty()) {
       throw new ApiException(400, "at least 1 RemoteAddr is required to join");
     }
     List<String> managers =
         remote.stream()
-            .map(each -> each.startsWith(Discovery.SCHEME) ? each : manager(each))
+            .map(each -> each.startsWith(Discovery.SCHEME) ? each : managerAddress(each))
             .toList();
-    AddressOption advertise = advertise(asked.advertiseAddr(), listen);
-    AddressOption dataPath = nonZero(asked.dataPathAddr(), 0, DATA_PATH);
+    AddressOption advertise = advertise(request.advertiseAddr(), listen);
+    AddressOption dataPath = parseNonWildcard(request.dataPathAddr(), 0, BAD_DATA_PATH_ADDRESS);
     return new SwarmJoin(
         listen.host(),
         listen.port(),
         advertise == null ? null : advertise.host(),
         advertise == null ? listen.port() : advertise.port(),
         managers,
-        asked.joinToken() == null ? "" : asked.joinToken(),
-        availability(asked.availability()),
+        request.joinToken() == null ? "" : request.joinToken(),
+        availability(request.availability()),
         dataPath == null ? null : dataPath.host(),
         interfaces(listen, advertise, dataPath));
   }
@@ -123,19 +127,20 @@ public final class InitChecks {
         dataPath == null ? null : dataPath.device());
   }
 
-  private static String manager(String address) {
+  private static String managerAddress(String address) {
     AddressOption given =
-        AddressOption.parse(address, AddressOption.DEFAULT_PORT, REMOTE.formatted(address));
+        AddressOption.parse(
+            address, AddressOption.DEFAULT_PORT, BAD_REMOTE_ADDRESS.formatted(address));
     if (given.host().isEmpty()) {
-      throw new ApiException(400, REMOTE.formatted(address));
+      throw new ApiException(400, BAD_REMOTE_ADDRESS.formatted(address));
     }
     return (given.host().contains(":") ? "[" + given.host() + "]" : given.host())
         + ":"
         + given.port();
   }
 
-  private static String availability(@Nullable String asked) {
-    String availability = asked == null ? "" : asked;
+  private static String availability(@Nullable String requested) {
+    String availability = requested == null ? "" : requested;
     if (!availability.isEmpty() && !AVAILABILITIES.contains(availability)) {
       throw new ApiException(500, "invalid Availability: \"" + availability + "\"");
     }
@@ -143,26 +148,27 @@ public final class InitChecks {
   }
 
   private static @Nullable AddressOption advertise(@Nullable String text, AddressOption listen) {
-    AddressOption given = nonZero(text, listen.port(), ADVERTISE);
-    return given == null && !listen.isAny() ? listen : given;
+    AddressOption given = parseNonWildcard(text, listen.port(), BAD_ADVERTISE_ADDRESS);
+    return given == null && !listen.isWildcard() ? listen : given;
   }
 
-  private static @Nullable AddressOption nonZero(@Nullable String text, int port, String refusal) {
+  private static @Nullable AddressOption parseNonWildcard(
+      @Nullable String text, int port, String errorMessage) {
     if (text == null || text.isEmpty()) {
       return null;
     }
-    AddressOption resolved = AddressOption.parse(text, port, refusal).resolved(refusal);
-    if (resolved.isAny()) {
-      throw new ApiException(400, refusal);
+    AddressOption resolved = AddressOption.parse(text, port, errorMessage).resolve(errorMessage);
+    if (resolved.isWildcard()) {
+      throw new ApiException(400, errorMessage);
     }
     return resolved;
   }
 
   private static void requireValid(SwarmSpec spec) {
-    Optional<SpecFault> fault = SwarmSpecs.invalid(spec);
+    Optional<SpecFault> fault = SwarmSpecs.validate(spec);
     if (fault.isPresent()) {
       throw new ApiException(
-          500, "error updating cluster settings: " + ErrorResponses.of(fault.get()).words());
+          500, "error updating cluster settings: " + ErrorResponses.of(fault.get()).message());
     }
   }
 }

@@ -31,20 +31,20 @@ import org.jspecify.annotations.Nullable;
  * forwarded to another manager.
  */
 public final class MembershipRoutes {
-  private static final String LAST_MANAGER =
+  private static final String LAST_MANAGER_MESSAGE =
       "You are attempting to leave the swarm on a node that is participating as a manager."
           + " Removing the last manager erases all current state of the swarm. Use `--force` to"
           + " ignore this message. ";
-  private static final String MANAGER =
+  private static final String MANAGER_MESSAGE =
       "You are attempting to leave the swarm on a node that is participating as a manager. ";
-  private static final String ONLY_WAY =
+  private static final String LOST_CONSENSUS_MESSAGE =
       "The only way to restore a swarm that has lost consensus is to reinitialize it with"
           + " `--force-new-cluster`. Use `--force` to suppress this message.";
-  private static final String LOCKED_LEAVE =
+  private static final String LOCKED_MESSAGE =
       "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this"
           + " message.";
 
-  private static final Duration DEMOTION = Duration.ofSeconds(20);
+  private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(20);
 
   private final SwarmLifecycle lifecycle;
   private final Gate gate;
@@ -63,43 +63,43 @@ public final class MembershipRoutes {
   }
 
   private CompletionStage<ApiResponse> init(ApiRequest request) {
-    InitRequest asked = DockerMapper.read(request.json(), InitRequest.class);
-    boolean anew = asked.forceNewCluster() && lifecycle.state() != LocalNodeState.INACTIVE;
-    if (!anew) {
-      gate.requireNone();
-    } else if (!lifecycle.localStatus().error().startsWith(LocalNodeStatus.UNREAD_WORDS)) {
+    InitRequest body = DockerMapper.read(request.json(), InitRequest.class);
+    boolean reinitialize = body.forceNewCluster() && lifecycle.state() != LocalNodeState.INACTIVE;
+    if (!reinitialize) {
+      gate.requireNotInSwarm();
+    } else if (!lifecycle.localStatus().error().startsWith(LocalNodeStatus.LOG_UNREAD_ERROR)) {
       gate.manager();
     }
-    SwarmInit checked = InitChecks.check(asked, request.receivedAt());
-    return (anew
+    SwarmInit checked = InitChecks.check(body, request.receivedAt());
+    return (reinitialize
             ? lifecycle.forceNewCluster(checked, ErrorResponses.meta(request))
             : lifecycle.init(checked, ErrorResponses.meta(request)))
         .thenApply(node -> ApiResponse.json(200, node.value()));
   }
 
   private CompletionStage<ApiResponse> join(ApiRequest request) {
-    JoinRequest asked = DockerMapper.read(request.json(), JoinRequest.class);
+    JoinRequest body = DockerMapper.read(request.json(), JoinRequest.class);
     if (!lifecycle.mayRejoin()) {
-      gate.requireNone();
+      gate.requireNotInSwarm();
     }
     return lifecycle
-        .join(InitChecks.check(asked), ErrorResponses.meta(request))
+        .join(InitChecks.check(body), ErrorResponses.meta(request))
         .thenApply(done -> ApiResponse.empty(200));
   }
 
   private CompletionStage<ApiResponse> leave(ApiRequest request) {
     boolean force = request.query().flag("force");
     // "docker node demote" returns before the node has become a worker.
-    return force || !isDemoted()
+    return force || !isBeingDemoted()
         ? leave(request, force)
-        : Gate.waitWhile(this::isDemoted, System.nanoTime() + DEMOTION.toNanos())
+        : Gate.waitWhile(this::isBeingDemoted, System.nanoTime() + DEMOTION_TIMEOUT.toNanos())
             .thenCompose(_ -> leave(request, false));
   }
 
   private CompletionStage<ApiResponse> leave(ApiRequest request, boolean force) {
-    gate.requireAny();
+    gate.requireInSwarm();
     if (!force && lifecycle.state() == LocalNodeState.LOCKED) {
-      throw new ApiException(503, LOCKED_LEAVE);
+      throw new ApiException(503, LOCKED_MESSAGE);
     }
     if (!force && lifecycle.manager().isPresent()) {
       ActiveSwarm swarm = gate.manager();
@@ -108,7 +108,7 @@ public final class MembershipRoutes {
           request,
           EntityKind.SWARM,
           "",
-          () -> CompletableFuture.failedFuture(new ApiException(503, whyStay(swarm))));
+          () -> CompletableFuture.failedFuture(new ApiException(503, leaveRefusal(swarm))));
     }
     return lifecycle
         .leave(force, ErrorResponses.meta(request))
@@ -116,7 +116,7 @@ public final class MembershipRoutes {
   }
 
   /** Whether this node should be a worker, but still runs as a manager. */
-  private boolean isDemoted() {
+  private boolean isBeingDemoted() {
     return lifecycle
         .manager()
         .flatMap(swarm -> lifecycle.node().flatMap(swarm.view().current()::node))
@@ -125,9 +125,10 @@ public final class MembershipRoutes {
   }
 
   /** Returns the error message for a manager that tries to leave without {@code --force}. */
-  private String whyStay(ActiveSwarm swarm) {
-    if (isDemoted()) {
-      return MANAGER + "Its demotion has not finished yet. Check `skep health`, and try again.";
+  private String leaveRefusal(ActiveSwarm swarm) {
+    if (isBeingDemoted()) {
+      return MANAGER_MESSAGE
+          + "Its demotion has not finished yet. Check `skep health`, and try again.";
     }
     List<ManagerStatus> managers =
         swarm.view().current().nodes().values().stream()
@@ -139,21 +140,21 @@ public final class MembershipRoutes {
             .filter(manager -> Reachability.REACHABLE.is(manager.reachability()))
             .count();
     if (managers.size() <= 1) {
-      return LAST_MANAGER;
+      return LAST_MANAGER_MESSAGE;
     }
-    boolean breaks =
-        swarm.leader().stale().isEmpty() && reachable - 2 <= managers.size() - reachable;
-    String breaking =
+    boolean losesQuorum =
+        swarm.leader().staleReason().isEmpty() && reachable - 2 <= managers.size() - reachable;
+    String quorumWarning =
         ("Removing this node leaves %d managers out of %d."
                 + " Without a Raft quorum your swarm will be inaccessible. ")
             .formatted(reachable - 1, managers.size());
-    return MANAGER + (breaks ? breaking : "") + ONLY_WAY;
+    return MANAGER_MESSAGE + (losesQuorum ? quorumWarning : "") + LOST_CONSENSUS_MESSAGE;
   }
 
   private record UnlockRequest(@JsonProperty("UnlockKey") @Nullable String key) {}
 
   private CompletionStage<ApiResponse> unlock(ApiRequest request) {
-    UnlockRequest asked = DockerMapper.read(request.json(), UnlockRequest.class);
+    UnlockRequest body = DockerMapper.read(request.json(), UnlockRequest.class);
     if (lifecycle.state() == LocalNodeState.INACTIVE) {
       gate.manager();
     }
@@ -162,7 +163,7 @@ public final class MembershipRoutes {
     }
     return lifecycle
         .unlock(
-            UnlockKey.parse(asked.key() == null ? "" : asked.key())
+            UnlockKey.parse(body.key() == null ? "" : body.key())
                 .orElseThrow(() -> new ApiException(400, "invalid key string")))
         .thenApply(done -> ApiResponse.empty(200));
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The swarm's part of {@code docker info} and of the ping response. */
 public final class SwarmInfoSection implements SwarmInfo {
-  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** With two managers, the loss of either one stops the swarm. */
   private static final String TWO_MANAGERS =
@@ -43,8 +43,8 @@ public final class SwarmInfoSection implements SwarmInfo {
       """;
 
   /** The value that Docker shows if the swarm's state is not available. */
-  private static final JsonNode UNKNOWN =
-      tree(
+  private static final JsonNode UNKNOWN_CLUSTER =
+      parse(
           """
           {"ID":"","Version":{},"CreatedAt":"0001-01-01T00:00:00Z",
            "UpdatedAt":"0001-01-01T00:00:00Z",
@@ -59,12 +59,12 @@ public final class SwarmInfoSection implements SwarmInfo {
   private static final String WARNING = "WARNING: ";
 
   private final SwarmLifecycle lifecycle;
-  private final Supplier<List<String>> troubles;
+  private final Supplier<List<String>> problems;
 
   /** The supplier returns this node's problems, which are shown as warnings; it must not block. */
-  public SwarmInfoSection(SwarmLifecycle lifecycle, Supplier<List<String>> troubles) {
+  public SwarmInfoSection(SwarmLifecycle lifecycle, Supplier<List<String>> problems) {
     this.lifecycle = lifecycle;
-    this.troubles = troubles;
+    this.problems = problems;
   }
 
   @Override
@@ -81,8 +81,8 @@ public final class SwarmInfoSection implements SwarmInfo {
   }
 
   @Override
-  public CompletionStage<?> settled() {
-    return lifecycle.settled();
+  public CompletionStage<?> whenStateKnown() {
+    return lifecycle.membershipKnown();
   }
 
   @Override
@@ -96,91 +96,93 @@ public final class SwarmInfoSection implements SwarmInfo {
   }
 
   @Override
-  public CompletionStage<JsonNode> block(ApiVersion version) {
+  public CompletionStage<JsonNode> infoSection(ApiVersion version) {
     if (lifecycle.state() == LocalNodeState.INACTIVE) {
       return CompletableFuture.completedFuture(SwarmInfo.inactive());
     }
     return lifecycle
         .manager()
-        .map(swarm -> managed(swarm, version))
-        .orElseGet(() -> CompletableFuture.completedFuture(warned(localStatus())));
+        .map(swarm -> managerSection(swarm, version))
+        .orElseGet(() -> CompletableFuture.completedFuture(addWarnings(localStatus())));
   }
 
   /** Adds the warnings, except one that is already shown as the error. */
-  private ObjectNode warned(ObjectNode block) {
-    String error = block.path("Error").asText();
-    for (String trouble : troubles.get()) {
-      if (!trouble.equals(error)) {
-        block.withArray("Warnings").add(WARNING + trouble);
+  private ObjectNode addWarnings(ObjectNode section) {
+    String error = section.path("Error").asText();
+    for (String problem : problems.get()) {
+      if (!problem.equals(error)) {
+        section.withArray("Warnings").add(WARNING + problem);
       }
     }
-    return block;
+    return section;
   }
 
   /** A manager's section. If the swarm's current state is unavailable, its error says why. */
-  private CompletionStage<JsonNode> managed(ActiveSwarm swarm, ApiVersion version) {
+  private CompletionStage<JsonNode> managerSection(ActiveSwarm swarm, ApiVersion version) {
     return swarm
         .leader()
         .upToDate()
         .handle(
-            (there, refusal) ->
-                refusal != null && Gate.isOver(lifecycle, swarm)
-                    ? block(version)
-                    : CompletableFuture.completedStage(managed(swarm, refusal)))
-        .thenCompose(block -> block);
+            (synced, failure) ->
+                failure != null && Gate.isSuperseded(lifecycle, swarm)
+                    ? infoSection(version)
+                    : CompletableFuture.completedStage(managerSection(swarm, failure)))
+        .thenCompose(section -> section);
   }
 
-  private JsonNode managed(ActiveSwarm swarm, @Nullable Throwable refusal) {
-    ObjectNode block = localStatus();
-    if (refusal == null) {
-      fill(block, swarm.view().current());
+  private JsonNode managerSection(ActiveSwarm swarm, @Nullable Throwable failure) {
+    ObjectNode section = localStatus();
+    if (failure == null) {
+      addClusterFields(section, swarm.view().current());
     } else {
       // Prefer this node's own error, which is usually the cause.
-      String own = lifecycle.localStatus().error();
-      block.put("Error", own.isEmpty() ? words(refusal) : own).set("Cluster", UNKNOWN.deepCopy());
+      String localError = lifecycle.localStatus().error();
+      section
+          .put("Error", localError.isEmpty() ? messageOf(failure) : localError)
+          .set("Cluster", UNKNOWN_CLUSTER.deepCopy());
     }
-    return warned(block);
+    return addWarnings(section);
   }
 
-  private static String words(Throwable refusal) {
-    Throwable why = Failures.unwrap(refusal);
-    return why instanceof ApiException words ? words.words() : String.valueOf(why);
+  private static String messageOf(Throwable failure) {
+    Throwable cause = Failures.unwrap(failure);
+    return cause instanceof ApiException apiError ? apiError.message() : String.valueOf(cause);
   }
 
   private ObjectNode localStatus() {
     LocalNodeStatus localNodeStatus = lifecycle.localStatus();
-    ObjectNode block = NODES.objectNode();
-    block
+    ObjectNode section = JSON.objectNode();
+    section
         .put("NodeID", localNodeStatus.node().map(NodeId::value).orElse(""))
         .put("NodeAddr", localNodeStatus.address())
         .put("LocalNodeState", lifecycle.state().text())
         .put("ControlAvailable", controlAvailable())
         .put("Error", localNodeStatus.error());
     if (localNodeStatus.managers().isEmpty()) {
-      block.putNull("RemoteManagers");
-      return block;
+      section.putNull("RemoteManagers");
+      return section;
     }
-    var remote = block.putArray("RemoteManagers");
+    var remote = section.putArray("RemoteManagers");
     for (LocalNodeStatus.Manager manager : localNodeStatus.managers()) {
       remote.addObject().put("NodeID", manager.node()).put("Addr", manager.address());
     }
-    return block;
+    return section;
   }
 
-  private static void fill(ObjectNode block, SwarmView view) {
+  private static void addClusterFields(ObjectNode section, SwarmView view) {
     long managers =
         view.nodes().values().stream().filter(node -> node.value().managerStatus() != null).count();
-    block.put("Nodes", view.nodes().size()).put("Managers", managers);
+    section.put("Nodes", view.nodes().size()).put("Managers", managers);
     if (managers == 2) {
-      block.putArray("Warnings").add(TWO_MANAGERS);
+      section.putArray("Warnings").add(TWO_MANAGERS);
     }
     Versioned<Cluster> cluster = view.cluster();
     if (cluster != null) {
-      block.set("Cluster", tree(SwarmJson.render(cluster)));
+      section.set("Cluster", parse(SwarmJson.render(cluster)));
     }
   }
 
-  private static JsonNode tree(byte[] json) {
+  private static JsonNode parse(byte[] json) {
     try {
       return Json.tree(ByteString.fromArrayUnsafe(json));
     } catch (IOException impossible) {

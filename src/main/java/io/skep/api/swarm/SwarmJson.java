@@ -30,7 +30,7 @@ public final class SwarmJson {
     return write(entry, json -> {});
   }
 
-  private static byte[] write(Versioned<Cluster> entry, DockerMapper.Writing tokens) {
+  private static byte[] write(Versioned<Cluster> entry, DockerMapper.JsonWriter tokens) {
     Cluster cluster = entry.value();
     return DockerMapper.write(
         json -> {
@@ -38,17 +38,17 @@ public final class SwarmJson {
           MetaJson.write(
               json, cluster.id().value(), entry.index(), cluster.createdAt(), cluster.updatedAt());
           json.writeObjectField("Spec", cluster.spec());
-          json.writeObjectField("TLSInfo", cluster.signing());
+          json.writeObjectField("TLSInfo", cluster.signingTlsInfo());
           json.writeBooleanField("RootRotationInProgress", cluster.rotation() != null);
           List<String> pools = cluster.addressPools();
           json.writeObjectField(
               "DefaultAddrPool",
               pools == null || pools.isEmpty()
                   ? null
-                  : pools.stream().map(StrictAddresses::shownBlock).toList());
+                  : pools.stream().map(StrictAddresses::normalizeBlock).toList());
           json.writeNumberField("SubnetSize", cluster.subnetSize());
           json.writeNumberField("DataPathPort", cluster.dataPathPort());
-          tokens.to(json);
+          tokens.writeTo(json);
           json.writeEndObject();
         });
   }

@@ -1,22 +1,22 @@
 package io.skep.api.swarm;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.access.Needs;
+import io.skep.access.RequiredActions;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.api.json.ByteLists;
 import io.skep.api.json.DockerMapper;
+import io.skep.api.json.JsonResponses;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.Versions;
 import io.skep.ca.PkiException;
 import io.skep.ca.SignerUnavailable;
 import io.skep.ca.rotation.KeyRotation;
-import io.skep.ca.rotation.RootRotationRequest.Means;
+import io.skep.ca.rotation.RootRotationRequest.Context;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
 import io.skep.model.EntityKind;
@@ -53,11 +53,11 @@ public final class SwarmRoutes {
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     Function<Sealed, String> tokens =
-        request.shown().allow(Needs.TO_SEE_JOIN_TOKENS)
-            ? gate.manager().secrets()::open
+        request.readRights().allows(RequiredActions.TO_SEE_JOIN_TOKENS)
+            ? gate.manager().secrets()::decrypt
             : token -> "";
     return CompletableFuture.completedFuture(
-        ByteLists.one(SwarmJson.render(cluster(source.get()), tokens)));
+        JsonResponses.one(SwarmJson.render(cluster(source.get()), tokens)));
   }
 
   private static Versioned<Cluster> cluster(SwarmView view) {
@@ -71,40 +71,46 @@ public final class SwarmRoutes {
   private CompletionStage<ApiResponse> update(ApiRequest request) {
     SwarmSpec sent = DockerMapper.read(request.json(), SwarmSpec.class);
     long version = Versions.parse(request, "swarm");
-    boolean worker = flag(request, "rotateWorkerToken");
-    boolean manager = flag(request, "rotateManagerToken");
-    boolean unlock = flag(request, "rotateManagerUnlockKey");
+    boolean rotateWorker = parseFlag(request, "rotateWorkerToken");
+    boolean rotateManager = parseFlag(request, "rotateManagerToken");
+    boolean rotateUnlockKey = parseFlag(request, "rotateManagerUnlockKey");
     ActiveSwarm swarm = gate.manager();
     return Mutations.run(
         swarm,
         request,
         EntityKind.SWARM,
         "",
-        () -> update(swarm, request, sent, version, new KeyRotation(worker, manager, unlock)));
+        () ->
+            update(
+                swarm,
+                request,
+                sent,
+                version,
+                new KeyRotation(rotateWorker, rotateManager, rotateUnlockKey)));
   }
 
   private CompletionStage<ApiResponse> update(
       ActiveSwarm swarm, ApiRequest request, SwarmSpec sent, long version, KeyRotation rotation) {
-    ErrorResponses.require(SwarmSpecs.unreadable(sent));
+    ErrorResponses.require(SwarmSpecs.validateSyntax(sent));
     Versioned<Cluster> entry = cluster(swarm.view().current());
-    ErrorResponses.require(SwarmSpecs.invalid(sent));
-    Versions.require(entry, version);
+    ErrorResponses.require(SwarmSpecs.validate(sent));
+    Versions.requireCurrent(entry, version);
     Cluster cluster = entry.value();
     Meta meta = ErrorResponses.meta(request);
     return CompletableFuture.supplyAsync(
-            () -> command(swarm, sent, cluster, rotation, meta),
+            () -> buildCommand(swarm, sent, cluster, rotation, meta),
             task -> Thread.ofVirtual().name("next-root").start(task))
         .thenCompose(command -> swarm.commands().cluster(command, meta))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(_ -> ApiResponse.empty(200));
   }
 
-  private UpdateSwarm command(
+  private UpdateSwarm buildCommand(
       ActiveSwarm swarm, SwarmSpec sent, Cluster cluster, KeyRotation rotation, Meta meta) {
     SecretBox secrets = swarm.secrets();
-    Means means = new Means(secrets::seal, secrets::open, swarm.external(), random);
+    Context crypto = new Context(secrets::seal, secrets::decrypt, swarm.external(), random);
     try {
-      return rotation.command(sent, cluster, means, meta.time());
+      return rotation.command(sent, cluster, crypto, meta.time());
     } catch (PkiException refused) {
       throw ErrorResponses.of(SpecFault.invalid(String.valueOf(refused.getMessage())));
     } catch (SignerUnavailable e) {
@@ -112,7 +118,7 @@ public final class SwarmRoutes {
     }
   }
 
-  private static boolean flag(ApiRequest request, String name) {
+  private static boolean parseFlag(ApiRequest request, String name) {
     String text = request.query().text(name);
     return switch (text) {
       case "", "0", "f", "F", "false", "FALSE", "False" -> false;
@@ -126,10 +132,10 @@ public final class SwarmRoutes {
   private CompletionStage<ApiResponse> unlockKey(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     Cluster cluster = cluster(swarm.view().current()).value();
-    boolean locks = cluster.spec().locksManagers();
+    boolean autoLock = cluster.spec().locksManagers();
     @Nullable Sealed key = cluster.unlockKey();
     return CompletableFuture.completedFuture(
         ApiResponse.json(
-            200, new KeyAnswer(locks && key != null ? swarm.secrets().open(key) : "")));
+            200, new KeyAnswer(autoLock && key != null ? swarm.secrets().decrypt(key) : "")));
   }
 }

@@ -38,7 +38,7 @@ import java.util.concurrent.CompletionStage;
 public final class TokenRoutes {
   private static final String PATH = "/skep/v1/tokens";
   private static final Set<String> ROLES = ApiString.all(NodeRole.values());
-  private static final long MOST_SECONDS = 365L * 24 * 3600;
+  private static final long MAX_TTL_SECONDS = 365L * 24 * 3600;
 
   private final Gate gate;
   private final SecureRandom random = new SecureRandom();
@@ -49,18 +49,18 @@ public final class TokenRoutes {
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes
-        .get(PATH, gate.reading(this::list))
-        .post(PATH, gate.leading(this::create))
-        .delete(PATH + "/{id}", gate.leading(this::remove));
+        .get(PATH, gate.consistentRead(this::list))
+        .post(PATH, gate.onLeader(this::create))
+        .delete(PATH + "/{id}", gate.onLeader(this::remove));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode tokens = json.putArray("tokens");
     for (JoinPass pass : cluster(gate.manager()).passes().values()) {
-      ObjectNode shown = shown(tokens.addObject(), pass);
-      shown.put("open", pass.isOpen(request.receivedAt()));
-      ArrayNode used = shown.putArray("usedBy");
+      ObjectNode entry = writeToken(tokens.addObject(), pass);
+      entry.put("open", pass.isOpen(request.receivedAt()));
+      ArrayNode used = entry.putArray("usedBy");
       pass.usedBy().forEach(node -> used.add(node.value()));
     }
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
@@ -72,15 +72,15 @@ public final class TokenRoutes {
   }
 
   private CompletionStage<ApiResponse> create(ActiveSwarm swarm, ApiRequest request) {
-    JsonNode asked = request.json();
-    String role = asked.path("role").asText(NodeRole.WORKER.toString());
+    JsonNode body = request.json();
+    String role = body.path("role").asText(NodeRole.WORKER.toString());
     if (!ROLES.contains(role)) {
       throw new ApiException(400, "role: " + role + " (expected: worker or manager)");
     }
-    long seconds = number(asked, "ttlSeconds", MOST_SECONDS);
-    long uses = number(asked, "uses", Long.MAX_VALUE);
-    String root = cluster(swarm).tlsInfo().trustRoot();
-    String token = JoinToken.create(root == null ? "" : root, random);
+    long seconds = number(body, "ttlSeconds", MAX_TTL_SECONDS);
+    long uses = number(body, "uses", Long.MAX_VALUE);
+    String trustRoot = cluster(swarm).tlsInfo().trustRoot();
+    String token = JoinToken.create(trustRoot == null ? "" : trustRoot, random);
     Meta meta = ErrorResponses.meta(request);
     JoinPassIssued pass =
         new JoinPassIssued(
@@ -89,21 +89,21 @@ public final class TokenRoutes {
             JoinToken.fingerprint(token),
             meta.time().plusSeconds(seconds),
             uses);
-    return carryOut(swarm, new IssueJoinPass(pass, meta.time()), meta)
-        .thenApply(done -> ApiResponse.json(201, told(pass, token, meta.time())));
+    return execute(swarm, new IssueJoinPass(pass, meta.time()), meta)
+        .thenApply(done -> ApiResponse.json(201, createdJson(pass, token, meta.time())));
   }
 
-  private static long number(JsonNode asked, String field, long most) {
-    JsonNode value = asked.path(field);
-    if (!value.canConvertToLong() || value.asLong() < 1 || value.asLong() > most) {
+  private static long number(JsonNode body, String field, long max) {
+    JsonNode value = body.path(field);
+    if (!value.canConvertToLong() || value.asLong() < 1 || value.asLong() > max) {
       throw new ApiException(
-          400, field + ": " + value + " (expected: a number from 1 to " + most + ")");
+          400, field + ": " + value + " (expected: a number from 1 to " + max + ")");
     }
     return value.asLong();
   }
 
-  private static ObjectNode told(JoinPassIssued pass, String token, Instant now) {
-    JoinPass made =
+  private static ObjectNode createdJson(JoinPassIssued pass, String token, Instant now) {
+    JoinPass created =
         new JoinPass(
             pass.id(),
             pass.role(),
@@ -112,10 +112,10 @@ public final class TokenRoutes {
             pass.uses(),
             List.of(),
             now);
-    return shown(JsonNodeFactory.instance.objectNode(), made).put("token", token);
+    return writeToken(JsonNodeFactory.instance.objectNode(), created).put("token", token);
   }
 
-  private static ObjectNode shown(ObjectNode json, JoinPass pass) {
+  private static ObjectNode writeToken(ObjectNode json, JoinPass pass) {
     return json.put("id", pass.id())
         .put("role", pass.role())
         .put("uses", pass.uses())
@@ -132,11 +132,11 @@ public final class TokenRoutes {
         EntityKind.SWARM,
         "",
         () ->
-            carryOut(swarm, new RevokeJoinPass(id), ErrorResponses.meta(request))
+            execute(swarm, new RevokeJoinPass(id), ErrorResponses.meta(request))
                 .thenApply(done -> ApiResponse.empty(204)));
   }
 
-  private static CompletionStage<Void> carryOut(
+  private static CompletionStage<Void> execute(
       ActiveSwarm swarm, ClusterCommand command, Meta meta) {
     return swarm.commands().cluster(command, meta).thenAccept(ErrorResponses::requireDone);
   }

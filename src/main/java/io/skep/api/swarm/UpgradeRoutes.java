@@ -16,10 +16,10 @@ import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.Release;
 import io.skep.model.display.PlainText;
+import io.skep.state.DowngradeCheck;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.UpgradeStatus;
-import io.skep.state.WayBack;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,9 +33,9 @@ public final class UpgradeRoutes {
   private final Gate gate;
 
   /** The progress of the log scan for events that prevent a downgrade, so each is read once. */
-  private record Searched(SwarmHistory history, WayBack found) {}
+  private record ScanCache(SwarmHistory history, DowngradeCheck found) {}
 
-  private volatile @Nullable Searched searched;
+  private volatile @Nullable ScanCache scanCache;
 
   /**
    * The upgrade status response.
@@ -49,7 +49,7 @@ public final class UpgradeRoutes {
   private record Status(
       @JsonUnwrapped UpgradeStatus upgrade,
       String oldestVersion,
-      @JsonInclude(JsonInclude.Include.NON_NULL) WayBack.@Nullable Obstacle closedBy,
+      @JsonInclude(JsonInclude.Include.NON_NULL) DowngradeCheck.@Nullable Obstacle closedBy,
       List<String> suspended,
       String defaults,
       List<Change> newerDefaults) {}
@@ -57,7 +57,7 @@ public final class UpgradeRoutes {
   /** A default that changes: its behaviour {@code now}, and {@code then} after the switch. */
   private record Change(String subject, String now, String then) {
     static List<Change> between(int now, int then) {
-      return Default.between(now, then).stream()
+      return Default.changedBetween(now, then).stream()
           .map(each -> new Change(each.subject(), each.behaviourIn(now), each.behaviourIn(then)))
           .toList();
     }
@@ -72,12 +72,14 @@ public final class UpgradeRoutes {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/skep/v1/upgrade", gate.viewing(this::status))
-        .post("/skep/v1/upgrade/finish", gate.viewing(this::finish))
+        .get("/skep/v1/upgrade", gate.localRead(this::status))
+        .post("/skep/v1/upgrade/finish", gate.localRead(this::finish))
         .post(
             "/skep/v1/upgrade/defaults",
             request ->
-                (request.isDryRun() ? gate.viewing(this::adopt) : gate.leading(this::adopt))
+                (request.isDryRun()
+                        ? gate.localRead(this::adoptDefaults)
+                        : gate.onLeader(this::adoptDefaults))
                     .handle(request));
   }
 
@@ -89,82 +91,84 @@ public final class UpgradeRoutes {
 
   private Status statusOf(ActiveSwarm swarm, ApiRequest request) {
     SwarmView view = swarm.view().current();
-    WayBack way =
+    DowngradeCheck downgrade =
         view.allows(Feature.RETENTION)
-            ? WayBack.OPEN
-            : search(swarm.history(), view.index(), request);
+            ? DowngradeCheck.INITIAL
+            : scanForDowngrade(swarm.history(), view.index(), request);
     return new Status(
         UpgradeStatus.of(view),
-        way.oldest(view.format()).version(),
-        way.closedBy().orElse(null),
-        FormatRules.suspended(view),
+        downgrade.oldestRelease(view.format()).version(),
+        downgrade.blockedBy().orElse(null),
+        FormatRules.inactiveFeatureNotices(view),
         Release.oldestWith(view.defaults()).version(),
         Change.between(view.defaults(), Release.CURRENT.format()));
   }
 
-  private CompletionStage<ApiResponse> adopt(ApiRequest request) {
-    String named = request.query().text("release");
-    Release wanted =
-        named.isEmpty()
+  private CompletionStage<ApiResponse> adoptDefaults(ApiRequest request) {
+    String releaseName = request.query().text("release");
+    Release target =
+        releaseName.isEmpty()
             ? Release.CURRENT
-            : Release.named(named)
+            : Release.named(releaseName)
                 .orElseThrow(
                     () ->
                         new ApiException(
                             400,
                             "release: %s (expected: one from %s to %s)"
                                 .formatted(
-                                    PlainText.quoted(named),
+                                    PlainText.quoted(releaseName),
                                     Release.FIRST.version(),
                                     Release.CURRENT.version())));
     ActiveSwarm swarm = gate.manager();
-    int now = swarm.view().current().defaults();
-    ApiResponse answer =
+    int currentDefaults = swarm.view().current().defaults();
+    ApiResponse response =
         ApiResponse.json(
             200,
             new Adoption(
-                Release.oldestWith(now).version(),
-                wanted.version(),
-                Change.between(now, wanted.format())));
-    return request.isDryRun() || now == wanted.format()
-        ? CompletableFuture.completedStage(answer)
+                Release.oldestWith(currentDefaults).version(),
+                target.version(),
+                Change.between(currentDefaults, target.format())));
+    return request.isDryRun() || currentDefaults == target.format()
+        ? CompletableFuture.completedStage(response)
         : swarm
             .commands()
             .cluster(
-                new ClusterCommand.AdoptDefaults(wanted.format()), ErrorResponses.meta(request))
+                new ClusterCommand.AdoptDefaults(target.format()), ErrorResponses.meta(request))
             .thenAccept(ErrorResponses::requireDone)
-            .thenApply(_ -> answer);
+            .thenApply(_ -> response);
   }
 
-  private WayBack search(SwarmHistory history, long last, ApiRequest request) {
-    Searched before = searched;
-    WayBack way =
-        before != null && before.history().equals(history) ? before.found() : WayBack.OPEN;
-    while (way.closedBy().isEmpty() && way.read() < last) {
-      request.requireClient();
-      List<LoggedEvent> page = history.after(way.read(), SwarmHistory.PAGE);
+  private DowngradeCheck scanForDowngrade(SwarmHistory history, long last, ApiRequest request) {
+    ScanCache before = scanCache;
+    DowngradeCheck downgrade =
+        before != null && before.history().equals(history)
+            ? before.found()
+            : DowngradeCheck.INITIAL;
+    while (downgrade.blockedBy().isEmpty() && downgrade.checkedIndex() < last) {
+      request.requireConnected();
+      List<LoggedEvent> page = history.after(downgrade.checkedIndex(), SwarmHistory.PAGE_SIZE);
       if (page.isEmpty()) {
         break;
       }
-      way = way.after(page);
-      searched = new Searched(history, way);
+      downgrade = downgrade.after(page);
+      scanCache = new ScanCache(history, downgrade);
     }
-    return way;
+    return downgrade;
   }
 
   /** Checks locally before forwarding, because the leader's release may lack this route. */
   private CompletionStage<ApiResponse> finish(ApiRequest request) {
-    List<String> behind = UpgradeStatus.of(gate.manager().view().current()).behind();
-    if (!behind.isEmpty()) {
+    List<String> outdatedNodes = UpgradeStatus.of(gate.manager().view().current()).outdatedNodes();
+    if (!outdatedNodes.isEmpty()) {
       throw new ApiException(
           409,
           "not upgraded yet: %s (expected: Skep %s on all nodes; remove those that are gone)"
-              .formatted(String.join(", ", behind), Release.CURRENT.version()));
+              .formatted(String.join(", ", outdatedNodes), Release.CURRENT.version()));
     }
-    return gate.leading(this::raise).handle(request);
+    return gate.onLeader(this::finishOnLeader).handle(request);
   }
 
-  private CompletionStage<ApiResponse> raise(ApiRequest request) {
+  private CompletionStage<ApiResponse> finishOnLeader(ApiRequest request) {
     return gate.manager()
         .commands()
         .cluster(

@@ -25,17 +25,18 @@ final class InfoHandler implements Handler {
     return engineProxy
         .get(request.version(), "/info")
         .thenCombine(
-            swarm.block(request.version()),
-            (answer, block) -> EngineAnswers.changed(answer, info -> merge(info, block)));
+            swarm.infoSection(request.version()),
+            (response, swarmSection) ->
+                EngineResponses.rewrite(response, info -> merge(info, swarmSection)));
   }
 
   /** Also copies the swarm's warnings to the engine's, where clients look for them. */
-  private static ObjectNode merge(ObjectNode info, JsonNode block) {
-    info.set("Swarm", block);
-    if (!block.path("Warnings").isEmpty()) {
+  private static ObjectNode merge(ObjectNode info, JsonNode swarmSection) {
+    info.set("Swarm", swarmSection);
+    if (!swarmSection.path("Warnings").isEmpty()) {
       ArrayNode warnings =
-          info.get("Warnings") instanceof ArrayNode engines ? engines : info.putArray("Warnings");
-      block.get("Warnings").forEach(warnings::add);
+          info.get("Warnings") instanceof ArrayNode existing ? existing : info.putArray("Warnings");
+      swarmSection.get("Warnings").forEach(warnings::add);
     }
     return info;
   }

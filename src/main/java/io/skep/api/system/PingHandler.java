@@ -32,13 +32,13 @@ final class PingHandler implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     return swarm
-        .settled()
+        .whenStateKnown()
         .thenCompose(settled -> engineProxy.freshFacts())
-        .thenApply(facts -> answer(request, facts));
+        .thenApply(facts -> respond(request, facts));
   }
 
-  private ApiResponse answer(ApiRequest request, EngineFacts facts) {
-    ApiResponse answer =
+  private ApiResponse respond(ApiRequest request, EngineFacts facts) {
+    ApiResponse response =
         ApiResponse.text(200, request.method().equals("HEAD") ? "" : "OK")
             .with("Cache-Control", "no-cache, no-store, must-revalidate")
             .with("Pragma", "no-cache")
@@ -46,11 +46,11 @@ final class PingHandler implements Handler {
             .with(Default.HEADER, Integer.toString(swarm.defaults()));
     Optional<ClusterId> id = swarm.swarmId();
     if (id.isPresent()) {
-      answer = answer.with(SwarmHeader.NAME, id.get().value());
+      response = response.with(SwarmHeader.NAME, id.get().value());
     }
     return facts.builderVersion().isEmpty()
-        ? answer
-        : answer.with("Builder-Version", facts.builderVersion());
+        ? response
+        : response.with("Builder-Version", facts.builderVersion());
   }
 
   private String state() {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 public interface SwarmInfo {
 
   /** Completes when the daemon, after starting, has determined whether it is in a swarm. */
-  CompletionStage<?> settled();
+  CompletionStage<?> whenStateKnown();
 
   LocalNodeState state();
 
@@ -31,7 +31,7 @@ public interface SwarmInfo {
   }
 
   /** The {@code Swarm} object of {@code GET /info}, in the format of this API version. */
-  CompletionStage<JsonNode> block(ApiVersion version);
+  CompletionStage<JsonNode> infoSection(ApiVersion version);
 
   /** The {@code Swarm} object of a node that is not in a swarm. */
   static JsonNode inactive() {

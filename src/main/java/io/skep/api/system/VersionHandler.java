@@ -33,10 +33,10 @@ final class VersionHandler implements Handler {
     return engineProxy
         .get(request.version(), "/version")
         .handle(
-            (answer, down) ->
-                down == null
-                    ? EngineAnswers.changed(answer, this::merge)
-                    : ApiResponse.json(200, alone()));
+            (response, failure) ->
+                failure == null
+                    ? EngineResponses.rewrite(response, this::merge)
+                    : ApiResponse.json(200, withoutEngine()));
   }
 
   private ObjectNode merge(ObjectNode version) {
@@ -44,15 +44,15 @@ final class VersionHandler implements Handler {
         version.get("Components") instanceof ArrayNode existing
             ? existing
             : version.putArray("Components");
-    components.add(component());
+    components.add(skepComponent());
     version.put("ApiVersion", ApiVersion.MAXIMUM.toString());
-    ApiVersion engines =
+    ApiVersion engineOldest =
         ApiVersion.parse(version.path("MinAPIVersion").asText()).orElse(ApiVersion.MINIMUM);
-    version.put("MinAPIVersion", EngineProxy.oldestServed(engines).toString());
+    version.put("MinAPIVersion", EngineProxy.oldestServed(engineOldest).toString());
     return version;
   }
 
-  private ObjectNode component() {
+  private ObjectNode skepComponent() {
     ObjectNode component = JsonNodeFactory.instance.objectNode();
     component.put("Name", "Skep").put("Version", skepVersion);
     component
@@ -64,10 +64,10 @@ final class VersionHandler implements Handler {
     return component;
   }
 
-  private ObjectNode alone() {
+  private ObjectNode withoutEngine() {
     ObjectNode version = JsonNodeFactory.instance.objectNode();
     version.putObject("Platform").put("Name", "");
-    version.putArray("Components").add(component());
+    version.putArray("Components").add(skepComponent());
     return version
         .put("Version", skepVersion)
         .put("ApiVersion", ApiVersion.MAXIMUM.toString())

@@ -35,26 +35,27 @@ import java.util.concurrent.Executor;
  * {@code GET /skep/v1/services/{id}/lines}: a service's log in pages from its end, or as a
  * download. Runs on the leader, because only the leader has sessions with the agents.
  *
- * @param threads runs the work that blocks
+ * @param blockingExecutor runs the work that blocks
  */
-public record LineRoutes(Gate gate, Executor threads) {
+public record LineRoutes(Gate gate, Executor blockingExecutor) {
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/services/{id}/lines", gate.leading(this::answer));
+    routes.get("/skep/v1/services/{id}/lines", gate.onLeader(this::respond));
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request) {
+  private CompletionStage<ApiResponse> respond(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
     Query query = request.query();
     Map<TaskId, String> tasks =
-        tasks(view, ObjectLookup.service(view, request.variable("id")).id(), query.text("task"));
+        taskNames(
+            view, ObjectLookup.service(view, request.variable("id")).id(), query.text("task"));
     if (query.flag("download")) {
-      tasks.replaceAll((id, name) -> name + "." + DisplayNames.brief(id.value()));
+      tasks.replaceAll((id, name) -> name + "." + DisplayNames.shortId(id.value()));
       return CompletableFuture.completedFuture(
           ApiResponse.stream(
                   200,
                   Optional.of("text/plain; charset=utf-8"),
-                  LogDownload.of(swarm.logs(), tasks, threads))
+                  LogDownload.of(swarm.logs(), tasks, blockingExecutor))
               .with("Content-Disposition", "attachment"));
     }
     String before = query.text("before");
@@ -67,19 +68,19 @@ public record LineRoutes(Gate gate, Executor threads) {
     return CompletableFuture.supplyAsync(
         () ->
             ApiResponse.json(
-                200, json(page.read(tasks.keySet(), request::requireClient), tasks, view)),
-        threads);
+                200, json(page.read(tasks.keySet(), request::requireConnected), tasks, view)),
+        blockingExecutor);
   }
 
   /** Returns the display names of the tasks that have a container, oldest task first. */
-  private static Map<TaskId, String> tasks(SwarmView view, ServiceId service, String only) {
+  private static Map<TaskId, String> taskNames(SwarmView view, ServiceId service, String idPrefix) {
     List<TaskId> ids =
         view.tasksOf(service).stream()
-            .filter(id -> id.value().startsWith(only))
+            .filter(id -> id.value().startsWith(idPrefix))
             .sorted(Comparator.comparingLong(id -> view.task(id).orElseThrow().createdIndex()))
             .toList();
-    if (ids.isEmpty() && !only.isEmpty()) {
-      throw new ApiException(404, "task " + only + " not found in this service");
+    if (ids.isEmpty() && !idPrefix.isEmpty()) {
+      throw new ApiException(404, "task " + idPrefix + " not found in this service");
     }
     Map<TaskId, String> names = new LinkedHashMap<>();
     for (TaskId id : ids) {
@@ -119,12 +120,12 @@ public record LineRoutes(Gate gate, Executor threads) {
                 missing
                     .addObject()
                     .put("task", task.value())
-                    .put("reason", plain(why, task, view)));
+                    .put("reason", readableError(why, task, view)));
     return json;
   }
 
   /** Strips Docker's gRPC prefix from an error, and replaces the node's ID with its name. */
-  private static String plain(String error, TaskId task, SwarmView view) {
+  private static String readableError(String error, TaskId task, SwarmView view) {
     String reason = error.replaceFirst("^rpc error: .*? for the following reasons: ", "");
     return view.task(task)
         .map(each -> each.value().nodeId())

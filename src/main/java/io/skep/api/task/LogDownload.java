@@ -22,19 +22,21 @@ import org.slf4j.LoggerFactory;
 final class LogDownload {
   private static final Logger LOG = LoggerFactory.getLogger(LogDownload.class);
   private static final LogOptions ALL = new LogOptions(true, true, false, null, null, -1);
-  private static final int BUFFER = 64;
+  private static final int BUFFERED_LINES = 64;
 
   private LogDownload() {}
 
   /** {@code tasks} maps each task to the name that prefixes its lines. */
-  static Source<ByteString, ?> of(TaskLogs logs, Map<TaskId, String> tasks, Executor threads) {
+  static Source<ByteString, ?> of(
+      TaskLogs logs, Map<TaskId, String> tasks, Executor blockingExecutor) {
     return Source.from(List.copyOf(tasks.entrySet()))
         .flatMapConcat(
             task ->
-                Source.<ByteString>queue(BUFFER, OverflowStrategy.backpressure())
+                Source.<ByteString>queue(BUFFERED_LINES, OverflowStrategy.backpressure())
                     .mapMaterializedValue(
                         out -> {
-                          threads.execute(() -> open(logs, task.getKey(), task.getValue(), out));
+                          blockingExecutor.execute(
+                              () -> open(logs, task.getKey(), task.getValue(), out));
                           return NotUsed.getInstance();
                         }));
   }

@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
  * size; if the container has a TTY, there is no header.
  */
 record LogFrames(boolean framed, boolean timestamps, boolean details) {
-  private static final int HEAD = 8;
+  private static final int HEADER_BYTES = 8;
   private static final int STDOUT = 1;
   private static final int STDERR = 2;
   private static final int SYSTEM_ERROR = 3;
@@ -27,17 +27,19 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
    */
   ByteString line(LogLine line, String origin) {
     byte[] data = line.data();
-    int kept = details ? space(data) : -1;
-    String beside =
-        details ? details(new String(data, 0, Math.max(kept, 0), UTF_8), origin) + " " : "";
-    String prefix = (timestamps ? GoTime.fixed(line.time()) + " " : "") + beside;
+    int attributesEnd = details ? indexOfSpace(data) : -1;
+    String detailsPrefix =
+        details
+            ? mergeDetails(new String(data, 0, Math.max(attributesEnd, 0), UTF_8), origin) + " "
+            : "";
+    String prefix = (timestamps ? GoTime.fixed(line.time()) + " " : "") + detailsPrefix;
     byte[] head = prefix.getBytes(UTF_8);
-    byte[] text = Arrays.copyOfRange(data, kept + 1, data.length);
+    byte[] text = Arrays.copyOfRange(data, attributesEnd + 1, data.length);
     int stream = line.stream() == LogLine.Stream.STDERR ? STDERR : STDOUT;
     return frame(stream, head, text);
   }
 
-  private static int space(byte[] data) {
+  private static int indexOfSpace(byte[] data) {
     int at = 0;
     while (at < data.length && data[at] != ' ') {
       at++;
@@ -46,10 +48,10 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
   }
 
   /** Merges two comma-separated lists of {@code key=value} pairs, sorted by key. */
-  private static String details(String kept, String origin) {
-    return kept.isEmpty()
+  private static String mergeDetails(String attributes, String origin) {
+    return attributes.isEmpty()
         ? origin
-        : Stream.concat(Stream.of(kept.split(",", -1)), Stream.of(origin.split(",", -1)))
+        : Stream.concat(Stream.of(attributes.split(",", -1)), Stream.of(origin.split(",", -1)))
             .sorted(Comparator.comparing((String each) -> each.split("=", 2)[0]))
             .collect(Collectors.joining(","));
   }
@@ -62,7 +64,7 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
 
   private ByteString frame(int stream, byte[] prefix, byte[] text) {
     int size = prefix.length + text.length;
-    ByteBuffer frame = ByteBuffer.allocate((framed ? HEAD : 0) + size);
+    ByteBuffer frame = ByteBuffer.allocate((framed ? HEADER_BYTES : 0) + size);
     if (framed) {
       frame.put((byte) stream).put((byte) 0).put((byte) 0).put((byte) 0).putInt(size);
     }

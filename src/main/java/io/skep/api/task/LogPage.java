@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * requested from each task, until one has enough matching lines or covers the whole log.
  */
 final class LogPage {
-  private static final int GROWTH = 8;
-  private static final int AT_ONCE = 8;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final int TAIL_GROWTH_FACTOR = 8;
+  private static final int PARALLEL_READS = 8;
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
   /**
    * A position in the merged log.
@@ -56,17 +56,17 @@ final class LogPage {
               parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2)));
         }
       } catch (DateTimeParseException wrong) {
-        throw refusal(text);
+        throw invalidCursor(text);
       }
-      throw refusal(text);
+      throw invalidCursor(text);
     }
 
-    private static ApiException refusal(String text) {
+    private static ApiException invalidCursor(String text) {
       return new ApiException(
           400, "before: " + text + " (expected: the time of a line, or \"older\" of an answer)");
     }
 
-    boolean admits(Instant line) {
+    boolean includes(Instant line) {
       return line.isBefore(time) || (seen > 0 && line.equals(time));
     }
 
@@ -87,71 +87,73 @@ final class LogPage {
   private final TaskLogs logs;
   private final Cursor before;
   private final String search;
-  private final long wanted;
-  private final long deadline = System.nanoTime() + PATIENCE.toNanos();
-  private final NewestLines all;
+  private final long linesNeeded;
+  private final long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
+  private final NewestLines merged;
   private final Map<TaskId, String> missing = new ConcurrentSkipListMap<>();
 
   LogPage(TaskLogs logs, Cursor before, String search, long limit) {
     this.logs = logs;
     this.before = before;
     this.search = search.toLowerCase(Locale.ROOT);
-    this.wanted = limit + before.seen();
-    this.all = new NewestLines(wanted);
+    this.linesNeeded = limit + before.seen();
+    this.merged = new NewestLines(linesNeeded);
   }
 
   /** Reads the page, blocking; call once. {@code requireClient} throws if the client is gone. */
   Lines read(Collection<TaskId> tasks, Runnable requireClient) {
     try (ExecutorService readers =
-        Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
+        Executors.newFixedThreadPool(PARALLEL_READS, Thread.ofVirtual().factory())) {
       for (TaskId task : tasks) {
         readers.execute(() -> readTask(task, requireClient));
       }
     }
-    List<NewestLines.Line> lines = new ArrayList<>(all.lines());
+    List<NewestLines.Line> lines = new ArrayList<>(merged.lines());
     Instant oldest = lines.isEmpty() ? before.time() : lines.getFirst().time();
-    int tied = (int) lines.stream().filter(line -> line.time().equals(oldest)).count();
+    int sameTimeCount = (int) lines.stream().filter(line -> line.time().equals(oldest)).count();
     for (int i = 0;
         i < before.seen() && !lines.isEmpty() && lines.getLast().time().equals(before.time());
         i++) {
       lines.removeLast();
     }
     Cursor older =
-        all.lastDropped()
+        merged
+            .lastDropped()
             .map(
                 next ->
-                    new Cursor(oldest, next.time().equals(oldest) && !lines.isEmpty() ? tied : 0))
+                    new Cursor(
+                        oldest, next.time().equals(oldest) && !lines.isEmpty() ? sameTimeCount : 0))
             .orElse(null);
     return new Lines(lines, older, missing);
   }
 
   private void readTask(TaskId task, Runnable requireClient) {
     try {
-      for (long tail = wanted + 1; ; tail *= GROWTH) {
+      for (long tail = linesNeeded + 1; ; tail *= TAIL_GROWTH_FACTOR) {
         requireClient.run();
         Tail read = new Tail(task);
         read.await(tail);
-        if (read.count.get() < tail || read.kept.lastDropped().isPresent()) {
-          all.addAll(read.kept);
+        if (read.count.get() < tail || read.matches.lastDropped().isPresent()) {
+          merged.addAll(read.matches);
           return;
         }
       }
     } catch (TimeoutException late) {
-      missing.put(task, "its log was not read within " + PATIENCE.toSeconds() + " s");
+      missing.put(task, "its log was not read within " + READ_TIMEOUT.toSeconds() + " s");
     } catch (ExecutionException failed) {
       missing.put(
           task, String.valueOf(Objects.requireNonNullElse(failed.getCause(), failed).getMessage()));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     } catch (ApiException clientGone) {
-      missing.put(task, clientGone.words());
+      missing.put(task, clientGone.message());
     }
   }
 
   /** One request for the tail of a task's log, which collects the matching lines. */
   private final class Tail implements TaskLogs.Sink {
     private final TaskId task;
-    private final NewestLines kept = new NewestLines(wanted);
+    private final NewestLines matches = new NewestLines(linesNeeded);
     private final AtomicLong count = new AtomicLong();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
@@ -172,10 +174,10 @@ final class LogPage {
     @Override
     public void line(LogLine line) {
       long number = count.incrementAndGet();
-      if (before.admits(line.time())) {
+      if (before.includes(line.time())) {
         String text = LogDownload.text(line);
         if (search.isEmpty() || text.toLowerCase(Locale.ROOT).contains(search)) {
-          kept.add(new NewestLines.Line(line.time(), task, number, line.stream(), text));
+          matches.add(new NewestLines.Line(line.time(), task, number, line.stream(), text));
         }
       }
     }

@@ -19,46 +19,48 @@ final class LogProgress {
   private final Map<TaskId, String> errors = new LinkedHashMap<>();
 
   /** The tasks whose node has answered with an error. */
-  private final Set<TaskId> refused = new HashSet<>();
+  private final Set<TaskId> failed = new HashSet<>();
 
-  private record Paused(long pid, LogOptions rest) {}
+  private record Paused(long pid, LogOptions remainder) {}
 
   private final Map<TaskId, Paused> paused = new HashMap<>();
 
   /** Returns the options with which to open a task's log now; empty if it is open or done. */
-  Optional<LogOptions> open(TaskId task, LogOptions atFirst) {
-    return opened.add(task) ? Optional.of(atFirst) : Optional.ofNullable(resumable.remove(task));
+  Optional<LogOptions> open(TaskId task, LogOptions initialOptions) {
+    return opened.add(task)
+        ? Optional.of(initialOptions)
+        : Optional.ofNullable(resumable.remove(task));
   }
 
-  void ended(TaskId task, @Nullable String error) {
+  void recordEnd(TaskId task, @Nullable String error) {
     if (error == null) {
       errors.remove(task);
     } else {
       errors.put(task, error);
-      refused.add(task);
+      failed.add(task);
     }
   }
 
-  void interrupted(TaskId task, String why) {
-    errors.put(task, why);
+  void recordInterruption(TaskId task, String reason) {
+    errors.put(task, reason);
   }
 
   /** Lets an interrupted log be opened again. */
-  void resume(TaskId task, LogOptions rest) {
-    resumable.put(task, rest);
+  void resume(TaskId task, LogOptions remainder) {
+    resumable.put(task, remainder);
   }
 
   /** Lets a log be reopened once the container's PID changes, as after docker restart. */
-  void resumeAfter(TaskId task, long pid, LogOptions rest) {
-    paused.put(task, new Paused(pid, rest));
+  void resumeOnRestart(TaskId task, long pid, LogOptions remainder) {
+    paused.put(task, new Paused(pid, remainder));
   }
 
   /** Records the container's current PID (0 for none); a change makes a paused log resumable. */
-  void noteProcess(TaskId task, long pid) {
+  void recordPid(TaskId task, long pid) {
     Paused log = paused.get(task);
     if (log != null && log.pid() != pid) {
       paused.remove(task);
-      resume(task, log.rest());
+      resume(task, log.remainder());
     }
   }
 
@@ -66,8 +68,8 @@ final class LogProgress {
    * Whether all opened logs failed, including that of a running task. A client that follows the
    * logs would then wait forever, seeing neither lines nor the error.
    */
-  boolean isUnreadable(Predicate<TaskId> runs) {
-    return refused.size() == opened.size() && refused.stream().anyMatch(runs);
+  boolean isUnreadable(Predicate<TaskId> isRunning) {
+    return failed.size() == opened.size() && failed.stream().anyMatch(isRunning);
   }
 
   /** Returns the distinct errors, one per line; empty if there are none. */

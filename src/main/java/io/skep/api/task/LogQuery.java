@@ -35,11 +35,11 @@ record LogQuery(
         query.flag("follow"),
         query.flag("timestamps"),
         query.flag("details"),
-        since(query.text("since")),
-        tail(query.text("tail")));
+        parseSince(query.text("since")),
+        parseTail(query.text("tail")));
   }
 
-  private static long tail(String text) {
+  private static long parseTail(String text) {
     if (text.isEmpty() || text.equals("all")) {
       return ALL;
     }
@@ -54,7 +54,7 @@ record LogQuery(
     }
   }
 
-  private static @Nullable Instant since(String text) {
+  private static @Nullable Instant parseSince(String text) {
     if (text.isEmpty() || text.equals("0")) {
       return null;
     }
@@ -79,13 +79,13 @@ record LogQuery(
   }
 
   /** Options for a task that started after the request: its whole log, ignoring the tail. */
-  LogOptions fromItsStart() {
+  LogOptions optionsFromStart() {
     return new LogOptions(stdout, stderr, follow, since, null, ALL, details);
   }
 
   /** Options for the rest of a log that was read up to this time. */
-  LogOptions after(Instant read) {
-    Instant next = since != null && since.isAfter(read) ? since : read.plusNanos(1);
+  LogOptions optionsAfter(Instant lastRead) {
+    Instant next = since != null && since.isAfter(lastRead) ? since : lastRead.plusNanos(1);
     return new LogOptions(stdout, stderr, follow, next, null, ALL, details);
   }
 }

@@ -29,49 +29,50 @@ public final class LogRoutes {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/services/{id}/logs", this::ofService).get("/tasks/{id}/logs", this::ofTask);
+    routes.get("/services/{id}/logs", this::serviceLogs).get("/tasks/{id}/logs", this::taskLogs);
   }
 
-  private CompletionStage<ApiResponse> ofService(ApiRequest request) {
+  private CompletionStage<ApiResponse> serviceLogs(ApiRequest request) {
     LogQuery.requireStream(request);
     ActiveSwarm swarm = gate.manager();
     Found<ServiceId, Service> found =
         ObjectLookup.service(swarm.view().current(), request.variable("id"));
-    LogStream.Wanted wanted = LogStream.Wanted.ofService(found.id());
-    return answer(swarm, request, wanted, isTerminal(found.value().spec().taskTemplate()));
+    LogStream.TaskSelector selector = LogStream.TaskSelector.ofService(found.id());
+    return respond(swarm, request, selector, hasTty(found.value().spec().taskTemplate()));
   }
 
-  private CompletionStage<ApiResponse> ofTask(ApiRequest request) {
+  private CompletionStage<ApiResponse> taskLogs(ApiRequest request) {
     LogQuery.requireStream(request);
     ActiveSwarm swarm = gate.manager();
     Found<TaskId, Task> found = ObjectLookup.task(swarm.view().current(), request.variable("id"));
-    LogStream.Wanted wanted =
-        new LogStream.Wanted(view -> List.of(found.id()), view -> mayStillRun(view, found.id()));
-    return answer(swarm, request, wanted, isTerminal(found.value().spec()));
+    LogStream.TaskSelector selector =
+        new LogStream.TaskSelector(
+            view -> List.of(found.id()), view -> mayStillRun(view, found.id()));
+    return respond(swarm, request, selector, hasTty(found.value().spec()));
   }
 
   private static boolean mayStillRun(SwarmView view, TaskId id) {
     return view.task(id).filter(task -> task.value().isRunnable()).isPresent();
   }
 
-  private static boolean isTerminal(@Nullable TaskSpec spec) {
+  private static boolean hasTty(@Nullable TaskSpec spec) {
     ContainerSpec container = spec == null ? null : spec.containerSpec();
     return container != null && container.tty();
   }
 
-  private static CompletionStage<ApiResponse> answer(
-      ActiveSwarm swarm, ApiRequest request, LogStream.Wanted wanted, boolean terminal) {
-    LogQuery asked = LogQuery.of(request);
-    LogFrames frames = new LogFrames(!terminal, asked.timestamps(), asked.details());
+  private static CompletionStage<ApiResponse> respond(
+      ActiveSwarm swarm, ApiRequest request, LogStream.TaskSelector selector, boolean tty) {
+    LogQuery query = LogQuery.of(request);
+    LogFrames frames = new LogFrames(!tty, query.timestamps(), query.details());
     Optional<String> type =
         request.version().atLeast(1, 42)
             ? Optional.of(
-                terminal
+                tty
                     ? "application/vnd.docker.raw-stream"
                     : "application/vnd.docker.multiplexed-stream")
             : Optional.empty();
     return CompletableFuture.completedFuture(
         ApiResponse.stream(
-            200, type, LogStream.of(swarm, wanted, asked, frames, Thread::startVirtualThread)));
+            200, type, LogStream.of(swarm, selector, query, frames, Thread::startVirtualThread)));
   }
 }

@@ -45,15 +45,16 @@ import org.slf4j.LoggerFactory;
 final class LogStream implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogStream.class);
 
-  private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-  private record Next(TaskId id, Task task, LogOptions options) {}
+  private record PendingReader(TaskId id, Task task, LogOptions options) {}
 
-  /** Selects the tasks to read; {@code more} returns whether further tasks may appear later. */
-  record Wanted(Function<SwarmView, Iterable<TaskId>> tasks, Function<SwarmView, Boolean> more) {
+  /** Selects the tasks to read; {@code mayGrow} returns whether further tasks may appear later. */
+  record TaskSelector(
+      Function<SwarmView, Iterable<TaskId>> tasks, Function<SwarmView, Boolean> mayGrow) {
     /** Skips tasks of removed nodes, which a global service keeps but whose logs always fail. */
-    static Wanted ofService(ServiceId id) {
-      return new Wanted(
+    static TaskSelector ofService(ServiceId id) {
+      return new TaskSelector(
           view -> view.tasksOf(id).stream().filter(task -> hasNode(view, task)).toList(),
           view -> view.service(id).isPresent());
     }
@@ -64,118 +65,122 @@ final class LogStream implements ViewListener {
   }
 
   private final ActiveSwarm swarm;
-  private final Wanted wanted;
-  private final LogQuery request;
+  private final TaskSelector selector;
+  private final LogQuery query;
   private final LogFrames frames;
   private final ByteBatches out;
-  private final Executor openers;
-  private final AtomicBoolean due = new AtomicBoolean();
+  private final Executor blockingExecutor;
+  private final AtomicBoolean scanScheduled = new AtomicBoolean();
   private final LogProgress progress = new LogProgress();
   private final Map<TaskId, AutoCloseable> readers = new HashMap<>();
-  private int running;
-  private boolean first = true;
-  private boolean over;
+  private int activeReaders;
+  private boolean firstScan = true;
+  private boolean closed;
 
   private LogStream(
       ActiveSwarm swarm,
-      Wanted wanted,
-      LogQuery request,
+      TaskSelector selector,
+      LogQuery query,
       LogFrames frames,
       ByteBatches out,
-      Executor openers) {
+      Executor blockingExecutor) {
     this.swarm = swarm;
-    this.wanted = wanted;
-    this.request = request;
+    this.selector = selector;
+    this.query = query;
     this.frames = frames;
     this.out = out;
-    this.openers = openers;
+    this.blockingExecutor = blockingExecutor;
   }
 
   /** Creates the stream; reading starts when the source is run. */
   static Source<ByteString, NotUsed> of(
-      ActiveSwarm swarm, Wanted wanted, LogQuery request, LogFrames frames, Executor openers) {
+      ActiveSwarm swarm,
+      TaskSelector selector,
+      LogQuery query,
+      LogFrames frames,
+      Executor blockingExecutor) {
     return ByteBatches.source()
         .mapMaterializedValue(
             out -> {
-              new LogStream(swarm, wanted, request, frames, out, openers).start();
+              new LogStream(swarm, selector, query, frames, out, blockingExecutor).start();
               return NotUsed.getInstance();
             });
   }
 
   private void start() {
-    if (request.follow()) {
-      swarm.view().listen(this);
+    if (query.follow()) {
+      swarm.view().addListener(this);
     }
     out.whenEnded(this::stop);
-    lookSoon();
+    scheduleScan();
   }
 
   /** Called on the thread that updates the view, so it must not wait for readers or clients. */
   @Override
   public void changed(SwarmView view, List<LoggedEvent> events) {
-    lookSoon();
+    scheduleScan();
   }
 
-  private void lookSoon() {
-    if (due.compareAndSet(false, true)) {
-      openers.execute(this::look);
+  private void scheduleScan() {
+    if (scanScheduled.compareAndSet(false, true)) {
+      blockingExecutor.execute(this::scan);
     }
   }
 
-  private void look() {
-    due.set(false);
-    begin(swarm.view().current()).forEach(this::open);
-    ended(() -> {});
+  private void scan() {
+    scanScheduled.set(false);
+    claimReaders(swarm.view().current()).forEach(this::open);
+    finishReader(() -> {});
   }
 
   /**
    * Returns the tasks whose logs should be opened now. Counts them as active readers, plus one for
    * the scan itself, so that the stream does not end before they are open.
    */
-  private synchronized List<Next> begin(SwarmView view) {
-    List<Next> next = new ArrayList<>();
-    for (TaskId id : wanted.tasks().apply(view)) {
+  private synchronized List<PendingReader> claimReaders(SwarmView view) {
+    List<PendingReader> next = new ArrayList<>();
+    for (TaskId id : selector.tasks().apply(view)) {
       Versioned<Task> entry = view.tasks().get(id);
-      if (!over && entry != null && hasStarted(entry.value())) {
-        progress.noteProcess(id, entry.value().status().pid());
+      if (!closed && entry != null && hasStarted(entry.value())) {
+        progress.recordPid(id, entry.value().status().pid());
         progress
-            .open(id, first ? request.options() : request.fromItsStart())
-            .ifPresent(options -> next.add(new Next(id, entry.value(), options)));
+            .open(id, firstScan ? query.options() : query.optionsFromStart())
+            .ifPresent(options -> next.add(new PendingReader(id, entry.value(), options)));
       }
     }
-    first = false;
-    running += next.size() + 1;
+    firstScan = false;
+    activeReaders += next.size() + 1;
     return next;
   }
 
   /** The engine immediately ends the log of an unstarted container, even when following. */
   private static boolean hasStarted(Task task) {
-    return task.status().namesContainer()
+    return task.status().hasContainerId()
         && (task.status().hasStartedContainer() || task.state().isAfter(TaskState.STARTING));
   }
 
-  private void open(Next next) {
+  private void open(PendingReader next) {
     AutoCloseable reader = swarm.logs().open(next.id(), next.options(), new TaskSink(next));
-    boolean late;
+    boolean alreadyClosed;
     synchronized (this) {
-      late = over;
+      alreadyClosed = closed;
       readers.put(next.id(), reader);
     }
-    if (late) {
+    if (alreadyClosed) {
       close(reader);
     }
   }
 
   /** Counts one reader as finished, and ends the stream if no other is active or can follow. */
-  private void ended(Runnable note) {
+  private void finishReader(Runnable recordOutcome) {
     String reasons;
     synchronized (this) {
-      note.run();
-      running--;
-      if (running > 0 || over || (request.follow() && mayGoOn(swarm.view().current()))) {
+      recordOutcome.run();
+      activeReaders--;
+      if (activeReaders > 0 || closed || (query.follow() && mayContinue(swarm.view().current()))) {
         return;
       }
-      over = true;
+      closed = true;
       reasons = progress.errors();
     }
     if (!reasons.isEmpty()) {
@@ -184,26 +189,26 @@ final class LogStream implements ViewListener {
     out.complete();
   }
 
-  private boolean mayGoOn(SwarmView view) {
-    return wanted.more().apply(view) && !progress.isUnreadable(id -> runs(view, id));
+  private boolean mayContinue(SwarmView view) {
+    return selector.mayGrow().apply(view) && !progress.isUnreadable(id -> isRunning(view, id));
   }
 
-  private static boolean runs(SwarmView view, TaskId id) {
+  private static boolean isRunning(SwarmView view, TaskId id) {
     return view.task(id).filter(it -> it.value().status().state() == TaskState.RUNNING).isPresent();
   }
 
-  private synchronized void resume(TaskId id, LogOptions rest) {
-    if (!over) {
-      progress.resume(id, rest);
-      lookSoon();
+  private synchronized void resume(TaskId id, LogOptions remainder) {
+    if (!closed) {
+      progress.resume(id, remainder);
+      scheduleScan();
     }
   }
 
   private void stop() {
-    swarm.view().unlisten(this);
+    swarm.view().removeListener(this);
     List<AutoCloseable> open;
     synchronized (this) {
-      over = true;
+      closed = true;
       open = List.copyOf(readers.values());
     }
     open.forEach(LogStream::close);
@@ -223,9 +228,9 @@ final class LogStream implements ViewListener {
     private final @Nullable NodeId node;
     private final String origin;
     private final Task task;
-    private volatile @Nullable Instant last;
+    private volatile @Nullable Instant lastLineTime;
 
-    TaskSink(Next next) {
+    TaskSink(PendingReader next) {
       this.id = next.id();
       this.task = next.task();
       this.options = next.options();
@@ -238,36 +243,37 @@ final class LogStream implements ViewListener {
               + ",com.docker.swarm.task.id="
               + id;
       // With a tail, resume from now: a second tail would miss lines written during an outage.
-      this.last = options.tail() < 0 ? null : Instant.now();
+      this.lastLineTime = options.tail() < 0 ? null : Instant.now();
     }
 
     @Override
     public void line(LogLine line) {
-      last = line.time();
+      lastLineTime = line.time();
       out.add(frames.line(line, origin));
     }
 
     @Override
     public void end(@Nullable String error) {
-      boolean mayGoOn = request.follow() && error == null && ComposeService.is(task.spec());
-      ended(
+      boolean mayRestart =
+          query.follow() && error == null && ComposeService.hasComposeBehaviour(task.spec());
+      finishReader(
           () -> {
-            progress.ended(id, error == null ? null : error + place());
-            if (mayGoOn) {
-              progress.resumeAfter(id, task.status().pid(), rest());
+            progress.recordEnd(id, error == null ? null : error + hostSuffix());
+            if (mayRestart) {
+              progress.resumeOnRestart(id, task.status().pid(), remainder());
             }
           });
-      if (mayGoOn) {
-        lookSoon();
+      if (mayRestart) {
+        scheduleScan();
       }
     }
 
-    private LogOptions rest() {
-      Instant time = last;
-      return time == null ? options : request.after(time);
+    private LogOptions remainder() {
+      Instant time = lastLineTime;
+      return time == null ? options : query.optionsAfter(time);
     }
 
-    private String place() {
+    private String hostSuffix() {
       return Optional.ofNullable(node)
           .flatMap(swarm.view().current()::node)
           .map(found -> " (on " + ObjectLookup.hostname(found.value()) + ")")
@@ -275,12 +281,13 @@ final class LogStream implements ViewListener {
     }
 
     @Override
-    public void interrupted(String why) {
-      ended(() -> progress.interrupted(id, why));
-      if (request.follow()) {
-        LogOptions rest = rest();
-        CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS, openers)
-            .execute(() -> resume(id, rest));
+    public void interrupted(String reason) {
+      finishReader(() -> progress.recordInterruption(id, reason));
+      if (query.follow()) {
+        LogOptions remainder = remainder();
+        CompletableFuture.delayedExecutor(
+                RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, blockingExecutor)
+            .execute(() -> resume(id, remainder));
       }
     }
   }

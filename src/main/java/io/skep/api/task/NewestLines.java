@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * once a line is dropped, all older lines are rejected too.
  */
 final class NewestLines {
-  private static final long MOST_CHARACTERS = 4 << 20;
+  private static final long MAX_CHARACTERS = 4 << 20;
 
   /** A task's log line; {@code number} orders the task's lines that have the same time. */
   record Line(Instant time, TaskId task, long number, LogLine.Stream stream, String text) {}
@@ -23,22 +23,22 @@ final class NewestLines {
   private static final Comparator<Line> ORDER =
       Comparator.comparing(Line::time).thenComparing(Line::task).thenComparingLong(Line::number);
 
-  private final long most;
+  private final long maxLines;
   private final TreeSet<Line> lines = new TreeSet<>(ORDER);
   private long characters;
 
   /** The newest line that was dropped. */
   private @Nullable Line dropped;
 
-  NewestLines(long most) {
-    this.most = most;
+  NewestLines(long maxLines) {
+    this.maxLines = maxLines;
   }
 
   synchronized void add(Line line) {
     if (dropped == null || ORDER.compare(line, dropped) > 0) {
       lines.add(line);
       characters += line.text().length();
-      while (lines.size() > most || (characters > MOST_CHARACTERS && lines.size() > 1)) {
+      while (lines.size() > maxLines || (characters > MAX_CHARACTERS && lines.size() > 1)) {
         dropUpTo(lines.first());
       }
     }

@@ -32,12 +32,12 @@ final class TaskJson {
 
   /** Encodes a task, showing the given error in place of the task's own. */
   static byte[] render(SwarmView view, TaskId id, Versioned<Task> entry, @Nullable String error) {
-    boolean job =
+    boolean isJob =
         entry.value().desired() == TaskState.COMPLETE
             || view.service(entry.value().serviceId())
                 .filter(service -> service.value().spec().runsToCompletion())
                 .isPresent();
-    return DockerMapper.write(json -> write(json, view, id, entry, job, error));
+    return DockerMapper.write(json -> write(json, view, id, entry, isJob, error));
   }
 
   private static void write(
@@ -45,7 +45,7 @@ final class TaskJson {
       SwarmView view,
       TaskId id,
       Versioned<Task> entry,
-      boolean job,
+      boolean isJob,
       @Nullable String error)
       throws IOException {
     Task task = entry.value();
@@ -54,11 +54,11 @@ final class TaskJson {
         json,
         id.value(),
         entry.index(),
-        entry.shownCreatedAt(task.createdAt()),
-        entry.shownUpdatedAt(task.updatedAt()));
+        entry.unshiftedCreatedAt(task.createdAt()),
+        entry.unshiftedUpdatedAt(task.updatedAt()));
     json.writeObjectFieldStart("Labels");
     json.writeEndObject();
-    json.writeObjectField("Spec", StrictFields.shown(task.spec()).withRuntime(null));
+    json.writeObjectField("Spec", StrictFields.forDisplay(task.spec()).withRuntime(null));
     json.writeStringField("ServiceID", OneOff.owner(task.serviceId()).value());
     if (task.slot() != 0) {
       json.writeNumberField("Slot", task.slot());
@@ -66,7 +66,7 @@ final class TaskJson {
     if (task.nodeId() != null) {
       json.writeStringField("NodeID", task.nodeId().value());
     }
-    status(json, task.status(), error);
+    writeStatus(json, task.status(), error);
     json.writeStringField("DesiredState", task.desired().toString());
     Optional<Versioned<Service>> service = view.service(task.serviceId());
     if (service.isPresent()) {
@@ -76,7 +76,7 @@ final class TaskJson {
     if (resources != null && !resources.isEmpty()) {
       json.writeObjectField("GenericResources", resources);
     }
-    if (job) {
+    if (isJob) {
       MetaJson.version(json, "JobIteration", task.revision() - 1);
     }
     if (!task.volumes().isEmpty()) {
@@ -85,15 +85,15 @@ final class TaskJson {
     json.writeEndObject();
   }
 
-  private static void status(JsonGenerator json, TaskStatus status, @Nullable String error)
+  private static void writeStatus(JsonGenerator json, TaskStatus status, @Nullable String error)
       throws IOException {
     json.writeObjectFieldStart("Status");
     if (status.timestamp() != null) {
       json.writeStringField("Timestamp", GoTime.format(status.timestamp()));
     }
-    text(json, "State", status.state() == null ? null : status.state().toString());
-    text(json, "Message", status.message());
-    text(json, "Err", error);
+    writeIfNotEmpty(json, "State", status.state() == null ? null : status.state().toString());
+    writeIfNotEmpty(json, "Message", status.message());
+    writeIfNotEmpty(json, "Err", error);
     ContainerStatus container = status.containerStatus();
     if (container != null && !isBeforeStart(status.state())) {
       json.writeObjectFieldStart("ContainerStatus");
@@ -113,7 +113,7 @@ final class TaskJson {
     return state != null && TaskState.STARTING.isAfter(state);
   }
 
-  private static void text(JsonGenerator json, String name, @Nullable String value)
+  private static void writeIfNotEmpty(JsonGenerator json, String name, @Nullable String value)
       throws IOException {
     if (value != null && !value.isEmpty()) {
       json.writeStringField(name, value);

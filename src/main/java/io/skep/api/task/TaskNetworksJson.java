@@ -38,47 +38,51 @@ final class TaskNetworksJson {
       if (network != null) {
         json.writeStartObject();
         json.writeObjectFieldStart("Network");
-        network(json, id, network, shared.addresses().of(id).orElse(null));
+        writeNetwork(json, id, network, shared.addresses().of(id).orElse(null));
         json.writeEndObject();
-        addresses(json, id, task);
+        writeAddresses(json, id, task);
         json.writeEndObject();
       }
     }
     json.writeEndArray();
   }
 
-  private static void addresses(JsonGenerator json, NetworkId id, Task task) throws IOException {
+  private static void writeAddresses(JsonGenerator json, NetworkId id, Task task)
+      throws IOException {
     List<AllocatedAddress> all = task.addresses();
     if (all != null) {
-      List<String> here =
+      List<String> onNetwork =
           all.stream()
               .filter(each -> each.network().equals(id))
               .flatMap(each -> Optional.ofNullable(each.address()).stream())
               .toList();
-      json.writeObjectField("Addresses", here);
+      json.writeObjectField("Addresses", onNetwork);
     }
   }
 
-  private static void network(
-      JsonGenerator json, NetworkId id, Versioned<Network> entry, @Nullable NetworkAddresses cut)
+  private static void writeNetwork(
+      JsonGenerator json,
+      NetworkId id,
+      Versioned<Network> entry,
+      @Nullable NetworkAddresses allocated)
       throws IOException {
     Network network = entry.value();
     NetworkSpec spec = network.spec();
     MetaJson.write(json, id.value(), entry.index(), network.createdAt(), network.createdAt());
     json.writeObjectFieldStart("Spec");
-    spec(json, spec);
+    writeSpec(json, spec);
     json.writeEndObject();
     json.writeObjectFieldStart("DriverState");
-    if (cut != null || !spec.spans()) {
+    if (allocated != null || !spec.spansSwarm()) {
       json.writeStringField("Name", String.valueOf(spec.driver()));
     }
-    if (cut != null) {
-      json.writeObjectField("Options", NetworkJson.options(spec, cut));
+    if (allocated != null) {
+      json.writeObjectField("Options", NetworkJson.options(spec, allocated));
     }
     json.writeEndObject();
-    if (cut != null) {
-      pools(json, spec, cut);
-    } else if (!spec.spans()) {
+    if (allocated != null) {
+      writeAllocatedPools(json, spec, allocated);
+    } else if (!spec.spansSwarm()) {
       json.writeObjectFieldStart("IPAMOptions");
       json.writeObjectFieldStart("Driver");
       json.writeEndObject();
@@ -86,7 +90,7 @@ final class TaskNetworksJson {
     }
   }
 
-  private static void spec(JsonGenerator json, NetworkSpec spec) throws IOException {
+  private static void writeSpec(JsonGenerator json, NetworkSpec spec) throws IOException {
     json.writeStringField("Name", String.valueOf(spec.name()));
     json.writeObjectField("Labels", spec.labels());
     json.writeObjectFieldStart("DriverConfiguration");
@@ -97,12 +101,12 @@ final class TaskNetworksJson {
       }
     }
     json.writeEndObject();
-    flag(json, "IPv6Enabled", spec.ipv6());
-    flag(json, "Internal", spec.internal());
-    flag(json, "Attachable", spec.attachable());
-    flag(json, "Ingress", spec.ingress());
+    writeIfTrue(json, "IPv6Enabled", spec.ipv6());
+    writeIfTrue(json, "Internal", spec.internal());
+    writeIfTrue(json, "Attachable", spec.attachable());
+    writeIfTrue(json, "Ingress", spec.ingress());
     if (spec.ingress() || spec.ipamDriver() != null) {
-      askedPools(json, spec);
+      writeRequestedPools(json, spec);
     }
     if (spec.configFrom() != null) {
       json.writeObjectFieldStart("ConfigFrom");
@@ -112,7 +116,7 @@ final class TaskNetworksJson {
     json.writeStringField("Scope", "swarm");
   }
 
-  private static void askedPools(JsonGenerator json, NetworkSpec spec) throws IOException {
+  private static void writeRequestedPools(JsonGenerator json, NetworkSpec spec) throws IOException {
     json.writeObjectFieldStart("IPAMOptions");
     json.writeObjectFieldStart("Driver");
     if (!spec.ingress()) {
@@ -125,11 +129,11 @@ final class TaskNetworksJson {
     List<IpamPool> pools = spec.pools();
     if (pools != null && !pools.isEmpty()) {
       json.writeArrayFieldStart("Configs");
-      for (IpamPool pool : pools.stream().map(IpamPool::shown).toList()) {
+      for (IpamPool pool : pools.stream().map(IpamPool::normalized).toList()) {
         json.writeStartObject();
-        text(json, "Subnet", pool.subnet());
-        text(json, "Range", pool.range());
-        text(json, "Gateway", pool.gateway());
+        writeIfNotEmpty(json, "Subnet", pool.subnet());
+        writeIfNotEmpty(json, "Range", pool.range());
+        writeIfNotEmpty(json, "Gateway", pool.gateway());
         json.writeEndObject();
       }
       json.writeEndArray();
@@ -137,28 +141,28 @@ final class TaskNetworksJson {
     json.writeEndObject();
   }
 
-  private static void text(JsonGenerator json, String name, @Nullable String text)
+  private static void writeIfNotEmpty(JsonGenerator json, String name, @Nullable String text)
       throws IOException {
     if (text != null && !text.isEmpty()) {
       json.writeStringField(name, text);
     }
   }
 
-  private static void flag(JsonGenerator json, String name, boolean set) throws IOException {
+  private static void writeIfTrue(JsonGenerator json, String name, boolean set) throws IOException {
     if (set) {
       json.writeBooleanField(name, true);
     }
   }
 
-  private static void pools(JsonGenerator json, NetworkSpec spec, NetworkAddresses cut)
-      throws IOException {
+  private static void writeAllocatedPools(
+      JsonGenerator json, NetworkSpec spec, NetworkAddresses allocated) throws IOException {
     json.writeObjectFieldStart("IPAMOptions");
     json.writeObjectFieldStart("Driver");
     json.writeStringField("Name", spec.ipamDriver() == null ? "default" : spec.ipamDriver());
     json.writeEndObject();
     json.writeArrayFieldStart("Configs");
-    for (IpamPool pool : cut.pools()) {
-      json.writeObject(pool.shown());
+    for (IpamPool pool : allocated.pools()) {
+      json.writeObject(pool.normalized());
     }
     json.writeEndArray();
     json.writeEndObject();

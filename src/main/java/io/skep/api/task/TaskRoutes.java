@@ -7,7 +7,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
-import io.skep.api.json.ByteLists;
+import io.skep.api.json.JsonResponses;
 import io.skep.api.json.RenderCache;
 import io.skep.api.resource.FilterSet;
 import io.skep.api.resource.ObjectLookup;
@@ -60,7 +60,7 @@ public final class TaskRoutes {
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     FilterSet filters = new FilterSet(request.filters(500));
     SwarmView view = source.get();
-    filters.accepting(FILTERS);
+    filters.requireKnown(FILTERS);
     Set<ServiceId> services =
         filters.of("service").stream()
             .map(s -> ObjectLookup.service(view, s).id())
@@ -69,26 +69,27 @@ public final class TaskRoutes {
         filters.of("node").stream()
             .map(n -> ObjectLookup.node(view, n).id())
             .collect(Collectors.toSet());
-    Set<TaskState> desired = desired(filters);
+    Set<TaskState> desired = desiredStates(filters);
     List<Map.Entry<TaskId, Versioned<Task>>> tasks = new ArrayList<>();
     for (Map.Entry<TaskId, Versioned<Task>> each : candidates(view, services, nodes)) {
       Task task = each.getValue().value();
       if ((services.isEmpty() || services.contains(task.serviceId()))
           && (desired.isEmpty() || desired.contains(task.desired()))
-          && passes(filters, each.getKey(), task)
-          && (!request.isLimited() || request.shows(Kind.SERVICE, ReadableViews.labels(view, task)))
+          && matchesFilters(filters, each.getKey(), task)
+          && (!request.isRestricted()
+              || request.canRead(Kind.SERVICE, ReadableViews.labels(view, task)))
           && (!filters.has(UP_TO_DATE) || isUpToDate(view, task))) {
         tasks.add(each);
       }
     }
-    Instant now = timeOfWaits(request);
+    Instant now = overdueCheckTime(request);
     RenderCache.Renderer<TaskId, Task> json =
-        ByteLists.isLong(tasks) ? TaskJson::render : cache::bytes;
+        JsonResponses.isLong(tasks) ? TaskJson::render : cache::bytes;
     return CompletableFuture.completedFuture(
-        ByteLists.array(
+        JsonResponses.array(
             tasks,
             each ->
-                NewerFields.shown(
+                NewerFields.strip(
                     render(json, view, each.getKey(), each.getValue(), now),
                     each.getValue().value(),
                     request.version())));
@@ -99,20 +100,20 @@ public final class TaskRoutes {
    * cache, because that reason changes with time and not only with events.
    */
   private static byte[] render(
-      RenderCache.Renderer<TaskId, Task> usual,
+      RenderCache.Renderer<TaskId, Task> renderer,
       SwarmView view,
       TaskId id,
       Versioned<Task> entry,
       @Nullable Instant now) {
     return Optional.ofNullable(now)
-        .flatMap(time -> TaskWaits.overdue(view, entry.value(), time))
+        .flatMap(time -> TaskWaits.overdueReason(view, entry.value(), time))
         .filter(wait -> !wait.equals(entry.value().status().err()))
         .map(wait -> TaskJson.render(view, id, entry, wait))
-        .orElseGet(() -> usual.render(view, id, entry));
+        .orElseGet(() -> renderer.render(view, id, entry));
   }
 
   /** The time for finding overdue tasks; null for a query of the past, which shows none. */
-  private static @Nullable Instant timeOfWaits(ApiRequest request) {
+  private static @Nullable Instant overdueCheckTime(ApiRequest request) {
     return AsOf.of(request.query(), request.headers()).isPresent() ? null : request.receivedAt();
   }
 
@@ -134,14 +135,14 @@ public final class TaskRoutes {
    * Whether the task matches the filters. One-off tasks are listed only if requested by ID or by
    * their label, because proxies and monitors treat every listed task as a replica.
    */
-  private static boolean passes(FilterSet filters, TaskId id, Task task) {
-    return (!OneOff.is(task.serviceId())
+  private static boolean matchesFilters(FilterSet filters, TaskId id, Task task) {
+    return (!OneOff.isOneOff(task.serviceId())
             || filters.has("id")
             || filters.of("label").stream().anyMatch(label -> label.startsWith(OneOff.LABEL)))
-        && filters.prefix("id", id::value)
-        && filters.prefix("name", () -> task.name(id))
-        && filters.labels("label", task.serviceLabels())
-        && filters.exact("runtime", () -> "container");
+        && filters.matchesPrefix("id", id::value)
+        && filters.matchesPrefix("name", () -> task.name(id))
+        && filters.matchesLabels("label", task.serviceLabels())
+        && filters.matchesExactly("runtime", () -> "container");
   }
 
   /** Whether the task matches its service's current spec; clients use this to await an update. */
@@ -149,22 +150,22 @@ public final class TaskRoutes {
     return view.service(task.serviceId())
         .map(Versioned::value)
         .filter(service -> !JobRuns.isSuperseded(service, task))
-        .filter(service -> !SpecDrift.isOn(view, service, task))
-        .filter(service -> !SpecDrift.feignsConvergence(service, task))
+        .filter(service -> !SpecDrift.isOutdated(view, service, task))
+        .filter(service -> !SpecDrift.wouldLookConverged(service, task))
         .isPresent();
   }
 
-  private static Set<TaskState> desired(FilterSet filters) {
+  private static Set<TaskState> desiredStates(FilterSet filters) {
     Set<TaskState> states = EnumSet.noneOf(TaskState.class);
     for (String text : filters.of("desired-state")) {
       if (!text.isEmpty()) {
-        states.add(state(text));
+        states.add(parseState(text));
       }
     }
     return states;
   }
 
-  private static TaskState state(String text) {
+  private static TaskState parseState(String text) {
     for (TaskState state : TaskState.values()) {
       if (state.toString().equals(text.toLowerCase(Locale.ROOT))) {
         return state;
@@ -176,8 +177,8 @@ public final class TaskRoutes {
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     SwarmView view = source.get();
     Found<TaskId, Task> found = ObjectLookup.task(view, request.variable("id"));
-    byte[] json = render(cache::bytes, view, found.id(), found.entry(), timeOfWaits(request));
+    byte[] json = render(cache::bytes, view, found.id(), found.entry(), overdueCheckTime(request));
     return CompletableFuture.completedFuture(
-        ByteLists.one(NewerFields.shown(json, found.value(), request.version())));
+        JsonResponses.one(NewerFields.strip(json, found.value(), request.version())));
   }
 }

@@ -6,7 +6,7 @@ import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.api.access.ServiceAbilities;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.health.Verdicts;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -38,27 +38,27 @@ import java.util.function.Function;
 public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
   public void addTo(Router.Builder routes) {
     routes
-        .get("/skep/v1/services/{id}/health", computing(this::service))
+        .get("/skep/v1/services/{id}/health", jsonHandler(this::serviceHealth))
         .get(
             "/skep/v1/resources",
-            computing(
+            jsonHandler(
                 (request, view) ->
                     new ResourceUsers(view, rights.apply(request.principal())).json()));
   }
 
-  private Handler computing(BiFunction<ApiRequest, SwarmView, ObjectNode> answer) {
-    return gate.viewing(
+  private Handler jsonHandler(BiFunction<ApiRequest, SwarmView, ObjectNode> render) {
+    return gate.localRead(
         gate.ofView(
             (request, view) ->
                 gate.manager()
                     .questions()
-                    .answer(
-                        Questions.Kind.OVERVIEWS,
+                    .submit(
+                        QueryPools.Kind.OVERVIEWS,
                         request,
-                        () -> ApiResponse.json(200, answer.apply(request, view.get())))));
+                        () -> ApiResponse.json(200, render.apply(request, view.get())))));
   }
 
-  private ObjectNode service(ApiRequest request, SwarmView view) {
+  private ObjectNode serviceHealth(ApiRequest request, SwarmView view) {
     ObjectLookup.Found<ServiceId, Service> found =
         ObjectLookup.service(view, request.variable("id"));
     ServiceSpec spec = found.value().spec();
@@ -81,10 +81,12 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
                     .put("nodes", each.nodes()));
     ServiceAbilities.of(view, spec, rights.apply(request.principal()))
         .forEach(json.putArray("may")::add);
-    if (health.verdict().isTroubled()) {
-      Rights own = rights.apply(request.principal());
-      RollbackTarget.of(gate.manager().history().readFor(request), view, found.id())
-          .filter(target -> own.allow(Overview.read(Kind.SERVICE, target.spec().labels())))
+    if (health.verdict().needsAttention()) {
+      Rights clientRights = rights.apply(request.principal());
+      RollbackTarget.of(gate.manager().history().cancellableBy(request), view, found.id())
+          .filter(
+              target ->
+                  clientRights.allows(Overview.readAction(Kind.SERVICE, target.spec().labels())))
           .ifPresent(target -> json.put("rollbackTo", target.number()));
     }
     addProcess(json, Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec));
@@ -97,11 +99,15 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
     for (String variable : container.map(ContainerSpec::env).orElse(List.of())) {
       String[] parts = variable.split("=", 2);
       String value = parts.length < 2 ? "" : parts[1];
-      String shown = Masking.ON.value(parts[0], value);
-      env.addObject().put("name", parts[0]).put("value", shown).put("masked", !shown.equals(value));
+      String maskedValue = Masking.ON.maskValue(parts[0], value);
+      env.addObject()
+          .put("name", parts[0])
+          .put("value", maskedValue)
+          .put("masked", !maskedValue.equals(value));
     }
-    List<String> words = new ArrayList<>(container.map(ContainerSpec::command).orElse(List.of()));
-    words.addAll(container.map(ContainerSpec::args).orElse(List.of()));
-    Masking.ON.command(words).forEach(json.putArray("command")::add);
+    List<String> commandLine =
+        new ArrayList<>(container.map(ContainerSpec::command).orElse(List.of()));
+    commandLine.addAll(container.map(ContainerSpec::args).orElse(List.of()));
+    Masking.ON.maskCommand(commandLine).forEach(json.putArray("command")::add);
   }
 }

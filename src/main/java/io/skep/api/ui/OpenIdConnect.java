@@ -62,7 +62,7 @@ final class OpenIdConnect {
   private static final Logger LOG = LoggerFactory.getLogger(OpenIdConnect.class);
   private static final String COOKIE = "skep-sign-in=";
   private static final Pattern VERIFIER = Pattern.compile(COOKIE + "([\\w-]{43})");
-  private static final ProviderCalls CALLS = new ProviderCalls();
+  private static final OidcHttpClient HTTP = new OidcHttpClient();
 
   private final Config settings;
   private final OIDCProviderMetadata provider;
@@ -80,18 +80,17 @@ final class OpenIdConnect {
     this.client = new ClientID(settings.getString("client-id"));
     this.callback = URI.create(settings.getString("url")).resolve("/ui/oidc/callback");
     try {
-      this.provider = described(new Issuer(settings.getString("issuer")));
+      this.provider = discover(new Issuer(settings.getString("issuer")));
     } catch (IOException | GeneralException e) {
       throw new ApiException(
           502, "the identity provider does not describe itself: " + e.getMessage());
     }
   }
 
-  private static OIDCProviderMetadata described(Issuer issuer)
-      throws IOException, GeneralException {
+  private static OIDCProviderMetadata discover(Issuer issuer) throws IOException, GeneralException {
     OIDCProviderMetadata provider =
         OIDCProviderMetadata.parse(
-            CALLS.retrieveResource(OIDCProviderMetadata.resolveURL(issuer)).getContent());
+            HTTP.retrieveResource(OIDCProviderMetadata.resolveURL(issuer)).getContent());
     if (!provider.getIssuer().equals(issuer)) {
       throw new GeneralException("issuer: " + provider.getIssuer() + " (expected: " + issuer + ")");
     }
@@ -100,7 +99,7 @@ final class OpenIdConnect {
 
   ApiResponse login() {
     CodeVerifier verifier = new CodeVerifier();
-    URI to =
+    URI authorizationUri =
         new AuthenticationRequest.Builder(ResponseType.CODE, scopes(), client, callback)
             .endpointURI(provider.getAuthorizationEndpointURI())
             .state(new State(digest(verifier)))
@@ -108,7 +107,8 @@ final class OpenIdConnect {
             .codeChallenge(verifier, CodeChallengeMethod.S256)
             .build()
             .toURI();
-    return UiRoutes.redirect(to.toString()).with("Set-Cookie", cookie(verifier.getValue(), 600));
+    return UiRoutes.redirect(authorizationUri.toString())
+        .with("Set-Cookie", cookie(verifier.getValue(), 600));
   }
 
   /** Adds {@code profile} for Microsoft Entra, which otherwise omits the tenant and the UPN. */
@@ -129,7 +129,7 @@ final class OpenIdConnect {
             .map(found -> new CodeVerifier(found.group(1)))
             .filter(each -> digest(each).equals(request.query().text("state")))
             .findFirst()
-            .orElseThrow(() -> refused("it was not begun in this browser within ten minutes"));
+            .orElseThrow(() -> signInFailed("it was not begun in this browser within ten minutes"));
     String code =
         request
             .query()
@@ -137,18 +137,18 @@ final class OpenIdConnect {
             .filter(text -> !text.isBlank())
             .orElseThrow(
                 () ->
-                    refused(
-                        words(
+                    signInFailed(
+                        errorText(
                             request.query().text("error"),
                             request.query().text("error_description"))));
     try {
       OIDCTokens tokens = redeem(code, verifier);
       IDTokenClaimsSet identity = validate(tokens.getIDToken(), verifier);
-      ProviderUser user = describe(tokens, identity);
-      return UiRoutes.redirect("/ui/#link=" + sessions.link(user.principal(), groups(user)))
+      ProviderUser user = resolveUser(tokens, identity);
+      return UiRoutes.redirect("/ui/#link=" + sessions.createLink(user.principal(), groups(user)))
           .with("Set-Cookie", cookie("", 0));
     } catch (IOException | GeneralException | BadJOSEException | JOSEException e) {
-      throw refused(e.getMessage());
+      throw signInFailed(e.getMessage());
     }
   }
 
@@ -166,11 +166,11 @@ final class OpenIdConnect {
                     grant))
             .build()
             .toHTTPRequest();
-    TokenResponse response = OIDCTokenResponseParser.parse(CALLS.send(request));
+    TokenResponse response = OIDCTokenResponseParser.parse(HTTP.send(request));
     if (!response.indicatesSuccess()) {
       ErrorObject error = response.toErrorResponse().getErrorObject();
-      throw refused(
-          words(
+      throw signInFailed(
+          errorText(
               Objects.requireNonNullElse(error.getCode(), "status " + error.getHTTPStatusCode()),
               error.getDescription()));
     }
@@ -190,19 +190,19 @@ final class OpenIdConnect {
       throws IOException, BadJOSEException, JOSEException {
     if (!(token instanceof SignedJWT signed)
         || !JWSAlgorithm.Family.SIGNATURE.contains(signed.getHeader().getAlgorithm())) {
-      throw refused("the ID token is not signed with a key of the provider");
+      throw signInFailed("the ID token is not signed with a key of the provider");
     }
     return new IDTokenValidator(
             provider.getIssuer(),
             client,
             signed.getHeader().getAlgorithm(),
             provider.getJWKSetURI().toURL(),
-            CALLS)
+            HTTP)
         .validate(token, new Nonce(digest(verifier)));
   }
 
   /** Also queries UserInfo if the ID token lacks claims (OpenID Connect Core, section 5.4). */
-  private ProviderUser describe(OIDCTokens tokens, IDTokenClaimsSet identity)
+  private ProviderUser resolveUser(OIDCTokens tokens, IDTokenClaimsSet identity)
       throws IOException, GeneralException {
     ProviderUser user = new ProviderUser(settings, List.of(identity.toJSONObject()));
     if (user.isComplete() || provider.getUserInfoEndpointURI() == null) {
@@ -212,7 +212,7 @@ final class OpenIdConnect {
       return new ProviderUser(
           settings, List.of(identity.toJSONObject(), userInfo(tokens, identity).toJSONObject()));
     } catch (IOException | GeneralException e) {
-      if (!user.isNamed()) {
+      if (!user.hasName()) {
         throw e;
       }
       LOG.warn("a user signs in with the ID token alone, as UserInfo failed: {}", e.getMessage());
@@ -234,7 +234,7 @@ final class OpenIdConnect {
       throws IOException, GeneralException {
     UserInfo info =
         UserInfoSuccessResponse.parse(
-                CALLS.send(
+                HTTP.send(
                     new UserInfoRequest(provider.getUserInfoEndpointURI(), tokens.getAccessToken())
                         .toHTTPRequest()))
             .getUserInfo();
@@ -244,7 +244,7 @@ final class OpenIdConnect {
     return info;
   }
 
-  private static String words(String code, @Nullable String description) {
+  private static String errorText(String code, @Nullable String description) {
     return description == null || description.isBlank() ? code : code + ": " + description;
   }
 
@@ -256,7 +256,7 @@ final class OpenIdConnect {
     return COOKIE + value + "; Path=/ui/oidc; Secure; HttpOnly; SameSite=Lax; Max-Age=" + seconds;
   }
 
-  static ApiException refused(@Nullable String why) {
-    return new ApiException(401, "the sign-in failed: " + why);
+  static ApiException signInFailed(@Nullable String reason) {
+    return new ApiException(401, "the sign-in failed: " + reason);
   }
 }

@@ -45,18 +45,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number one more than the previous overview's, even if the view is the same
  * @param changed the IDs of the rows that differ from the previous overview
- * @param judged the services with their health, by ID
+ * @param serviceEntries the services with their health, by ID
  */
 record Overview(
     SwarmView view,
     long number,
     Map<String, Row> rows,
     List<String> changed,
-    Map<String, Judged> judged) {
+    Map<String, ServiceEntry> serviceEntries) {
   static final Overview EMPTY = new Overview(SwarmView.empty(), 0, Map.of(), List.of(), Map.of());
 
   /** One encoded row; {@code read} is the permission that a client needs to see it. */
-  record Row(Basis basis, Action read, String json) {}
+  record Row(Fingerprint fingerprint, Action read, String json) {}
 
   /**
    * A fingerprint of the objects that a row is computed from; it changes if any of them does.
@@ -65,13 +65,13 @@ record Overview(
    * @param tasks the number of tasks, because a removed task leaves no index behind
    * @param nodes the number of nodes, for the same reason
    */
-  record Basis(long index, int tasks, int nodes) {
-    Basis with(SwarmView view, Set<TaskId> ids) {
+  record Fingerprint(long index, int tasks, int nodes) {
+    Fingerprint withTasks(SwarmView view, Set<TaskId> ids) {
       long last = index;
       for (TaskId id : ids) {
         last = Math.max(last, view.task(id).orElseThrow().index());
       }
-      return new Basis(last, ids.size(), nodes);
+      return new Fingerprint(last, ids.size(), nodes);
     }
   }
 
@@ -79,125 +79,138 @@ record Overview(
    * A service with its health verdict.
    *
    * @param faults problems with its data, which change without an event of the service or tasks
-   * @param failed the service's failed deployment, if any
+   * @param failedDeployment the service's failed deployment, if any
    */
-  record Judged(
-      Basis basis,
+  record ServiceEntry(
+      Fingerprint fingerprint,
       List<DataFault> faults,
       Service service,
       ServiceHealth health,
-      @Nullable DeploymentId failed,
+      @Nullable DeploymentId failedDeployment,
       Row row) {
     HealthVerdict displayVerdict() {
-      return failed == null ? health.verdict() : health.verdict().afterFailedDeployment();
+      return failedDeployment == null ? health.verdict() : health.verdict().afterFailedDeployment();
     }
   }
 
   /** Computes the next overview, from the same view or a later one. */
-  Overview next(SwarmView now, Instant time) {
+  Overview next(SwarmView current, Instant time) {
     Map<String, Row> next = HashMap.newHashMap(rows.size());
-    Map<String, Judged> services = HashMap.newHashMap(judged.size());
-    now.nodes()
+    Map<String, ServiceEntry> services = HashMap.newHashMap(serviceEntries.size());
+    current
+        .nodes()
         .forEach(
             (id, node) ->
                 put(
                     next,
                     id.value(),
-                    new Basis(node.index(), 0, 0).with(now, now.tasksOn(id)),
-                    read(Kind.NODE, node.value().spec().labels()),
-                    () -> OverviewRows.node(node.value(), NodeReservations.of(now, id))));
-    Map<ServiceId, DeploymentId> failed = FailedDeployments.byService(now);
-    long ofNodes = now.nodes().values().stream().mapToLong(Versioned::index).max().orElse(0);
-    now.services()
+                    new Fingerprint(node.index(), 0, 0).withTasks(current, current.tasksOn(id)),
+                    readAction(Kind.NODE, node.value().spec().labels()),
+                    () -> OverviewRows.node(node.value(), NodeReservations.of(current, id))));
+    Map<ServiceId, DeploymentId> failedDeployment = FailedDeployments.byService(current);
+    long lastNodeIndex =
+        current.nodes().values().stream().mapToLong(Versioned::index).max().orElse(0);
+    current
+        .services()
         .forEach(
             (id, service) -> {
-              Basis basis =
-                  new Basis(Math.max(service.index(), ofNodes), 0, now.nodes().size())
-                      .with(now, now.tasksOf(id));
-              Judged each = judge(now, id, basis, failed.get(id), time);
+              Fingerprint fingerprint =
+                  new Fingerprint(
+                          Math.max(service.index(), lastNodeIndex), 0, current.nodes().size())
+                      .withTasks(current, current.tasksOf(id));
+              ServiceEntry each =
+                  evaluate(current, id, fingerprint, failedDeployment.get(id), time);
               services.put(id.value(), each);
               next.put(id.value(), each.row());
-              for (TaskId taskId : now.tasksOf(id)) {
-                Versioned<Task> task = now.task(taskId).orElseThrow();
+              for (TaskId taskId : current.tasksOf(id)) {
+                Versioned<Task> task = current.task(taskId).orElseThrow();
                 put(
                     next,
                     taskId.value(),
-                    new Basis(task.index(), 0, 0),
+                    new Fingerprint(task.index(), 0, 0),
                     each.row().read(),
-                    () -> OverviewRows.task(now, task.value()));
+                    () -> OverviewRows.task(current, task.value()));
               }
             });
-    now.tasksByService().keySet().stream()
-        .filter(OneOff::is)
-        .flatMap(id -> now.tasksOf(id).stream())
-        .forEach(id -> putOneOff(next, now, id));
-    return new Overview(now, number + 1, next, differing(rows, next), services);
+    current.tasksByService().keySet().stream()
+        .filter(OneOff::isOneOff)
+        .flatMap(id -> current.tasksOf(id).stream())
+        .forEach(id -> putOneOff(next, current, id));
+    return new Overview(current, number + 1, next, changedIds(rows, next), services);
   }
 
-  private void putOneOff(Map<String, Row> next, SwarmView now, TaskId id) {
-    Versioned<Task> task = now.task(id).orElseThrow();
-    Action read = read(Kind.SERVICE, ReadableViews.labels(now, task.value()));
+  private void putOneOff(Map<String, Row> next, SwarmView current, TaskId id) {
+    Versioned<Task> task = current.task(id).orElseThrow();
+    Action read = readAction(Kind.SERVICE, ReadableViews.labels(current, task.value()));
     put(
         next,
         id.value(),
-        new Basis(task.index(), 0, 0),
+        new Fingerprint(task.index(), 0, 0),
         read,
-        () -> OverviewRows.task(now, task.value()));
+        () -> OverviewRows.task(current, task.value()));
   }
 
-  private Judged judge(
-      SwarmView now, ServiceId id, Basis basis, @Nullable DeploymentId failed, Instant time) {
-    Judged old = judged.get(id.value());
-    Service service = now.service(id).orElseThrow().value();
-    List<DataFault> faults = DataFault.of(now, service.name());
+  private ServiceEntry evaluate(
+      SwarmView current,
+      ServiceId id,
+      Fingerprint fingerprint,
+      @Nullable DeploymentId failedDeployment,
+      Instant time) {
+    ServiceEntry old = serviceEntries.get(id.value());
+    Service service = current.service(id).orElseThrow().value();
+    List<DataFault> faults = DataFault.of(current, service.name());
     if (old != null
-        && old.basis().equals(basis)
+        && old.fingerprint().equals(fingerprint)
         && old.faults().equals(faults)
-        && Objects.equals(old.failed(), failed)
+        && Objects.equals(old.failedDeployment(), failedDeployment)
         && time.isBefore(old.health().until())) {
       return old;
     }
-    ServiceHealth health = ServiceHealth.of(now, id, time);
+    ServiceHealth health = ServiceHealth.of(current, id, time);
     ObjectNode row = OverviewRows.service(service, health).put("id", id.value());
-    CanaryProgress.of(now, id)
+    CanaryProgress.of(current, id)
         .ifPresent(progress -> row.set("canaries", OverviewRows.canaries(progress)));
-    if (failed != null) {
-      row.put("failedDeployment", failed.value());
+    if (failedDeployment != null) {
+      row.put("failedDeployment", failedDeployment.value());
       row.set("displayHealth", Verdicts.json(health.verdict().afterFailedDeployment()));
     }
     String json = row.toString();
-    return new Judged(
-        basis,
+    return new ServiceEntry(
+        fingerprint,
         faults,
         service,
         health,
-        failed,
-        new Row(basis, read(Kind.SERVICE, service.spec().labels()), json));
+        failedDeployment,
+        new Row(fingerprint, readAction(Kind.SERVICE, service.spec().labels()), json));
   }
 
   /** When a health verdict may next change without an event; {@link Instant#MAX} if never. */
-  Instant until() {
-    return judged.values().stream()
+  Instant validUntil() {
+    return serviceEntries.values().stream()
         .map(each -> each.health().until())
         .min(Instant::compareTo)
         .orElse(Instant.MAX);
   }
 
-  static Action read(Kind kind, @Nullable Map<String, String> labels) {
+  static Action readAction(Kind kind, @Nullable Map<String, String> labels) {
     return new Action(Verb.READ, kind, labels == null ? Map.of() : labels);
   }
 
   private void put(
-      Map<String, Row> next, String id, Basis basis, Action read, Supplier<ObjectNode> encode) {
+      Map<String, Row> next,
+      String id,
+      Fingerprint fingerprint,
+      Action read,
+      Supplier<ObjectNode> encode) {
     Row old = rows.get(id);
     next.put(
         id,
-        old != null && old.basis().equals(basis) && old.read().equals(read)
+        old != null && old.fingerprint().equals(fingerprint) && old.read().equals(read)
             ? old
-            : new Row(basis, read, encode.get().put("id", id).toString()));
+            : new Row(fingerprint, read, encode.get().put("id", id).toString()));
   }
 
-  private static List<String> differing(Map<String, Row> old, Map<String, Row> next) {
+  private static List<String> changedIds(Map<String, Row> old, Map<String, Row> next) {
     return Stream.concat(
             next.entrySet().stream()
                 .filter(each -> differs(each.getValue(), old.get(each.getKey())))
@@ -215,23 +228,23 @@ record Overview(
    *
    * @param now the manager's time; null to omit it
    */
-  String after(Overview known, Rights rights, @Nullable Instant now) {
+  String changesSince(Overview previous, Rights rights, @Nullable Instant now) {
     ObjectNode stacks = stacks(rights);
     StringJoiner json =
         new StringJoiner(
             ",",
-            "{\"index\":" + view.index() + ",\"whole\":" + known.rows.isEmpty() + ",\"rows\":{",
+            "{\"index\":" + view.index() + ",\"whole\":" + previous.rows.isEmpty() + ",\"rows\":{",
             "}"
-                + (known.rows.isEmpty() || !stacks.equals(known.stacks(rights))
+                + (previous.rows.isEmpty() || !stacks.equals(previous.stacks(rights))
                     ? ",\"stacks\":" + stacks
                     : "")
                 + (now == null ? "}" : ",\"now\":" + now.toEpochMilli() + "}"));
-    for (String id : known.number == number - 1 ? changed : differing(known.rows, rows)) {
+    for (String id : previous.number == number - 1 ? changed : changedIds(previous.rows, rows)) {
       Row row = rows.get(id);
-      Row old = known.rows.get(id);
-      if (row != null && rights.allow(row.read())) {
+      Row old = previous.rows.get(id);
+      if (row != null && rights.allows(row.read())) {
         json.add("\"" + id + "\":" + row.json());
-      } else if (old != null && rights.allow(old.read())) {
+      } else if (old != null && rights.allows(old.read())) {
         json.add("\"" + id + "\":null");
       }
     }
@@ -240,12 +253,12 @@ record Overview(
 
   /** Summarizes each stack's health, counting only the services that the client may read. */
   private ObjectNode stacks(Rights rights) {
-    Map<String, List<Judged>> stacks = new TreeMap<>();
-    for (Judged each : judged.values()) {
+    Map<String, List<ServiceEntry>> stacks = new TreeMap<>();
+    for (ServiceEntry each : serviceEntries.values()) {
       each.service()
           .spec()
           .label(StackSpec.NAMESPACE)
-          .filter(_ -> rights.allow(each.row().read()))
+          .filter(_ -> rights.allows(each.row().read()))
           .ifPresent(stack -> stacks.computeIfAbsent(stack, _ -> new ArrayList<>()).add(each));
     }
     ObjectNode json = Json.object();
@@ -253,15 +266,15 @@ record Overview(
         (name, services) -> {
           ObjectNode row = json.putObject(name).put("services", services.size());
           row.set("health", stackVerdict(services, each -> each.health().verdict()));
-          if (services.stream().anyMatch(each -> each.failed() != null)) {
-            row.set("displayHealth", stackVerdict(services, Judged::displayVerdict));
+          if (services.stream().anyMatch(each -> each.failedDeployment() != null)) {
+            row.set("displayHealth", stackVerdict(services, ServiceEntry::displayVerdict));
           }
         });
     return json;
   }
 
   private static ObjectNode stackVerdict(
-      List<Judged> services, Function<Judged, HealthVerdict> verdict) {
+      List<ServiceEntry> services, Function<ServiceEntry, HealthVerdict> verdict) {
     SortedMap<String, HealthVerdict> byName = new TreeMap<>();
     services.forEach(each -> byName.put(each.service().name(), verdict.apply(each)));
     return Verdicts.json(HealthVerdict.ofStack(byName));

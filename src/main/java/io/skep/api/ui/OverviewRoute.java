@@ -4,13 +4,13 @@ import io.skep.access.Rights;
 import io.skep.api.access.Identities;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
-import io.skep.api.json.ByteLists;
+import io.skep.api.json.JsonResponses;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.nio.charset.StandardCharsets;
@@ -34,74 +34,79 @@ import org.jspecify.annotations.Nullable;
  * computed.
  */
 public final class OverviewRoute {
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final int REST = 100;
-  private static final Duration SILENCE = Duration.ofSeconds(10);
+  private static final long MIN_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final int IDLE_TO_COMPUTE_RATIO = 100;
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
-  private record Sent(Overview overview, Rights rights) {}
+  private record ClientState(Overview overview, Rights rights) {}
 
   private @Nullable Feed feed;
   private final Gate gate;
   private final Identities identities;
-  private final Executor threads;
+  private final Executor executor;
 
-  public OverviewRoute(Gate gate, Identities identities, Executor threads) {
+  public OverviewRoute(Gate gate, Identities identities, Executor executor) {
     this.gate = gate;
     this.identities = identities;
-    this.threads = threads;
+    this.executor = executor;
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/overview", gate.viewing(gate.ofView(this::answer)));
+    routes.get("/skep/v1/overview", gate.localRead(gate.ofView(this::respond)));
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request, Supplier<SwarmView> view) {
+  private CompletionStage<ApiResponse> respond(ApiRequest request, Supplier<SwarmView> view) {
     Rights rights = identities.rights(request.principal());
     if (!request.query().flag("follow")
         || AsOf.of(request.query(), request.headers()).isPresent()) {
       return gate.manager()
           .questions()
-          .answer(
-              Questions.Kind.OVERVIEWS,
+          .submit(
+              QueryPools.Kind.OVERVIEWS,
               request,
               () ->
-                  ByteLists.one(
-                      whole(request, view.get(), rights).getBytes(StandardCharsets.UTF_8)));
+                  JsonResponses.one(
+                      fullJson(request, view.get(), rights).getBytes(StandardCharsets.UTF_8)));
     }
     ActiveSwarm swarm = gate.manager();
     Feed changes = feed(swarm.view());
-    long first = view.get().index();
+    long minIndex = view.get().index();
     Source<ByteString, ?> messages =
         Source.unfoldAsync(
-            new Sent(Overview.EMPTY, rights),
+            new ClientState(Overview.EMPTY, rights),
             sent ->
                 changes
-                    .after(sent.overview(), first)
+                    .nextAfter(sent.overview(), minIndex)
                     .thenApply(
                         next -> {
-                          Rights now = identities.rights(request.principal());
+                          Rights currentRights = identities.rights(request.principal());
                           String json =
-                              next.after(
-                                  now.equals(sent.rights()) ? sent.overview() : Overview.EMPTY,
-                                  now,
+                              next.changesSince(
+                                  currentRights.equals(sent.rights())
+                                      ? sent.overview()
+                                      : Overview.EMPTY,
+                                  currentRights,
                                   Instant.now());
-                          return Optional.of(Pair.create(new Sent(next, now), message(json)));
+                          return Optional.of(
+                              Pair.create(new ClientState(next, currentRights), message(json)));
                         }));
     return CompletableFuture.completedFuture(
         ApiResponse.stream(
             200,
             Optional.of("text/event-stream"),
             messages.keepAlive(
-                SILENCE,
+                KEEP_ALIVE_INTERVAL,
                 () ->
                     message(
                         Json.object()
-                            .put("stale", swarm.leader().stale().orElse(""))
+                            .put("stale", swarm.leader().staleReason().orElse(""))
                             .toString()))));
   }
 
-  private String whole(ApiRequest request, SwarmView view, Rights rights) {
-    return Overview.EMPTY.next(view, gate.time(request, view)).after(Overview.EMPTY, rights, null);
+  private String fullJson(ApiRequest request, SwarmView view, Rights rights) {
+    return Overview.EMPTY
+        .next(view, gate.time(request, view))
+        .changesSince(Overview.EMPTY, rights, null);
   }
 
   private static ByteString message(String json) {
@@ -127,34 +132,34 @@ public final class OverviewRoute {
     }
 
     /** Returns an overview newer than {@code known} that includes the event with this index. */
-    synchronized CompletionStage<Overview> after(Overview known, long index) {
+    synchronized CompletionStage<Overview> nextAfter(Overview known, long index) {
       if (latest.number() > known.number()
           && latest.view().index() >= index
-          && Instant.now().isBefore(latest.until())) {
+          && Instant.now().isBefore(latest.validUntil())) {
         return CompletableFuture.completedFuture(latest);
       }
       if (pending == null) {
-        Executor rested =
+        Executor delayed =
             CompletableFuture.delayedExecutor(
-                notBefore - System.nanoTime(), TimeUnit.NANOSECONDS, threads);
-        Overview before = latest;
+                notBefore - System.nanoTime(), TimeUnit.NANOSECONDS, executor);
+        Overview previous = latest;
         pending =
-            CompletableFuture.supplyAsync(() -> before, rested)
-                .thenCompose(this::outdated)
-                .thenApplyAsync(reached -> advance(before), threads);
+            CompletableFuture.supplyAsync(() -> previous, delayed)
+                .thenCompose(this::whenOutdated)
+                .thenApplyAsync(reached -> advance(previous), executor);
       }
       return pending.thenCompose(
           next ->
               next.view().index() >= index
                   ? CompletableFuture.completedFuture(next)
-                  : after(known, index));
+                  : nextAfter(known, index));
     }
 
     /** Completes at the next event, or when a health verdict may change because time has passed. */
-    private CompletionStage<SwarmView> outdated(Overview overview) {
+    private CompletionStage<SwarmView> whenOutdated(Overview overview) {
       CompletableFuture<SwarmView> next =
-          live.reached(overview.view().index() + 1).toCompletableFuture().copy();
-      Instant until = overview.until();
+          live.whenReached(overview.view().index() + 1).toCompletableFuture().copy();
+      Instant until = overview.validUntil();
       return until.equals(Instant.MAX)
           ? next
           : next.completeOnTimeout(
@@ -163,14 +168,19 @@ public final class OverviewRoute {
               TimeUnit.MILLISECONDS);
     }
 
-    private Overview advance(Overview before) {
-      long begun = System.nanoTime();
-      Overview next = before.next(live.current(), Instant.now());
+    private Overview advance(Overview previous) {
+      long start = System.nanoTime();
+      Overview next = previous.next(live.current(), Instant.now());
       long end = System.nanoTime();
       synchronized (this) {
         latest = next;
         pending = null;
-        notBefore = end + Math.clamp(REST * (end - begun), PAUSE_NANOS, 3 * PAUSE_NANOS);
+        notBefore =
+            end
+                + Math.clamp(
+                    IDLE_TO_COMPUTE_RATIO * (end - start),
+                    MIN_INTERVAL_NANOS,
+                    3 * MIN_INTERVAL_NANOS);
       }
       return next;
     }

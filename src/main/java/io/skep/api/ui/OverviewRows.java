@@ -33,16 +33,17 @@ final class OverviewRows {
   private OverviewRows() {}
 
   static ObjectNode node(Node node, NodeReservations reserved) {
-    NodeDescription said = node.description();
-    ManagerStatus manages = node.managerStatus();
-    ObjectNode row = sized("node", said == null ? null : said.resources());
+    NodeDescription description = node.description();
+    ManagerStatus managerStatus = node.managerStatus();
+    ObjectNode row = rowWithResources("node", description == null ? null : description.resources());
     for (NodeCondition each : node.conditions()) {
       ObjectNode json = row.withArrayProperty("conditions").addObject();
       json.put("summary", each.summary()).put("message", each.message());
       Optional.ofNullable(each.since()).ifPresent(time -> json.put("since", time.toEpochMilli()));
     }
     return row.put("name", ObjectLookup.hostname(node))
-        .put("role", manages != null && manages.leader() ? "leader" : node.spec().role())
+        .put(
+            "role", managerStatus != null && managerStatus.leader() ? "leader" : node.spec().role())
         .put("availability", node.spec().availability())
         .put("state", node.status().state())
         .put("message", node.status().message())
@@ -73,7 +74,9 @@ final class OverviewRows {
     spec.replicas().ifPresent(replicas -> row.put("replicas", replicas));
     CronPlanner.nextRun(service, service.updatedAt())
         .ifPresent(due -> row.put("nextRun", due.toEpochMilli()));
-    return update == null ? row : row.put("update", update.state()).put("message", update.words());
+    return update == null
+        ? row
+        : row.put("update", update.state()).put("message", update.displayMessage());
   }
 
   static ObjectNode canaries(CanaryProgress progress) {
@@ -81,8 +84,8 @@ final class OverviewRows {
         Json.object()
             .put("revision", progress.phase().since())
             .put("stableRevision", progress.phase().stable())
-            .put("wanted", progress.wanted())
-            .put("healthy", progress.healthy())
+            .put("wanted", progress.desiredCount())
+            .put("healthy", progress.healthyCount())
             .put("ready", progress.isReady());
     progress.promotesAt().ifPresent(time -> json.put("promotesAt", time.toEpochMilli()));
     progress.deadline().ifPresent(time -> json.put("deadline", time.toEpochMilli()));
@@ -112,7 +115,7 @@ final class OverviewRows {
     boolean failed =
         view.service(task.serviceId()).filter(it -> task.hasFailed(it.value().spec())).isPresent();
     ObjectNode row =
-        sized("task", resources == null ? null : resources.reservations())
+        rowWithResources("task", resources == null ? null : resources.reservations())
             .put("name", slotName(task.serviceName(), task.slot(), host))
             .put("service", task.serviceId().value())
             .put("slot", task.slot())
@@ -135,7 +138,7 @@ final class OverviewRows {
         : row;
   }
 
-  private static ObjectNode sized(String kind, @Nullable Resources resources) {
+  private static ObjectNode rowWithResources(String kind, @Nullable Resources resources) {
     ObjectNode row = Json.object().put("kind", kind);
     return resources == null
         ? row

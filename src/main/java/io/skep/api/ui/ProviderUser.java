@@ -20,16 +20,16 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
   private static final String EMAIL = "email";
 
   /** The claims that mark an email address as verified: the standard one, and Entra's. */
-  private static final List<String> VERIFIED = List.of("email_verified", "xms_edov");
+  private static final List<String> VERIFIED_CLAIMS = List.of("email_verified", "xms_edov");
 
   /** Whether all needed claims are present, so that UserInfo need not be queried. */
   boolean isComplete() {
-    return isNamed()
-        && (!groups().isEmpty() || isOfEntra())
-        && (!mustBeVerified() || isOfEntra() || verdicts().findAny().isPresent());
+    return hasName()
+        && (!groups().isEmpty() || isEntra())
+        && (!mustBeVerified() || isEntra() || emailVerifications().findAny().isPresent());
   }
 
-  boolean isNamed() {
+  boolean hasName() {
     return name().isPresent();
   }
 
@@ -38,7 +38,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
     Principal user = new Principal("oidc", name().orElse(""));
     // Reject a name that ends like the "@managerID" suffix, which could impersonate a user.
     if (!user.name().matches("\\p{Graph}{1,255}") || !user.subject().equals(user.toString())) {
-      throw OpenIdConnect.refused(
+      throw OpenIdConnect.signInFailed(
           "the provider gives no usable %s (expected: skep.oidc.name-claim names one of %s)"
               .formatted(
                   nameClaim(),
@@ -48,10 +48,11 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
                       .sorted()
                       .toList()));
     }
-    List<Boolean> verdicts = verdicts().toList();
+    List<Boolean> verifications = emailVerifications().toList();
     // Entra sends no such claim by default, but only tenant administrators set its addresses.
-    if (mustBeVerified() && (verdicts.isEmpty() ? !isOfEntra() : verdicts.contains(false))) {
-      throw OpenIdConnect.refused(
+    if (mustBeVerified()
+        && (verifications.isEmpty() ? !isEntra() : verifications.contains(false))) {
+      throw OpenIdConnect.signInFailed(
           "the provider has not verified "
               + user.name()
               + " (expected: email_verified is true; else choose another skep.oidc.name-claim, or"
@@ -87,17 +88,17 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
     return text(nameClaim())
         .or(
             () ->
-                nameClaim().equals(EMAIL) && isOfEntra()
+                nameClaim().equals(EMAIL) && isEntra()
                     ? text("preferred_username").or(() -> text("upn"))
                     : Optional.empty());
   }
 
   /** Returns the verification claims of those sources whose email is the user's name. */
-  private Stream<Boolean> verdicts() {
+  private Stream<Boolean> emailVerifications() {
     String address = name().orElse("");
     return sources.stream()
         .filter(claims -> address.equals(claims.get(EMAIL)))
-        .flatMap(claims -> VERIFIED.stream().flatMap(claim -> value(claims, claim).stream()))
+        .flatMap(claims -> VERIFIED_CLAIMS.stream().flatMap(claim -> value(claims, claim).stream()))
         .map(value -> value.toString().toLowerCase(Locale.ROOT).matches("true|1"));
   }
 
@@ -105,7 +106,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
     return nameClaim().equals(EMAIL) && settings.getBoolean("require-verified-email");
   }
 
-  private boolean isOfEntra() {
+  private boolean isEntra() {
     return sources.getFirst().get("tid") instanceof String;
   }
 
@@ -127,9 +128,9 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
 
   /** Looks up a claim by its literal name, else as a path such as {@code realm_access.roles}. */
   private static Optional<Object> value(Map<?, ?> claims, String path) {
-    Object whole = claims.get(path);
-    if (whole != null) {
-      return Optional.of(whole);
+    Object literal = claims.get(path);
+    if (literal != null) {
+      return Optional.of(literal);
     }
     for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
       if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> inner) {

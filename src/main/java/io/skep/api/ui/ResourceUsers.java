@@ -54,7 +54,7 @@ final class ResourceUsers {
   ResourceUsers(SwarmView view, Rights rights) {
     this.view = view;
     this.rights = rights;
-    new TreeMap<>(view.serviceNames()).values().forEach(this::note);
+    new TreeMap<>(view.serviceNames()).values().forEach(this::indexService);
   }
 
   private Service service(ServiceId id) {
@@ -62,35 +62,35 @@ final class ResourceUsers {
   }
 
   private boolean mayRead(ServiceId id) {
-    return rights.allow(Overview.read(Kind.SERVICE, service(id).spec().labels()));
+    return rights.allows(Overview.readAction(Kind.SERVICE, service(id).spec().labels()));
   }
 
-  private void note(ServiceId id) {
+  private void indexService(ServiceId id) {
     ServiceSpec spec = service(id).spec();
     Optional<TaskSpec> template = Optional.ofNullable(spec.taskTemplate());
     Optional<ContainerSpec> container = template.map(TaskSpec::containerSpec);
     Consumer<@Nullable String> use =
         object -> users.computeIfAbsent(String.valueOf(object), _ -> new LinkedHashSet<>()).add(id);
-    all(template.map(TaskSpec::networks)).forEach(each -> use.accept(each.target()));
-    all(Optional.ofNullable(spec.networks())).forEach(each -> use.accept(each.target()));
-    all(container.map(ContainerSpec::secrets)).forEach(each -> use.accept(each.secretId()));
-    all(container.map(ContainerSpec::configs)).forEach(each -> use.accept(each.configId()));
-    if (all(Optional.ofNullable(spec.endpointSpec()).map(EndpointSpec::ports)).stream()
+    orEmpty(template.map(TaskSpec::networks)).forEach(each -> use.accept(each.target()));
+    orEmpty(Optional.ofNullable(spec.networks())).forEach(each -> use.accept(each.target()));
+    orEmpty(container.map(ContainerSpec::secrets)).forEach(each -> use.accept(each.secretId()));
+    orEmpty(container.map(ContainerSpec::configs)).forEach(each -> use.accept(each.configId()));
+    if (orEmpty(Optional.ofNullable(spec.endpointSpec()).map(EndpointSpec::ports)).stream()
         .anyMatch(port -> !"host".equals(port.publishMode()))) {
       view.shared().networks().entrySet().stream()
           .filter(each -> each.getValue().value().spec().ingress())
           .forEach(each -> use.accept(each.getKey().value()));
     }
     if (mayRead(id)) {
-      all(container.map(ContainerSpec::mounts)).forEach(mount -> noteVolume(id, mount));
+      orEmpty(container.map(ContainerSpec::mounts)).forEach(mount -> indexVolume(id, mount));
     }
   }
 
-  private static <T> List<T> all(Optional<List<T>> list) {
+  private static <T> List<T> orEmpty(Optional<List<T>> list) {
     return list.orElse(List.of());
   }
 
-  private void noteVolume(ServiceId id, Mount mount) {
+  private void indexVolume(ServiceId id, Mount mount) {
     String name = mount.source();
     if (!"volume".equals(mount.type()) || name == null || name.isEmpty()) {
       return;
@@ -104,13 +104,13 @@ final class ResourceUsers {
         .filter(task -> task.runningAt() != null)
         .filter(
             task ->
-                all(Optional.ofNullable(task.spec().containerSpec()).map(ContainerSpec::mounts))
+                orEmpty(Optional.ofNullable(task.spec().containerSpec()).map(ContainerSpec::mounts))
                     .stream()
                     .anyMatch(each -> name.equals(each.source())))
         .flatMap(task -> Stream.ofNullable(task.nodeId()))
         .forEach(volume.nodes()::add);
     view.shared().homes().of(service(id).name()).values().stream()
-        .flatMap(slot -> slot.of(List.of(name)).stream())
+        .flatMap(slot -> slot.homesOf(List.of(name)).stream())
         .forEach(home -> volume.nodes().add(home.node()));
   }
 
@@ -118,23 +118,23 @@ final class ResourceUsers {
     List<ObjectNode> networks = new ArrayList<>();
     view.shared()
         .networks()
-        .forEach((id, entry) -> network(id, entry.value()).ifPresent(networks::add));
+        .forEach((id, entry) -> networkJson(id, entry.value()).ifPresent(networks::add));
     ObjectNode json = Json.object();
-    json.putArray("networks").addAll(byName(networks.stream()));
-    json.putArray("secrets").addAll(payloads(Kind.SECRET, view.shared().secrets()));
-    json.putArray("configs").addAll(payloads(Kind.CONFIG, view.shared().configs()));
+    json.putArray("networks").addAll(sortedByName(networks.stream()));
+    json.putArray("secrets").addAll(payloadsJson(Kind.SECRET, view.shared().secrets()));
+    json.putArray("configs").addAll(payloadsJson(Kind.CONFIG, view.shared().configs()));
     ArrayNode all = json.putArray("volumes");
-    volumes.forEach((name, volume) -> all.add(volume(name, volume)));
+    volumes.forEach((name, volume) -> all.add(volumeJson(name, volume)));
     return json;
   }
 
-  private static List<ObjectNode> byName(Stream<ObjectNode> objects) {
+  private static List<ObjectNode> sortedByName(Stream<ObjectNode> objects) {
     return objects.sorted(Comparator.comparing(each -> each.path("name").asText())).toList();
   }
 
-  private Optional<ObjectNode> network(NetworkId id, Network network) {
+  private Optional<ObjectNode> networkJson(NetworkId id, Network network) {
     Optional<ObjectNode> found =
-        object(
+        readableJson(
             Kind.NETWORK, id.value(), network.name(), network.spec().labels(), network.createdAt());
     found.ifPresent(
         json -> {
@@ -150,13 +150,13 @@ final class ResourceUsers {
     return found;
   }
 
-  private List<ObjectNode> payloads(Kind kind, Map<?, Versioned<SealedPayload>> all) {
-    return byName(
+  private List<ObjectNode> payloadsJson(Kind kind, Map<?, Versioned<SealedPayload>> all) {
+    return sortedByName(
         all.entrySet().stream()
             .flatMap(
                 each -> {
                   SealedPayload payload = each.getValue().value();
-                  return object(
+                  return readableJson(
                       kind,
                       each.getKey().toString(),
                       payload.name(),
@@ -172,24 +172,24 @@ final class ResourceUsers {
     return driver == null ? json : json.put("driver", driver.name());
   }
 
-  private Optional<ObjectNode> object(
+  private Optional<ObjectNode> readableJson(
       Kind kind, String id, String name, @Nullable Map<String, String> labels, Instant created) {
-    if (!rights.allow(Overview.read(kind, labels))) {
+    if (!rights.allows(Overview.readAction(kind, labels))) {
       return Optional.empty();
     }
     Set<ServiceId> all = users.getOrDefault(id, Set.of());
-    List<ServiceId> shown = all.stream().filter(this::mayRead).toList();
+    List<ServiceId> readable = all.stream().filter(this::mayRead).toList();
     return Optional.of(
-        named(name, labels, shown)
+        usageJson(name, labels, readable)
             .put("id", id)
             .put("created", created.toEpochMilli())
-            .put("others", all.size() - shown.size()));
+            .put("others", all.size() - readable.size()));
   }
 
-  private ObjectNode volume(String name, Volume volume) {
+  private ObjectNode volumeJson(String name, Volume volume) {
     Optional<VolumeOptions> options = Optional.ofNullable(volume.mount().volumeOptions());
     ObjectNode json =
-        named(name, options.map(VolumeOptions::labels).orElse(null), volume.users())
+        usageJson(name, options.map(VolumeOptions::labels).orElse(null), volume.users())
             .put(
                 "driver",
                 options.map(VolumeOptions::driverConfig).map(LogDriver::name).orElse("local"));
@@ -205,7 +205,7 @@ final class ResourceUsers {
     return json;
   }
 
-  private ObjectNode named(
+  private ObjectNode usageJson(
       String name, @Nullable Map<String, String> labels, Collection<ServiceId> ids) {
     ObjectNode json = Json.object().put("name", name);
     Optional.ofNullable(labels)

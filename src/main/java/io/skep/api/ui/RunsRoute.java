@@ -35,29 +35,30 @@ import java.util.concurrent.Executor;
  * next run began.
  */
 public final class RunsRoute {
-  private static final int REMEMBERED = 500;
+  private static final int MAX_RUNS = 500;
 
   /** An event that began a run. */
-  private record Start(ServiceId job, long index, Instant time) {}
+  private record RunStart(ServiceId job, long index, Instant time) {}
 
   private final Gate gate;
-  private final Executor threads;
+  private final Executor blockingExecutor;
 
   /** Caches finished runs by the start of the next run, because past states are costly. */
-  private final SequencedMap<Start, JobRun> over = new LinkedHashMap<>();
+  private final SequencedMap<RunStart, JobRun> finishedRuns = new LinkedHashMap<>();
 
-  public RunsRoute(Gate gate, Executor threads) {
+  public RunsRoute(Gate gate, Executor blockingExecutor) {
     this.gate = gate;
-    this.threads = threads;
+    this.blockingExecutor = blockingExecutor;
   }
 
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/services/{id}/runs",
-        gate.viewing(request -> CompletableFuture.supplyAsync(() -> answer(request), threads)));
+        gate.localRead(
+            request -> CompletableFuture.supplyAsync(() -> respond(request), blockingExecutor)));
   }
 
-  private ApiResponse answer(ApiRequest request) {
+  private ApiResponse respond(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
     ObjectLookup.Found<ServiceId, Service> job = ObjectLookup.service(view, request.variable("id"));
@@ -69,42 +70,44 @@ public final class RunsRoute {
       EntityEvents events =
           swarm
               .history()
-              .readFor(request)
+              .cancellableBy(request)
               .eventsOf(EntityKind.SERVICE.persistenceId(job.id().value()));
       events
           .backFrom(
-              events.last(), Math.max(1, events.last() - REMEMBERED), each -> start(job.id(), each))
+              events.lastSequenceNr(),
+              Math.max(1, events.lastSequenceNr() - MAX_RUNS),
+              each -> asRunStart(job.id(), each))
           .filter(start -> start.index() <= view.index())
           .limit(limit - 1)
           .takeWhile(start -> start.index() > view.horizon().index())
-          .forEach(start -> add(runs, before(start, request), view));
+          .forEach(start -> add(runs, runBefore(start, request), view));
     }
     return ApiResponse.json(200, json);
   }
 
-  private static Optional<Start> start(ServiceId job, StoredEvent stored) {
+  private static Optional<RunStart> asRunStart(ServiceId job, StoredEvent stored) {
     Recorded<?> recorded = LoggedEvents.of(stored).recorded();
     Object event = recorded.event();
     return event instanceof ServiceEvent.ServiceRolledBack
             || (event instanceof ServiceEvent.ServiceUpdated updated
                 && updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE)
-        ? Optional.of(new Start(job, stored.index(), recorded.meta().time()))
+        ? Optional.of(new RunStart(job, stored.index(), recorded.meta().time()))
         : Optional.empty();
   }
 
-  private JobRun before(Start next, ApiRequest request) {
-    synchronized (over) {
-      JobRun known = over.get(next);
-      if (known != null) {
-        return known;
+  private JobRun runBefore(RunStart next, ApiRequest request) {
+    synchronized (finishedRuns) {
+      JobRun cached = finishedRuns.get(next);
+      if (cached != null) {
+        return cached;
       }
     }
-    SwarmView then = ApiException.await(gate.view(new AsOf.Event(next.index() - 1), request));
-    JobRun run = JobRun.of(then, next.job(), next.time()).followedAt(next.time());
-    synchronized (over) {
-      over.put(next, run);
-      if (over.size() > REMEMBERED) {
-        over.pollFirstEntry();
+    SwarmView pastView = ApiException.await(gate.view(new AsOf.Event(next.index() - 1), request));
+    JobRun run = JobRun.of(pastView, next.job(), next.time()).replacedAt(next.time());
+    synchronized (finishedRuns) {
+      finishedRuns.put(next, run);
+      if (finishedRuns.size() > MAX_RUNS) {
+        finishedRuns.pollFirstEntry();
       }
     }
     return run;

@@ -2,10 +2,10 @@ package io.skep.api.ui;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.PastViews;
-import io.skep.api.gate.Questions;
-import io.skep.api.gate.Sights;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -23,24 +23,25 @@ import java.util.concurrent.CompletionStage;
 /** {@code GET /skep/v1/timeline}: a page of the swarm's events for the dashboard. */
 public record TimelineRoute(Gate gate) {
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/timeline", gate.viewing(this::answer));
+    routes.get("/skep/v1/timeline", gate.localRead(this::respond));
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request) {
+  private CompletionStage<ApiResponse> respond(ApiRequest request) {
     String show = request.query().value("show").orElse("highlights");
     if (!show.matches("highlights|actions|all")) {
       throw new ApiException(400, "show: " + show + " (expected: highlights, actions or all)");
     }
-    Questions.Kind kind = show.equals("actions") ? Questions.Kind.PAST : Questions.Kind.OVERVIEWS;
+    QueryPools.Kind kind =
+        show.equals("actions") ? QueryPools.Kind.PAST : QueryPools.Kind.OVERVIEWS;
     return gate.manager()
         .questions()
-        .answer(kind, request, () -> ApiResponse.json(200, page(request, show)));
+        .submit(kind, request, () -> ApiResponse.json(200, page(request, show)));
   }
 
   private ObjectNode page(ApiRequest request, String show) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
-    SwarmHistory history = swarm.history().readFor(request);
+    SwarmHistory history = swarm.history().cancellableBy(request);
     long until = BoundedNumber.of(request.query(), "until", 0, view.index()).orElse(view.index());
     long after = BoundedNumber.of(request.query(), "after", 0, until).orElse(0);
     TimelineReader timeline =
@@ -53,8 +54,9 @@ public record TimelineRoute(Gate gate) {
                         index,
                         known,
                         last ->
-                            history.after(last, Math.clamp(index - last, 1, SwarmHistory.PAGE))),
-            Sights.of(request, swarm),
+                            history.after(
+                                last, Math.clamp(index - last, 1, SwarmHistory.PAGE_SIZE))),
+            ClientVisibility.of(request, swarm),
             Math.max(after, view.horizon().index()));
     TimelineReader.Page page =
         show.equals("actions")
@@ -66,12 +68,12 @@ public record TimelineRoute(Gate gate) {
             .put("until", until)
             .put("more", page.after() > view.horizon().index())
             .put("routine", page.routine());
-    long oldest = PastViews.earliest(view);
-    Instant begun =
+    long oldest = PastViews.earliestIndex(view);
+    Instant oldestTime =
         oldest == view.horizon().index()
             ? view.horizon().time()
-            : history.stored(oldest - 1, 1).getFirst().writtenAt();
-    json.putObject("oldest").put("index", oldest).put("time", begun.toEpochMilli());
+            : history.readAfter(oldest - 1, 1).getFirst().writtenAt();
+    json.putObject("oldest").put("index", oldest).put("time", oldestTime.toEpochMilli());
     json.putArray("entries").addAll(page.entries().stream().map(TimelineRoute::json).toList());
     return json;
   }

@@ -26,18 +26,20 @@ final class UiAssets {
           "lib/xterm-addon-fit.js",
           "webjars/xterm-addon-fit/0.3.0/lib/xterm-addon-fit.js");
 
-  private static final String LIT = "_static/lit-html/3.3.3/";
+  private static final String LIT_PATH = "_static/lit-html/3.3.3/";
   private static final String LIT_MODULES =
       "lib/(lit-html|directive|directive-helpers|directives/(keyed|live|repeat))\\.js";
 
-  private static final String POLICY =
+  private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'; object-src 'none'; form-action 'self'";
 
   private UiAssets() {}
 
-  static ApiResponse of(String name) {
+  static ApiResponse serve(String name) {
     String library =
-        name.matches(LIT_MODULES) ? LIT + name.substring("lib/".length()) : LIBRARIES.get(name);
+        name.matches(LIT_MODULES)
+            ? LIT_PATH + name.substring("lib/".length())
+            : LIBRARIES.get(name);
     if (library == null && !name.matches("([a-z]+/)?[a-z]+\\.(html|css|js)")) {
       throw new ApiException(404, "page not found");
     }
@@ -53,7 +55,7 @@ final class UiAssets {
               Optional.of("text/" + type + "; charset=utf-8"),
               List.of(),
               new ApiResponse.Whole(ByteString.fromArrayUnsafe(in.readAllBytes())))
-          .with("Content-Security-Policy", POLICY)
+          .with("Content-Security-Policy", CONTENT_SECURITY_POLICY)
           .with("X-Content-Type-Options", "nosniff")
           .with("Cache-Control", "no-cache");
     } catch (IOException e) {

@@ -27,69 +27,74 @@ import java.util.function.Function;
  * other ports of the host.
  */
 public final class UiRoutes {
-  private static final int MOST_PORTS = 16;
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_OPEN_PORTS = 16;
+  private static final int MAX_PORT = 65_535;
 
   /** The loopback ports that were opened, by number. They stay open until the daemon stops. */
   private final SequencedMap<Integer, ListenAddress> opened = new LinkedHashMap<>();
 
   /** Opens an API port whose clients must present a token. */
-  public interface Ports {
+  public interface PortOpener {
     ListenAddress open(ListenAddress.Tcp address) throws IOException;
   }
 
   private final Gate gate;
   private final Sessions sessions;
-  private final Ports ports;
-  private final Config oidc;
-  private final Executor threads;
+  private final PortOpener portOpener;
+  private final Config oidcSettings;
+  private final Executor blockingExecutor;
 
-  public UiRoutes(Gate gate, Sessions sessions, Ports ports, Config oidc, Executor threads) {
+  public UiRoutes(
+      Gate gate,
+      Sessions sessions,
+      PortOpener portOpener,
+      Config oidcSettings,
+      Executor blockingExecutor) {
     this.gate = gate;
     this.sessions = sessions;
-    this.ports = ports;
-    this.oidc = oidc;
-    this.threads = threads;
+    this.portOpener = portOpener;
+    this.oidcSettings = oidcSettings;
+    this.blockingExecutor = blockingExecutor;
   }
 
   public void addTo(Router.Builder routes) {
     routes
         .get("/ui", blocking(request -> redirect("/ui/")))
-        .get("/ui/", blocking(request -> UiAssets.of("index.html")))
-        .post("/ui/session", blocking(this::session))
-        .get("/ui/oidc/login", blocking(request -> new OpenIdConnect(oidc).login()))
+        .get("/ui/", blocking(request -> UiAssets.serve("index.html")))
+        .post("/ui/session", blocking(this::createSession))
+        .get("/ui/oidc/login", blocking(request -> new OpenIdConnect(oidcSettings).login()))
         .get(
             "/ui/oidc/callback",
-            blocking(request -> new OpenIdConnect(oidc).callback(request, sessions)))
-        .get("/ui/{file*}", blocking(request -> UiAssets.of(request.variable("file"))))
-        .post("/skep/v1/ui/links", blocking(this::link))
+            blocking(request -> new OpenIdConnect(oidcSettings).callback(request, sessions)))
+        .get("/ui/{file*}", blocking(request -> UiAssets.serve(request.variable("file"))))
+        .post("/skep/v1/ui/links", blocking(this::createLink))
         .delete(
             "/skep/v1/ui/session",
             blocking(
                 request -> {
-                  sessions.end(request.principal());
+                  sessions.signOut(request.principal());
                   return ApiResponse.empty(204);
                 }));
   }
 
   private Handler blocking(Function<ApiRequest, ApiResponse> handler) {
-    return request -> CompletableFuture.supplyAsync(() -> handler.apply(request), threads);
+    return request -> CompletableFuture.supplyAsync(() -> handler.apply(request), blockingExecutor);
   }
 
-  static ApiResponse redirect(String to) {
-    return ApiResponse.empty(302).with("Location", to).with("Cache-Control", "no-store");
+  static ApiResponse redirect(String location) {
+    return ApiResponse.empty(302).with("Location", location).with("Cache-Control", "no-store");
   }
 
   /** Exchanges a sign-in link for a session token, and reports whether OIDC is available. */
-  private ApiResponse session(ApiRequest request) {
+  private ApiResponse createSession(ApiRequest request) {
     return ApiResponse.json(
         200,
         Json.object()
             .put("token", sessions.redeem(request.json().path("link").asText()).orElse(null))
-            .put("oidc", !oidc.getString("issuer").isEmpty()));
+            .put("oidc", !oidcSettings.getString("issuer").isEmpty()));
   }
 
-  private synchronized ApiResponse link(ApiRequest request) {
+  private synchronized ApiResponse createLink(ApiRequest request) {
     gate.manager();
     ListenAddress loopback = loopback(request.json().path("port"));
     return ApiResponse.json(
@@ -98,28 +103,30 @@ public final class UiRoutes {
             "url",
             loopback.toString().replace("tcp:", "http:")
                 + "/ui/#link="
-                + sessions.link(request.principal(), List.of())));
+                + sessions.createLink(request.principal(), List.of())));
   }
 
   /** Returns the requested loopback port, opening it if needed; none or 0 means any port. */
-  private ListenAddress loopback(JsonNode asked) {
-    int port = asked.isMissingNode() || asked.isNull() ? 0 : asked.asInt(-1);
-    if (port < 0 || port > LAST_PORT) {
-      throw new ApiException(400, "port: " + asked + " (expected: 1 to 65535, or 0 for any)");
+  private ListenAddress loopback(JsonNode requestedPort) {
+    int port =
+        requestedPort.isMissingNode() || requestedPort.isNull() ? 0 : requestedPort.asInt(-1);
+    if (port < 0 || port > MAX_PORT) {
+      throw new ApiException(
+          400, "port: " + requestedPort + " (expected: 1 to 65535, or 0 for any)");
     }
-    ListenAddress known =
+    ListenAddress existing =
         port == 0 && !opened.isEmpty() ? opened.firstEntry().getValue() : opened.get(port);
-    if (known != null) {
-      return known;
+    if (existing != null) {
+      return existing;
     }
-    if (opened.size() >= MOST_PORTS) {
+    if (opened.size() >= MAX_OPEN_PORTS) {
       throw new ApiException(
           400,
           "port: " + port + " (expected: one of those that are open, " + opened.keySet() + ")");
     }
     try {
       ListenAddress address =
-          ports.open(new ListenAddress.Tcp(InetAddress.getLoopbackAddress(), port));
+          portOpener.open(new ListenAddress.Tcp(InetAddress.getLoopbackAddress(), port));
       opened.put(address instanceof ListenAddress.Tcp tcp ? tcp.port() : port, address);
       return address;
     } catch (IOException | IllegalArgumentException e) {

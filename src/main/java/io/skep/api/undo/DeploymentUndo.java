@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.deploy.FoundDeployment;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Sights;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.Json;
@@ -20,13 +20,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Plans the undo of a deployment (one {@code skep deploy}), which takes a single request. */
-record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, StackHistory stacks) {
+record DeploymentUndo(ActiveSwarm swarm, SwarmView view, ApiRequest request, StackHistory stacks) {
   /** Returns the undo plan as JSON; empty if the query names no deployment. */
   Optional<ObjectNode> plan() {
     List<String> ids = request.query().all("request");
     List<String> names = request.query().all("stack");
     Optional<FoundDeployment> found =
-        Stream.concat(ids.stream().map(this::withId), names.stream().map(this::lastOf))
+        Stream.concat(ids.stream().map(this::findById), names.stream().map(this::findNewest))
             .flatMap(Optional::stream)
             .findFirst();
     if (found.isPresent() && ids.size() + names.size() > 1) {
@@ -35,11 +35,11 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
           "%s is a deployment (expected: no other request beside it; undo the newest first)"
               .formatted(found.get().id()));
     }
-    return found.map(this::json);
+    return found.map(this::planJson);
   }
 
-  private Optional<FoundDeployment> withId(String id) {
-    return FoundDeployment.withId(swarm.history(), now, Sights.of(request), id);
+  private Optional<FoundDeployment> findById(String id) {
+    return FoundDeployment.withId(swarm.history(), view, ClientVisibility.of(request), id);
   }
 
   /**
@@ -47,8 +47,8 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
    * A rolled-back deployment counts too, so that an undo after a failure does not go back one
    * release too far. Restarts are skipped, because they leave nothing to undo.
    */
-  private Optional<FoundDeployment> lastOf(String stack) {
-    Deployments all = now.shared().deployments();
+  private Optional<FoundDeployment> findNewest(String stack) {
+    Deployments all = view.shared().deployments();
     return all
         .newest(
             each ->
@@ -63,7 +63,7 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
                         command -> stacks.changesSomething(command) && !isScaling(command),
                         requireNonNull(all.all().get(id)).index())
                     .isEmpty())
-        .flatMap(id -> withId(id.value()));
+        .flatMap(id -> findById(id.value()));
   }
 
   /**
@@ -72,7 +72,7 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
    */
   private boolean isScaling(StackCommand command) {
     long services =
-        now.services().values().stream()
+        view.services().values().stream()
             .flatMap(service -> service.value().spec().label(StackSpec.NAMESPACE).stream())
             .filter(command.stack()::equals)
             .count();
@@ -80,7 +80,7 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
   }
 
   /** Returns a one-step plan without details; the client gets those from the step's dry run. */
-  private ObjectNode json(FoundDeployment found) {
+  private ObjectNode planJson(FoundDeployment found) {
     ObjectNode json = Json.object();
     json.putArray("steps")
         .addObject()

@@ -2,7 +2,7 @@ package io.skep.api.undo;
 
 import io.skep.api.gate.SwarmHistory;
 import io.skep.audit.history.EntityEvents;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.undo.StackCommand;
 import io.skep.audit.undo.StackRequest;
@@ -18,50 +18,52 @@ import java.util.function.Predicate;
  * Searches the event log on disk, newest page first, for stack commands: the groups of requests
  * that one {@code docker stack deploy} or {@code docker stack rm} sent.
  *
- * @param sight restricts the search to the events that the client may see
+ * @param visibility restricts the search to the events that the client may see
  */
-record StackHistory(SwarmHistory history, EventSight sight, long last) {
+record StackHistory(SwarmHistory history, EventVisibility visibility, long lastIndex) {
   /** Returns the commands that ended at or after the given time. */
   List<StackCommand> since(Instant time) {
     List<StackRequest> found = new ArrayList<>();
-    for (long until = last; until > history.archived(); until -= SwarmHistory.PAGE) {
-      Instant reached = readPage(until, stack -> true, found);
-      if (reached.isBefore(time.minus(StackCommand.PAUSE)) && isWhole(found, reached)) {
+    for (long until = lastIndex;
+        until > history.lastArchivedIndex();
+        until -= SwarmHistory.PAGE_SIZE) {
+      Instant pageStart = readPage(until, stack -> true, found);
+      if (pageStart.isBefore(time.minus(StackCommand.MAX_PAUSE)) && isComplete(found, pageStart)) {
         break;
       }
     }
-    return StackCommand.among(found).stream()
+    return StackCommand.group(found).stream()
         .filter(command -> !command.requests().getLast().time().isBefore(time))
         .toList();
   }
 
   /** Returns the stack's newest command that matches the filter. */
-  Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted) {
-    return newest(stack, wanted, 0);
+  Optional<StackCommand> newest(String stack, Predicate<StackCommand> filter) {
+    return newest(stack, filter, 0);
   }
 
   /** Returns the newest matching command, if it ended after the event at {@code afterIndex}. */
-  Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted, long after) {
+  Optional<StackCommand> newest(String stack, Predicate<StackCommand> filter, long afterIndex) {
     List<StackRequest> found = new ArrayList<>();
-    for (long until = last;
-        until > Math.max(after, history.archived());
-        until -= SwarmHistory.PAGE) {
-      Instant reached = readPage(until, stack::equals, found);
-      if (isWhole(found, reached) && StackCommand.among(found).stream().anyMatch(wanted)) {
+    for (long until = lastIndex;
+        until > Math.max(afterIndex, history.lastArchivedIndex());
+        until -= SwarmHistory.PAGE_SIZE) {
+      Instant pageStart = readPage(until, stack::equals, found);
+      if (isComplete(found, pageStart) && StackCommand.group(found).stream().anyMatch(filter)) {
         break;
       }
     }
-    return StackCommand.among(found).reversed().stream()
-        .filter(wanted)
+    return StackCommand.group(found).reversed().stream()
+        .filter(filter)
         .findFirst()
-        .filter(command -> command.requests().getLast().index() > after);
+        .filter(command -> command.requests().getLast().index() > afterIndex);
   }
 
   /** Whether any request of the command changed an object, rather than resending its spec. */
   boolean changesSomething(StackCommand command) {
     return command.requests().stream()
         .map(request -> history.after(request.index() - 1, 1).getFirst())
-        .anyMatch(event -> !StackRequest.specIn(event).equals(lastSpec(event)));
+        .anyMatch(event -> !StackRequest.specIn(event).equals(previousSpec(event)));
   }
 
   /** Whether every request only scaled a service, as {@code docker service scale} does. */
@@ -71,45 +73,49 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
         .allMatch(
             event ->
                 StackRequest.specIn(event).orElse(null) instanceof ServiceSpec next
-                    && lastSpec(event).orElse(null) instanceof ServiceSpec before
+                    && previousSpec(event).orElse(null) instanceof ServiceSpec before
                     && !before.equals(next)
                     && before.withMode(next.mode()).equals(next));
   }
 
   /** Whether the search has gone back far enough to have all requests of the commands found. */
-  private static boolean isWhole(List<StackRequest> found, Instant reached) {
-    return found.isEmpty() || reached.isBefore(found.getFirst().time().minus(StackCommand.PAUSE));
+  private static boolean isComplete(List<StackRequest> found, Instant pageStart) {
+    return found.isEmpty()
+        || pageStart.isBefore(found.getFirst().time().minus(StackCommand.MAX_PAUSE));
   }
 
   /**
    * Prepends the stack requests of the log page that ends at index {@code until} to {@code found}.
    * Returns the time of the page's first event.
    */
-  private Instant readPage(long until, Predicate<String> stacks, List<StackRequest> found) {
-    List<StackRequest> here = new ArrayList<>();
-    Instant began = Instant.MAX;
-    for (long read = Math.max(history.archived(), until - SwarmHistory.PAGE); read < until; ) {
-      List<LoggedEvent> events = history.after(read, (int) (until - read));
+  private Instant readPage(long until, Predicate<String> stackFilter, List<StackRequest> found) {
+    List<StackRequest> inPage = new ArrayList<>();
+    Instant pageStart = Instant.MAX;
+    for (long cursor = Math.max(history.lastArchivedIndex(), until - SwarmHistory.PAGE_SIZE);
+        cursor < until; ) {
+      List<LoggedEvent> events = history.after(cursor, (int) (until - cursor));
       for (LoggedEvent event : events) {
         if (event.index() <= until) {
-          began = began.equals(Instant.MAX) ? event.recorded().meta().time() : began;
-          StackRequest.of(event, this::lastSpec)
-              .filter(request -> stacks.test(request.stack()) && sight.seesWholly(event))
-              .ifPresent(here::add);
+          pageStart = pageStart.equals(Instant.MAX) ? event.recorded().meta().time() : pageStart;
+          StackRequest.of(event, this::previousSpec)
+              .filter(
+                  request ->
+                      stackFilter.test(request.stack()) && visibility.canSeeBeforeAndAfter(event))
+              .ifPresent(inPage::add);
         }
       }
-      read = events.isEmpty() ? until : events.getLast().index();
+      cursor = events.isEmpty() ? until : events.getLast().index();
     }
-    found.addAll(0, here);
-    return began;
+    found.addAll(0, inPage);
+    return pageStart;
   }
 
   /** Returns the spec that the event's object had before the event. */
-  private Optional<Record> lastSpec(LoggedEvent event) {
+  private Optional<Record> previousSpec(LoggedEvent event) {
     EntityEvents events = history.eventsOf(event.persistenceId());
     return events
         .backFrom(
-            events.last(),
+            events.lastSequenceNr(),
             1,
             stored ->
                 stored.index() < event.index()

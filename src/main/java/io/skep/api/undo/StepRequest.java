@@ -12,25 +12,27 @@ import io.skep.model.spec.NetworkSpec;
 /** The Docker API request for one step of an undo plan. Without a body, it has a MissingNode. */
 record StepRequest(String method, String path, JsonNode body) {
   static StepRequest of(Step step) {
-    String objects = "/" + step.kind() + "s";
-    String object = step.kind() == EntityKind.SWARM ? "/swarm" : objects + "/" + step.id();
+    String collectionPath = "/" + step.kind() + "s";
+    String objectPath =
+        step.kind() == EntityKind.SWARM ? "/swarm" : collectionPath + "/" + step.id();
     JsonNode spec = step.spec() == null ? MissingNode.getInstance() : SpecJson.tree(step.spec());
     if (step.kind() == EntityKind.VOLUME) {
       return new StepRequest(
           "PUT",
-          object + "?version=" + step.version(),
+          objectPath + "?version=" + step.version(),
           JsonNodeFactory.instance.objectNode().set("Spec", spec));
     }
     return switch (step.action()) {
       case CREATE ->
           new StepRequest(
               "POST",
-              objects + "/create",
+              collectionPath + "/create",
               step.spec() instanceof NetworkSpec network
                   ? SpecJson.tree(NetworkRequest.of(network))
                   : spec);
-      case UPDATE -> new StepRequest("POST", object + "/update?version=" + step.version(), spec);
-      case REMOVE -> new StepRequest("DELETE", object, spec);
+      case UPDATE ->
+          new StepRequest("POST", objectPath + "/update?version=" + step.version(), spec);
+      case REMOVE -> new StepRequest("DELETE", objectPath, spec);
     };
   }
 }

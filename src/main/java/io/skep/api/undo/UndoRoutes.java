@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ClientVisibility;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.LostHistory;
-import io.skep.api.gate.Questions;
-import io.skep.api.gate.Sights;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -15,7 +15,7 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Query;
 import io.skep.api.http.Router;
 import io.skep.audit.difference.Difference;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.undo.StackCommand;
 import io.skep.audit.undo.StackRequest;
 import io.skep.audit.undo.UndoPlan;
@@ -43,12 +43,12 @@ public final class UndoRoutes {
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/undo", gate.reading(this::plan));
+    return routes.get("/skep/v1/undo", gate.consistentRead(this::plan));
   }
 
   private CompletionStage<ApiResponse> plan(ApiRequest request) {
     Query query = request.query();
-    Optional<Instant> since = query.value("since").map(UndoRoutes::since);
+    Optional<Instant> since = query.value("since").map(UndoRoutes::parseSince);
     if (since.isEmpty() && query.all("request").isEmpty() && query.all("stack").isEmpty()) {
       throw new ApiException(
           400, "request: missing (expected: the id of a request, see the cause of its events)");
@@ -56,13 +56,13 @@ public final class UndoRoutes {
     ActiveSwarm swarm = gate.manager();
     return swarm
         .questions()
-        .answer(
-            Questions.Kind.PLANS,
+        .submit(
+            QueryPools.Kind.PLANS,
             request,
             () -> ApiResponse.json(200, plan(swarm, request, since)));
   }
 
-  private static Instant since(String seconds) {
+  private static Instant parseSince(String seconds) {
     if (!seconds.matches("[0-9]{1,11}")) {
       throw new ApiException(400, "since: '" + seconds + "' (expected: seconds since 1970)");
     }
@@ -70,22 +70,24 @@ public final class UndoRoutes {
   }
 
   private static ObjectNode plan(ActiveSwarm swarm, ApiRequest request, Optional<Instant> since) {
-    SwarmHistory history = swarm.history().readFor(request);
+    SwarmHistory history = swarm.history().cancellableBy(request);
     SwarmView now = swarm.view().current();
-    EventSight sight = Sights.of(request, swarm);
-    StackHistory stacks = new StackHistory(history, sight, now.index());
-    Optional<ObjectNode> ofDeployment = new DeploymentUndo(swarm, now, request, stacks).plan();
-    if (ofDeployment.isPresent()) {
-      return ofDeployment.get();
+    EventVisibility visibility = ClientVisibility.of(request, swarm);
+    StackHistory stacks = new StackHistory(history, visibility, now.index());
+    Optional<ObjectNode> deploymentPlan = new DeploymentUndo(swarm, now, request, stacks).plan();
+    if (deploymentPlan.isPresent()) {
+      return deploymentPlan.get();
     }
-    List<StackCommand> commands = commands(request.query(), stacks, now);
+    List<StackCommand> commands = findStackCommands(request.query(), stacks, now);
     NavigableSet<Long> indexes = new TreeSet<>();
     commands.forEach(command -> command.requests().forEach(each -> indexes.add(each.index())));
     for (String id : new TreeSet<>(request.query().all("request"))) {
-      if (id.indexOf(StackCommand.AT) < 0) {
+      if (id.indexOf(StackCommand.ID_SEPARATOR) < 0) {
         List<Long> found =
-            eventsOf(history, now.index(), id).stream()
-                .filter(index -> sight.seesWholly(history.after(index - 1, 1).getFirst()))
+            findEventIndexes(history, now.index(), id).stream()
+                .filter(
+                    index ->
+                        visibility.canSeeBeforeAndAfter(history.after(index - 1, 1).getFirst()))
                 .toList();
         if (found.isEmpty()) {
           throw LostHistory.notFound(now, "request " + id + " changed nothing, or does not exist");
@@ -94,18 +96,20 @@ public final class UndoRoutes {
       }
     }
     if (!indexes.isEmpty()) {
-      LostHistory.requireKept(now, indexes.first() - 1);
+      LostHistory.requireRetained(now, indexes.first() - 1);
     }
-    SwarmView readable = sight.view(now);
-    UndoPlan reverse =
+    SwarmView readable = visibility.readableView(now);
+    UndoPlan uncheckedPlan =
         UndoPlan.of(
             indexes.reversed().stream().map(index -> history.after(index - 1, 1).getFirst()),
-            index -> swarm.view().at(index - 1, after -> history.after(after, SwarmHistory.PAGE)),
+            index ->
+                swarm.view().at(index - 1, after -> history.after(after, SwarmHistory.PAGE_SIZE)),
             now,
             readable,
             Masking.unless(request.query().flag("reveal")));
     UndoPlan plan =
-        UndoneSecrets.checked(UndoneWriters.checked(reverse, readable), request.shown());
+        UndoSecretCheck.withConflicts(
+            UndoWriterCheck.withFindings(uncheckedPlan, readable), request.readRights());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode steps = json.putArray("steps");
     plan.steps().forEach(step -> steps.add(json(step)));
@@ -117,7 +121,8 @@ public final class UndoRoutes {
   }
 
   /** Finds the {@code docker stack} commands that the query names by stack or by command ID. */
-  private static List<StackCommand> commands(Query query, StackHistory stacks, SwarmView now) {
+  private static List<StackCommand> findStackCommands(
+      Query query, StackHistory stacks, SwarmView now) {
     List<StackCommand> commands = new ArrayList<>();
     for (String stack : query.all("stack")) {
       commands.add(
@@ -127,7 +132,7 @@ public final class UndoRoutes {
                   () -> LostHistory.notFound(now, "stack " + stack + " was never deployed")));
     }
     for (String id : query.all("request")) {
-      int at = id.lastIndexOf(StackCommand.AT);
+      int at = id.lastIndexOf(StackCommand.ID_SEPARATOR);
       if (at >= 0) {
         String first = id.substring(at + 1);
         commands.add(
@@ -162,32 +167,37 @@ public final class UndoRoutes {
    * log, because most undos concern recent changes. Stops at the first page without a match after
    * one with a match, because a request's events are close together.
    */
-  private static List<Long> eventsOf(SwarmHistory history, long last, String id) {
+  private static List<Long> findEventIndexes(
+      SwarmHistory history, long lastIndex, String requestId) {
     List<Long> found = new ArrayList<>();
-    long until = last;
-    long archived = history.archived();
+    long until = lastIndex;
+    long archived = history.lastArchivedIndex();
     while (until > archived) {
-      long from = Math.max(archived, until - SwarmHistory.PAGE);
+      long from = Math.max(archived, until - SwarmHistory.PAGE_SIZE);
 
-      List<Long> here = between(history, from, until, id);
-      if (here.isEmpty() && !found.isEmpty()) {
+      List<Long> inPage = eventIndexesBetween(history, from, until, requestId);
+      if (inPage.isEmpty() && !found.isEmpty()) {
         return found;
       }
-      found.addAll(0, here);
+      found.addAll(0, inPage);
       until = from;
     }
     return found;
   }
 
   /** Returns the indexes of a request's events in (from, until], which may take several reads. */
-  private static List<Long> between(SwarmHistory history, long from, long until, String id) {
+  private static List<Long> eventIndexesBetween(
+      SwarmHistory history, long from, long until, String requestId) {
     List<Long> found = new ArrayList<>();
-    for (long read = from; read < until; ) {
-      List<LoggedEvent> page = history.after(read, (int) (until - read));
+    for (long cursor = from; cursor < until; ) {
+      List<LoggedEvent> page = history.after(cursor, (int) (until - cursor));
       page.stream()
-          .filter(event -> event.index() <= until && event.recorded().meta().cause().isOf(id))
+          .filter(
+              event ->
+                  event.index() <= until
+                      && event.recorded().meta().cause().isFromRequest(requestId))
           .forEach(event -> found.add(event.index()));
-      read = page.isEmpty() ? until : page.getLast().index();
+      cursor = page.isEmpty() ? until : page.getLast().index();
     }
     return found;
   }
@@ -199,7 +209,7 @@ public final class UndoRoutes {
         .put("kind", step.kind().toString())
         .put("id", step.id())
         .put("name", step.name())
-        .put("changed", step.changed())
+        .put("changed", step.describeChanges())
         .put("method", request.method())
         .put("path", request.path());
     json.set("differences", Difference.json(step.differences()));

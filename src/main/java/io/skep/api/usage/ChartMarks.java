@@ -36,7 +36,7 @@ import org.pcollections.HashTreePMap;
 /** Collects the markers on a usage chart: the deploys and task failures since the chart's start. */
 final class ChartMarks {
   /** Applies to each kind separately, so that a crash loop cannot hide the deploy behind it. */
-  private static final int MOST = 300;
+  private static final int MAX_MARKS = 300;
 
   private final SwarmView view;
   private final Instant from;
@@ -53,7 +53,7 @@ final class ChartMarks {
    * come from the restart history, except for a periodic service, whose restarts are mostly not
    * failures.
    */
-  ChartMarks ofService(ServiceId id, EntityEvents events) {
+  ChartMarks markService(ServiceId id, EntityEvents events) {
     markDeploys(events);
     List<Task> tasks = tasks(view.tasksOf(id));
     if (tasks.stream().noneMatch(Task::isPeriodicRun)) {
@@ -90,8 +90,8 @@ final class ChartMarks {
     Iterator<Recorded<?>> specs =
         events
             .<Recorded<?>>backFrom(
-                events.last(),
-                Math.max(1, events.last() - MOST),
+                events.lastSequenceNr(),
+                Math.max(1, events.lastSequenceNr() - MAX_MARKS),
                 stored -> Optional.of(LoggedEvents.of(stored).recorded()))
             .filter(each -> RepeatedSpecs.specOf(each.event()).isPresent())
             .iterator();
@@ -100,9 +100,9 @@ final class ChartMarks {
       Recorded<?> earlier = specs.hasNext() ? specs.next() : null;
       ServiceSpec old =
           earlier == null ? null : RepeatedSpecs.specOf(earlier.event()).orElseThrow();
-      String text = deploy(later.event(), old);
+      String text = deployText(later.event(), old);
       if (!text.isEmpty()
-          && !RepeatedSpecs.repeats(old, RepeatedSpecs.specOf(later.event()).orElseThrow())) {
+          && !RepeatedSpecs.isNoOp(old, RepeatedSpecs.specOf(later.event()).orElseThrow())) {
         deploys.put(later.meta().time(), text);
       }
       later = earlier;
@@ -110,7 +110,7 @@ final class ChartMarks {
   }
 
   /** Marks the failures and rolling updates of the given services' tasks on a node. */
-  ChartMarks ofNode(NodeId id, Set<String> services) {
+  ChartMarks markNode(NodeId id, Set<String> services) {
     for (Task task : tasks(view.tasksOn(id))) {
       if (services.contains(task.serviceId().value())) {
         markFailure(task);
@@ -138,12 +138,12 @@ final class ChartMarks {
   }
 
   /** Returns the text of an event's deploy mark; empty if the event gets no mark. */
-  private String deploy(Object event, @Nullable ServiceSpec old) {
+  private String deployText(Object event, @Nullable ServiceSpec old) {
     return switch (event) {
       case ServiceEvent.ServiceCreated _ -> "created";
       case ServiceEvent.ServiceRolledBack _ -> "rolled back";
       case ServiceEvent.ServiceUpdated updated when updated.changesApplication() ->
-          "updated: " + changed(old, updated.spec());
+          "updated: " + describeChange(old, updated.spec());
       default -> "";
     };
   }
@@ -152,11 +152,11 @@ final class ChartMarks {
    * Returns the new image, or else the names of the changed fields. Leaves out the old values,
    * because the service may have belonged to another team then.
    */
-  private String changed(@Nullable ServiceSpec old, ServiceSpec spec) {
+  private String describeChange(@Nullable ServiceSpec old, ServiceSpec spec) {
     List<String> fields =
         old == null || !old.image().equals(spec.image())
             ? List.of()
-            : Differences.in(Masking.ON, view).between(old, spec).stream()
+            : Differences.of(Masking.ON, view).between(old, spec).stream()
                 .map(each -> each.field().split(" ", 2)[0])
                 .distinct()
                 .toList();
@@ -173,7 +173,7 @@ final class ChartMarks {
 
   private Stream<ObjectNode> marks(String kind, NavigableMap<Instant, String> all) {
     return all.tailMap(from, false).descendingMap().entrySet().stream()
-        .limit(MOST)
+        .limit(MAX_MARKS)
         .map(
             each ->
                 Json.object()

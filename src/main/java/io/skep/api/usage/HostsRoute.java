@@ -34,39 +34,44 @@ import java.util.function.Supplier;
 
 /** {@code GET /skep/v1/hosts}: each node's load, memory and disks, or since when it is down. */
 public record HostsRoute(
-    Gate gate, UsageQuestions questions, Function<Principal, Rights> rights, Executor threads) {
-  private static final int MOST_ASKED = 1_000;
+    Gate gate,
+    UsageQueries queries,
+    Function<Principal, Rights> rights,
+    Executor blockingExecutor) {
+  private static final int MAX_QUERIED_NODES = 1_000;
 
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/hosts", gate.viewing(gate.ofView(this::answer)));
+    routes.get("/skep/v1/hosts", gate.localRead(gate.ofView(this::listHosts)));
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request, Supplier<SwarmView> source) {
-    SwarmView view = source.get();
-    List<NodeId> nodes = readable(view, rights.apply(request.principal()));
-    Optional<String> obstacle = obstacle(request, view);
-    AgentAnswer unasked =
-        new AgentAnswer.Unable(obstacle.orElse("only " + MOST_ASKED + " nodes are asked"));
-    CompletionStage<UsageQuestions.Answers> asked =
-        obstacle.isPresent()
-            ? CompletableFuture.completedStage(new UsageQuestions.Answers(Map.of()))
-            : questions.ask(
-                nodes.stream().limit(MOST_ASKED).toList(), new AgentQuestion.ReadLoad());
-    return asked.thenApplyAsync(
+  private CompletionStage<ApiResponse> listHosts(
+      ApiRequest request, Supplier<SwarmView> viewSupplier) {
+    SwarmView view = viewSupplier.get();
+    List<NodeId> nodes = readableNodes(view, rights.apply(request.principal()));
+    Optional<String> unavailableReason = unavailableReason(request, view);
+    AgentAnswer notQueried =
+        new AgentAnswer.Unable(
+            unavailableReason.orElse("only " + MAX_QUERIED_NODES + " nodes are asked"));
+    CompletionStage<UsageQueries.Answers> responses =
+        unavailableReason.isPresent()
+            ? CompletableFuture.completedStage(new UsageQueries.Answers(Map.of()))
+            : queries.query(
+                nodes.stream().limit(MAX_QUERIED_NODES).toList(), new AgentQuestion.ReadLoad());
+    return responses.thenApplyAsync(
         answers ->
             ApiResponse.json(
                 200,
                 nodes.stream()
-                    .map(id -> json(view, id, answers.nodes().getOrDefault(id.value(), unasked)))
+                    .map(id -> json(view, id, answers.nodes().getOrDefault(id.value(), notQueried)))
                     .toList()),
-        threads);
+        blockingExecutor);
   }
 
-  private static List<NodeId> readable(SwarmView view, Rights rights) {
+  private static List<NodeId> readableNodes(SwarmView view, Rights rights) {
     return view.nodes().entrySet().stream()
         .filter(
             each ->
-                rights.allow(
+                rights.allows(
                     new Action(
                         Verb.READ,
                         Kind.NODE,
@@ -76,7 +81,7 @@ public record HostsRoute(
         .toList();
   }
 
-  private static Optional<String> obstacle(ApiRequest request, SwarmView view) {
+  private static Optional<String> unavailableReason(ApiRequest request, SwarmView view) {
     if (AsOf.of(request.query(), request.headers()).isPresent()) {
       return Optional.of("it is measured only for the present");
     }
@@ -90,7 +95,7 @@ public record HostsRoute(
     if (view.node(id).orElseThrow().value().isDown()) {
       EntityEvents events =
           gate.manager().history().eventsOf(EntityKind.NODE.persistenceId(id.value()));
-      NodeOutage.since(events, view.index())
+      NodeOutage.downSince(events, view.index())
           .ifPresent(time -> json.put("downSince", time.toEpochMilli()));
     }
     if (!(answer instanceof HostLoad host)) {

@@ -24,12 +24,13 @@ import java.util.function.Function;
  * @param end the end of the last step, which is still in progress
  */
 record UsageChart(long now, long end, long step, int points) {
-  private static final int MOST_POINTS = 240;
+  private static final int MAX_POINTS = 240;
 
   /** Returns the axis for the span up to now. Steps are aligned, so repeated requests agree. */
-  static UsageChart of(Instant now, Duration span, Duration interval) {
+  static UsageChart of(Instant now, Duration span, Duration sampleInterval) {
     long step =
-        interval.toMillis() * Math.ceilDiv(span.toMillis(), MOST_POINTS * interval.toMillis());
+        sampleInterval.toMillis()
+            * Math.ceilDiv(span.toMillis(), MAX_POINTS * sampleInterval.toMillis());
     return new UsageChart(
         now.toEpochMilli(),
         Math.ceilDiv(now.toEpochMilli(), step) * step,
@@ -41,7 +42,7 @@ record UsageChart(long now, long end, long step, int points) {
     return Instant.ofEpochMilli(end - points * step);
   }
 
-  AgentQuestion.ReadUsage question(List<String> services, int slots) {
+  AgentQuestion.ReadUsage usageQuery(List<String> services, int slots) {
     return new AgentQuestion.ReadUsage(services, slots, now, end, step, points);
   }
 
@@ -87,11 +88,11 @@ record UsageChart(long now, long end, long step, int points) {
   }
 
   private static OptionalLong sum(
-      List<UsageReport.Points> parts, Function<UsageReport.Points, List<Long>> kind, int at) {
+      List<UsageReport.Points> parts, Function<UsageReport.Points, List<Long>> metric, int index) {
     return parts.stream()
-        .map(kind)
-        .filter(values -> at < values.size())
-        .mapToLong(values -> values.get(at))
+        .map(metric)
+        .filter(values -> index < values.size())
+        .mapToLong(values -> values.get(index))
         .filter(value -> value >= 0)
         .reduce(Long::sum);
   }

@@ -56,19 +56,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record UsageRoutes(
     Gate gate,
-    UsageQuestions questions,
+    UsageQueries queries,
     Function<Principal, Rights> rights,
     Duration interval,
-    Executor threads) {
-  private static final int MOST_SERIES = 40;
+    Executor blockingExecutor) {
+  private static final int MAX_SERIES = 40;
 
   /** Up to this swarm size, all nodes are queried; above it, only those with relevant tasks. */
-  private static final int FEW_NODES = 20;
+  private static final int SMALL_SWARM_NODES = 20;
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/skep/v1/services/{id}/usage", gate.viewing(this::ofService))
-        .get("/skep/v1/nodes/{id}/usage", gate.viewing(this::ofNode));
+        .get("/skep/v1/services/{id}/usage", gate.localRead(this::serviceUsage))
+        .get("/skep/v1/nodes/{id}/usage", gate.localRead(this::nodeUsage));
   }
 
   private UsageChart chart(ApiRequest request) {
@@ -76,40 +76,43 @@ public record UsageRoutes(
     return UsageChart.of(request.receivedAt(), Duration.ofSeconds(seconds), interval);
   }
 
-  private CompletionStage<ApiResponse> ofService(ApiRequest request) {
+  private CompletionStage<ApiResponse> serviceUsage(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
     ObjectLookup.Found<ServiceId, Service> found =
         ObjectLookup.service(view, request.variable("id"));
     UsageChart chart = chart(request);
-    List<NodeId> nodes = nodes(view, found.id(), chart.from());
-    int slots = Math.clamp(FEW_NODES * MOST_SERIES / Math.max(1, nodes.size()), 1, MOST_SERIES);
-    return questions
-        .ask(nodes, chart.question(List.of(found.id().value()), slots))
+    List<NodeId> nodes = nodesToQuery(view, found.id(), chart.from());
+    int maxSlotsPerNode =
+        Math.clamp(SMALL_SWARM_NODES * MAX_SERIES / Math.max(1, nodes.size()), 1, MAX_SERIES);
+    return queries
+        .query(nodes, chart.usageQuery(List.of(found.id().value()), maxSlotsPerNode))
         .thenApplyAsync(
             answers -> {
-              Set<NodeId> used = nodesOfTasks(view, found.id(), chart.from());
-              Map<String, AgentAnswer> told = new TreeMap<>(answers.nodes());
-              told.entrySet()
+              Set<NodeId> nodesWithTasks = nodesOfTasks(view, found.id(), chart.from());
+              Map<String, AgentAnswer> reports = new TreeMap<>(answers.nodes());
+              reports
+                  .entrySet()
                   .removeIf(
                       each ->
                           !(each.getValue() instanceof UsageReport)
-                              && !used.contains(new NodeId(each.getKey())));
-              ObjectNode json = chart.json(view, told);
-              addSlots(json.putArray("series"), view, found.value(), chart, told);
-              putBounds(json, found.value().spec().taskTemplate());
+                              && !nodesWithTasks.contains(new NodeId(each.getKey())));
+              ObjectNode json = chart.json(view, reports);
+              addSlotSeries(json.putArray("series"), view, found.value(), chart, reports);
+              putLimitAndReservation(json, found.value().spec().taskTemplate());
               EntityEvents events =
                   swarm.history().eventsOf(EntityKind.SERVICE.persistenceId(found.id().value()));
               json.set(
-                  "marks", new ChartMarks(view, chart.from()).ofService(found.id(), events).json());
+                  "marks",
+                  new ChartMarks(view, chart.from()).markService(found.id(), events).json());
               return ApiResponse.json(200, json);
             },
-            threads);
+            blockingExecutor);
   }
 
-  private static List<NodeId> nodes(SwarmView view, ServiceId id, Instant from) {
+  private static List<NodeId> nodesToQuery(SwarmView view, ServiceId id, Instant from) {
     Set<NodeId> nodes = nodesOfTasks(view, id, from);
-    if (view.nodes().size() <= FEW_NODES) {
+    if (view.nodes().size() <= SMALL_SWARM_NODES) {
       view.nodes().keySet().stream()
           .filter(node -> view.node(node).orElseThrow().value().isReady())
           .forEach(nodes::add);
@@ -126,7 +129,7 @@ public record UsageRoutes(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static void addSlots(
+  private static void addSlotSeries(
       ArrayNode json,
       SwarmView view,
       Service service,
@@ -144,7 +147,7 @@ public record UsageRoutes(
         Comparator.comparingLong(
                 (Map.Entry<String, UsageReport.Series> each) -> each.getValue().slot())
             .thenComparing(Map.Entry::getKey));
-    for (var each : all.subList(0, Math.min(all.size(), MOST_SERIES))) {
+    for (var each : all.subList(0, Math.min(all.size(), MAX_SERIES))) {
       UsageReport.Series series = each.getValue();
       ServiceMode mode = service.spec().mode();
       boolean numbered = series.slot() > 0 || (mode != null && mode.replicatedJob() != null);
@@ -157,19 +160,20 @@ public record UsageRoutes(
     }
   }
 
-  private static void putBounds(ObjectNode json, @Nullable TaskSpec template) {
-    Optional<ResourceRequirements> asked = Optional.ofNullable(template).map(TaskSpec::resources);
+  private static void putLimitAndReservation(ObjectNode json, @Nullable TaskSpec template) {
+    Optional<ResourceRequirements> resources =
+        Optional.ofNullable(template).map(TaskSpec::resources);
     ObjectNode limit = json.putObject("limit");
     ObjectNode reservation = json.putObject("reservation");
-    asked
+    resources
         .map(ResourceRequirements::limits)
-        .ifPresent(it -> put(limit, it.nanoCpus(), it.memoryBytes()));
-    asked
+        .ifPresent(it -> putResources(limit, it.nanoCpus(), it.memoryBytes()));
+    resources
         .map(ResourceRequirements::reservations)
-        .ifPresent(it -> put(reservation, it.nanoCpus(), it.memoryBytes()));
+        .ifPresent(it -> putResources(reservation, it.nanoCpus(), it.memoryBytes()));
   }
 
-  private static void put(ObjectNode json, long nanoCpus, long memory) {
+  private static void putResources(ObjectNode json, long nanoCpus, long memory) {
     if (nanoCpus > 0) {
       json.put("cpu", nanoCpus / 1e9);
     }
@@ -178,13 +182,13 @@ public record UsageRoutes(
     }
   }
 
-  private CompletionStage<ApiResponse> ofNode(ApiRequest request) {
+  private CompletionStage<ApiResponse> nodeUsage(ApiRequest request) {
     SwarmView view = gate.manager().view().current();
     ObjectLookup.Found<NodeId, Node> found = ObjectLookup.node(view, request.variable("id"));
     UsageChart chart = chart(request);
-    Map<String, String> names = readable(view, rights.apply(request.principal()));
-    return questions
-        .ask(List.of(found.id()), chart.question(List.copyOf(names.keySet()), 0))
+    Map<String, String> names = readableServices(view, rights.apply(request.principal()));
+    return queries
+        .query(List.of(found.id()), chart.usageQuery(List.copyOf(names.keySet()), 0))
         .thenApplyAsync(
             answers -> {
               ObjectNode json = chart.json(view, answers.nodes());
@@ -203,25 +207,27 @@ public record UsageRoutes(
               ObjectNode limit = json.putObject("limit");
               Optional.ofNullable(found.value().description())
                   .map(NodeDescription::resources)
-                  .ifPresent(has -> put(limit, has.nanoCpus(), has.memoryBytes()));
+                  .ifPresent(
+                      capacity -> putResources(limit, capacity.nanoCpus(), capacity.memoryBytes()));
               NodeReservations reserved = NodeReservations.of(view, found.id());
-              put(json.putObject("reservation"), reserved.nanoCpus(), reserved.memoryBytes());
+              putResources(
+                  json.putObject("reservation"), reserved.nanoCpus(), reserved.memoryBytes());
               json.set(
                   "marks",
-                  new ChartMarks(view, chart.from()).ofNode(found.id(), names.keySet()).json());
+                  new ChartMarks(view, chart.from()).markNode(found.id(), names.keySet()).json());
               return ApiResponse.json(200, json);
             },
-            threads);
+            blockingExecutor);
   }
 
   /** Returns the names of the services that the client may read, by service ID. */
-  private static Map<String, String> readable(SwarmView view, Rights rights) {
+  private static Map<String, String> readableServices(SwarmView view, Rights rights) {
     Map<String, String> names = new TreeMap<>();
     view.services()
         .forEach(
             (id, entry) -> {
               Map<String, String> labels = Immutable.sortedOrEmpty(entry.value().spec().labels());
-              if (rights.allow(new Action(Verb.READ, Kind.SERVICE, labels))) {
+              if (rights.allows(new Action(Verb.READ, Kind.SERVICE, labels))) {
                 names.put(id.value(), entry.value().name());
               }
             });

@@ -34,27 +34,27 @@ import java.util.concurrent.CompletionStage;
  * {@code POST /skep/v1/volumes/{id}/release}: forces a cluster volume off nodes that cannot confirm
  * the unmount, such as nodes that are down.
  */
-public record ReleaseRoute(Gate gate, Idempotency keyed) {
+public record ReleaseRoute(Gate gate, Idempotency idempotency) {
   public void addTo(Router.Builder routes) {
     Handler release = Mutations.ofObject(gate, EntityKind.VOLUME, ReleaseRoute::release);
-    routes.post("/skep/v1/volumes/{id}/release", gate.leading(keyed.once(release)));
+    routes.post("/skep/v1/volumes/{id}/release", gate.onLeader(idempotency.once(release)));
   }
 
   private static CompletionStage<ApiResponse> release(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
-    JsonNode body = read(request);
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
+    JsonNode body = parseBody(request);
     boolean withoutDriver = body.path("withoutDriver").asBoolean();
     SwarmView view = swarm.view().current();
-    ObjectLookup.Found<VolumeId, Volume> volume = VolumeLookup.evenIfRemoved(view, asked);
+    ObjectLookup.Found<VolumeId, Volume> volume = VolumeLookup.findIncludingRemoved(view, nameOrId);
     List<Attachment> attachments =
         switch (VolumeRelease.of(
             view, volume.value(), body.path("node").asText(""), withoutDriver)) {
           case VolumeRelease.Refused(String message) -> throw new ApiException(409, message);
           case VolumeRelease.Planned(List<Attachment> planned) -> planned;
         };
-    ObjectNode answer =
+    ObjectNode response =
         Json.object().put("id", volume.id().value()).put("name", volume.value().name());
-    ArrayNode nodes = answer.putArray("nodes");
+    ArrayNode nodes = response.putArray("nodes");
     CompletionStage<Void> sent = CompletableFuture.completedStage(null);
     for (Attachment each : attachments) {
       nodes.addObject().put("id", each.node().value()).put("name", each.host().hostname());
@@ -65,22 +65,22 @@ public record ReleaseRoute(Gate gate, Idempotency keyed) {
       sent =
           sent.thenCompose(
                   _ -> swarm.commands().volume(volume.id(), command, ErrorResponses.meta(request)))
-              .thenAccept(ReleaseRoute::requireDone);
+              .thenAccept(ReleaseRoute::requireSuccess);
     }
-    return sent.thenApply(_ -> ApiResponse.json(200, answer));
+    return sent.thenApply(_ -> ApiResponse.json(200, response));
   }
 
-  private static void requireDone(CommandResult result) {
-    if (result instanceof CommandResult.Refused(VolumeRejection.NodeUsesIt why)) {
+  private static void requireSuccess(CommandResult result) {
+    if (result instanceof CommandResult.Refused(VolumeRejection.InUseOnNode why)) {
       throw new ApiException(409, why.message());
     }
     ErrorResponses.requireDone(result);
   }
 
   /** Rejects unknown fields, because a misspelt "node" would select all nodes that are down. */
-  private static JsonNode read(ApiRequest request) {
+  private static JsonNode parseBody(ApiRequest request) {
     JsonNode body = request.jsonOrEmpty();
-    if (!body.isObject() || !body.propertyStream().allMatch(ReleaseRoute::isKnown)) {
+    if (!body.isObject() || !body.propertyStream().allMatch(ReleaseRoute::isValidField)) {
       throw new ApiException(
           400,
           "invalid body (expected: an object with at most the text node and the boolean withoutDriver)");
@@ -88,7 +88,7 @@ public record ReleaseRoute(Gate gate, Idempotency keyed) {
     return body;
   }
 
-  private static boolean isKnown(Map.Entry<String, JsonNode> field) {
+  private static boolean isValidField(Map.Entry<String, JsonNode> field) {
     return switch (field.getKey()) {
       case "node" -> field.getValue().isTextual();
       case "withoutDriver" -> field.getValue().isBoolean();

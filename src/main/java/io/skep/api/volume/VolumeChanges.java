@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the requests that create, update or remove cluster volumes. They run on the leader. */
-public record VolumeChanges(Gate gate, Idempotency keyed) {
+public record VolumeChanges(Gate gate, Idempotency idempotency) {
 
   /** The body of an update request. Only the availability can be changed. */
   @DockerJson
@@ -36,41 +36,41 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
     record Spec(@Nullable String availability) {}
   }
 
-  public VolumeChanges(Gate gate, Duration keyMemory) {
-    this(gate, new Idempotency(gate, keyMemory));
+  public VolumeChanges(Gate gate, Duration idempotencyKeyTtl) {
+    this(gate, new Idempotency(gate, idempotencyKeyTtl));
   }
 
-  public static Optional<String> availability(ApiRequest request) {
+  public static Optional<String> requestedAvailability(ApiRequest request) {
     return Optional.ofNullable(DockerMapper.read(request.jsonOrEmpty(), Update.class).spec())
         .map(Update.Spec::availability)
-        .filter(word -> !word.isEmpty());
+        .filter(value -> !value.isEmpty());
   }
 
   /** Validates a new spec, or throws {@link ApiException}, and resolves its secrets to IDs. */
-  public static VolumeSpec checked(SwarmView view, VolumeSpec sent) {
+  public static VolumeSpec validateAndResolve(SwarmView view, VolumeSpec sent) {
     ErrorResponses.require(VolumeSpecs.check(sent));
-    return VolumeRules.resolved(view, sent);
+    return VolumeRules.resolveSecrets(view, sent);
   }
 
   /** Adds the routes that receive requests forwarded by other managers. */
   public void addTo(Router.Builder routes) {
     routes
-        .post("/volumes/create", creating())
-        .on("PUT", "/volumes/{name}", updating())
-        .delete("/volumes/{name}", removing());
+        .post("/volumes/create", createHandler())
+        .on("PUT", "/volumes/{name}", updateHandler())
+        .delete("/volumes/{name}", removeHandler());
   }
 
-  Handler creating() {
-    return gate.leading(keyed.once(this::create));
+  Handler createHandler() {
+    return gate.onLeader(idempotency.once(this::create));
   }
 
-  Handler updating() {
-    return gate.leading(
-        keyed.once(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::update)));
+  Handler updateHandler() {
+    return gate.onLeader(
+        idempotency.once(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::update)));
   }
 
-  Handler removing() {
-    return gate.leading(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::remove));
+  Handler removeHandler() {
+    return gate.onLeader(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::remove));
   }
 
   private CompletionStage<ApiResponse> create(ApiRequest request) {
@@ -82,7 +82,7 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
         EntityKind.VOLUME,
         sent.name(),
         () -> {
-          VolumeSpec spec = checked(swarm.view().current(), sent);
+          VolumeSpec spec = validateAndResolve(swarm.view().current(), sent);
           VolumeId id = new VolumeId(swarm.ids().next());
           return send(swarm, request, id, new VolumeCommand.CreateVolume(spec))
               .thenApply(
@@ -95,28 +95,28 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
   }
 
   private static CompletionStage<ApiResponse> update(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     long version = Versions.parse(request, "swarm object");
-    VolumeId id = VolumeLookup.find(swarm.view().current(), asked);
-    String availability = availability(request).orElse(null);
+    VolumeId id = VolumeLookup.find(swarm.view().current(), nameOrId);
+    String availability = requestedAvailability(request).orElse(null);
     if (availability == null) {
       return CompletableFuture.completedFuture(ApiResponse.empty(200));
     }
-    ErrorResponses.require(VolumeSpecs.availability(availability));
+    ErrorResponses.require(VolumeSpecs.checkAvailability(availability));
     return send(swarm, request, id, new VolumeCommand.UpdateVolume(availability, version))
         .thenApply(_ -> ApiResponse.empty(200));
   }
 
   private static CompletionStage<ApiResponse> remove(
-      ActiveSwarm swarm, ApiRequest request, String asked) {
+      ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     boolean force = request.query().flag("force");
     SwarmView view = swarm.view().current();
-    return force && !VolumeLookup.knows(view, asked)
+    return force && !VolumeLookup.exists(view, nameOrId)
         ? CompletableFuture.completedFuture(ApiResponse.empty(204))
         : send(
                 swarm,
                 request,
-                VolumeLookup.find(view, asked),
+                VolumeLookup.find(view, nameOrId),
                 new VolumeCommand.RemoveVolume(force))
             .thenApply(_ -> ApiResponse.empty(204));
   }

@@ -31,9 +31,11 @@ final class VolumeJson {
     ObjectNode cluster = json.putObject("ClusterVolume").put("ID", id.value());
     cluster.putObject("Version").put("Index", entry.index());
     cluster.put("CreatedAt", GoTime.format(volume.createdAt()));
-    cluster.put("UpdatedAt", GoTime.format(entry.shownUpdatedAt(volume.updatedAt())));
+    cluster.put("UpdatedAt", GoTime.format(entry.unshiftedUpdatedAt(volume.updatedAt())));
     cluster.set("Spec", DockerMapper.tree(spec.clusterVolumeSpec()));
-    volume.attached().forEach(each -> cluster.withArrayProperty("PublishStatus").add(status(each)));
+    volume
+        .activeAttachments()
+        .forEach(each -> cluster.withArrayProperty("PublishStatus").add(publishStatus(each)));
     VolumeInfo info = volume.info();
     if (info != null) {
       cluster.set("Info", DockerMapper.tree(info));
@@ -43,9 +45,9 @@ final class VolumeJson {
         "CreatedAt",
         GoTime.format(volume.createdAt()).replace('T', ' ').replace("Z", " +0000 UTC"));
     json.put("Driver", spec.driver());
-    json.set("Labels", orNull(spec.labels()));
+    json.set("Labels", nullIfEmpty(spec.labels()));
     json.put("Mountpoint", "").put("Name", spec.name());
-    json.set("Options", orNull(spec.driverOpts()));
+    json.set("Options", nullIfEmpty(spec.driverOpts()));
     json.put("Scope", "global");
     List<String> problems = VolumeWaits.problems(view, id);
     if (!problems.isEmpty()) {
@@ -54,11 +56,11 @@ final class VolumeJson {
     return json;
   }
 
-  private static @Nullable JsonNode orNull(Map<String, String> map) {
+  private static @Nullable JsonNode nullIfEmpty(Map<String, String> map) {
     return map.isEmpty() ? null : DockerMapper.tree(map);
   }
 
-  private static ObjectNode status(Attachment attachment) {
+  private static ObjectNode publishStatus(Attachment attachment) {
     ObjectNode status = Json.object().put("NodeID", attachment.node().value());
     status.put(
         "State",

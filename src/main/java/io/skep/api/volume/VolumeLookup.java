@@ -30,40 +30,43 @@ public final class VolumeLookup {
    *
    * @throws ApiException 404 if there is none, 400 if several match
    */
-  public static VolumeId find(SwarmView view, String asked) {
+  public static VolumeId find(SwarmView view, String nameOrId) {
     Map<VolumeId, Versioned<Volume>> listed = new HashMap<>(view.shared().volumes().all());
     listed.values().removeIf(entry -> !entry.value().listed());
     return ObjectLookup.find(
             EntityKind.VOLUME,
-            asked,
+            nameOrId,
             listed,
             VolumeId::value,
-            (_, volume) -> volume.name().equalsIgnoreCase(asked))
+            (_, volume) -> volume.name().equalsIgnoreCase(nameOrId))
         .id();
   }
 
   /** Like {@link #find}, but also finds one that was removed by force and is still attached. */
-  public static ObjectLookup.Found<VolumeId, Volume> evenIfRemoved(SwarmView view, String asked) {
+  public static ObjectLookup.Found<VolumeId, Volume> findIncludingRemoved(
+      SwarmView view, String nameOrId) {
     return ObjectLookup.find(
         EntityKind.VOLUME,
-        knows(view, asked) ? find(view, asked).value() : asked,
+        exists(view, nameOrId) ? find(view, nameOrId).value() : nameOrId,
         view.shared().volumes().all(),
         VolumeId::value,
-        (_, volume) -> volume.name().equalsIgnoreCase(asked));
+        (_, volume) -> volume.name().equalsIgnoreCase(nameOrId));
   }
 
   /** Whether the client of the request may see the volume in a list. */
-  static boolean isShown(Volume volume, ApiRequest request) {
+  static boolean isVisible(Volume volume, ApiRequest request) {
     return request
-        .shown()
-        .allow(new Action(Verb.READ, Kind.CLUSTER_VOLUME, volume.spec().labels()));
+        .readRights()
+        .allows(new Action(Verb.READ, Kind.CLUSTER_VOLUME, volume.spec().labels()));
   }
 
   /** Whether {@link #find} would match at least one volume. */
-  static boolean knows(SwarmView view, String asked) {
+  static boolean exists(SwarmView view, String nameOrId) {
     return view.shared().volumes().names().entrySet().stream()
         .anyMatch(
-            it -> it.getKey().equalsIgnoreCase(asked) || it.getValue().value().startsWith(asked));
+            it ->
+                it.getKey().equalsIgnoreCase(nameOrId)
+                    || it.getValue().value().startsWith(nameOrId));
   }
 
   /**
@@ -71,29 +74,30 @@ public final class VolumeLookup {
    * a script that removes the listed volumes would destroy all of them. To protect them from such
    * scripts, cluster volumes also never count as dangling.
    */
-  static List<VolumeId> selected(SwarmView view, FilterSet filters) {
+  static List<VolumeId> filter(SwarmView view, FilterSet filters) {
     Volumes volumes = view.shared().volumes();
     if (filters.of("dangling").stream().anyMatch(Set.of("true", "1")::contains)) {
       return List.of();
     }
     return new TreeMap<>(volumes.names())
         .values().stream()
-            .filter(id -> passes(volumes.get(id).orElseThrow().spec(), filters))
+            .filter(id -> matches(volumes.get(id).orElseThrow().spec(), filters))
             .toList();
   }
 
-  private static boolean passes(VolumeSpec spec, FilterSet filters) {
-    return filters.labels("label", spec.labels())
-        && any(filters.of("driver"), driver -> CsiInfo.sameDriver(driver, spec.driver()))
-        && any(filters.of("name"), part -> hasPart(spec.name(), part));
+  private static boolean matches(VolumeSpec spec, FilterSet filters) {
+    return filters.matchesLabels("label", spec.labels())
+        && isEmptyOrAnyMatch(
+            filters.of("driver"), driver -> CsiInfo.sameDriver(driver, spec.driver()))
+        && isEmptyOrAnyMatch(filters.of("name"), pattern -> matchesName(spec.name(), pattern));
   }
 
   /** Matches a name filter. Of the engine's regular expressions, only ^ and $ are supported. */
-  private static boolean hasPart(String name, String part) {
-    return ("^" + name + "$").contains(part);
+  private static boolean matchesName(String name, String pattern) {
+    return ("^" + name + "$").contains(pattern);
   }
 
-  private static boolean any(List<String> wanted, Predicate<String> test) {
-    return wanted.isEmpty() || wanted.stream().anyMatch(test);
+  private static boolean isEmptyOrAnyMatch(List<String> values, Predicate<String> test) {
+    return values.isEmpty() || values.stream().anyMatch(test);
   }
 }

@@ -44,13 +44,14 @@ public record VolumeOverview(Gate gate) {
     routes.get("/skep/v1/volumes", LimitedReads.reading(gate, gate.ofView(VolumeOverview::list)));
   }
 
-  private static CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
-    SwarmView view = source.get();
-    Map<VolumeId, Set<ServiceId>> users = users(view, request.shown());
+  private static CompletionStage<ApiResponse> list(
+      ApiRequest request, Supplier<SwarmView> viewSupplier) {
+    SwarmView view = viewSupplier.get();
+    Map<VolumeId, Set<ServiceId>> servicesByVolume = servicesByVolume(view, request.readRights());
     ObjectNode json = Json.object();
     ArrayNode all = json.putArray("volumes");
     view.shared().volumes().all().entrySet().stream()
-        .filter(each -> VolumeLookup.isShown(each.getValue().value(), request))
+        .filter(each -> VolumeLookup.isVisible(each.getValue().value(), request))
         .sorted(
             Map.Entry.comparingByValue(
                 Comparator.<Versioned<Volume>, String>comparing(each -> each.value().name())
@@ -58,31 +59,33 @@ public record VolumeOverview(Gate gate) {
         .forEach(
             each ->
                 all.add(
-                    volume(
+                    volumeJson(
                         view,
                         each.getKey(),
                         each.getValue().value(),
-                        users.getOrDefault(each.getKey(), Set.of()))));
+                        servicesByVolume.getOrDefault(each.getKey(), Set.of()))));
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
   }
 
   /** Returns, for each volume, the services that mount it and that the client may read. */
-  private static Map<VolumeId, Set<ServiceId>> users(SwarmView view, Rights rights) {
-    Map<VolumeId, Set<ServiceId>> users = new HashMap<>();
+  private static Map<VolumeId, Set<ServiceId>> servicesByVolume(SwarmView view, Rights rights) {
+    Map<VolumeId, Set<ServiceId>> servicesByVolume = new HashMap<>();
     for (ServiceId service : new TreeMap<>(view.serviceNames()).values()) {
       ServiceSpec spec = view.service(service).orElseThrow().value().spec();
-      if (rights.allow(
+      if (rights.allows(
           new Action(Verb.READ, Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels())))) {
         ClusterMount.of(spec.taskTemplate()).stream()
             .flatMap(mount -> view.shared().volumes().selectedBy(mount).stream())
-            .forEach(id -> users.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(service));
+            .forEach(
+                id ->
+                    servicesByVolume.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(service));
       }
     }
-    return users;
+    return servicesByVolume;
   }
 
-  private static ObjectNode volume(
-      SwarmView view, VolumeId id, Volume volume, Set<ServiceId> users) {
+  private static ObjectNode volumeJson(
+      SwarmView view, VolumeId id, Volume volume, Set<ServiceId> serviceIds) {
     AccessMode mode = volume.mode();
     ObjectNode json =
         Json.object()
@@ -97,10 +100,11 @@ public record VolumeOverview(Gate gate) {
         .put("availability", volume.availability())
         .put("state", VolumeState.of(volume).toString())
         .put("createdAt", volume.createdAt().toString());
-    json.putArray("nodes").addAll(volume.attachments().stream().map(VolumeOverview::node).toList());
-    volume.keepers().stream().map(Keeper::words).distinct().forEach(json.putArray("slots")::add);
+    json.putArray("nodes")
+        .addAll(volume.attachments().stream().map(VolumeOverview::attachmentJson).toList());
+    volume.keepers().stream().map(Keeper::slotName).distinct().forEach(json.putArray("slots")::add);
     ArrayNode services = json.putArray("services");
-    users.forEach(
+    serviceIds.forEach(
         each ->
             services
                 .addObject()
@@ -110,7 +114,7 @@ public record VolumeOverview(Gate gate) {
     return json;
   }
 
-  private static ObjectNode node(Attachment attachment) {
+  private static ObjectNode attachmentJson(Attachment attachment) {
     ObjectNode json =
         Json.object()
             .put("id", attachment.node().value())

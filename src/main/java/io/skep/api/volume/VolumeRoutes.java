@@ -14,9 +14,9 @@ import io.skep.api.http.AsOf;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
+import io.skep.api.proxy.BackingNetworkJson;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalVolumeRequests;
-import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.resource.FilterSet;
 import io.skep.model.VolumeId;
 import io.skep.state.SwarmView;
@@ -38,94 +38,100 @@ public final class VolumeRoutes {
   private final Gate gate;
   private final VolumeChanges changes;
 
-  public VolumeRoutes(EngineProxy engineProxy, SwarmLifecycle lifecycle, Duration keyMemory) {
+  public VolumeRoutes(
+      EngineProxy engineProxy, SwarmLifecycle lifecycle, Duration idempotencyKeyTtl) {
     this.local = new LocalVolumeRequests(engineProxy);
     this.lifecycle = lifecycle;
     this.gate = new Gate(lifecycle);
-    this.changes = new VolumeChanges(gate, keyMemory);
+    this.changes = new VolumeChanges(gate, idempotencyKeyTtl);
   }
 
   /** Adds the routes. The operator decorates the handler that removes a local volume. */
-  public void addTo(Router.Builder routes, UnaryOperator<Handler> removing) {
+  public void addTo(Router.Builder routes, UnaryOperator<Handler> wrapLocalRemove) {
     routes
-        .get("/volumes", either(this::list, local::answer))
-        .post("/volumes/create", either(changes.creating(), local::answer))
+        .get("/volumes", byScope(this::list, local::forward))
+        .post("/volumes/create", byScope(changes.createHandler(), local::forward))
         .get(
-            "/volumes/{name}", either(gate.viewing(gate.ofView(VolumeRoutes::one)), this::ofEngine))
+            "/volumes/{name}",
+            byScope(gate.localRead(gate.ofView(VolumeRoutes::inspect)), this::forwardToEngine))
         .on("PUT", "/volumes/{name}", this::update)
-        .delete("/volumes/{name}", either(changes.removing(), removing.apply(this::ofEngine)));
+        .delete(
+            "/volumes/{name}",
+            byScope(changes.removeHandler(), wrapLocalRemove.apply(this::forwardToEngine)));
   }
 
-  private static Handler either(Handler ofCluster, Handler ofEngine) {
+  private static Handler byScope(Handler clusterHandler, Handler localHandler) {
     return request ->
-        (VolumeScope.isCluster(request.headers()) ? ofCluster : ofEngine).handle(request);
+        (VolumeScope.isCluster(request.headers()) ? clusterHandler : localHandler).handle(request);
   }
 
   /** Forwards to the engine. A 404 gets Swarm's message if a cluster volume could be meant. */
-  private CompletionStage<ApiResponse> ofEngine(ApiRequest request) {
+  private CompletionStage<ApiResponse> forwardToEngine(ApiRequest request) {
     boolean mayBeCluster =
-        VolumeScope.isRecent(request.version()) && lifecycle.manager().isPresent();
+        VolumeScope.supportsClusterVolumes(request.version()) && lifecycle.manager().isPresent();
     return local
-        .answer(request)
+        .forward(request)
         .thenApply(
-            engines ->
-                mayBeCluster && engines.status() == 404
+            engineResponse ->
+                mayBeCluster && engineResponse.status() == 404
                     ? ApiResponse.error(404, "volume " + request.variable("name") + " not found")
-                    : engines);
+                    : engineResponse);
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request) {
-    boolean isPast = AsOf.of(request.query(), request.headers()).isPresent();
-    return isPast || !request.shown().allow(new Action(Verb.READ, Kind.VOLUME))
-        ? gate.viewing(gate.ofView(VolumeRoutes::clusterList)).handle(request)
-        : wholeList(request);
+    boolean isHistorical = AsOf.of(request.query(), request.headers()).isPresent();
+    return isHistorical || !request.readRights().allows(new Action(Verb.READ, Kind.VOLUME))
+        ? gate.localRead(gate.ofView(VolumeRoutes::listCluster)).handle(request)
+        : listLocalAndCluster(request);
   }
 
   /** Waits until this manager's view is current; completes with the failure, or empty if none. */
-  private CompletionStage<Optional<Throwable>> caughtUp(ApiRequest request) {
+  private CompletionStage<Optional<Throwable>> awaitCurrentView(ApiRequest request) {
     return gate.upToDate(request)
         .handle(
-            (_, why) ->
-                Optional.ofNullable(why).map(it -> Objects.requireNonNullElse(it.getCause(), it)));
+            (_, failure) ->
+                Optional.ofNullable(failure)
+                    .map(it -> Objects.requireNonNullElse(it.getCause(), it)));
   }
 
-  private CompletionStage<ApiResponse> wholeList(ApiRequest request) {
+  private CompletionStage<ApiResponse> listLocalAndCluster(ApiRequest request) {
     return local
-        .answer(request)
+        .forward(request)
         .thenCombine(
-            caughtUp(request),
-            (engines, trouble) -> {
-              if (engines.status() != 200
-                  || !(MadeNetwork.tree(engines) instanceof ObjectNode all)) {
-                return engines;
+            awaitCurrentView(request),
+            (engineResponse, viewFailure) -> {
+              if (engineResponse.status() != 200
+                  || !(BackingNetworkJson.parseBody(engineResponse) instanceof ObjectNode body)) {
+                return engineResponse;
               }
-              trouble.ifPresentOrElse(
-                  why ->
-                      all.withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)
-                          .add(String.valueOf(why.getMessage())),
-                  () -> addVolumes(all, gate.manager().view().current(), request));
-              return ApiResponse.json(200, all);
+              viewFailure.ifPresentOrElse(
+                  failure ->
+                      body.withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)
+                          .add(String.valueOf(failure.getMessage())),
+                  () -> addVolumes(body, gate.manager().view().current(), request));
+              return ApiResponse.json(200, body);
             });
   }
 
-  private static CompletionStage<ApiResponse> clusterList(
+  private static CompletionStage<ApiResponse> listCluster(
       ApiRequest request, Supplier<SwarmView> view) {
-    ObjectNode all = Json.object();
-    all.putArray("Volumes");
-    addVolumes(all.putNull("Warnings"), view.get(), request);
-    return CompletableFuture.completedFuture(ApiResponse.json(200, all));
+    ObjectNode body = Json.object();
+    body.putArray("Volumes");
+    addVolumes(body.putNull("Warnings"), view.get(), request);
+    return CompletableFuture.completedFuture(ApiResponse.json(200, body));
   }
 
-  private static void addVolumes(ObjectNode all, SwarmView view, ApiRequest request) {
-    for (VolumeId id : VolumeLookup.selected(view, new FilterSet(request.filters(400)))) {
-      if (VolumeLookup.isShown(view.shared().volumes().get(id).orElseThrow(), request)) {
-        all.withArray("/Volumes", JsonNode.OverwriteMode.NULLS, true).add(VolumeJson.of(view, id));
+  private static void addVolumes(ObjectNode body, SwarmView view, ApiRequest request) {
+    for (VolumeId id : VolumeLookup.filter(view, new FilterSet(request.filters(400)))) {
+      if (VolumeLookup.isVisible(view.shared().volumes().get(id).orElseThrow(), request)) {
+        body.withArray("/Volumes", JsonNode.OverwriteMode.NULLS, true).add(VolumeJson.of(view, id));
       }
     }
   }
 
-  private static CompletionStage<ApiResponse> one(ApiRequest request, Supplier<SwarmView> source) {
-    SwarmView view = source.get();
+  private static CompletionStage<ApiResponse> inspect(
+      ApiRequest request, Supplier<SwarmView> viewSupplier) {
+    SwarmView view = viewSupplier.get();
     VolumeId id = VolumeLookup.find(view, request.variable("name"));
     return CompletableFuture.completedFuture(ApiResponse.json(200, VolumeJson.of(view, id)));
   }
@@ -135,6 +141,6 @@ public final class VolumeRoutes {
       throw new ApiException(
           503, "volume update only valid for cluster volumes, but swarm is unavailable");
     }
-    return changes.updating().handle(request);
+    return changes.updateHandler().handle(request);
   }
 }

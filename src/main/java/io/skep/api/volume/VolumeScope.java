@@ -27,9 +27,9 @@ import org.apache.pekko.util.ByteString;
 public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
   private static final String HEADER = "X-Skep-Volume-Scope";
   private static final String CLUSTER = "cluster";
-  private static final ApiVersion CLUSTER_VOLUMES = new ApiVersion(1, 42);
+  private static final ApiVersion MIN_CLUSTER_VERSION = new ApiVersion(1, 42);
 
-  public static boolean concerns(RequestTarget target) {
+  public static boolean isVolumePath(RequestTarget target) {
     List<String> path = target.segments();
     return !path.isEmpty() && path.getFirst().equals("volumes");
   }
@@ -39,8 +39,8 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
     return headers.value(HEADER).filter(CLUSTER::equals).isPresent();
   }
 
-  static boolean isRecent(ApiVersion version) {
-    return version.compareTo(CLUSTER_VOLUMES) >= 0;
+  static boolean supportsClusterVolumes(ApiVersion version) {
+    return version.compareTo(MIN_CLUSTER_VERSION) >= 0;
   }
 
   /**
@@ -54,17 +54,21 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
 
   private boolean isAboutCluster(IncomingRequest request, Rights rights) throws IOException {
     List<String> path = request.target().segments();
-    boolean isRecent = isRecent(request.target().version().orElse(ApiVersion.MAXIMUM));
+    boolean supportsCluster =
+        supportsClusterVolumes(request.target().version().orElse(ApiVersion.MAXIMUM));
     return path.size() <= 2
         && switch (request.head().method()) {
           case "POST" ->
-              isRecent && path.getLast().equals("create") && hasClusterSpec(request.body());
+              supportsCluster && path.getLast().equals("create") && hasClusterSpec(request.body());
           case "PUT" -> path.size() == 2;
           // Only cluster volumes have a history, so a query about the past is for them.
           case "GET" ->
               AsOf.of(request.query(), request.head().headers()).isPresent()
-                  || (isRecent && reaches(request, Verb.READ, rights));
-          case "DELETE" -> isRecent && path.size() == 2 && reaches(request, Verb.DELETE, rights);
+                  || (supportsCluster && targetsClusterVolume(request, Verb.READ, rights));
+          case "DELETE" ->
+              supportsCluster
+                  && path.size() == 2
+                  && targetsClusterVolume(request, Verb.DELETE, rights);
           default -> false;
         };
   }
@@ -81,36 +85,37 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
     }
   }
 
-  private boolean reaches(IncomingRequest request, Verb verb, Rights rights) {
+  private boolean targetsClusterVolume(IncomingRequest request, Verb verb, Rights rights) {
     ActiveSwarm swarm = lifecycle.manager().orElse(null);
-    boolean mayCluster = rights.allowSome(new Action(verb, Kind.CLUSTER_VOLUME));
-    boolean mayLocal = rights.allow(new Action(verb, Kind.VOLUME));
+    boolean clusterAllowed = rights.allowsSome(new Action(verb, Kind.CLUSTER_VOLUME));
+    boolean localAllowed = rights.allows(new Action(verb, Kind.VOLUME));
     // A client with neither right but read access learns which cluster right is missing.
-    boolean isTold = !mayLocal && rights.allow(new Action(Verb.READ, Kind.CLUSTER_VOLUME));
-    if (swarm == null || !(mayCluster || isTold)) {
+    boolean explainsDenial =
+        !localAllowed && rights.allows(new Action(Verb.READ, Kind.CLUSTER_VOLUME));
+    if (swarm == null || !(clusterAllowed || explainsDenial)) {
       return false;
     }
     List<String> path = request.target().segments();
-    if (mayCluster && (path.size() == 1 || !mayLocal)) {
+    if (clusterAllowed && (path.size() == 1 || !localAllowed)) {
       return true;
     }
-    String asked = path.getLast();
-    if (asked.isEmpty() || !engineLacks(asked)) {
+    String name = path.getLast();
+    if (name.isEmpty() || !isAbsentFromEngine(name)) {
       return false;
     }
-    if (!VolumeLookup.knows(swarm.view().current(), asked)
-        && !Gate.takesStale(request.head().headers())) {
+    if (!VolumeLookup.exists(swarm.view().current(), name)
+        && !Gate.acceptsStale(request.head().headers())) {
       // The view may be stale, so catch up. Without a leader, the engine's 404 stands.
       Gate.upToDate(lifecycle).exceptionally(_ -> null).toCompletableFuture().join();
     }
-    return VolumeLookup.knows(swarm.view().current(), asked);
+    return VolumeLookup.exists(swarm.view().current(), name);
   }
 
   /** True only on a 404, so that an engine failure never redirects to a cluster volume. */
-  private boolean engineLacks(String name) {
+  private boolean isAbsentFromEngine(String name) {
     return engine
         .get(ApiVersion.MAXIMUM, "/volumes/" + UrlText.encode(name))
-        .handle((answer, failure) -> failure == null && answer.head().status() == 404)
+        .handle((response, failure) -> failure == null && response.head().status() == 404)
         .toCompletableFuture()
         .join();
   }

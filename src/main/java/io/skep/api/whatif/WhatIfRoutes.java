@@ -8,7 +8,7 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
 import io.skep.state.SwarmView;
-import io.skep.whatif.RecordedTime;
+import io.skep.whatif.RecordedPeriod;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,45 +24,46 @@ import java.util.concurrent.Executor;
  */
 public final class WhatIfRoutes {
   private final Gate gate;
-  private final Executor reader;
+  private final Executor diskReadExecutor;
 
-  public WhatIfRoutes(Gate gate, Executor reader) {
+  public WhatIfRoutes(Gate gate, Executor diskReadExecutor) {
     this.gate = gate;
-    this.reader = reader;
+    this.diskReadExecutor = diskReadExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.post("/skep/v1/what-if", gate.viewing(this::answer));
+    return routes.post("/skep/v1/what-if", gate.localRead(this::simulate));
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request) {
-    Question question = new Question(request.json());
-    AsOf from = question.from();
+  private CompletionStage<ApiResponse> simulate(ApiRequest request) {
+    WhatIfRequest body = new WhatIfRequest(request.json());
+    AsOf from = body.from();
     return gate.index(from, request)
         .thenCombine(
-            gate.start(from, request),
-            (asked, start) -> asked < start.index() ? new AsOf.Event(start.index()) : from)
-        .thenCompose(known -> answer(request, question, known));
+            gate.viewAtStart(from, request),
+            (requestedIndex, start) ->
+                requestedIndex < start.index() ? new AsOf.Event(start.index()) : from)
+        .thenCompose(clampedFrom -> simulate(request, body, clampedFrom));
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request, Question question, AsOf from) {
+  private CompletionStage<ApiResponse> simulate(ApiRequest request, WhatIfRequest body, AsOf from) {
     ActiveSwarm swarm = gate.manager();
-    Optional<AsOf> to = question.to();
+    Optional<AsOf> to = body.to();
     SwarmView now = swarm.view().current();
     return gate.view(from, request)
         .thenCombineAsync(
             to.map(moment -> gate.index(moment, request))
                 .orElseGet(() -> CompletableFuture.completedStage(now.index())),
-            (start, last) -> {
-              RecordedTime time =
-                  new RecordedTime(
+            (start, lastIndex) -> {
+              RecordedPeriod time =
+                  new RecordedPeriod(
                       start,
-                      time(swarm, from),
-                      to.map(moment -> time(swarm, moment)).orElse(request.receivedAt()),
+                      timeOf(swarm, from),
+                      to.map(moment -> timeOf(swarm, moment)).orElse(request.receivedAt()),
                       swarm
                           .history()
                           .from(start.index())
-                          .takeWhile(event -> event.index() <= last)
+                          .takeWhile(event -> event.index() <= lastIndex)
                           .iterator());
               if (!time.start().isBefore(time.end())) {
                 throw new ApiException(
@@ -71,16 +72,16 @@ public final class WhatIfRoutes {
               return ApiResponse.stream(
                   200,
                   Optional.of("text/event-stream"),
-                  WhatIfWork.start(
+                  WhatIfRun.start(
                           time,
-                          question.changes(start, now, request.version(), swarm.limits()),
+                          body.changes(start, now, request.version(), swarm.limits()),
                           swarm.limits())
                       .progress());
             },
-            reader);
+            diskReadExecutor);
   }
 
-  private static Instant time(ActiveSwarm swarm, AsOf moment) {
+  private static Instant timeOf(ActiveSwarm swarm, AsOf moment) {
     return switch (moment) {
       case AsOf.Time(Instant time) -> time;
       case AsOf.Event(long index) ->

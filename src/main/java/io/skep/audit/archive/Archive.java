@@ -27,16 +27,16 @@ import java.util.stream.Stream;
  * @param pieces all pieces in the directory, including those that a leader wrote but never used
  */
 public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
-  private static final Comparator<Piece> NEWEST =
+  private static final Comparator<Piece> OLDEST_FIRST =
       Comparator.comparing(Piece::time).thenComparingLong(Piece::last);
 
   /** Opens the archive in a directory or, given a piece's file, the archive up to that piece. */
-  public static Archive at(Path place, List<String> keys) throws IOException {
-    Optional<Piece> last = Files.isRegularFile(place) ? piece(place) : Optional.empty();
-    Path directory = last.isPresent() ? Directories.parent(place) : place;
+  public static Archive open(Path path, List<String> keys) throws IOException {
+    Optional<Piece> last = Files.isRegularFile(path) ? parsePiece(path) : Optional.empty();
+    Path directory = last.isPresent() ? Directories.parent(path) : path;
     if (!Files.isDirectory(directory)) {
       throw new IOException(
-          place
+          path
               + " is no archive (expected: the directory of skep.retention.archive, or a piece in it)");
     }
     try (Stream<Path> files = Files.list(directory)) {
@@ -44,7 +44,7 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
           directory,
           keys,
           files
-              .flatMap(file -> piece(file).stream())
+              .flatMap(file -> parsePiece(file).stream())
               .filter(
                   piece ->
                       last.map(end -> piece.equals(end) || piece.last() < end.first()).orElse(true))
@@ -52,46 +52,46 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     }
   }
 
-  private static Optional<Piece> piece(Path file) {
-    return Piece.named(String.valueOf(file.getFileName()));
+  private static Optional<Piece> parsePiece(Path file) {
+    return Piece.parse(String.valueOf(file.getFileName()));
   }
 
   /** Returns the newest piece and its predecessors, oldest first. Skips over missing pieces. */
   public List<Piece> chain() {
     List<Piece> chain = new ArrayList<>();
-    for (Optional<Piece> next = pieces.stream().max(NEWEST);
+    for (Optional<Piece> next = pieces.stream().max(OLDEST_FIRST);
         next.isPresent();
-        next = previous(next.get())) {
+        next = predecessor(next.get())) {
       chain.add(next.get());
     }
     return chain.reversed();
   }
 
   /** Returns a piece's predecessor. If several end right before it, its header decides. */
-  private Optional<Piece> previous(Piece next) {
+  private Optional<Piece> predecessor(Piece next) {
     if (pieces.stream().filter(piece -> piece.last() + 1 == next.first()).count() < 2) {
-      return before(next.first());
+      return pieceBefore(next.first());
     }
     try {
-      return Piece.named(read(next, ExportVerifier::startOf).piece())
+      return Piece.parse(read(next, ExportVerifier::startOf).piece())
           .filter(piece -> piece.last() < next.first())
-          .or(() -> before(next.first()));
+          .or(() -> pieceBefore(next.first()));
     } catch (ForgedException _) {
-      return before(next.first()); // The error is reported when that piece is read.
+      return pieceBefore(next.first()); // The error is reported when that piece is read.
     }
   }
 
   /** Returns the pieces that overlap the {@link #chain} but are not part of it. */
-  public List<Piece> aside() {
+  public List<Piece> overlappingPieces() {
     Set<Piece> chain = Set.copyOf(chain());
-    return pieces.stream().filter(piece -> !chain.contains(piece)).sorted(NEWEST).toList();
+    return pieces.stream().filter(piece -> !chain.contains(piece)).sorted(OLDEST_FIRST).toList();
   }
 
   /**
    * Returns the first range of events up to index {@code end} that no piece covers, judging by file
    * names. Events before the oldest piece do not count, because old pieces may be stored elsewhere.
    */
-  public Optional<String> gap(long end) {
+  public Optional<String> firstGap(long end) {
     long next = pieces.stream().mapToLong(Piece::first).min().orElse(end + 1);
     long last = end;
     for (Piece piece : pieces.stream().sorted(Comparator.comparingLong(Piece::first)).toList()) {
@@ -112,10 +112,10 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
   }
 
   /** Returns the last piece that ends before the event with this index. */
-  Optional<Piece> before(long index) {
+  Optional<Piece> pieceBefore(long index) {
     return pieces.stream()
         .filter(piece -> piece.last() < index)
-        .max(Comparator.comparingLong(Piece::last).thenComparing(NEWEST));
+        .max(Comparator.comparingLong(Piece::last).thenComparing(OLDEST_FIRST));
   }
 
   /** Reads the decrypted content of a piece, which is a log export. */
@@ -140,7 +140,7 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
       return reader.read(export);
     } catch (NoSuchFileException e) {
       throw new ForgedException(piece + " is missing");
-    } catch (AgeStreams.WrongKey e) {
+    } catch (AgeStreams.WrongKeyException e) {
       throw new ForgedException(
           piece + " does not open with this key, or its beginning is damaged");
     } catch (PayloadException e) {

@@ -4,7 +4,7 @@ import io.skep.audit.proof.CompactRange;
 import io.skep.audit.proof.EventRecord;
 import io.skep.audit.proof.ExportStart;
 import io.skep.audit.proof.ExportVerifier;
-import io.skep.audit.proof.ExportVerifier.Earlier;
+import io.skep.audit.proof.ExportVerifier.KnownCheckpoint;
 import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.Gaps;
@@ -30,24 +30,24 @@ import org.jspecify.annotations.Nullable;
  * about 100 bytes per kept event, which is an event that a file repeats from outside its own range.
  */
 public final class ArchiveVerifier implements ExportVerifier.Progress {
-  private static final String RETENTION = EntityKind.HISTORY.persistenceId("");
+  private static final String RETENTION_ID_PREFIX = EntityKind.HISTORY.persistenceId("");
 
   private final Archive archive;
-  private final @Nullable Earlier earlier;
+  private final @Nullable KnownCheckpoint knownCheckpoint;
   private final ExportVerifier.Progress progress;
   private final List<String> problems = new ArrayList<>();
 
   /** The hashes that later files claim for their kept events, by index, until they are checked. */
-  private final Map<Long, Hash> claimed = new HashMap<>();
+  private final Map<Long, Hash> claimedHashes = new HashMap<>();
 
   /** The hashes of retention events by index. Earlier pieces contain copies of these events. */
-  private final Map<Long, Hash> records = new HashMap<>();
+  private final Map<Long, Hash> retentionHashes = new HashMap<>();
 
-  private final List<Long> disputed = new ArrayList<>();
-  private long done;
-  private long size;
-  private long emptied;
-  private int pieces;
+  private final List<Long> conflictingIndexes = new ArrayList<>();
+  private long verifiedEvents;
+  private long totalEvents;
+  private long emptiedEvents;
+  private int verifiedPieces;
 
   /** The events without content that no trusted key has signed for. */
   private Gaps gaps = Gaps.NONE;
@@ -55,40 +55,42 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   /**
    * The outcome of the verification.
    *
-   * @param whole the newest file's result, with the emptied events and unsigned gaps of all files;
-   *     null if that file is invalid
+   * @param combined the newest file's result, with the emptied events and unsigned gaps of all
+   *     files; null if that file is invalid
    * @param problems one for each missing or invalid piece, oldest first
    */
-  public record Result(@Nullable Verified whole, int pieces, List<String> problems) {}
+  public record Result(@Nullable Verified combined, int verifiedPieces, List<String> problems) {}
 
   /**
    * Creates a single-use verifier.
    *
-   * @param earlier a checkpoint that must be a prefix of the same log; null for none
+   * @param knownCheckpoint a checkpoint that must be a prefix of the same log; null for none
    */
   public ArchiveVerifier(
-      Archive archive, @Nullable Earlier earlier, ExportVerifier.Progress progress) {
+      Archive archive,
+      @Nullable KnownCheckpoint knownCheckpoint,
+      ExportVerifier.Progress progress) {
     this.archive = archive;
-    this.earlier = earlier;
+    this.knownCheckpoint = knownCheckpoint;
     this.progress = progress;
   }
 
   /** Verifies an export and all pieces before it. Throws if the export itself is invalid. */
   public Result verify(InputStream export, List<VerifierKey> keys)
       throws IOException, ForgedException {
-    Verified newest = ExportVerifier.verify(export, keys, earlier, this);
-    done = newest.checkpoint().size() - newest.start().after();
-    emptied = newest.emptied();
+    Verified newest = ExportVerifier.verify(export, keys, knownCheckpoint, this);
+    verifiedEvents = newest.checkpoint().size() - newest.start().archivedIndex();
+    emptiedEvents = newest.emptiedEvents();
     gaps = newest.unsignedGaps();
-    back(newest.start());
+    verifyBackwards(newest.start());
     return result(newest, "");
   }
 
   /** Verifies all pieces of the archive, which must not be empty. */
   public Result verify(List<VerifierKey> keys) {
     Piece last = archive.chain().getLast();
-    Optional<Verified> newest = verify(last, keys, earlier, true);
-    back(newest.map(Verified::start).orElseGet(() -> guessed(last.first())));
+    Optional<Verified> newest = verify(last, keys, knownCheckpoint, true);
+    verifyBackwards(newest.map(Verified::start).orElseGet(() -> guessStart(last.first())));
     return result(newest.orElse(null), " (if a later record does, also give an export as FILE)");
   }
 
@@ -106,51 +108,52 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
             : new Verified(
                 newest.checkpoint(),
                 newest.signers(),
-                newest.last(),
-                emptied,
+                newest.lastEventTime(),
+                emptiedEvents,
                 ExportStart.FIRST_EVENT,
                 false,
                 gaps),
-        pieces,
+        verifiedPieces,
         problems.reversed());
   }
 
-  private void back(ExportStart from) {
+  private void verifyBackwards(ExportStart from) {
     ExportStart next = from;
     boolean isVouchedFor = true;
-    while (!next.piece().isEmpty() || next.after() > 0) {
+    while (!next.piece().isEmpty() || next.archivedIndex() > 0) {
       ExportStart start = next;
       Piece piece =
-          Piece.named(start.piece())
-              .filter(it -> start.after() == 0 || it.last() == start.after())
+          Piece.parse(start.piece())
+              .filter(it -> start.archivedIndex() == 0 || it.last() == start.archivedIndex())
               .orElse(null);
       if (piece == null) {
         problems.add(
-            "the file after event " + start.after() + " does not name the piece before it");
-        next = guessed(start.after() + 1);
+            "the file after event " + start.archivedIndex() + " does not name the piece before it");
+        next = guessStart(start.archivedIndex() + 1);
         continue;
       }
-      boolean isWithin = earlier != null && earlier.checkpoint().size() <= piece.last();
+      boolean coversCheckpoint =
+          knownCheckpoint != null && knownCheckpoint.checkpoint().size() <= piece.last();
       isVouchedFor &= start.signer() != null;
       Optional<Verified> verified =
           verify(
               piece,
               Optional.ofNullable(start.signer()).stream().toList(),
-              isWithin ? earlier : null,
+              coversCheckpoint ? knownCheckpoint : null,
               isVouchedFor);
-      if (start.after() > 0
+      if (start.archivedIndex() > 0
           && verified
               .filter(it -> !it.checkpoint().root().equals(start.tree().root()))
               .isPresent()) {
         problems.add(piece + " is not of the history that follows it");
       }
-      next = verified.map(Verified::start).orElseGet(() -> guessed(piece.first()));
+      next = verified.map(Verified::start).orElseGet(() -> guessStart(piece.first()));
     }
   }
 
   /** Finds a file's predecessor by name, if its header is unusable. Reports missing events. */
-  private ExportStart guessed(long first) {
-    Optional<Piece> before = archive.before(first);
+  private ExportStart guessStart(long first) {
+    Optional<Piece> before = archive.pieceBefore(first);
     long last = before.map(Piece::last).orElse(0L);
     if (last + 1 < first) {
       problems.add("no piece has the events " + (last + 1) + " to " + (first - 1));
@@ -165,50 +168,54 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
    *     nothing
    */
   private Optional<Verified> verify(
-      Piece piece, List<VerifierKey> keys, @Nullable Earlier within, boolean isTrusted) {
+      Piece piece,
+      List<VerifierKey> keys,
+      @Nullable KnownCheckpoint knownCheckpoint,
+      boolean isTrusted) {
     try {
       Verified verified =
-          archive.read(piece, export -> ExportVerifier.verify(export, keys, within, this));
-      piece.requireContent(verified);
-      if (!disputed.isEmpty()) {
-        problems.add(piece + " and a later file disagree about event " + disputed.getFirst());
+          archive.read(piece, export -> ExportVerifier.verify(export, keys, knownCheckpoint, this));
+      piece.requireMatches(verified);
+      if (!conflictingIndexes.isEmpty()) {
+        problems.add(
+            piece + " and a later file disagree about event " + conflictingIndexes.getFirst());
       }
-      pieces++;
-      emptied += verified.emptied();
+      verifiedPieces++;
+      emptiedEvents += verified.emptiedEvents();
       gaps = gaps.plus(isTrusted ? verified.unsignedGaps() : verified.gaps());
       return Optional.of(verified);
     } catch (ForgedException e) {
       problems.add(String.valueOf(e.getMessage()));
       return Optional.empty();
     } finally {
-      disputed.clear();
-      done += piece.last() - piece.first() + 1;
+      conflictingIndexes.clear();
+      verifiedEvents += piece.last() - piece.first() + 1;
     }
   }
 
   @Override
-  public void verified(long events, long ofFile) {
-    size = Math.max(size, ofFile);
-    progress.verified(done, size);
+  public void onProgress(long events, long logSize) {
+    totalEvents = Math.max(totalEvents, logSize);
+    progress.onProgress(verifiedEvents, totalEvents);
   }
 
   @Override
-  public void event(EventRecord event, Hash leaf) {
-    compare(event, claimed.remove(event.index()), leaf);
-    if (event.entity().startsWith(RETENTION)) {
-      records.put(event.index(), leaf);
+  public void onEvent(EventRecord event, Hash leaf) {
+    compare(event, claimedHashes.remove(event.index()), leaf);
+    if (event.entity().startsWith(RETENTION_ID_PREFIX)) {
+      retentionHashes.put(event.index(), leaf);
     }
   }
 
   @Override
-  public void kept(EventRecord event, Hash leaf) {
-    Hash known = records.get(event.index());
-    compare(event, known == null ? claimed.putIfAbsent(event.index(), leaf) : known, leaf);
+  public void onKeptEvent(EventRecord event, Hash leaf) {
+    Hash known = retentionHashes.get(event.index());
+    compare(event, known == null ? claimedHashes.putIfAbsent(event.index(), leaf) : known, leaf);
   }
 
   private void compare(EventRecord event, @Nullable Hash known, Hash leaf) {
-    if (known != null && !known.equals(leaf) && disputed.isEmpty()) {
-      disputed.add(event.index());
+    if (known != null && !known.equals(leaf) && conflictingIndexes.isEmpty()) {
+      conflictingIndexes.add(event.index());
     }
   }
 }

@@ -3,7 +3,7 @@ package io.skep.audit.archive;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.ExportVerifier;
-import io.skep.audit.proof.ExportVerifier.Earlier;
+import io.skep.audit.proof.ExportVerifier.KnownCheckpoint;
 import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.Hash;
 import io.skep.files.AgeKeys;
@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  * @param recipients a file with the public keys for which pieces are encrypted
  */
 public record ArchiveWriter(Path directory, Path recipients) {
-  private static final String MARK = "skep-archive-";
-  private static final String UNFINISHED = "[0-9]*Z-????????.age.*-*-*-*-*.new";
+  private static final String MARKER_PREFIX = "skep-archive-";
+  private static final String TEMP_FILE_GLOB = "[0-9]*Z-????????.age.*-*-*-*-*.new";
 
   /**
    * Checks that the directory has this swarm's marker file, or creates the marker in an unused
@@ -46,12 +46,13 @@ public record ArchiveWriter(Path directory, Path recipients) {
               + " is no directory on this manager (expected: the absolute path of one that all managers have mounted)");
     }
     var _ = publicKeys();
-    Path mark = directory.resolve(MARK + owner);
-    if (Files.exists(mark)) {
+    Path marker = directory.resolve(MARKER_PREFIX + owner);
+    if (Files.exists(marker)) {
       return;
     }
-    try (DirectoryStream<Path> others = Files.newDirectoryStream(directory, MARK + "*")) {
-      if (others.iterator().hasNext()) {
+    try (DirectoryStream<Path> otherMarkers =
+        Files.newDirectoryStream(directory, MARKER_PREFIX + "*")) {
+      if (otherMarkers.iterator().hasNext()) {
         throw new IOException(
             directory
                 + " is the archive of another swarm, or of the one that this was restored from (expected: a directory of its own)");
@@ -60,9 +61,9 @@ public record ArchiveWriter(Path directory, Path recipients) {
     if (hasPieces) {
       throw new IOException(
           "%s is not the directory of the earlier pieces (expected: the same mount on all managers; to go on in a new directory, create the empty file %s)"
-              .formatted(directory, mark));
+              .formatted(directory, marker));
     }
-    Files.createFile(mark);
+    Files.createFile(marker);
   }
 
   private List<String> publicKeys() throws IOException {
@@ -85,11 +86,12 @@ public record ArchiveWriter(Path directory, Path recipients) {
   public void write(
       Piece piece, Supplier<Optional<byte[]>> export, Hash root, ExportVerifier.Progress progress)
       throws IOException {
-    KeyPair own = newKey();
+    KeyPair throwawayKey = newKey();
     List<String> keys =
-        Stream.concat(publicKeys().stream(), Stream.of(own.getPublic().toString())).toList();
+        Stream.concat(publicKeys().stream(), Stream.of(throwawayKey.getPublic().toString()))
+            .toList();
     Path file = directory.resolve(piece.name());
-    deleteUnfinished();
+    deleteTempFiles();
     try (AtomicFile next = AtomicFile.openShared(file, AtomicFile.PUBLIC)) {
       try (OutputStream out = AgeStreams.encrypting(next.out(), keys)) {
         for (Optional<byte[]> bytes = export.get(); bytes.isPresent(); bytes = export.get()) {
@@ -97,21 +99,22 @@ public record ArchiveWriter(Path directory, Path recipients) {
         }
       }
       next.sync();
-      Earlier whole = new Earlier("this manager's tree", new Checkpoint("", piece.last(), root));
+      KnownCheckpoint expected =
+          new KnownCheckpoint("this manager's tree", new Checkpoint("", piece.last(), root));
       var _ =
           Archive.read(
               next.temporary(),
-              List.of(own.getPrivate().toString()),
+              List.of(throwawayKey.getPrivate().toString()),
               piece,
-              in -> ExportVerifier.verify(in, List.of(), whole, progress));
+              in -> ExportVerifier.verify(in, List.of(), expected, progress));
       next.commit();
     } catch (ForgedException e) {
       throw new IOException("the copy was not read back as it was written: " + e.getMessage(), e);
     }
   }
 
-  private void deleteUnfinished() throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED)) {
+  private void deleteTempFiles() throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, TEMP_FILE_GLOB)) {
       for (Path file : files) {
         Files.deleteIfExists(file);
       }

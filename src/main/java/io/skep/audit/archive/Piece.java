@@ -35,7 +35,7 @@ public record Piece(long first, long last, Instant time, String root) {
   }
 
   /** Parses a file name; empty if it is not the name of a piece. */
-  public static Optional<Piece> named(String name) {
+  public static Optional<Piece> parse(String name) {
     Matcher parts = NAME.matcher(name);
     try {
       return parts.matches()
@@ -57,14 +57,15 @@ public record Piece(long first, long last, Instant time, String root) {
   }
 
   /** Throws unless the verified file has the range, time and root that this name states. */
-  public void requireContent(Verified file) throws ForgedException {
-    long after = file.start().after();
+  public void requireMatches(Verified file) throws ForgedException {
+    long after = file.start().archivedIndex();
     Checkpoint end = file.checkpoint();
     if (after + 1 != first || end.size() != last) {
       throw new ForgedException(
           "%s has the events %d to %d".formatted(this, after + 1, end.size()));
     }
-    if (!of(first, last, Objects.requireNonNullElse(file.last(), time), end.root()).equals(this)) {
+    if (!of(first, last, Objects.requireNonNullElse(file.lastEventTime(), time), end.root())
+        .equals(this)) {
       throw new ForgedException(this + " has the events of another history");
     }
   }

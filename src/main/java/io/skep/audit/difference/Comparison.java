@@ -23,72 +23,76 @@ import org.jspecify.annotations.Nullable;
 
 /** Walks two specs in Docker's JSON format side by side, and collects their differences. */
 final class Comparison {
-  private static final JsonNode NONE = MissingNode.getInstance();
+  private static final JsonNode MISSING = MissingNode.getInstance();
 
   /** A value's display name, such as {@code limit memory}, and its JSON field name. */
-  private record Place(String name, String field) {
-    Place child(String child) {
-      return new Place(joined(name, Fields.name(field, child)), child);
+  private record Location(String name, String field) {
+    Location child(String child) {
+      return new Location(joined(name, Fields.displayName(field, child)), child);
     }
 
-    Place entry(String title) {
-      return new Place(joined(name, title), field);
+    Location entry(String title) {
+      return new Location(joined(name, title), field);
     }
   }
 
-  private final UnaryOperator<String> networks;
+  private final UnaryOperator<String> networkNames;
   private final Masking masking;
-  private final List<Difference> found = new ArrayList<>();
+  private final List<Difference> differences = new ArrayList<>();
 
   /** Differences in notation only, such as an empty list versus a missing one. */
-  private final List<Difference> spellings = new ArrayList<>();
+  private final List<Difference> notationOnly = new ArrayList<>();
 
-  private Comparison(UnaryOperator<String> networks, Masking masking) {
-    this.networks = networks;
+  private Comparison(UnaryOperator<String> networkNames, Masking masking) {
+    this.networkNames = networkNames;
     this.masking = masking;
   }
 
   /** Returns the differences. Those in notation only are returned if there are no others. */
   static List<Difference> of(
-      JsonNode from, JsonNode to, UnaryOperator<String> networks, Masking masking) {
-    Comparison comparison = new Comparison(networks, masking);
-    comparison.compare(new Place("", ""), from, to);
-    return List.copyOf(comparison.found.isEmpty() ? comparison.spellings : comparison.found);
+      JsonNode from, JsonNode to, UnaryOperator<String> networkNames, Masking masking) {
+    Comparison comparison = new Comparison(networkNames, masking);
+    comparison.compare(new Location("", ""), from, to);
+    return List.copyOf(
+        comparison.differences.isEmpty() ? comparison.notationOnly : comparison.differences);
   }
 
-  private void compare(Place place, JsonNode from, JsonNode to) {
+  private void compare(Location location, JsonNode from, JsonNode to) {
     if (from.equals(to) || (isAbsent(from) && isAbsent(to))) {
       return;
     }
     if (from.isObject() || to.isObject()) {
-      object(place, from, to);
-    } else if (place.field().equals("Env")) {
-      variables(place, from, to);
-    } else if ((from.isArray() || to.isArray()) && !Fields.isCommand(place.field())) {
-      list(place, from, to);
-    } else if (place.field().equals("ForceUpdate")) {
-      forced(from, to);
+      compareObjects(location, from, to);
+    } else if (location.field().equals("Env")) {
+      compareEnv(location, from, to);
+    } else if ((from.isArray() || to.isArray()) && !Fields.isCommand(location.field())) {
+      compareLists(location, from, to);
+    } else if (location.field().equals("ForceUpdate")) {
+      compareForceUpdate(from, to);
     } else {
-      (isBlank(from) && isBlank(to) ? spellings : found).add(single(place, from, to));
+      (isBlank(from) && isBlank(to) ? notationOnly : differences)
+          .add(valueDifference(location, from, to));
     }
   }
 
-  private void object(Place place, JsonNode from, JsonNode to) {
-    if (Fields.isMap(place.field())) {
-      map(place, from, to);
+  private void compareObjects(Location location, JsonNode from, JsonNode to) {
+    if (Fields.isMap(location.field())) {
+      compareMaps(location, from, to);
       return;
     }
-    int before = found.size() + spellings.size();
-    if (place.name().isEmpty() && place.field().equals("Mode") && !mode(from).equals(mode(to))) {
-      found.add(Difference.of("mode", mode(from), mode(to)));
+    int countBefore = differences.size() + notationOnly.size();
+    if (location.name().isEmpty()
+        && location.field().equals("Mode")
+        && !mode(from).equals(mode(to))) {
+      differences.add(Difference.of("mode", mode(from), mode(to)));
     }
     Set<String> fields = new LinkedHashSet<>();
     to.fieldNames().forEachRemaining(fields::add);
     from.fieldNames().forEachRemaining(fields::add);
-    fields.forEach(field -> compare(place.child(field), from.path(field), to.path(field)));
-    if (found.size() + spellings.size() == before && isAbsent(from) != isAbsent(to)) {
-      String name = place.name().isEmpty() ? Fields.words(place.field()) : place.name();
-      spellings.add(
+    fields.forEach(field -> compare(location.child(field), from.path(field), to.path(field)));
+    if (differences.size() + notationOnly.size() == countBefore && isAbsent(from) != isAbsent(to)) {
+      String name = location.name().isEmpty() ? Fields.words(location.field()) : location.name();
+      notationOnly.add(
           Difference.of(
               name, isAbsent(from) ? "(none)" : "(empty)", isAbsent(to) ? "(none)" : "(empty)"));
     }
@@ -102,71 +106,71 @@ final class Comparison {
             .collect(Collectors.joining(" and "));
   }
 
-  private void forced(JsonNode from, JsonNode to) {
+  private void compareForceUpdate(JsonNode from, JsonNode to) {
     if (from.asLong() != to.asLong()) {
       String text = "all tasks replaced (--force)";
-      found.add(
+      differences.add(
           new Difference(
               "force update", "", How.CHANGED, from.asText("0"), to.asText("0"), false, text));
     }
   }
 
-  private Difference single(Place place, JsonNode from, JsonNode to) {
-    Function<JsonNode, List<String>> omitted =
+  private Difference valueDifference(Location location, JsonNode from, JsonNode to) {
+    Function<JsonNode, List<String>> maskedParts =
         value ->
             value.isArray()
-                ? omittedWords(Fields.words(value))
-                : masking.omitted(Fields.credentialName(place.field()), value.asText(""));
-    return Values.differ(
-        place.name(),
+                ? maskedParts(Fields.words(value))
+                : masking.maskedParts(Fields.credentialName(location.field()), value.asText(""));
+    return Values.difference(
+        location.name(),
         "",
-        isAbsent(from) ? null : Fields.value(place.field(), from, masking),
-        isAbsent(to) ? null : Fields.value(place.field(), to, masking),
-        omitted.apply(from),
-        omitted.apply(to));
+        isAbsent(from) ? null : Fields.formatValue(location.field(), from, masking),
+        isAbsent(to) ? null : Fields.formatValue(location.field(), to, masking),
+        maskedParts.apply(from),
+        maskedParts.apply(to));
   }
 
-  private List<String> omittedWords(List<String> words) {
-    List<String> shown = masking.command(words);
-    List<String> omitted = new ArrayList<>();
-    for (int i = 0; i < words.size(); i++) {
-      if (!shown.get(i).equals(words.get(i))) {
-        List<String> parts = masking.omitted("", words.get(i));
-        omitted.addAll(parts.isEmpty() ? List.of(words.get(i)) : parts);
+  private List<String> maskedParts(List<String> arguments) {
+    List<String> masked = masking.maskCommand(arguments);
+    List<String> hidden = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      if (!masked.get(i).equals(arguments.get(i))) {
+        List<String> parts = masking.maskedParts("", arguments.get(i));
+        hidden.addAll(parts.isEmpty() ? List.of(arguments.get(i)) : parts);
       }
     }
-    return omitted;
+    return hidden;
   }
 
-  private void map(Place place, JsonNode from, JsonNode to) {
+  private void compareMaps(Location location, JsonNode from, JsonNode to) {
     Set<String> keys = new TreeSet<>();
     from.fieldNames().forEachRemaining(keys::add);
     to.fieldNames().forEachRemaining(keys::add);
     for (String key : keys) {
       JsonNode old = from.path(key);
-      JsonNode now = to.path(key);
-      if (!old.equals(now)) {
-        found.add(
-            Values.differ(
-                place.name(),
+      JsonNode current = to.path(key);
+      if (!old.equals(current)) {
+        differences.add(
+            Values.difference(
+                location.name(),
                 key,
-                old.isMissingNode() ? null : shown(key, old),
-                now.isMissingNode() ? null : shown(key, now),
-                masking.omitted(key, old.asText("")),
-                masking.omitted(key, now.asText(""))));
+                old.isMissingNode() ? null : displayValue(key, old),
+                current.isMissingNode() ? null : displayValue(key, current),
+                masking.maskedParts(key, old.asText("")),
+                masking.maskedParts(key, current.asText(""))));
       }
     }
   }
 
-  private String shown(String key, JsonNode value) {
-    return value.isNull() ? "(unset)" : masking.value(key, value.asText());
+  private String displayValue(String key, JsonNode value) {
+    return value.isNull() ? "(unset)" : masking.maskValue(key, value.asText());
   }
 
-  private void variables(Place place, JsonNode from, JsonNode to) {
-    int before = found.size();
-    map(place, byName(from), byName(to));
-    if (found.size() == before && from.size() + to.size() > 0) {
-      reordered(place, from.size() == to.size() ? "reordered" : "repeats other names");
+  private void compareEnv(Location location, JsonNode from, JsonNode to) {
+    int countBefore = differences.size();
+    compareMaps(location, byName(from), byName(to));
+    if (differences.size() == countBefore && from.size() + to.size() > 0) {
+      addReordered(location, from.size() == to.size() ? "reordered" : "repeats other names");
     }
   }
 
@@ -180,108 +184,113 @@ final class Comparison {
     return byName;
   }
 
-  private void reordered(Place place, String how) {
-    found.add(
+  private void addReordered(Location location, String how) {
+    differences.add(
         new Difference(
-            place.name(), "", How.REORDERED, null, null, false, place.name() + " " + how));
+            location.name(), "", How.REORDERED, null, null, false, location.name() + " " + how));
   }
 
-  private void list(Place place, JsonNode from, JsonNode to) {
-    List<Entry> old = entries(place, from);
-    List<Entry> now = entries(place, to);
-    pair(old, now, entry -> entry.title() + "\n" + entry.rest(), (one, other) -> {});
-    if (old.isEmpty() && now.isEmpty() && !from.isEmpty()) {
-      reordered(place, "reordered");
+  private void compareLists(Location location, JsonNode from, JsonNode to) {
+    List<Entry> old = entries(location, from);
+    List<Entry> current = entries(location, to);
+    removePairs(
+        old, current, entry -> entry.title() + "\n" + entry.otherFields(), (one, other) -> {});
+    if (old.isEmpty() && current.isEmpty() && !from.isEmpty()) {
+      addReordered(location, "reordered");
     }
-    pair(old, now, Entry::title, (one, other) -> changed(place, one, other));
-    for (int i = 0; i < Entry.IDENTITIES; i++) {
+    removePairs(old, current, Entry::title, (one, other) -> compareEntries(location, one, other));
+    for (int i = 0; i < Entry.MAX_IDENTITIES; i++) {
       int rank = i;
-      pair(old, now, entry -> entry.identity(rank), (one, other) -> changed(place, one, other));
+      removePairs(
+          old,
+          current,
+          entry -> entry.identity(rank),
+          (one, other) -> compareEntries(location, one, other));
     }
-    old.forEach(entry -> found.add(whole(place, entry, How.REMOVED)));
-    now.forEach(entry -> found.add(whole(place, entry, How.ADDED)));
+    old.forEach(entry -> differences.add(addedOrRemoved(location, entry, How.REMOVED)));
+    current.forEach(entry -> differences.add(addedOrRemoved(location, entry, How.ADDED)));
   }
 
-  private List<Entry> entries(Place place, JsonNode list) {
+  private List<Entry> entries(Location location, JsonNode list) {
     return list.valueStream()
-        .map(entry -> Entry.of(place.field(), entry, networks))
+        .map(entry -> Entry.of(location.field(), entry, networkNames))
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /** Removes the entries with equal keys from both lists, and reports each such pair. */
-  private static void pair(
+  private static void removePairs(
       List<Entry> old,
-      List<Entry> now,
+      List<Entry> current,
       Function<Entry, String> key,
-      BiConsumer<Entry, Entry> each) {
-    Map<String, Deque<Integer>> waiting = new HashMap<>();
+      BiConsumer<Entry, Entry> onPair) {
+    Map<String, Deque<Integer>> oldIndexesByKey = new HashMap<>();
     for (int i = 0; i < old.size(); i++) {
-      waiting.computeIfAbsent(key.apply(old.get(i)), missing -> new ArrayDeque<>()).add(i);
+      oldIndexesByKey.computeIfAbsent(key.apply(old.get(i)), missing -> new ArrayDeque<>()).add(i);
     }
-    List<Entry> unpaired = new ArrayList<>();
-    for (Entry entry : now) {
-      Integer partner = waiting.getOrDefault(key.apply(entry), new ArrayDeque<>(0)).poll();
+    List<Entry> unpairedNew = new ArrayList<>();
+    for (Entry entry : current) {
+      Integer partner = oldIndexesByKey.getOrDefault(key.apply(entry), new ArrayDeque<>(0)).poll();
       if (partner == null) {
-        unpaired.add(entry);
+        unpairedNew.add(entry);
       } else {
-        each.accept(old.get(partner), entry);
+        onPair.accept(old.get(partner), entry);
       }
     }
-    List<Entry> left =
-        waiting.values().stream().flatMap(Deque::stream).sorted().map(old::get).toList();
+    List<Entry> unpairedOld =
+        oldIndexesByKey.values().stream().flatMap(Deque::stream).sorted().map(old::get).toList();
     old.clear();
-    old.addAll(left);
-    now.clear();
-    now.addAll(unpaired);
+    old.addAll(unpairedOld);
+    current.clear();
+    current.addAll(unpairedNew);
   }
 
-  private void changed(Place place, Entry old, Entry now) {
-    Place entry = place.entry(masking.text(now.title()));
-    if (old.title().equals(now.title())) {
-      compare(entry, old.rest(), now.rest());
+  private void compareEntries(Location location, Entry old, Entry current) {
+    Location entry = location.entry(masking.maskText(current.title()));
+    if (old.title().equals(current.title())) {
+      compare(entry, old.otherFields(), current.otherFields());
       return;
     }
-    found.add(
-        Values.differ(
-            place.name(),
+    differences.add(
+        Values.difference(
+            location.name(),
             "",
-            masking.text(old.title()),
-            masking.text(now.title()),
-            masking.omitted("", old.title()),
-            masking.omitted("", now.title())));
-    compare(entry, old.restWithoutId(), now.restWithoutId());
+            masking.maskText(old.title()),
+            masking.maskText(current.title()),
+            masking.maskedParts("", old.title()),
+            masking.maskedParts("", current.title())));
+    compare(entry, old.otherFieldsWithoutId(), current.otherFieldsWithoutId());
   }
 
   /** Describes an entry that only one list has: {@code mount /data added (type volume; ...)}. */
-  private Difference whole(Place place, Entry entry, How how) {
-    Comparison inner = new Comparison(networks, masking);
-    inner.compare(new Place("", place.field()), NONE, entry.restWithoutId());
-    String title = masking.text(entry.title());
-    String value = title + details(inner.found, UnaryOperator.identity());
+  private Difference addedOrRemoved(Location location, Entry entry, How how) {
+    Comparison inner = new Comparison(networkNames, masking);
+    inner.compare(new Location("", location.field()), MISSING, entry.otherFieldsWithoutId());
+    String title = masking.maskText(entry.title());
+    String value = title + details(inner.differences, UnaryOperator.identity());
     boolean isAdded = how == How.ADDED;
     return new Difference(
-        place.name(),
+        location.name(),
         "",
         how,
         isAdded ? null : value,
         isAdded ? value : null,
-        !title.equals(entry.title()) || inner.found.stream().anyMatch(Difference::masked),
-        joined(place.name(), title.isEmpty() ? "" : Excerpts.of(title))
+        !title.equals(entry.title()) || inner.differences.stream().anyMatch(Difference::masked),
+        joined(location.name(), title.isEmpty() ? "" : Excerpts.of(title))
             + (isAdded ? " added" : " removed")
-            + details(inner.found, Excerpts::of));
+            + details(inner.differences, Excerpts::of));
   }
 
-  private static String details(List<Difference> fields, UnaryOperator<String> shown) {
+  private static String details(List<Difference> fields, UnaryOperator<String> format) {
     String text =
         fields.stream()
-            .filter(each -> !Fields.isUsual(each.field(), each.to()))
-            .map(each -> detail(joined(each.field(), each.key()), each.to(), shown))
+            .filter(each -> !Fields.isDefault(each.field(), each.to()))
+            .map(each -> detail(joined(each.field(), each.key()), each.to(), format))
             .collect(Collectors.joining("; "));
     return text.isEmpty() ? "" : " (" + text + ")";
   }
 
-  private static String detail(String name, @Nullable String value, UnaryOperator<String> shown) {
-    return value == null || value.equals("true") ? name : joined(name, shown.apply(value));
+  private static String detail(String name, @Nullable String value, UnaryOperator<String> format) {
+    return value == null || value.equals("true") ? name : joined(name, format.apply(value));
   }
 
   private static String joined(String one, String other) {

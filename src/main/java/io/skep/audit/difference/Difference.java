@@ -27,7 +27,7 @@ public record Difference(
     @Nullable String to,
     boolean masked,
     String text) {
-  private static final int MOST = 100;
+  private static final int MAX_IN_SUMMARY = 100;
 
   public enum How {
     ADDED,
@@ -48,11 +48,13 @@ public record Difference(
   }
 
   /** Returns one line: {@code image shop:1 -> shop:2, env TIMEOUT 30 -> 3}. */
-  public static String words(List<Difference> all) {
+  public static String summary(List<Difference> all) {
     return all.isEmpty()
         ? "no change"
-        : all.stream().limit(MOST).map(Difference::text).collect(Collectors.joining(", "))
-            + (all.size() > MOST ? ", and " + (all.size() - MOST) + " more" : "");
+        : all.stream().limit(MAX_IN_SUMMARY).map(Difference::text).collect(Collectors.joining(", "))
+            + (all.size() > MAX_IN_SUMMARY
+                ? ", and " + (all.size() - MAX_IN_SUMMARY) + " more"
+                : "");
   }
 
   /** Returns the field {@code differences} of the API. */

@@ -11,9 +11,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Compares specs entry by entry: variables and labels by name, mounts by target, and so on. */
-public record Differences(UnaryOperator<String> networks, Masking masking) {
+public record Differences(UnaryOperator<String> networkNameById, Masking masking) {
   /** Returns an instance that looks up network names in these views, in order. */
-  public static Differences in(Masking masking, SwarmView... views) {
+  public static Differences of(Masking masking, SwarmView... views) {
     return new Differences(
         id ->
             Stream.of(views)
@@ -28,7 +28,7 @@ public record Differences(UnaryOperator<String> networks, Masking masking) {
   }
 
   public List<Difference> between(JsonNode from, JsonNode to) {
-    List<Difference> all = Comparison.of(from, to, networks, masking);
+    List<Difference> all = Comparison.of(from, to, networkNameById, masking);
     return all.stream().filter(each -> !repeatsImage(each, all)).toList();
   }
 

@@ -11,73 +11,82 @@ import java.util.function.UnaryOperator;
  *
  * @param title its display name
  * @param identities keys for matching it with an entry of the other spec, the most reliable first
- * @param rest the JSON fields that are not part of the title
+ * @param otherFields the JSON fields that are not part of the title
  */
-record Entry(String title, List<String> identities, JsonNode rest) {
-  static final int IDENTITIES = 2;
+record Entry(String title, List<String> identities, JsonNode otherFields) {
+  static final int MAX_IDENTITIES = 2;
 
   /** Parses an entry of the list in the given JSON field. */
-  static Entry of(String list, JsonNode entry, UnaryOperator<String> networks) {
+  static Entry of(String listField, JsonNode entry, UnaryOperator<String> networkNameById) {
     if (!entry.isObject()) {
       String text = entry.isArray() ? String.join("=", Fields.words(entry)) : entry.asText();
       String identity =
-          switch (list) {
+          switch (listField) {
             case "Hosts" -> text.substring(text.indexOf(' ') + 1);
             case "Constraints", "Options" -> text.split("[!=:]", 2)[0].strip();
             default -> text;
           };
       return new Entry(text, List.of(identity), JsonNodeFactory.instance.objectNode());
     }
-    ObjectNode rest = entry.deepCopy();
-    return switch (list) {
-      case "Mounts" -> named(take(rest, "Target"), rest);
-      case "Ulimits" -> named(take(rest, "Name"), rest);
-      case "ExternalCAs" -> named(take(rest, "URL"), rest);
-      case "Pools", "Routes" -> named(take(rest, "Subnet"), rest);
-      case "Plugins" -> named(take(rest, "Type") + "/" + take(rest, "Name"), rest);
-      case "Platforms" -> named(take(rest, "OS") + "/" + take(rest, "Architecture"), rest);
-      case "Preferences" -> named("spread=" + take(rest.path("Spread"), "SpreadDescriptor"), rest);
-      case "Networks" -> network(rest, networks);
-      case "Ports" -> port(rest);
-      case "Secrets" -> payload(take(rest, "SecretName"), rest);
-      case "Configs" -> payload(take(rest, "ConfigName"), rest);
-      case "GenericResources" -> resource(rest);
-      default -> named("", rest);
+    ObjectNode otherFields = entry.deepCopy();
+    return switch (listField) {
+      case "Mounts" -> named(removeField(otherFields, "Target"), otherFields);
+      case "Ulimits" -> named(removeField(otherFields, "Name"), otherFields);
+      case "ExternalCAs" -> named(removeField(otherFields, "URL"), otherFields);
+      case "Pools", "Routes" -> named(removeField(otherFields, "Subnet"), otherFields);
+      case "Plugins" ->
+          named(
+              removeField(otherFields, "Type") + "/" + removeField(otherFields, "Name"),
+              otherFields);
+      case "Platforms" ->
+          named(
+              removeField(otherFields, "OS") + "/" + removeField(otherFields, "Architecture"),
+              otherFields);
+      case "Preferences" ->
+          named(
+              "spread=" + removeField(otherFields.path("Spread"), "SpreadDescriptor"), otherFields);
+      case "Networks" -> network(otherFields, networkNameById);
+      case "Ports" -> port(otherFields);
+      case "Secrets" -> secretOrConfig(removeField(otherFields, "SecretName"), otherFields);
+      case "Configs" -> secretOrConfig(removeField(otherFields, "ConfigName"), otherFields);
+      case "GenericResources" -> resource(otherFields);
+      default -> named("", otherFields);
     };
   }
 
-  private static Entry named(String title, JsonNode rest) {
-    return new Entry(title, List.of(title), rest);
+  private static Entry named(String title, JsonNode otherFields) {
+    return new Entry(title, List.of(title), otherFields);
   }
 
   /** Identifies a network by name, because a re-created network has a new id. */
-  private static Entry network(ObjectNode rest, UnaryOperator<String> networks) {
-    String id = take(rest, "Target");
-    return named(networks.apply(id), rest.put("ID", id));
+  private static Entry network(ObjectNode otherFields, UnaryOperator<String> networkNameById) {
+    String id = removeField(otherFields, "Target");
+    return named(networkNameById.apply(id), otherFields.put("ID", id));
   }
 
-  private static Entry port(ObjectNode rest) {
-    String published = take(rest, "PublishedPort");
-    String target = take(rest, "TargetPort");
-    String protocol = take(rest, "Protocol");
+  private static Entry port(ObjectNode otherFields) {
+    String published = removeField(otherFields, "PublishedPort");
+    String target = removeField(otherFields, "TargetPort");
+    String protocol = removeField(otherFields, "Protocol");
     String suffix = protocol.isEmpty() ? "" : "/" + protocol;
     String title = (published.isEmpty() ? "" : published + ":") + target + suffix;
     return new Entry(
-        title, List.of(target + suffix, published.isEmpty() ? title : published), rest);
+        title, List.of(target + suffix, published.isEmpty() ? title : published), otherFields);
   }
 
-  private static Entry payload(String name, ObjectNode rest) {
-    return new Entry(name, List.of(rest.at("/File/Name").asText(name), name), rest);
+  private static Entry secretOrConfig(String name, ObjectNode otherFields) {
+    return new Entry(name, List.of(otherFields.at("/File/Name").asText(name), name), otherFields);
   }
 
-  private static Entry resource(ObjectNode rest) {
+  private static Entry resource(ObjectNode otherFields) {
     JsonNode spec =
-        rest.path(rest.has("NamedResourceSpec") ? "NamedResourceSpec" : "DiscreteResourceSpec");
-    String kind = take(spec, "Kind");
-    return new Entry(kind + "=" + take(spec, "Value"), List.of(kind), rest);
+        otherFields.path(
+            otherFields.has("NamedResourceSpec") ? "NamedResourceSpec" : "DiscreteResourceSpec");
+    String kind = removeField(spec, "Kind");
+    return new Entry(kind + "=" + removeField(spec, "Value"), List.of(kind), otherFields);
   }
 
-  private static String take(JsonNode object, String field) {
+  private static String removeField(JsonNode object, String field) {
     String value = object.path(field).asText("");
     if (object instanceof ObjectNode fields) {
       fields.remove(field);
@@ -90,7 +99,7 @@ record Entry(String title, List<String> identities, JsonNode rest) {
   }
 
   /** Returns the other fields without the object's id, which adds nothing to a changed name. */
-  JsonNode restWithoutId() {
-    return rest.<ObjectNode>deepCopy().without(List.of("ID", "SecretID", "ConfigID"));
+  JsonNode otherFieldsWithoutId() {
+    return otherFields.<ObjectNode>deepCopy().without(List.of("ID", "SecretID", "ConfigID"));
   }
 }

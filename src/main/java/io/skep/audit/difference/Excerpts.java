@@ -6,20 +6,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Shortens long values for a one-line diff, keeping the part that differs. */
 final class Excerpts {
-  private static final int LONGEST = 72;
-  private static final int CONTEXT = 16;
-  private static final String GAP = "...";
+  private static final int MAX_LENGTH = 72;
+  private static final int CONTEXT_LENGTH = 16;
+  private static final String ELLIPSIS = "...";
 
   private Excerpts() {}
 
   /** Returns {@code FROM -> TO}. Long values lose most of their common prefix and suffix. */
-  static String arrow(@Nullable String from, @Nullable String to) {
+  static String change(@Nullable String from, @Nullable String to) {
     if (from == null || to == null) {
       return of(from) + " -> " + of(to);
     }
     int[] one = from.codePoints().toArray();
     int[] other = to.codePoints().toArray();
-    if (Math.max(one.length, other.length) <= LONGEST) {
+    if (Math.max(one.length, other.length) <= MAX_LENGTH) {
       return of(from) + " -> " + of(to);
     }
     int start = Math.max(0, Arrays.mismatch(one, other));
@@ -28,28 +28,33 @@ final class Excerpts {
         && one[one.length - 1 - end] == other[other.length - 1 - end]) {
       end++;
     }
-    return part(one, start, end) + " -> " + part(other, start, end);
+    return excerpt(one, start, end) + " -> " + excerpt(other, start, end);
   }
 
   /** Returns a single value, shortened in the middle if it is long. */
   static String of(@Nullable String value) {
-    return value == null ? "(none)" : part(value.codePoints().toArray(), 0, 0);
+    return value == null ? "(none)" : excerpt(value.codePoints().toArray(), 0, 0);
   }
 
   /** Formats a variable or label name. The limit is higher, so that Traefik's long labels fit. */
   static String name(String key) {
-    return key.length() > 3 * LONGEST || needsQuotes(key) ? of(key) : key;
+    return key.length() > 3 * MAX_LENGTH || needsQuotes(key) ? of(key) : key;
   }
 
-  private static String part(int[] value, int sameAtStart, int sameAtEnd) {
-    int start = sameAtStart > CONTEXT + GAP.length() ? sameAtStart - CONTEXT : 0;
-    int end = value.length - (sameAtEnd > CONTEXT + GAP.length() ? sameAtEnd - CONTEXT : 0);
-    int half = LONGEST / 2;
+  private static String excerpt(int[] value, int commonPrefix, int commonSuffix) {
+    int start =
+        commonPrefix > CONTEXT_LENGTH + ELLIPSIS.length() ? commonPrefix - CONTEXT_LENGTH : 0;
+    int end =
+        value.length
+            - (commonSuffix > CONTEXT_LENGTH + ELLIPSIS.length()
+                ? commonSuffix - CONTEXT_LENGTH
+                : 0);
+    int half = MAX_LENGTH / 2;
     String middle =
-        end - start <= LONGEST + GAP.length()
+        end - start <= MAX_LENGTH + ELLIPSIS.length()
             ? new String(value, start, end - start)
-            : new String(value, start, half) + GAP + new String(value, end - half, half);
-    String text = (start > 0 ? GAP : "") + middle + (end < value.length ? GAP : "");
+            : new String(value, start, half) + ELLIPSIS + new String(value, end - half, half);
+    String text = (start > 0 ? ELLIPSIS : "") + middle + (end < value.length ? ELLIPSIS : "");
     return needsQuotes(text) ? PlainText.quoted(text) : text;
   }
 

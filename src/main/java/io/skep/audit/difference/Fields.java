@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Display names and value formats for the JSON fields of specs, mostly as in Docker's CLI. */
 final class Fields {
   /** Display names by {@code Field} or {@code Parent/Field}; empty for mere grouping fields. */
-  private static final Map<String, String> NAMES =
-      table(
+  private static final Map<String, String> DISPLAY_NAMES =
+      parseTable(
           """
           TaskTemplate=,ContainerSpec=,Placement=,Resources=,Privileges=,EndpointSpec=,File=
           Orchestration=,EncryptionConfig=,TaskDefaults=,/Mode=,Replicated=,ReplicatedJob=
@@ -38,12 +38,12 @@ final class Fields {
 
   private static final Set<String> COMMANDS = Set.of("Command", "Args", "Test");
 
-  private static final Pattern BETWEEN_WORDS =
+  private static final Pattern CAMEL_CASE_BOUNDARY =
       Pattern.compile("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])");
 
   private Fields() {}
 
-  private static Map<String, String> table(String text) {
+  private static Map<String, String> parseTable(String text) {
     Map<String, String> table = new HashMap<>();
     for (String entry : text.strip().split("[,\n]")) {
       String[] sides = entry.split("=", -1);
@@ -52,8 +52,9 @@ final class Fields {
     return Map.copyOf(table);
   }
 
-  static String name(String parent, String field) {
-    return NAMES.getOrDefault(parent + "/" + field, NAMES.getOrDefault(field, words(field)));
+  static String displayName(String parent, String field) {
+    return DISPLAY_NAMES.getOrDefault(
+        parent + "/" + field, DISPLAY_NAMES.getOrDefault(field, words(field)));
   }
 
   /** Returns the name to pass to {@link Masking} for a field. Only the CA key is a credential. */
@@ -62,7 +63,7 @@ final class Fields {
   }
 
   /** Whether this is a default value, which the description of a new entry omits. */
-  static boolean isUsual(String name, @Nullable String value) {
+  static boolean isDefault(String name, @Nullable String value) {
     return Set.of("uid 0", "gid 0", "mode 0444", "publish mode ingress")
         .contains(name + " " + value);
   }
@@ -78,12 +79,12 @@ final class Fields {
   }
 
   /** Formats a scalar or a command line, with its unit and with credentials masked. */
-  static String value(String field, JsonNode value, Masking masking) {
+  static String formatValue(String field, JsonNode value, Masking masking) {
     if (value.isArray()) {
-      return masking.commandLine(words(value));
+      return masking.maskCommandLine(words(value));
     }
     if (!value.isIntegralNumber()) {
-      return masking.value(credentialName(field), value.asText());
+      return masking.maskValue(credentialName(field), value.asText());
     }
     return switch (field) {
       case "Delay",
@@ -106,7 +107,7 @@ final class Fields {
 
   /** Returns {@code stop signal} for {@code StopSignal}. */
   static String words(String field) {
-    return BETWEEN_WORDS.matcher(field).replaceAll(" ").toLowerCase(Locale.ROOT);
+    return CAMEL_CASE_BOUNDARY.matcher(field).replaceAll(" ").toLowerCase(Locale.ROOT);
   }
 
   static List<String> words(JsonNode list) {

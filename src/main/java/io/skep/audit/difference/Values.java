@@ -7,36 +7,35 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the change of a single value, in which credentials may be masked. */
 final class Values {
-  private static final String DIGEST = "@sha256:";
-  private static final int DIGITS = 12;
+  private static final String DIGEST_PREFIX = "@sha256:";
+  private static final int SHORT_DIGEST_LENGTH = 12;
 
   private Values() {}
 
   /**
    * Returns the difference between two values that are already masked.
    *
-   * @param omittedBefore the parts that masking has hidden in {@code from}
-   * @param omittedAfter the parts that masking has hidden in {@code to}
+   * @param hiddenBefore the parts that masking has hidden in {@code from}
+   * @param hiddenAfter the parts that masking has hidden in {@code to}
    */
-  static Difference differ(
+  static Difference difference(
       String field,
       String key,
       @Nullable String from,
       @Nullable String to,
-      List<String> omittedBefore,
-      List<String> omittedAfter) {
-    boolean masked = !omittedBefore.isEmpty() || !omittedAfter.isEmpty();
+      List<String> hiddenBefore,
+      List<String> hiddenAfter) {
+    boolean masked = !hiddenBefore.isEmpty() || !hiddenAfter.isEmpty();
     String change;
     if (Objects.equals(from, to)) {
       change = masked ? "changed (masked)" : "changed";
     } else if (field.equals("image") && from != null && to != null) {
-      change = images(from, to);
+      change = imageChange(from, to);
     } else {
-      boolean alsoMasked =
-          !omittedBefore.isEmpty()
-              && !omittedAfter.isEmpty()
-              && !omittedBefore.equals(omittedAfter);
-      change = Excerpts.arrow(from, to) + (alsoMasked ? " (the masked part changed too)" : "");
+      boolean hiddenPartChanged =
+          !hiddenBefore.isEmpty() && !hiddenAfter.isEmpty() && !hiddenBefore.equals(hiddenAfter);
+      change =
+          Excerpts.change(from, to) + (hiddenPartChanged ? " (the masked part changed too)" : "");
     }
     How how = from == null ? How.ADDED : to == null ? How.REMOVED : How.CHANGED;
     String name = key.isEmpty() ? field : field + " " + Excerpts.name(key);
@@ -44,19 +43,19 @@ final class Values {
   }
 
   /** Describes an image change. Shows the digest only if the rest of the name is unchanged. */
-  private static String images(String from, String to) {
-    for (int digits : new int[] {-DIGEST.length(), DIGITS}) {
-      if (!cut(from, digits).equals(cut(to, digits))) {
-        return Excerpts.arrow(cut(from, digits), cut(to, digits));
+  private static String imageChange(String from, String to) {
+    for (int digits : new int[] {-DIGEST_PREFIX.length(), SHORT_DIGEST_LENGTH}) {
+      if (!truncateDigest(from, digits).equals(truncateDigest(to, digits))) {
+        return Excerpts.change(truncateDigest(from, digits), truncateDigest(to, digits));
       }
     }
-    return Excerpts.arrow(from, to);
+    return Excerpts.change(from, to);
   }
 
-  private static String cut(String image, int digits) {
-    int at = image.indexOf(DIGEST);
+  private static String truncateDigest(String image, int digits) {
+    int at = image.indexOf(DIGEST_PREFIX);
     return at < 0
         ? image
-        : image.substring(0, Math.min(image.length(), at + DIGEST.length() + digits));
+        : image.substring(0, Math.min(image.length(), at + DIGEST_PREFIX.length() + digits));
   }
 }

@@ -32,17 +32,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventTree implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EventTree.class);
-  private static final long RETRY_NANOS = 1_000_000_000;
+  private static final long RETRY_DELAY_NANOS = 1_000_000_000;
 
   /** How long to batch new events before hashing them, unless a caller is waiting. */
-  private static final long GATHER_MILLIS = 100;
+  private static final long BATCH_DELAY_MILLIS = 100;
 
   private final EventLog log;
   private final TreeFiles files;
   private final SignerKey signer;
   private final EventLog.Subscription subscription;
-  private String trouble = "";
-  private long wanted;
+  private String error = "";
+  private long awaitedIndex;
   private volatile boolean closed;
 
   private EventTree(EventLog log, TreeFiles files, SignerKey signer) {
@@ -50,64 +50,64 @@ public final class EventTree implements AutoCloseable {
     this.files = files;
     this.signer = signer;
     // Reads the last hashed event again, to check that the log still has it unchanged.
-    this.subscription = log.subscribe(Math.max(0, files.range().size() - 1), this::follow);
+    this.subscription = log.subscribe(Math.max(0, files.range().size() - 1), this::onEvents);
   }
 
   /**
    * Opens the tree and subscribes it to the log.
    *
-   * @param folder stores the hashes
+   * @param directory stores the hashes
    * @param signer signs the checkpoints; its name identifies the log and is the same on all
    *     managers
    */
-  public static EventTree of(EventLog log, Path folder, SignerKey signer) throws IOException {
-    return new EventTree(log, TreeFiles.open(folder), signer);
+  public static EventTree open(EventLog log, Path directory, SignerKey signer) throws IOException {
+    return new EventTree(log, TreeFiles.open(directory), signer);
   }
 
-  private void follow(List<StoredEvent> events) {
+  private void onEvents(List<StoredEvent> events) {
     try {
       if (events.getFirst().place() != EventPlace.LIVE) {
         return;
       }
       if (events.getFirst().persistenceId().equals(LogStart.PERSISTENCE_ID)) {
-        jumpTo(events.getFirst().index());
+        skipArchived(events.getFirst().index());
         return;
       }
       List<Hash> leaves = events.stream().map(EventTree::leaf).toList();
-      long known = files.range().size() - events.getFirst().index() + 1;
-      if (known < 0) {
+      long alreadyHashed = files.range().size() - events.getFirst().index() + 1;
+      if (alreadyHashed < 0) {
         throw new IllegalStateException(
             "event " + (files.range().size() + 1) + " is not in the log any more");
       }
-      if (known > 0) {
+      if (alreadyHashed > 0) {
         requireSame(events.getFirst().index(), leaves.getFirst());
       }
-      write(() -> files.append(leaves.subList((int) known, leaves.size())));
-      long archived = log.archived();
-      if (archived > files.start() && archived <= files.range().size()) {
-        write(() -> files.dropUpTo(archived));
+      writeWithRetry(() -> files.append(leaves.subList((int) alreadyHashed, leaves.size())));
+      long archived = log.lastArchivedIndex();
+      if (archived > files.archivedLeaves() && archived <= files.range().size()) {
+        writeWithRetry(() -> files.dropUpTo(archived));
       }
-      gather();
+      awaitBatch();
     } catch (RuntimeException e) {
-      report(String.valueOf(e.getMessage()));
+      setError(String.valueOf(e.getMessage()));
       throw e;
     }
   }
 
   /** If the tree lacks events that are already archived, resumes from the hashes in the log. */
-  private void jumpTo(long archived) {
+  private void skipArchived(long archived) {
     if (files.range().size() < archived) {
-      byte[] edge = Base64.getDecoder().decode(ArchiveRecord.in(log, archived).state().tree());
-      write(() -> files.restartAt(archived, edge));
+      byte[] edge = Base64.getDecoder().decode(ArchiveRecord.read(log, archived).state().tree());
+      writeWithRetry(() -> files.restartAt(archived, edge));
     }
   }
 
   /** Waits for more events, because a file write per commit would slow down the log. */
-  private synchronized void gather() {
+  private synchronized void awaitBatch() {
     long size = files.range().size();
-    if (!closed && wanted <= size && log.lastIndex() - size < TilePath.WIDTH) {
+    if (!closed && awaitedIndex <= size && log.lastIndex() - size < TilePath.WIDTH) {
       try {
-        TimeUnit.MILLISECONDS.timedWait(this, GATHER_MILLIS);
+        TimeUnit.MILLISECONDS.timedWait(this, BATCH_DELAY_MILLIS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -133,7 +133,7 @@ public final class EventTree implements AutoCloseable {
   }
 
   /** Applies a change to the files, and retries until it succeeds, for example on a full disk. */
-  private void write(Change change) {
+  private void writeWithRetry(Change change) {
     for (boolean isRetried = false; !closed; isRetried = true) {
       try {
         attempt(change);
@@ -142,29 +142,29 @@ public final class EventTree implements AutoCloseable {
         if (!isRetried) {
           LOG.warn("the tree of events cannot be written, will retry", e);
         }
-        report(e.toString());
-        LockSupport.parkNanos(this, RETRY_NANOS);
+        setError(e.toString());
+        LockSupport.parkNanos(this, RETRY_DELAY_NANOS);
       }
     }
   }
 
   private synchronized void attempt(Change change) throws IOException {
     change.run();
-    trouble = "";
+    error = "";
     notifyAll();
   }
 
-  private synchronized void report(String why) {
-    trouble = why;
+  private synchronized void setError(String message) {
+    error = message;
     notifyAll();
   }
 
   /** Returns why the tree cannot keep up with the log; empty if it can. */
-  public synchronized Optional<String> trouble() {
-    return Optional.of(trouble).filter(why -> !why.isEmpty());
+  public synchronized Optional<String> error() {
+    return Optional.of(error).filter(message -> !message.isEmpty());
   }
 
-  public VerifierKey key() {
+  public VerifierKey verifierKey() {
     return signer.verifier();
   }
 
@@ -173,20 +173,19 @@ public final class EventTree implements AutoCloseable {
    *
    * @throws TreeUnavailableException on a timeout, or if the tree does not match the log
    */
-  public synchronized SignedTree signed(Duration limit) throws InterruptedException {
+  public synchronized SignedTree awaitSigned(Duration timeout) throws InterruptedException {
     long expected = log.lastIndex();
-    wanted = expected;
+    awaitedIndex = expected;
     notifyAll();
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (files.range().size() < expected || !trouble.isEmpty()) {
-      long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-      if (left <= 0 || !trouble.isEmpty()) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (files.range().size() < expected || !error.isEmpty()) {
+      long remainingMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+      if (remainingMillis <= 0 || !error.isEmpty()) {
         throw new TreeUnavailableException(
             "the tree has %d of %d events%s"
-                .formatted(
-                    files.range().size(), expected, trouble.isEmpty() ? "" : ": " + trouble));
+                .formatted(files.range().size(), expected, error.isEmpty() ? "" : ": " + error));
       }
-      wait(left);
+      wait(remainingMillis);
     }
     CompactRange range = files.range();
     if (range.size() > log.lastIndex()) {
@@ -200,7 +199,7 @@ public final class EventTree implements AutoCloseable {
   /** Returns a tile's hashes; empty if the tree does not reach that far, or they are archived. */
   public Optional<byte[]> tile(int level, TilePath tile) {
     long end = tile.index() * TilePath.WIDTH + tile.width();
-    return end <= TreeFiles.count(files.range().size(), level) && files.has(level, tile)
+    return end <= TreeFiles.hashCount(files.range().size(), level) && files.hasTile(level, tile)
         ? Optional.of(files.tile(level, tile))
         : Optional.empty();
   }
@@ -211,7 +210,7 @@ public final class EventTree implements AutoCloseable {
    */
   public Optional<byte[]> entries(TilePath tile) {
     long first = tile.index() * TilePath.WIDTH + 1;
-    if (first + tile.width() - 1 > files.range().size() || first <= log.archived()) {
+    if (first + tile.width() - 1 > files.range().size() || first <= log.lastArchivedIndex()) {
       return Optional.empty();
     }
     ByteArrayOutputStream entries = new ByteArrayOutputStream();

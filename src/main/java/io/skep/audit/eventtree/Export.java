@@ -33,38 +33,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Export {
   private final long size;
-  private final long after;
+  private final long archivedIndex;
   private final Checkpoint checkpoint;
   private final SignerKey signer;
   private final TreeFiles files;
   private final EventLog log;
-  private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
   private final GZIPOutputStream out;
-  private final CompactRange keptSoFar = CompactRange.empty();
+  private final CompactRange keptTree = CompactRange.empty();
 
   /** The kept events that remain to be written; null outside that section of the file. */
-  private @Nullable Iterator<StoredEvent> kept;
+  private @Nullable Iterator<StoredEvent> pendingKept;
 
   private final BitSet keptGaps = new BitSet();
 
   /** The events of the last, partial tile. Read early, because the tile's line signs their gaps. */
-  private List<LoggedRecord> rest = List.of();
+  private List<LoggedRecord> lastTileEvents = List.of();
 
   /** The index of the last written event; -1 before the header, and size + 1 at the end. */
-  private long written = -1;
+  private long writtenIndex = -1;
 
   Export(Checkpoint checkpoint, SignerKey signer, TreeFiles files, EventLog log) {
     this.size = checkpoint.size();
-    this.after = log.archived();
+    this.archivedIndex = log.lastArchivedIndex();
     this.checkpoint = checkpoint;
     this.signer = signer;
     this.files = files;
     this.log = log;
-    if (after > size) {
-      throw TreeUnavailableException.archived(after);
+    if (archivedIndex > size) {
+      throw TreeUnavailableException.archived(archivedIndex);
     }
     try {
-      this.out = new GZIPOutputStream(piece);
+      this.out = new GZIPOutputStream(buffer);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -72,80 +72,81 @@ public final class Export {
 
   /** Returns the next chunk, which may have length 0; empty at the end. Reads from disk. */
   public Optional<byte[]> next() {
-    if (written > size) {
+    if (writtenIndex > size) {
       return Optional.empty();
     }
     try {
-      if (kept != null) {
-        writeKept(kept);
-      } else if (written < 0) {
-        begin();
-      } else if (written < size) {
+      if (pendingKept != null) {
+        writeKept(pendingKept);
+      } else if (writtenIndex < 0) {
+        writeStart();
+      } else if (writtenIndex < size) {
         writeEvents();
       } else {
         out.finish();
-        written++;
+        writtenIndex++;
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    byte[] bytes = piece.toByteArray();
-    piece.reset();
+    byte[] bytes = buffer.toByteArray();
+    buffer.reset();
     return Optional.of(bytes);
   }
 
-  private void begin() throws IOException {
-    if (after == 0) {
-      writeHead(ExportStart.FIRST_EVENT);
-      writeTrunk();
+  private void writeStart() throws IOException {
+    if (archivedIndex == 0) {
+      writeHeader(ExportStart.FIRST_EVENT);
+      writeLeadingTiles();
       return;
     }
-    ArchiveRecord record = ArchiveRecord.in(log, after);
+    ArchiveRecord record = ArchiveRecord.read(log, archivedIndex);
     String key = record.archived().signer();
-    writeHead(
+    writeHeader(
         new ExportStart(
-            files.rangeAt(after),
+            files.rangeAt(archivedIndex),
             record.archived().piece(),
             key == null ? null : VerifierKey.parse(key)));
-    kept =
+    pendingKept =
         Stream.concat(
-                log.kept().takeWhile(event -> event.index() <= after), recordUnlessInRange(record))
+                log.retainedEvents().takeWhile(event -> event.index() <= archivedIndex),
+                recordEventsAfterRange(record))
             .iterator();
   }
 
-  private void writeHead(ExportStart start) throws IOException {
+  private void writeHeader(ExportStart start) throws IOException {
     out.write(
-        ExportLines.head(
+        ExportLines.header(
             signer.verifier(), ExportLines.checkpoint(signer, checkpoint, start), start));
   }
 
-  private Stream<StoredEvent> recordUnlessInRange(ArchiveRecord record) {
+  private Stream<StoredEvent> recordEventsAfterRange(ArchiveRecord record) {
     return record.events().stream().filter(event -> event.index() > size);
   }
 
-  private void writeKept(Iterator<StoredEvent> left) throws IOException {
-    for (int count = 0; count < TilePath.WIDTH && left.hasNext(); count++) {
-      LoggedRecord event = LoggedRecord.of(left.next());
-      keptGaps.set(Math.toIntExact(keptSoFar.size()), event.payload() == null);
-      keptSoFar.append(event.leaf());
+  private void writeKept(Iterator<StoredEvent> remaining) throws IOException {
+    for (int count = 0; count < TilePath.WIDTH && remaining.hasNext(); count++) {
+      LoggedRecord event = LoggedRecord.of(remaining.next());
+      keptGaps.set(Math.toIntExact(keptTree.size()), event.payload() == null);
+      keptTree.append(event.leaf());
       out.write(ExportLines.kept(event.event().toBytes(), event.payload()));
     }
-    if (!left.hasNext()) {
-      kept = null;
+    if (!remaining.hasNext()) {
+      pendingKept = null;
       out.write(
           ExportLines.seal(
               signer,
-              after,
-              keptSoFar.root(),
+              archivedIndex,
+              keptTree.root(),
               ExportLines.gaps(signer, checkpoint.root(), ExportLines.KEPT_GROUP, keptGaps)));
-      writeTrunk();
+      writeLeadingTiles();
     }
   }
 
-  private void writeTrunk() throws IOException {
-    long full = size / TilePath.WIDTH;
-    for (long block = after / TilePath.WIDTH; block < full; ) {
-      TilePath tile = TilePath.around(block, full);
+  private void writeLeadingTiles() throws IOException {
+    long fullTiles = size / TilePath.WIDTH;
+    for (long block = archivedIndex / TilePath.WIDTH; block < fullTiles; ) {
+      TilePath tile = TilePath.containing(block, fullTiles);
       byte[] hashes = files.tile(1, tile);
       int skipped = (int) (block % TilePath.WIDTH);
       out.write(
@@ -153,22 +154,22 @@ public final class Export {
               1, tile, Arrays.copyOfRange(hashes, skipped * Hash.BYTES, hashes.length), ""));
       block += tile.width() - skipped;
     }
-    int left = (int) (size % TilePath.WIDTH);
-    if (left > 0) {
-      rest = writeTile(full, left);
+    int partialWidth = (int) (size % TilePath.WIDTH);
+    if (partialWidth > 0) {
+      lastTileEvents = writeTile(fullTiles, partialWidth);
     }
-    written = after;
+    writtenIndex = archivedIndex;
   }
 
   private void writeEvents() throws IOException {
     List<LoggedRecord> events =
-        size - written < TilePath.WIDTH
-            ? rest
-            : writeTile(written / TilePath.WIDTH, TilePath.WIDTH);
+        size - writtenIndex < TilePath.WIDTH
+            ? lastTileEvents
+            : writeTile(writtenIndex / TilePath.WIDTH, TilePath.WIDTH);
     for (LoggedRecord event : events) {
       out.write(ExportLines.event(event.event().toBytes(), event.payload()));
     }
-    written += events.size();
+    writtenIndex += events.size();
   }
 
   /** Writes the line of a tile of leaf hashes (level 0), and returns its events. */

@@ -12,8 +12,8 @@ record LogPages(EventLog log) {
     long next = first;
     while (next < first + count) {
       List<StoredEvent> page = log.read(next - 1, (int) (first + count - next));
-      if (next <= log.archived()) {
-        throw TreeUnavailableException.archived(log.archived());
+      if (next <= log.lastArchivedIndex()) {
+        throw TreeUnavailableException.archived(log.lastArchivedIndex());
       }
       if (page.isEmpty() || page.getFirst().index() != next) {
         throw new TreeUnavailableException("event " + next + " is not in the log any more");

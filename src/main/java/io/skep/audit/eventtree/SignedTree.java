@@ -22,28 +22,28 @@ public final class SignedTree {
   SignedTree(CompactRange range, SignerKey signer, TreeFiles files, EventLog log) {
     this.size = range.size();
     this.root = range.root();
-    this.checkpoint = new Checkpoint(signer.verifier().name(), size, root).signed(signer);
+    this.checkpoint = new Checkpoint(signer.verifier().name(), size, root).sign(signer);
     this.signer = signer;
     this.files = files;
     this.log = log;
   }
 
   /** Returns the tree at an earlier size, which must not be below the number of archived events. */
-  public SignedTree at(long earlier) {
-    return new SignedTree(files.rangeAt(earlier), signer, files, log);
+  public SignedTree at(long earlierSize) {
+    return new SignedTree(files.rangeAt(earlierSize), signer, files, log);
   }
 
   public Hash root() {
     return root;
   }
 
-  public VerifierKey key() {
+  public VerifierKey verifierKey() {
     return signer.verifier();
   }
 
   /** Returns the hashes that another manager needs to extend this tree without its events. */
-  public byte[] edge() {
-    return files.edge(size);
+  public byte[] rightEdge() {
+    return files.rightEdge(size);
   }
 
   /** The signed checkpoint, as in C2SP {@code tlog-checkpoint}. */
@@ -55,19 +55,19 @@ public final class SignedTree {
    * Returns the request that asks a witness (a third party) to cosign the checkpoint: the body of
    * {@code add-checkpoint} in C2SP {@code tlog-witness}.
    *
-   * @param old the tree size that the witness last signed; 0 for none
+   * @param oldSize the tree size that the witness last signed; 0 for none
    * @throws IllegalArgumentException if that size is beyond this tree or within the archive
    */
-  public String forWitness(long old) {
-    if (old > 0 && old < log.archived()) {
+  public String witnessRequest(long oldSize) {
+    if (oldSize > 0 && oldSize < log.lastArchivedIndex()) {
       throw new IllegalArgumentException(
           "old: %d (expected: at least %d, as the earlier events are in the archive; 'skep verify --archive' checks them)"
-              .formatted(old, log.archived()));
+              .formatted(oldSize, log.lastArchivedIndex()));
     }
     return "old "
-        + old
+        + oldSize
         + "\n"
-        + lines(MerkleProof.consistency(old, size, files))
+        + lines(MerkleProof.consistency(oldSize, size, files))
         + "\n"
         + checkpoint;
   }
@@ -78,8 +78,8 @@ public final class SignedTree {
    * @param index of the event, from 1
    * @throws IllegalArgumentException if there is no such event
    */
-  public String proofOf(long index) {
-    long archived = log.archived();
+  public String inclusionProof(long index) {
+    long archived = log.lastArchivedIndex();
     if (index <= archived || index > size) {
       throw new IllegalArgumentException(
           "event: %d (expected: %d to %d%s)"

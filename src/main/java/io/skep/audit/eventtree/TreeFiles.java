@@ -44,57 +44,57 @@ final class TreeFiles implements SubtreeHashes {
   private static final String FORMAT = "skep-tree/1";
 
   /** The format of a tree whose first leaves are archived. */
-  private static final String SHORTENED = "skep-tree/2";
+  private static final String FORMAT_WITH_ARCHIVE = "skep-tree/2";
 
   /** How many leaves may be appended between syncs, and so be hashed again after a crash. */
-  private static final long UNSAVED = 1 << 14;
+  private static final long MAX_UNSAVED_LEAVES = 1 << 14;
 
-  private final Path folder;
+  private final Path directory;
   private volatile CompactRange range;
-  private long saved;
+  private long savedSize;
 
   /** The number of archived leaves, a multiple of the tile width. */
-  private volatile long start;
+  private volatile long archivedLeaves;
 
-  private TreeFiles(Path folder, long start, CompactRange range) {
-    this.start = start;
-    this.folder = folder;
+  private TreeFiles(Path directory, long archivedLeaves, CompactRange range) {
+    this.archivedLeaves = archivedLeaves;
+    this.directory = directory;
     this.range = range;
-    this.saved = range.size();
+    this.savedSize = range.size();
   }
 
   /** Opens the tree in a directory. Starts an empty tree if it is missing or damaged. */
-  static TreeFiles open(Path folder) throws IOException {
-    Files.createDirectories(folder);
-    Path frontier = folder.resolve(FRONTIER);
+  static TreeFiles open(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    Path frontier = directory.resolve(FRONTIER);
     if (Files.exists(frontier)) {
       try {
-        TreeFiles found = read(folder, Files.readString(frontier).lines().toList());
-        found.check();
+        TreeFiles found = read(directory, Files.readString(frontier).lines().toList());
+        found.checkFrontier();
         return found;
       } catch (IllegalArgumentException | UncheckedIOException damaged) {
         LOG.warn(
-            "the tree in {} is damaged and will be built anew: {}", folder, damaged.toString());
+            "the tree in {} is damaged and will be built anew: {}", directory, damaged.toString());
       }
     }
-    return new TreeFiles(folder, 0, CompactRange.empty());
+    return new TreeFiles(directory, 0, CompactRange.empty());
   }
 
-  private static TreeFiles read(Path folder, List<String> lines) {
-    int head = lines.indexOf(SHORTENED) == 0 ? 3 : 2;
-    if (lines.size() < head || (head == 2 && !lines.getFirst().equals(FORMAT))) {
+  private static TreeFiles read(Path directory, List<String> lines) {
+    int headerLines = lines.indexOf(FORMAT_WITH_ARCHIVE) == 0 ? 3 : 2;
+    if (lines.size() < headerLines || (headerLines == 2 && !lines.getFirst().equals(FORMAT))) {
       throw new IllegalArgumentException(FRONTIER + " (expected: " + FORMAT + ")");
     }
     return new TreeFiles(
-        folder,
-        head == 2 ? 0 : Long.parseLong(lines.get(1)),
+        directory,
+        headerLines == 2 ? 0 : Long.parseLong(lines.get(1)),
         CompactRange.of(
-            Long.parseLong(lines.get(head - 1)),
-            lines.stream().skip(head).map(Hash::parse).toList()));
+            Long.parseLong(lines.get(headerLines - 1)),
+            lines.stream().skip(headerLines).map(Hash::parse).toList()));
   }
 
   /** Throws unless the level files yield the subtree hashes that the frontier file lists. */
-  private void check() {
+  private void checkFrontier() {
     if (!rangeAt(range.size()).peaks().equals(range.peaks())) {
       throw new IllegalArgumentException(
           "the hashes up to leaf " + range.size() + " differ from the frontier");
@@ -112,16 +112,16 @@ final class TreeFiles implements SubtreeHashes {
     return CompactRange.of(size, peaks);
   }
 
-  long start() {
-    return start;
+  long archivedLeaves() {
+    return archivedLeaves;
   }
 
   /** Returns the partial tiles of all levels at a size, lowest first, for {@link #restartAt}. */
-  byte[] edge(long size) {
+  byte[] rightEdge(long size) {
     ByteArrayOutputStream edge = new ByteArrayOutputStream();
-    for (int level = 0; count(size, level) > 0; level++) {
+    for (int level = 0; hashCount(size, level) > 0; level++) {
       edge.writeBytes(
-          read(level, firstOfTile(size, level), (int) (count(size, level) % TilePath.WIDTH)));
+          read(level, lastTileStart(size, level), (int) (hashCount(size, level) % TilePath.WIDTH)));
     }
     return edge.toByteArray();
   }
@@ -129,51 +129,52 @@ final class TreeFiles implements SubtreeHashes {
   /** Drops the hashes that only the first {@code size} leaves need. The tree must have them all. */
   void dropUpTo(long size) throws IOException {
     // Skipped on a retry whose first attempt copied the files but failed to save the frontier.
-    for (int level = 0; start < size && count(range.size(), level) > 0; level++) {
+    for (int level = 0; archivedLeaves < size && hashCount(range.size(), level) > 0; level++) {
       try (FileChannel in = FileChannel.open(file(level));
           OutputStream out = Files.newOutputStream(file(level, size))) {
-        in.position((firstOfTile(size, level) - firstOfTile(start, level)) * Hash.BYTES);
+        in.position(
+            (lastTileStart(size, level) - lastTileStart(archivedLeaves, level)) * Hash.BYTES);
         Channels.newInputStream(in).transferTo(out);
       }
     }
-    begin(size, range.size());
+    switchFiles(size, range.size());
   }
 
-  /** Replaces a shorter tree with one of this size, given the result of {@link #edge}. */
+  /** Replaces a shorter tree with one of this size, given the result of {@link #rightEdge}. */
   void restartAt(long size, byte[] edge) throws IOException {
     int at = 0;
-    for (int level = 0; count(size, level) > 0; level++) {
-      int length = (int) (count(size, level) % TilePath.WIDTH) * Hash.BYTES;
+    for (int level = 0; hashCount(size, level) > 0; level++) {
+      int length = (int) (hashCount(size, level) % TilePath.WIDTH) * Hash.BYTES;
       Files.write(file(level, size), Arrays.copyOfRange(edge, at, at + length));
       at += length;
     }
-    begin(size, size);
+    switchFiles(size, size);
   }
 
   /** Switches to the level files for a new archive boundary, saves, and deletes the old files. */
-  private void begin(long next, long size) throws IOException {
+  private void switchFiles(long newArchivedLeaves, long size) throws IOException {
     synchronized (this) {
-      start = next;
+      archivedLeaves = newArchivedLeaves;
       range = rangeAt(size);
     }
-    saved = 0;
+    savedSize = 0;
     save();
-    try (DirectoryStream<Path> levels = Files.newDirectoryStream(folder, "level-*")) {
+    try (DirectoryStream<Path> levels = Files.newDirectoryStream(directory, "level-*")) {
       for (Path level : levels) {
-        if (!level.toString().endsWith(".from-" + next)) {
+        if (!level.toString().endsWith(".from-" + newArchivedLeaves)) {
           Files.delete(level);
         }
       }
     }
   }
 
-  private static long firstOfTile(long size, int level) {
-    return count(size, level) / TilePath.WIDTH * TilePath.WIDTH;
+  private static long lastTileStart(long size, int level) {
+    return hashCount(size, level) / TilePath.WIDTH * TilePath.WIDTH;
   }
 
   /** Whether a tile is still stored, and has not been dropped with the archived leaves. */
-  boolean has(int level, TilePath tile) {
-    return tile.index() * TilePath.WIDTH >= firstOfTile(start, level);
+  boolean hasTile(int level, TilePath tile) {
+    return tile.index() * TilePath.WIDTH >= lastTileStart(archivedLeaves, level);
   }
 
   /** Returns the current size and subtree roots. Later appends do not change the result. */
@@ -199,7 +200,7 @@ final class TreeFiles implements SubtreeHashes {
     for (Map.Entry<Integer, ByteArrayOutputStream> level : added.entrySet()) {
       write(level.getKey(), level.getValue().toByteArray());
     }
-    if (next.size() - saved >= UNSAVED) {
+    if (next.size() - savedSize >= MAX_UNSAVED_LEAVES) {
       save(next);
     }
     range = next;
@@ -208,46 +209,50 @@ final class TreeFiles implements SubtreeHashes {
   private void write(int level, byte[] hashes) throws IOException {
     try (FileChannel out =
         FileChannel.open(file(level), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      ByteBuffer left = ByteBuffer.wrap(hashes);
-      long position = (count(range.size(), level) - firstOfTile(start, level)) * Hash.BYTES;
-      while (left.hasRemaining()) {
-        position += out.write(left, position);
+      ByteBuffer buffer = ByteBuffer.wrap(hashes);
+      long position =
+          (hashCount(range.size(), level) - lastTileStart(archivedLeaves, level)) * Hash.BYTES;
+      while (buffer.hasRemaining()) {
+        position += out.write(buffer, position);
       }
     }
   }
 
   /** Syncs the tree to disk, so that all of it survives a crash. */
   void save() throws IOException {
-    if (range.size() > saved) {
+    if (range.size() > savedSize) {
       save(range);
     }
   }
 
   private void save(CompactRange all) throws IOException {
-    for (int level = 0; count(all.size(), level) > 0; level++) {
+    for (int level = 0; hashCount(all.size(), level) > 0; level++) {
       Directories.sync(file(level));
     }
     StringBuilder text =
         new StringBuilder(
-            (start == 0 ? FORMAT : SHORTENED + "\n" + start) + "\n" + all.size() + "\n");
+            (archivedLeaves == 0 ? FORMAT : FORMAT_WITH_ARCHIVE + "\n" + archivedLeaves)
+                + "\n"
+                + all.size()
+                + "\n");
     all.peaks().forEach(peak -> text.append(peak).append('\n'));
     AtomicFile.replace(
-        folder.resolve(FRONTIER),
+        directory.resolve(FRONTIER),
         text.toString().getBytes(StandardCharsets.US_ASCII),
         AtomicFile.PRIVATE);
-    saved = all.size();
+    savedSize = all.size();
   }
 
   private Path file(int level) {
-    return file(level, start);
+    return file(level, archivedLeaves);
   }
 
   private Path file(int level, long from) {
-    return folder.resolve("level-" + level + (from == 0 ? "" : ".from-" + from));
+    return directory.resolve("level-" + level + (from == 0 ? "" : ".from-" + from));
   }
 
   /** How many hashes a level has in a tree of this size. */
-  static long count(long size, int level) {
+  static long hashCount(long size, int level) {
     int height = level * TilePath.HEIGHT;
     return height < Long.SIZE ? size >> height : 0;
   }
@@ -262,9 +267,9 @@ final class TreeFiles implements SubtreeHashes {
   }
 
   private synchronized byte[] read(int level, long first, int count) {
-    long offset = first - firstOfTile(start, level);
+    long offset = first - lastTileStart(archivedLeaves, level);
     if (offset < 0) {
-      throw TreeUnavailableException.archived(start);
+      throw TreeUnavailableException.archived(archivedLeaves);
     }
     ByteBuffer hashes = ByteBuffer.allocate(count * Hash.BYTES);
     try (FileChannel in = FileChannel.open(file(level), StandardOpenOption.READ)) {
@@ -281,7 +286,8 @@ final class TreeFiles implements SubtreeHashes {
 
   @Override
   public Hash hash(int height, long index) {
-    int above = height % TilePath.HEIGHT;
-    return Hash.root(Hash.all(read(height / TilePath.HEIGHT, index << above, 1 << above)));
+    int heightInTile = height % TilePath.HEIGHT;
+    return Hash.root(
+        Hash.split(read(height / TilePath.HEIGHT, index << heightInTile, 1 << heightInTile)));
   }
 }

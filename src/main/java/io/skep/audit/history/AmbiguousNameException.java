@@ -6,20 +6,20 @@ import java.util.stream.Collectors;
 /** A name or id prefix matches several objects. The message is meant for the client. */
 public final class AmbiguousNameException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final int SHOWN = 5;
+  private static final int MAX_LISTED_IDS = 5;
 
-  AmbiguousNameException(String asked, List<NamedObject> found) {
+  AmbiguousNameException(String name, List<NamedObject> found) {
     super(
         "%s %s is ambiguous (%d matches found): %s%s"
             .formatted(
                 found.getFirst().kind(),
-                asked,
+                name,
                 found.size(),
                 found.stream()
                     .map(NamedObject::id)
                     .sorted()
-                    .limit(SHOWN)
+                    .limit(MAX_LISTED_IDS)
                     .collect(Collectors.joining(", ")),
-                found.size() > SHOWN ? ", ..." : ""));
+                found.size() > MAX_LISTED_IDS ? ", ..." : ""));
   }
 }

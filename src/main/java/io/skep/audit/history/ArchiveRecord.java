@@ -36,13 +36,13 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   private static final int PART_BYTES = 192 << 10;
 
   /** Returns the persistence id of the record for the events up to an index. */
-  public static String entity(long index) {
+  public static String persistenceId(long index) {
     return EntityKind.HISTORY.persistenceId(Long.toString(index));
   }
 
-  /** Reads the record for the events up to an index. Throws like {@link #among}. */
-  public static ArchiveRecord in(EventLog log, long index) {
-    return among(log.readEntity(entity(index)), index);
+  /** Reads the record for the events up to an index. Throws like {@link #findIn}. */
+  public static ArchiveRecord read(EventLog log, long index) {
+    return findIn(log.readEntity(persistenceId(index)), index);
   }
 
   /**
@@ -51,7 +51,7 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
    * @throws JournalUnavailableException if there is none, for example because more events have been
    *     archived since
    */
-  public static ArchiveRecord among(List<StoredEvent> events, long index) {
+  public static ArchiveRecord findIn(List<StoredEvent> events, long index) {
     for (int last = events.size() - 1; last >= 0; last--) {
       if (LoggedEvents.of(events.get(last)).recorded().event() instanceof HistoryArchived found
           && found.parts() <= last) {
@@ -65,7 +65,7 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
 
   /** Splits a snapshot into events, not including the final {@link HistoryArchived}. */
   public static List<StateRecorded> parts(ArchivedState state) throws IOException {
-    byte[] bytes = ViewFormat.packed(state);
+    byte[] bytes = ViewFormat.toGzip(state);
     List<StateRecorded> parts = new ArrayList<>();
     for (int at = 0; at < bytes.length; at += PART_BYTES) {
       byte[] part = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + PART_BYTES));
@@ -75,7 +75,7 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   }
 
   /** Returns the payloads of the events, with which the record can be written again. */
-  public List<HistoryEvent> content() {
+  public List<HistoryEvent> payloads() {
     return events.stream()
         .map(each -> (HistoryEvent) LoggedEvents.of(each).recorded().event())
         .toList();
@@ -84,13 +84,13 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   /** Reassembles the snapshot, which takes time proportional to the swarm's size. */
   public ArchivedState state() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    for (HistoryEvent each : content()) {
+    for (HistoryEvent each : payloads()) {
       if (each instanceof StateRecorded recorded) {
         bytes.writeBytes(Base64.getDecoder().decode(recorded.part()));
       }
     }
     try {
-      return ViewFormat.unpacked(new ByteArrayInputStream(bytes.toByteArray()));
+      return ViewFormat.fromGzip(new ByteArrayInputStream(bytes.toByteArray()));
     } catch (IOException e) {
       throw new EventUnreadableException(
           "the state after event " + archived.index() + " cannot be read: " + e.getMessage(), e);
@@ -98,15 +98,16 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   }
 
   /** Returns a placeholder for all archived events, which loads the snapshot lazily. */
-  public LoggedEvent standIn() {
+  public LoggedEvent placeholder() {
     Meta meta = LoggedEvents.of(events.getLast()).recorded().meta();
-    AtomicReference<@Nullable ArchivedState> read = new AtomicReference<>();
+    AtomicReference<@Nullable ArchivedState> cached = new AtomicReference<>();
     return new LoggedEvent(
         archived.index(),
-        entity(archived.index()),
-        new Recorded<>(meta.at(archived.time(), meta.clockOffset()), archived),
+        persistenceId(archived.index()),
+        new Recorded<>(meta.withTime(archived.time(), meta.clockOffset()), archived),
         null,
         EventPlace.LIVE,
-        () -> Objects.requireNonNull(read.updateAndGet(known -> known == null ? state() : known)));
+        () ->
+            Objects.requireNonNull(cached.updateAndGet(known -> known == null ? state() : known)));
   }
 }

@@ -32,13 +32,13 @@ public final class CauseChain {
    * How many consecutive task replacements are followed. A crash-looping task has thousands of
    * predecessors, all for the same revision of the service.
    */
-  static final int MOST_REPLACED = 100;
+  static final int MAX_REPLACEMENTS = 100;
 
   /** A safeguard: real chains are much shorter, so a longer one means that the log is corrupt. */
-  private static final int LONGEST = 1000;
+  private static final int MAX_CHAIN_LENGTH = 1000;
 
   /** Enough to cover a volume's move between two nodes, including errors. */
-  private static final int VOLUME_STEPS = 20;
+  private static final int MAX_VOLUME_EVENTS = 20;
 
   private final EventHistory eventHistory;
 
@@ -59,7 +59,7 @@ public final class CauseChain {
           .find(kinds(kind), name)
           .map(object -> chain(view, object))
           .orElseGet(() -> ofUnnamed(view, kind, name));
-    } catch (AmbiguousNameException several) {
+    } catch (AmbiguousNameException ambiguous) {
       return List.of();
     }
   }
@@ -87,17 +87,17 @@ public final class CauseChain {
     if (object.kind() == EntityKind.NODE && !object.isRemoved()) {
       NodeId node = new NodeId(object.id());
       Node known = view.node(node).orElseThrow().value();
-      return merged(causes.ofNode(node, known).stream().map(event -> back(causes, event)));
+      return merged(causes.ofNode(node, known).stream().map(event -> traceBack(causes, event)));
     }
     if (object.kind() == EntityKind.VOLUME) {
       return ofVolume(causes, object);
     }
     boolean isService = object.kind() == EntityKind.SERVICE;
     Optional<LoggedEvent> missing =
-        isService ? missing(view, new ServiceId(object.id())) : Optional.empty();
+        isService ? missingTaskEvent(view, new ServiceId(object.id())) : Optional.empty();
     return missing
         .or(() -> eventHistory.get(object.lastIndex()))
-        .map(event -> withOrigin(causes, from(view, event, isService)))
+        .map(event -> withOrigin(causes, chainFrom(view, event, isService)))
         .orElse(List.of());
   }
 
@@ -106,13 +106,15 @@ public final class CauseChain {
     EntityEvents events = eventHistory.eventsOf(volume.persistenceId());
     List<LoggedEvent> steps =
         events
-            .backFrom(events.last(), 1, event -> Optional.of(LoggedEvents.of(event)))
+            .backFrom(events.lastSequenceNr(), 1, event -> Optional.of(LoggedEvents.of(event)))
             .filter(event -> event.index() <= volume.lastIndex())
-            .limit(VOLUME_STEPS)
+            .limit(MAX_VOLUME_EVENTS)
             .toList();
     return steps.isEmpty()
         ? steps
-        : merged(Stream.of(steps, back(causes, steps.getFirst()), back(causes, steps.getLast())));
+        : merged(
+            Stream.of(
+                steps, traceBack(causes, steps.getFirst()), traceBack(causes, steps.getLast())));
   }
 
   /**
@@ -120,7 +122,7 @@ public final class CauseChain {
    * has failed, only changes of the task spec count.
    */
   private List<LoggedEvent> withOrigin(CauseOfEvent causes, List<LoggedEvent> chain) {
-    boolean fails =
+    boolean hasFailedTask =
         chain.stream()
             .anyMatch(
                 event ->
@@ -129,36 +131,39 @@ public final class CauseChain {
     return chain.reversed().stream()
         .filter(event -> event.kind() == EntityKind.SERVICE)
         .findFirst()
-        .flatMap(oldest -> RepeatedSpecs.origin(eventHistory, oldest, fails))
-        .map(origin -> merged(Stream.of(chain.subList(1, chain.size()), back(causes, origin))))
-        .map(causing -> Stream.concat(Stream.of(chain.getFirst()), causing.stream()).toList())
+        .flatMap(oldest -> RepeatedSpecs.origin(eventHistory, oldest, hasFailedTask))
+        .map(origin -> merged(Stream.of(chain.subList(1, chain.size()), traceBack(causes, origin))))
+        .map(extended -> Stream.concat(Stream.of(chain.getFirst()), extended.stream()).toList())
         .orElse(chain);
   }
 
   /** Returns the chain for the swarm, a refused command or an event; empty if not found. */
   public List<LoggedEvent> ofUnnamed(SwarmView view, String kind, String name) {
-    return last(view, kind, name).map(event -> from(view, event, false)).orElse(List.of());
+    return findUnnamedEvent(view, kind, name)
+        .map(event -> chainFrom(view, event, false))
+        .orElse(List.of());
   }
 
-  private List<LoggedEvent> from(SwarmView view, LoggedEvent last, boolean isService) {
+  private List<LoggedEvent> chainFrom(SwarmView view, LoggedEvent last, boolean isService) {
     CauseOfEvent causes = new CauseOfEvent(eventHistory, view);
-    return withMoves(view, withRevision(causes, back(causes, last)), isService);
+    return withRelocations(view, withRevision(causes, traceBack(causes, last)), isService);
   }
 
   /**
    * Adds the assignments that placed the task, its slot's tasks or the service's tasks away from
    * their local volumes.
    */
-  private List<LoggedEvent> withMoves(SwarmView view, List<LoggedEvent> chain, boolean ofService) {
+  private List<LoggedEvent> withRelocations(
+      SwarmView view, List<LoggedEvent> chain, boolean ofService) {
     LoggedEvent last = chain.getFirst();
     Optional<Task> task = view.task(new TaskId(last.id())).map(Versioned::value);
-    DataHomes homes = view.shared().homes();
+    DataHomes dataLocations = view.shared().homes();
     Stream<SlotData> slots =
         ofService || last.kind() == EntityKind.SERVICE
             ? view.service(task.map(Task::serviceId).orElse(new ServiceId(last.id()))).stream()
-                .flatMap(service -> homes.of(service.value().name()).values().stream())
-            : task.filter(Task::isRunnable).map(homes::of).stream();
-    List<LoggedEvent> moves =
+                .flatMap(service -> dataLocations.of(service.value().name()).values().stream())
+            : task.filter(Task::isRunnable).map(dataLocations::of).stream();
+    List<LoggedEvent> relocations =
         Stream.concat(
                 slots
                     .flatMap(slot -> Stream.ofNullable(slot.move()))
@@ -166,24 +171,24 @@ public final class CauseChain {
                 last.kind() == EntityKind.TASK
                     ? eventHistory.of(last.persistenceId())
                     : Stream.empty())
-            .filter(CauseChain::isMove)
+            .filter(CauseChain::leavesDataBehind)
             .toList();
     // If the oldest move precedes the chain, adds its causes so that a command comes last.
-    List<LoggedEvent> behind =
-        moves.stream()
+    List<LoggedEvent> oldestMoveCauses =
+        relocations.stream()
             .min(Comparator.comparingLong(LoggedEvent::index))
             .filter(move -> move.index() < chain.getLast().index())
-            .map(move -> back(new CauseOfEvent(eventHistory, view), move))
+            .map(move -> traceBack(new CauseOfEvent(eventHistory, view), move))
             .orElse(List.of());
     return Stream.concat(
             Stream.of(last),
-            merged(Stream.of(chain, moves, behind)).stream()
+            merged(Stream.of(chain, relocations, oldestMoveCauses)).stream()
                 .filter(each -> each.index() != last.index()))
         .toList();
   }
 
   /** Whether the event assigns a task to a node that does not have its local volumes. */
-  static boolean isMove(LoggedEvent event) {
+  static boolean leavesDataBehind(LoggedEvent event) {
     return event.recorded().event() instanceof TaskEvent.TaskAssigned assigned
         && assigned.leftBehind() != null;
   }
@@ -194,9 +199,9 @@ public final class CauseChain {
       return chain;
     }
     return causes
-        .first(chain.getFirst())
+        .firstEventOfEntity(chain.getFirst())
         .flatMap(causes::revisionOf)
-        .map(revision -> merged(Stream.of(chain, back(causes, revision))))
+        .map(revision -> merged(Stream.of(chain, traceBack(causes, revision))))
         .orElse(chain);
   }
 
@@ -207,18 +212,18 @@ public final class CauseChain {
     return List.copyOf(events.values());
   }
 
-  private static List<LoggedEvent> back(CauseOfEvent causes, LoggedEvent from) {
+  private static List<LoggedEvent> traceBack(CauseOfEvent causes, LoggedEvent from) {
     List<LoggedEvent> chain = new ArrayList<>();
     Optional<LoggedEvent> next = Optional.of(from);
     TaskCreated newer = null;
     int replaced = 0;
-    while (next.isPresent() && chain.size() < LONGEST) {
+    while (next.isPresent() && chain.size() < MAX_CHAIN_LENGTH) {
       LoggedEvent event = next.get();
-      chain.add(newer == null ? event : sharing(event, newer));
+      chain.add(newer == null ? event : withSharedSpec(event, newer));
       newer = chain.getLast().recorded().event() instanceof TaskCreated task ? task : newer;
       if (event.recorded().event() instanceof TaskCreated created
           && created.replaces() != null
-          && ++replaced > MOST_REPLACED) {
+          && ++replaced > MAX_REPLACEMENTS) {
         replaced = 0;
         next = causes.revisionOf(event);
       } else {
@@ -229,7 +234,7 @@ public final class CauseChain {
   }
 
   /** Returns an equal event that reuses a newer task's spec object, to save memory. */
-  private static LoggedEvent sharing(LoggedEvent event, TaskCreated newer) {
+  private static LoggedEvent withSharedSpec(LoggedEvent event, TaskCreated newer) {
     if (!(event.recorded().event() instanceof TaskCreated task)) {
       return event;
     }
@@ -237,11 +242,11 @@ public final class CauseChain {
         new TaskCreated(
             task.serviceId(),
             task.serviceName(),
-            shared(task.serviceLabels(), newer.serviceLabels()),
+            deduplicate(task.serviceLabels(), newer.serviceLabels()),
             task.slot(),
             task.nodeId(),
             task.revision(),
-            shared(task.spec(), newer.spec()),
+            deduplicate(task.spec(), newer.spec()),
             task.endpoint(),
             task.desired(),
             task.notBefore(),
@@ -249,11 +254,11 @@ public final class CauseChain {
     return event.with(new Recorded<>(event.recorded().meta(), same));
   }
 
-  private static <T> T shared(T value, T known) {
+  private static <T> T deduplicate(T value, T known) {
     return value.equals(known) ? known : value;
   }
 
-  private Optional<LoggedEvent> last(SwarmView view, String kind, String name) {
+  private Optional<LoggedEvent> findUnnamedEvent(SwarmView view, String kind, String name) {
     return switch (kind) {
       case "swarm" -> eventHistory.last(EntityKind.SWARM.persistenceId("swarm"));
       case "refusal" -> eventHistory.last(EntityKind.REFUSAL.persistenceId(name));
@@ -263,7 +268,8 @@ public final class CauseChain {
               .map(Long::parseLong)
               .filter(index -> index <= view.index())
               .flatMap(eventHistory::get);
-      case "any" -> last(view, "refusal", name).or(() -> last(view, "event", name));
+      case "any" ->
+          findUnnamedEvent(view, "refusal", name).or(() -> findUnnamedEvent(view, "event", name));
       default -> Optional.empty();
     };
   }
@@ -272,7 +278,7 @@ public final class CauseChain {
    * Returns the last event of a task that should run but does not. Empty if the service's update
    * has failed, because the service's own event then explains more.
    */
-  private Optional<LoggedEvent> missing(SwarmView view, ServiceId id) {
+  private Optional<LoggedEvent> missingTaskEvent(SwarmView view, ServiceId id) {
     return view.service(id)
         .filter(service -> !hasFailed(service.value().updateStatus()))
         .flatMap(service -> SlotStates.of(view, id).missing().stream().findFirst())

@@ -46,7 +46,7 @@ final class CauseOfEvent {
    * How close two events must be to count as related, such as a node's return and its report of the
    * tasks that ended, or an election and the old leader being marked down.
    */
-  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final Duration RELATED_WITHIN = Duration.ofMinutes(1);
 
   private final EventHistory eventHistory;
   private final SwarmView view;
@@ -60,40 +60,40 @@ final class CauseOfEvent {
   Optional<LoggedEvent> of(LoggedEvent event) {
     return switch (event.recorded().event()) {
       case TaskCreated created when created.replaces() != null ->
-          newRevision(event, created).or(() -> stored(event));
+          newRevision(event, created).or(() -> storedCause(event));
       // The stored cause is the task that it waited for, so its creation explains it better.
       case TaskDesired(TaskState desired) when desired.isWanted() ->
-          first(event).or(() -> stored(event));
+          firstEventOfEntity(event).or(() -> storedCause(event));
       case TaskStatusChanged(TaskStatus status)
           when TaskOutcome.of(status) == TaskOutcome.INTERRUPTED ->
-          returnOfNode(event).or(() -> stored(event));
+          nodeReconnect(event).or(() -> storedCause(event));
       // The stored cause may be a newer task, which only pushed this one out of the task history.
       case TaskRemoved removed ->
-          stored(event)
+          storedCause(event)
               .filter(cause -> cause.kind() != EntityKind.TASK)
               .or(() -> lastBefore(event, event.persistenceId(), earlier -> true));
       case NodeStatusChanged changed when NodeState.READY.is(changed.status().state()) ->
-          lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
-              .or(() -> stored(event));
+          lastBefore(event, event.persistenceId(), CauseOfEvent::isJoinOrStatusChange)
+              .or(() -> storedCause(event));
       case NodeStatusChanged changed when isRestore(event) -> Optional.empty();
       case NodeStatusChanged changed when NodeState.DOWN.is(changed.status().state()) ->
-          lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
+          lastBefore(event, event.persistenceId(), CauseOfEvent::isJoinOrStatusChange)
               .filter(CauseOfEvent::isDown) // was already down
               .or(() -> newLeader(event))
-              .or(() -> stored(event));
-      default -> stored(event);
+              .or(() -> storedCause(event));
+      default -> storedCause(event);
     };
   }
 
-  private Optional<LoggedEvent> stored(LoggedEvent event) {
+  private Optional<LoggedEvent> storedCause(LoggedEvent event) {
     OptionalLong cause = event.recorded().meta().cause().eventIndex();
     return cause.isPresent() && cause.getAsLong() < event.index()
-        ? eventHistory.get(cause.getAsLong()).map(this::decisive)
-        : deployment(event);
+        ? eventHistory.get(cause.getAsLong()).map(this::relevantCause)
+        : deploymentCause(event);
   }
 
   /** Returns the start of the deployment that caused an event; in a rollback, its failure. */
-  private Optional<LoggedEvent> deployment(LoggedEvent event) {
+  private Optional<LoggedEvent> deploymentCause(LoggedEvent event) {
     return DeploymentCause.of(event.recorded().meta().cause())
         .flatMap(
             cause ->
@@ -101,7 +101,7 @@ final class CauseOfEvent {
                     event,
                     EntityKind.DEPLOYMENT.persistenceId(cause.id().value()),
                     each ->
-                        cause.back()
+                        cause.rollback()
                             ? each.recorded().event() instanceof DeploymentFailed
                             : each.recorded().event() instanceof DeploymentStarted));
   }
@@ -110,20 +110,20 @@ final class CauseOfEvent {
    * For a node event, returns the last event of that node that affects its tasks. The orchestrator
    * records a node's latest event as the cause, whether it is relevant or not.
    */
-  private LoggedEvent decisive(LoggedEvent event) {
+  private LoggedEvent relevantCause(LoggedEvent event) {
     if (event.recorded().event() instanceof NodeUpdated updated
         && (isRestore(event) || !Availability.DRAIN.is(updated.spec().availability()))) {
       // If the node is down, the outage is the cause, and not a change of its role or labels.
-      return lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
+      return lastBefore(event, event.persistenceId(), CauseOfEvent::isJoinOrStatusChange)
           .filter(CauseOfEvent::isDown)
           .orElse(event);
     }
     if (event.recorded().event() instanceof NodeUpdated) {
-      return DrainCauses.origin(eventHistory, event);
+      return DrainCauses.drainStart(eventHistory, event);
     }
-    return event.kind() == EntityKind.NODE && !isDecisive(event)
-        ? lastBefore(event, event.persistenceId(), CauseOfEvent::isDecisive)
-            .map(this::decisive)
+    return event.kind() == EntityKind.NODE && !affectsTasks(event)
+        ? lastBefore(event, event.persistenceId(), CauseOfEvent::affectsTasks)
+            .map(this::relevantCause)
             .orElse(event)
         : event;
   }
@@ -134,7 +134,7 @@ final class CauseOfEvent {
   }
 
   /** Whether the event may change which tasks run on the node. */
-  static boolean isDecisive(LoggedEvent event) {
+  static boolean affectsTasks(LoggedEvent event) {
     return switch (event.recorded().event()) {
       case ManagerStatusChanged changed -> false;
       case NetworksRepaired repaired -> false;
@@ -146,7 +146,7 @@ final class CauseOfEvent {
   }
 
   /** Whether the event reports that a node joined or changed its status. */
-  private static boolean isPresence(LoggedEvent event) {
+  private static boolean isJoinOrStatusChange(LoggedEvent event) {
     Object body = event.recorded().event();
     return body instanceof NodeStatusChanged || body instanceof NodeJoined;
   }
@@ -156,7 +156,7 @@ final class CauseOfEvent {
         && NodeState.DOWN.is(changed.status().state());
   }
 
-  Optional<LoggedEvent> first(LoggedEvent event) {
+  Optional<LoggedEvent> firstEventOfEntity(LoggedEvent event) {
     return eventHistory.of(event.persistenceId()).findFirst();
   }
 
@@ -165,9 +165,9 @@ final class CauseOfEvent {
    * The failure explains why the task exists, but only the revision explains why it differs.
    */
   private Optional<LoggedEvent> newRevision(LoggedEvent event, TaskCreated created) {
-    return stored(event)
+    return storedCause(event)
         .filter(cause -> cause.kind() == EntityKind.TASK)
-        .flatMap(this::first)
+        .flatMap(this::firstEventOfEntity)
         .filter(
             first ->
                 first.recorded().event() instanceof TaskCreated before
@@ -179,19 +179,24 @@ final class CauseOfEvent {
 
   /** Returns an entity's last matching event before the given event. */
   private Optional<LoggedEvent> lastBefore(
-      LoggedEvent event, String persistenceId, Predicate<LoggedEvent> wanted) {
+      LoggedEvent event, String persistenceId, Predicate<LoggedEvent> filter) {
     return eventHistory
         .of(persistenceId)
-        .filter(each -> each.index() < event.index() && wanted.test(each))
+        .filter(each -> each.index() < event.index() && filter.test(each))
         .reduce((earlier, later) -> later);
   }
 
-  private static boolean isSoon(LoggedEvent event, LoggedEvent after) {
-    return after.recorded().meta().time().minus(SOON).isBefore(event.recorded().meta().time());
+  private static boolean isShortlyBefore(LoggedEvent event, LoggedEvent after) {
+    return after
+        .recorded()
+        .meta()
+        .time()
+        .minus(RELATED_WITHIN)
+        .isBefore(event.recorded().meta().time());
   }
 
   /** Returns the status change of the task's node, if it came shortly before the task's event. */
-  private Optional<LoggedEvent> returnOfNode(LoggedEvent event) {
+  private Optional<LoggedEvent> nodeReconnect(LoggedEvent event) {
     return eventHistory
         .of(event.persistenceId())
         .map(each -> each.recorded().event())
@@ -203,7 +208,7 @@ final class CauseOfEvent {
                     event,
                     EntityKind.NODE.persistenceId(node.value()),
                     each -> each.recorded().event() instanceof NodeStatusChanged))
-        .filter(status -> isSoon(status, event));
+        .filter(status -> isShortlyBefore(status, event));
   }
 
   private static Optional<NodeId> nodeOf(Object event) {
@@ -220,7 +225,7 @@ final class CauseOfEvent {
             .filter(term -> term.index() < down.index())
             .toList();
     return terms.size() > 1
-            && isSoon(terms.getLast(), down)
+            && isShortlyBefore(terms.getLast(), down)
             && leader(terms.get(terms.size() - 2)).equals(down.id())
             && !leader(terms.getLast()).equals(down.id())
         ? Optional.of(terms.getLast())
@@ -237,13 +242,13 @@ final class CauseOfEvent {
    */
   List<LoggedEvent> ofNode(NodeId id, Node node) {
     String persistenceId = EntityKind.NODE.persistenceId(id.value());
-    List<LoggedEvent> decisive = new ArrayList<>();
-    LoggedEvent presence = null;
-    LoggedEvent availability = null;
-    LoggedEvent conditions = null;
-    String before = null;
+    List<LoggedEvent> causes = new ArrayList<>();
+    LoggedEvent lastStatusChange = null;
+    LoggedEvent availabilityChange = null;
+    LoggedEvent conditionsChange = null;
+    String lastAvailability = null;
     String role = null;
-    LoggedEvent newRole = null;
+    LoggedEvent roleChange = null;
     for (var events = eventHistory.of(persistenceId).iterator(); events.hasNext(); ) {
       LoggedEvent event = events.next();
       if (event.recorded().event() instanceof NodeJoined joined) {
@@ -251,35 +256,39 @@ final class CauseOfEvent {
       }
       if (event.recorded().event() instanceof NodeUpdated updated
           && !Objects.equals(updated.spec().role(), role)) {
-        newRole = role != null && node.isReady() ? event : null;
+        roleChange = role != null && node.isReady() ? event : null;
         role = updated.spec().role();
       }
       // A node reconnects after a role change, and that must not count as an outage.
-      if (isPresence(event)) {
-        presence = event;
-        newRole = newRole != null && isSoon(newRole, event) && !isDown(event) ? newRole : null;
+      if (isJoinOrStatusChange(event)) {
+        lastStatusChange = event;
+        roleChange =
+            roleChange != null && isShortlyBefore(roleChange, event) && !isDown(event)
+                ? roleChange
+                : null;
       }
       if (event.recorded().event() instanceof NodeConditionsChanged) {
-        conditions = event;
+        conditionsChange = event;
       }
       if (event.recorded().event() instanceof NodeUpdated updated
-          && !Objects.equals(updated.spec().availability(), before)) {
-        before = updated.spec().availability();
-        availability = event;
+          && !Objects.equals(updated.spec().availability(), lastAvailability)) {
+        lastAvailability = updated.spec().availability();
+        availabilityChange = event;
       }
     }
 
-    if (!node.conditions().isEmpty() && conditions != null) {
-      decisive.add(conditions);
+    if (!node.conditions().isEmpty() && conditionsChange != null) {
+      causes.add(conditionsChange);
     }
-    if (!node.isActive() && availability != null) {
-      decisive.add(availability);
+    if (!node.isActive() && availabilityChange != null) {
+      causes.add(availabilityChange);
     }
     // A past outage does not explain why a ready node is unhealthy or drained.
-    if (decisive.isEmpty() || !node.isReady()) {
-      Optional.ofNullable(newRole == null ? presence : newRole).ifPresent(decisive::add);
+    if (causes.isEmpty() || !node.isReady()) {
+      Optional.ofNullable(roleChange == null ? lastStatusChange : roleChange)
+          .ifPresent(causes::add);
     }
-    return decisive;
+    return causes;
   }
 
   /**
@@ -294,6 +303,8 @@ final class CauseOfEvent {
     return ServiceRevisions.of(
             eventHistory.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
         .flatMap(revisions -> revisions.eventOf(task.revision()))
-        .map(then -> RepeatedSpecs.origin(eventHistory, then, true).orElse(then));
+        .map(
+            revisionEvent ->
+                RepeatedSpecs.origin(eventHistory, revisionEvent, true).orElse(revisionEvent));
   }
 }

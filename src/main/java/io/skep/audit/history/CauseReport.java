@@ -33,104 +33,104 @@ import java.util.stream.Collectors;
  * @param subject the object's display name
  * @param state its current state; may be empty
  * @param reason what is wrong; empty if nothing is
- * @param because the causes, the latest first
+ * @param causes the causes, the latest first
  */
-public record CauseReport(String subject, String state, String reason, List<Line> because) {
+public record CauseReport(String subject, String state, String reason, List<Line> causes) {
   public record Line(Instant time, String text) {}
 
   public CauseReport {
-    because = List.copyOf(because);
+    causes = List.copyOf(causes);
   }
 
   /**
    * Creates the report for a chain of causes.
    *
    * @param chain the result of {@link CauseChain#chain}; not empty
-   * @param before returns the swarm's state before the event with a given index
+   * @param viewBefore returns the swarm's state before the event with a given index
    */
   public static CauseReport of(
-      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
+      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> viewBefore, Masking masking) {
     LoggedEvent last = chain.getFirst();
     if (last.recorded().event() instanceof EmptiedEvent) {
       return new CauseReport(
-          last.kind() + " " + DisplayNames.brief(last.id()),
+          last.kind() + " " + DisplayNames.shortId(last.id()),
           now.isGone(last.persistenceId()) ? "removed" : "",
           "the retention has removed the content of its events",
           List.of());
     }
     if (last.recorded().event() instanceof TaskEvent) {
       TaskId id = new TaskId(last.id());
-      SwarmView then = now.task(id).isPresent() ? now : before.apply(last.index());
-      Optional<Task> task = then.task(id).map(Versioned::value);
+      SwarmView taskView = now.task(id).isPresent() ? now : viewBefore.apply(last.index());
+      Optional<Task> task = taskView.task(id).map(Versioned::value);
       if (task.isPresent()) {
-        String reason = EventSummary.reason(task.get().status());
+        String reason = EventSummary.failureReason(task.get().status());
         CauseReport report =
             of(
-                then,
-                new DisplayNames(withNode(then, id, before)),
+                taskView,
+                new DisplayNames(withNode(taskView, id, viewBefore)),
                 id,
                 task.get(),
-                lines(now, chain, reason, before, masking));
-        return now.task(id).isPresent() ? report : report.ofForgotten(task.get());
+                lines(now, chain, reason, viewBefore, masking));
+        return now.task(id).isPresent() ? report : report.asRemoved(task.get());
       }
     }
-    EventSummary eventSummary = EventSummary.of(before.apply(last.index()), last);
+    EventSummary eventSummary = EventSummary.of(viewBefore.apply(last.index()), last);
     return new CauseReport(
         eventSummary.subject(),
         state(now, last),
         reason(now, last),
-        lines(now, chain, "", before, masking));
+        lines(now, chain, "", viewBefore, masking));
   }
 
   /** Returns a view that contains the task's node, even if the node has since been removed. */
-  private static SwarmView withNode(SwarmView view, TaskId id, LongFunction<SwarmView> before) {
+  private static SwarmView withNode(SwarmView view, TaskId id, LongFunction<SwarmView> viewBefore) {
     Versioned<Task> task = view.task(id).orElseThrow();
     NodeId node = task.value().nodeId();
     return node == null
             || view.node(node).isPresent()
             || task.createdIndex() <= view.horizon().index()
         ? view
-        : before.apply(task.createdIndex());
+        : viewBefore.apply(task.createdIndex());
   }
 
   private static CauseReport of(
-      SwarmView view, DisplayNames displayNames, TaskId id, Task task, List<Line> because) {
+      SwarmView view, DisplayNames displayNames, TaskId id, Task task, List<Line> causes) {
     NodeId node = task.nodeId();
     return new CauseReport(
         displayNames.task(id, task) + (node == null ? "" : " on " + displayNames.node(node)),
         task.state().toString(),
         reason(view, task),
-        because);
+        causes);
   }
 
   /** Reports a removed task as "removed" if its last known state was not terminal. */
-  private CauseReport ofForgotten(Task task) {
-    return new CauseReport(subject, task.state().isTerminal() ? state : "removed", reason, because);
+  private CauseReport asRemoved(Task task) {
+    return new CauseReport(subject, task.state().isTerminal() ? state : "removed", reason, causes);
   }
 
   /** Returns what went wrong with a task; empty if nothing did. */
   private static String reason(SwarmView view, Task task) {
     return SlotStates.lostNode(view, task)
         .map(node -> "its node is down: " + node.status().message())
-        .or(() -> silence(view, task))
-        .or(() -> sickness(view, task))
+        .or(() -> unreachableNodeReason(view, task))
+        .or(() -> nodeConditionReason(view, task))
         .or(() -> DrainCauses.reason(view, task))
-        .orElseGet(() -> EventSummary.reason(task.status()));
+        .orElseGet(() -> EventSummary.failureReason(task.status()));
   }
 
   /** Describes the health problem of the task's node that keeps it from starting or stopping. */
-  private static Optional<String> sickness(SwarmView view, Task task) {
+  private static Optional<String> nodeConditionReason(SwarmView view, Task task) {
     boolean usesNetworks = SickNodes.usesNetworks(task.spec(), task.endpoint());
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> !task.state().isTerminal())
         .filter(_ -> !task.isRunning())
         .flatMap(view::node)
-        .flatMap(node -> SickNodes.hindering(node.value(), usesNetworks).findFirst())
+        .flatMap(node -> SickNodes.preventingStart(node.value(), usesNetworks).findFirst())
         .map(condition -> condition.summary() + " on its node: " + condition.message());
   }
 
   /** Gives a reason if the task is waiting to start on a node that is not connected. */
-  private static Optional<String> silence(SwarmView view, Task task) {
+  private static Optional<String> unreachableNodeReason(SwarmView view, Task task) {
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> task.state() != TaskState.RUNNING && !task.state().isTerminal())
         .flatMap(view::node)
@@ -140,8 +140,8 @@ public record CauseReport(String subject, String state, String reason, List<Line
 
   /** Like {@link #of}, but for a service: the report also says how many of its tasks run. */
   public static CauseReport ofService(
-      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
-    CauseReport report = of(now, chain, before, masking);
+      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> viewBefore, Masking masking) {
+    CauseReport report = of(now, chain, viewBefore, masking);
     LoggedEvent last = chain.getFirst();
     Optional<ServiceId> service =
         last.kind() == EntityKind.SERVICE
@@ -150,7 +150,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
     return service.map(id -> report.of(now, id, last.kind() == EntityKind.TASK)).orElse(report);
   }
 
-  private CauseReport of(SwarmView now, ServiceId service, boolean isOfTask) {
+  private CauseReport of(SwarmView now, ServiceId service, boolean startsWithTask) {
     SlotStates slots = SlotStates.of(now, service);
     long all = slots.running() + slots.missing().size();
     String count = slots.running() + " of " + all + (all == 1 ? " task runs" : " tasks run");
@@ -159,8 +159,8 @@ public record CauseReport(String subject, String state, String reason, List<Line
     return new CauseReport(
         "service " + new DisplayNames(now).service(service),
         "",
-        summary + (isOfTask ? task : ""),
-        isOfTask ? because.stream().map(this::withSubject).toList() : because);
+        summary + (startsWithTask ? task : ""),
+        startsWithTask ? causes.stream().map(this::withSubject).toList() : causes);
   }
 
   private Line withSubject(Line line) {
@@ -197,11 +197,11 @@ public record CauseReport(String subject, String state, String reason, List<Line
       SwarmView now,
       List<LoggedEvent> chain,
       String reason,
-      LongFunction<SwarmView> before,
+      LongFunction<SwarmView> viewBefore,
       Masking masking) {
-    Set<Long> changedService = causesOfChanges(chain);
+    Set<Long> serviceChangeCauses = causesOfChanges(chain);
     List<Line> lines = new ArrayList<>();
-    int replaced = 0;
+    int replacements = 0;
     Instant since = Instant.MIN;
     for (LoggedEvent event :
         chain.stream().sorted(Comparator.comparingLong(LoggedEvent::index).reversed()).toList()) {
@@ -209,37 +209,44 @@ public record CauseReport(String subject, String state, String reason, List<Line
       switch (event.recorded().event()) {
         case TaskEvent.TaskCreated created when created.replaces() != null -> {
           since = time;
-          if (replaced++ == 0) {
+          if (replacements++ == 0) {
             LoggedEvent last = chain.getFirst();
             boolean isOther = last.kind() == EntityKind.TASK && !last.id().equals(event.id());
-            String who = isOther ? DisplayNames.brief(event.id()) : "it";
-            lines.add(new Line(time, who + replaced(before.apply(event.index()), created, reason)));
+            String who = isOther ? DisplayNames.shortId(event.id()) : "it";
+            lines.add(
+                new Line(
+                    time,
+                    who + describeReplacement(viewBefore.apply(event.index()), created, reason)));
           }
         }
-        case TaskEvent.TaskCreated created when OneOff.is(created.serviceId()) -> {
+        case TaskEvent.TaskCreated created when OneOff.isOneOff(created.serviceId()) -> {
           String who =
-              new DisplayNames(before.apply(event.index()))
-                  .who(event.recorded().meta().principal());
+              new DisplayNames(viewBefore.apply(event.index()))
+                  .principal(event.recorded().meta().principal());
           lines.add(
-              new Line(time, who + " ran " + masking.commandLine(OneOffTasks.command(created))));
+              new Line(
+                  time, who + " ran " + masking.maskCommandLine(OneOffTasks.command(created))));
         }
-        case TaskEvent quiet
-            when !changedService.contains(event.index()) && !CauseChain.isMove(event) -> {}
+        case TaskEvent routine
+            when !serviceChangeCauses.contains(event.index())
+                && !CauseChain.leavesDataBehind(event) -> {}
         default -> {
-          if (replaced > 1) {
-            lines.add(more(since, replaced, event.index() <= now.horizon().index()));
+          if (replacements > 1) {
+            lines.add(
+                earlierReplacementsLine(
+                    since, replacements, event.index() <= now.horizon().index()));
           }
-          replaced = 0;
-          EventSummary summary = EventSummary.of(before.apply(event.index()), event, masking);
+          replacements = 0;
+          EventSummary summary = EventSummary.of(viewBefore.apply(event.index()), event, masking);
           String restore = CauseOfEvent.isRestore(event) ? " restored the swarm: " : "";
           lines.add(
               new Line(
-                  time, (restore.isEmpty() ? "" : summary.by() + restore) + summary.sentence()));
+                  time, (restore.isEmpty() ? "" : summary.actor() + restore) + summary.sentence()));
         }
       }
     }
-    if (replaced > 1) {
-      lines.add(more(since, replaced, now.horizon().index() > 0));
+    if (replacements > 1) {
+      lines.add(earlierReplacementsLine(since, replacements, now.horizon().index() > 0));
     }
     return lines;
   }
@@ -253,27 +260,29 @@ public record CauseReport(String subject, String state, String reason, List<Line
   }
 
   /** Summarizes earlier task replacements. If history is truncated, the count is a minimum. */
-  private static Line more(Instant since, int replaced, boolean mayBeCut) {
+  private static Line earlierReplacementsLine(
+      Instant since, int replacements, boolean mayBeTruncated) {
     String count =
-        replaced > CauseChain.MOST_REPLACED
-            ? "at least " + CauseChain.MOST_REPLACED
-            : (mayBeCut ? "at least " : "") + (replaced - 1);
+        replacements > CauseChain.MAX_REPLACEMENTS
+            ? "at least " + CauseChain.MAX_REPLACEMENTS
+            : (mayBeTruncated ? "at least " : "") + (replacements - 1);
     return new Line(
-        since, count + (replaced == 2 ? " more was" : " more were") + " replaced before it");
+        since, count + (replacements == 2 ? " more was" : " more were") + " replaced before it");
   }
 
-  private static String replaced(SwarmView before, TaskEvent.TaskCreated created, String reason) {
+  private static String describeReplacement(
+      SwarmView viewBefore, TaskEvent.TaskCreated created, String reason) {
     TaskId old = Objects.requireNonNull(created.replaces());
-    String start = " replaced " + DisplayNames.brief(old.value());
-    Optional<Task> was = before.task(old).map(Versioned::value);
-    if (was.isEmpty()) {
+    String start = " replaced " + DisplayNames.shortId(old.value());
+    Optional<Task> oldTask = viewBefore.task(old).map(Versioned::value);
+    if (oldTask.isEmpty()) {
       return start;
     }
-    String why = EventSummary.reason(was.get().status());
-    NodeId node = was.get().nodeId();
-    String state = ", " + was.get().state();
+    String why = EventSummary.failureReason(oldTask.get().status());
+    NodeId node = oldTask.get().nodeId();
+    String state = ", " + oldTask.get().state();
     if (why.isEmpty()) {
-      return start + state + (node == null ? "" : " on " + new DisplayNames(before).node(node));
+      return start + state + (node == null ? "" : " on " + new DisplayNames(viewBefore).node(node));
     }
     return start + state + (why.equals(reason) ? " for the same reason" : ": " + why);
   }

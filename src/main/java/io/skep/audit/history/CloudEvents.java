@@ -19,17 +19,17 @@ import java.util.Optional;
  *     first. Indexes may be reused after a fork, so each branch gets its own source
  */
 public record CloudEvents(String source, List<Branch> branches) {
-  public static final String EVENT = "application/cloudevents+json";
+  public static final String EVENT_MEDIA_TYPE = "application/cloudevents+json";
 
-  public static final String BATCH = "application/cloudevents-batch+json";
+  public static final String BATCH_MEDIA_TYPE = "application/cloudevents-batch+json";
 
-  private static final String SWARMS = "/skep/swarms/";
+  private static final String SOURCE_PREFIX = "/skep/swarms/";
 
   public static CloudEvents of(SwarmView view) {
     Versioned<Cluster> cluster = view.cluster();
     return cluster == null
-        ? new CloudEvents(SWARMS, List.of())
-        : new CloudEvents(SWARMS + cluster.value().id(), cluster.value().branches());
+        ? new CloudEvents(SOURCE_PREFIX, List.of())
+        : new CloudEvents(SOURCE_PREFIX + cluster.value().id(), cluster.value().branches());
   }
 
   /** Returns an ID for the event with this index that is unique across all branches. */

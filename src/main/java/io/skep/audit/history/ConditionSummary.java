@@ -15,7 +15,7 @@ final class ConditionSummary {
         : conditions.stream().map(NodeCondition::summary).collect(Collectors.joining(", "));
   }
 
-  static String news(List<NodeCondition> before, List<NodeCondition> after) {
+  static String newMessages(List<NodeCondition> before, List<NodeCondition> after) {
     return after.stream()
         .map(NodeCondition::message)
         .filter(message -> before.stream().noneMatch(old -> old.message().equals(message)))

@@ -32,39 +32,41 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContainerEnd {
   /** A signal sent longer than this before the exit is assumed to have been survived. */
-  private static final Duration SIGNAL = Duration.ofMinutes(1);
+  private static final Duration SIGNAL_WINDOW = Duration.ofMinutes(1);
 
   /** How long after the exit a request may appear and still be its cause, due to clock skew. */
-  private static final Duration SKEW = Duration.ofSeconds(2);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(2);
 
-  private static final Duration CLOCKS = Duration.ofSeconds(10);
+  private static final Duration MAX_LEADER_CLOCK_LAG = Duration.ofSeconds(10);
 
   /** The exit code that only SIGKILL produces. */
-  private static final long KILLED = 137;
+  private static final long SIGKILL_EXIT_CODE = 137;
 
   /** How many of a task's latest request events are read. */
-  private static final int READ = 50;
+  private static final int MAX_EVENTS_READ = 50;
 
-  private static final int SHOWN = 4;
+  private static final int MAX_REQUESTS_SHOWN = 4;
 
   /**
    * An API request that acted on the container.
    *
    * @param signal the signal of a kill; empty for SIGKILL and for other actions
    * @param at when the request was made
-   * @param written when it was logged, which is after its response
-   * @param certain whether it is known to have succeeded
+   * @param loggedAt when it was logged, which is after its response
+   * @param isConfirmed whether it is known to have succeeded
    */
-  private record Deed(
-      String who, String action, String signal, Instant at, Instant written, boolean certain) {
+  private record ContainerRequest(
+      String who, String action, String signal, Instant at, Instant loggedAt, boolean isConfirmed) {
     /** Whether this request may have caused the exit, and was not survived by the program. */
-    boolean mayExplain(Ending ending, Instant end, boolean byForce) {
-      Integer seen = byForce ? Integer.valueOf(Signals.KILL) : ending.signal();
-      int sent = signal.isEmpty() ? Signals.KILL : Signals.number(signal);
-      return at.isBefore(end.plus(SKEW))
+    boolean mayExplain(Ending ending, Instant end, boolean wasKilled) {
+      Integer observedSignal = wasKilled ? Integer.valueOf(Signals.SIGKILL) : ending.signal();
+      int sentSignal = signal.isEmpty() ? Signals.SIGKILL : Signals.number(signal);
+      return at.isBefore(end.plus(MAX_CLOCK_SKEW))
           && switch (action) {
-            case "kill" -> seen == null || sent == 0 || seen == sent;
-            case "stop", "restart" -> ending.at() == null || written.plus(CLOCKS).isAfter(end);
+            case "kill" ->
+                observedSignal == null || sentSignal == 0 || observedSignal == sentSignal;
+            case "stop", "restart" ->
+                ending.at() == null || loggedAt.plus(MAX_LEADER_CLOCK_LAG).isAfter(end);
             case "remove" -> true;
             default -> false;
           };
@@ -78,19 +80,20 @@ public final class ContainerEnd {
    * most recently failed task.
    *
    * @param chain the causes from which the report was created
-   * @param before returns the swarm's state before the event with a given index
+   * @param viewBefore returns the swarm's state before the event with a given index
    */
   public static CauseReport addTo(
       CauseReport report,
       SwarmView now,
       List<LoggedEvent> chain,
-      LongFunction<SwarmView> before,
+      LongFunction<SwarmView> viewBefore,
       Function<String, EntityEvents> events) {
-    List<Line> lines = new ArrayList<>(report.because());
-    Stream<TaskId> concerned =
+    List<Line> lines = new ArrayList<>(report.causes());
+    Stream<TaskId> taskIds =
         Stream.concat(chain.stream().flatMap(ContainerEnd::tasks), lastFailed(now, chain));
-    for (TaskId id : concerned.distinct().limit(2).toList()) {
-      SwarmView view = now.task(id).isPresent() ? now : lastWith(id, before, events).orElse(now);
+    for (TaskId id : taskIds.distinct().limit(2).toList()) {
+      SwarmView view =
+          now.task(id).isPresent() ? now : lastViewWith(id, viewBefore, events).orElse(now);
       for (Line line :
           view.task(id)
               .map(
@@ -99,11 +102,11 @@ public final class ContainerEnd {
                           new DisplayNames(view),
                           id,
                           task.value(),
-                          records(events, id),
+                          requestEvents(events, id),
                           now.horizon().time()))
               .orElse(List.of())) {
-        long later = lines.stream().takeWhile(each -> each.time().isAfter(line.time())).count();
-        lines.add((int) later, line);
+        long position = lines.stream().takeWhile(each -> each.time().isAfter(line.time())).count();
+        lines.add((int) position, line);
       }
     }
     return new CauseReport(report.subject(), report.state(), report.reason(), lines);
@@ -129,13 +132,14 @@ public final class ContainerEnd {
   }
 
   /** Returns the last view that contained a removed task. */
-  private static Optional<SwarmView> lastWith(
-      TaskId id, LongFunction<SwarmView> before, Function<String, EntityEvents> events) {
-    EntityEvents its = events.apply(EntityKind.TASK.persistenceId(id.value()));
-    return its.between(its.last(), its.last())
+  private static Optional<SwarmView> lastViewWith(
+      TaskId id, LongFunction<SwarmView> viewBefore, Function<String, EntityEvents> events) {
+    EntityEvents entityEvents = events.apply(EntityKind.TASK.persistenceId(id.value()));
+    return entityEvents
+        .between(entityEvents.lastSequenceNr(), entityEvents.lastSequenceNr())
         .filter(event -> !event.isEmptied())
         .findFirst()
-        .map(event -> before.apply(event.index()));
+        .map(event -> viewBefore.apply(event.index()));
   }
 
   /**
@@ -143,13 +147,16 @@ public final class ContainerEnd {
    *
    * @param events returns an entity's events by its persistence id
    */
-  private static List<LoggedEvent> records(Function<String, EntityEvents> events, TaskId task) {
+  private static List<LoggedEvent> requestEvents(
+      Function<String, EntityEvents> events, TaskId task) {
     return Stream.of(EntityKind.REQUEST, EntityKind.EXEC)
         .map(kind -> events.apply(kind.persistenceId(RequestServed.entityOf(task.value()))))
         .flatMap(
-            its -> {
-              long last = its.last();
-              return last == 0 ? Stream.empty() : its.between(Math.max(1, last - READ), last);
+            entityEvents -> {
+              long last = entityEvents.lastSequenceNr();
+              return last == 0
+                  ? Stream.empty()
+                  : entityEvents.between(Math.max(1, last - MAX_EVENTS_READ), last);
             })
         .map(LoggedEvents::of)
         .toList();
@@ -161,66 +168,71 @@ public final class ContainerEnd {
    * @param horizon the time up to which retention may have removed request events
    */
   static List<Line> explain(
-      DisplayNames names, TaskId id, Task task, List<LoggedEvent> records, Instant horizon) {
+      DisplayNames names, TaskId id, Task task, List<LoggedEvent> requestEvents, Instant horizon) {
     NodeId node = task.nodeId();
     if (node == null) {
       return List.of();
     }
     String container =
-        "the container of " + DisplayNames.brief(id.value()) + " on " + names.node(node);
-    List<Deed> deeds =
-        records.stream()
-            .flatMap(each -> deed(names, node, each).stream())
-            .sorted(Comparator.comparing(Deed::at).reversed())
+        "the container of " + DisplayNames.shortId(id.value()) + " on " + names.node(node);
+    List<ContainerRequest> requests =
+        requestEvents.stream()
+            .flatMap(each -> toRequest(names, node, each).stream())
+            .sorted(Comparator.comparing(ContainerRequest::at).reversed())
             .toList();
     Ending ending = task.status().ending();
-    Instant seen = task.state().isTerminal() ? task.status().timestamp() : null;
-    Instant end = ending == null || ending.at() == null ? seen : ending.at();
+    Instant reportedEnd = task.state().isTerminal() ? task.status().timestamp() : null;
+    Instant end = ending == null || ending.at() == null ? reportedEnd : ending.at();
     // If the agent or the kernel ended the container, no user's signal was the cause.
-    boolean isExplained = ending != null && !ending.cameFromOutside();
-    List<Deed> telling = telling(deeds, isExplained ? null : end);
+    boolean hasInternalCause = ending != null && !ending.hasExternalCause();
+    List<ContainerRequest> relevant = relevantRequests(requests, hasInternalCause ? null : end);
     List<Line> lines = new ArrayList<>();
-    for (Deed deed : telling.subList(0, Math.min(SHOWN, telling.size()))) {
-      boolean isSignal = !deed.signal().isEmpty() && Signals.number(deed.signal()) != Signals.KILL;
-      String action = isSignal ? "send the signal " + deed.signal() + " to" : deed.action();
-      String verb = deed.certain() ? RequestSummary.past(action) : "asked to " + action;
-      lines.add(new Line(deed.at(), deed.who() + " " + verb + " " + container));
+    for (ContainerRequest request :
+        relevant.subList(0, Math.min(MAX_REQUESTS_SHOWN, relevant.size()))) {
+      boolean isSignal =
+          !request.signal().isEmpty() && Signals.number(request.signal()) != Signals.SIGKILL;
+      String action = isSignal ? "send the signal " + request.signal() + " to" : request.action();
+      String verb = request.isConfirmed() ? RequestSummary.pastTense(action) : "asked to " + action;
+      lines.add(new Line(request.at(), request.who() + " " + verb + " " + container));
     }
     if (end != null && ending != null) {
       ContainerStatus exit = task.status().containerStatus();
-      boolean byForce = exit != null && exit.exitCode() == KILLED;
-      boolean named = telling.stream().anyMatch(it -> it.mayExplain(ending, end, byForce));
-      observed(ending, container, named, end.minus(SIGNAL).isBefore(horizon))
+      boolean wasKilled = exit != null && exit.exitCode() == SIGKILL_EXIT_CODE;
+      boolean hasMatchingRequest =
+          relevant.stream().anyMatch(it -> it.mayExplain(ending, end, wasKilled));
+      describeEnding(
+              ending, container, hasMatchingRequest, end.minus(SIGNAL_WINDOW).isBefore(horizon))
           .ifPresent(text -> lines.add(new Line(end, text)));
     }
     return lines.stream().sorted(Comparator.comparing(Line::time).reversed()).toList();
   }
 
   /** Drops the pauses that were undone, and the signals that the program survived. */
-  private static List<Deed> telling(List<Deed> latestFirst, @Nullable Instant end) {
-    List<Deed> telling = new ArrayList<>();
+  private static List<ContainerRequest> relevantRequests(
+      List<ContainerRequest> latestFirst, @Nullable Instant end) {
+    List<ContainerRequest> relevant = new ArrayList<>();
     boolean resumed = false;
-    for (Deed deed : latestFirst) {
-      boolean tells =
-          switch (deed.action()) {
+    for (ContainerRequest request : latestFirst) {
+      boolean isRelevant =
+          switch (request.action()) {
             case "unpause" -> false;
             case "pause" -> !resumed;
-            case "kill" -> end != null && deed.at().isAfter(end.minus(SIGNAL));
+            case "kill" -> end != null && request.at().isAfter(end.minus(SIGNAL_WINDOW));
             default -> true;
           };
-      resumed |= deed.action().endsWith("pause");
-      if (tells) {
-        telling.add(deed);
+      resumed |= request.action().endsWith("pause");
+      if (isRelevant) {
+        relevant.add(request);
       }
     }
-    return telling;
+    return relevant;
   }
 
-  private static Optional<String> observed(
-      Ending ending, String container, boolean named, boolean mayBeLost) {
+  private static Optional<String> describeEnding(
+      Ending ending, String container, boolean hasMatchingRequest, boolean requestsMayBeRemoved) {
     Long limit = ending.memoryLimit();
     String atTheEngine =
-        mayBeLost
+        requestsMayBeRemoved
             ? "; the retention has removed the records of requests from that time"
             : " at the engine itself: Skep has no record of a request for it";
     return Optional.ofNullable(
@@ -231,30 +243,33 @@ public final class ContainerEnd {
                   + (limit == null
                       ? ", which had no memory limit"
                       : ": out of memory at its limit of " + (limit >> 20) + " MiB");
-          case STOPPED -> named ? null : container + " was stopped" + atTheEngine;
-          case KILLED -> named ? null : container + " was killed" + atTheEngine;
-          case REMOVED -> named ? null : container + " was removed" + atTheEngine;
-          case ENGINE_STOPPED -> named ? null : container + " ended with its engine or host";
+          case STOPPED -> hasMatchingRequest ? null : container + " was stopped" + atTheEngine;
+          case KILLED -> hasMatchingRequest ? null : container + " was killed" + atTheEngine;
+          case REMOVED -> hasMatchingRequest ? null : container + " was removed" + atTheEngine;
+          case ENGINE_STOPPED ->
+              hasMatchingRequest ? null : container + " ended with its engine or host";
           case UNHEALTHY, UNKNOWN -> null;
         });
   }
 
   /** Converts a request event, unless it failed or was served by a node other than the task's. */
-  private static Optional<Deed> deed(DisplayNames names, NodeId node, LoggedEvent logged) {
-    String who = names.who(logged.recorded().meta().principal());
-    Instant written = logged.recorded().meta().time();
+  private static Optional<ContainerRequest> toRequest(
+      DisplayNames names, NodeId node, LoggedEvent logged) {
+    String who = names.principal(logged.recorded().meta().principal());
+    Instant loggedAt = logged.recorded().meta().time();
     return switch (logged.recorded().event()) {
       case RequestServed it when node.value().equals(it.node()) && it.status() < 300 ->
-          Optional.of(new Deed(who, it.action(), "", it.at(), written, it.status() != 0));
+          Optional.of(
+              new ContainerRequest(who, it.action(), "", it.at(), loggedAt, it.status() != 0));
       case ContainerEntered it
           when node.value().equals(it.node()) && (it.status() == null || it.status() < 300) ->
           Optional.of(
-              new Deed(
+              new ContainerRequest(
                   who,
                   it.action(),
                   it.command().isEmpty() ? "" : it.command().getFirst(),
-                  Objects.requireNonNullElse(it.at(), written),
-                  written,
+                  Objects.requireNonNullElse(it.at(), loggedAt),
+                  loggedAt,
                   !Objects.equals(it.status(), 0)));
       default -> Optional.empty();
     };

@@ -9,29 +9,29 @@ import java.util.stream.Collectors;
 final class DataSummary {
   private DataSummary() {}
 
-  static EventSummary of(String by, DataEvent event) {
+  static EventSummary of(String actor, DataEvent event) {
     String services = String.join(", ", event.services());
     return switch (event) {
       case DataEvent.OfVolume it ->
           new EventSummary(
-              by,
+              actor,
               "volume " + it.target().volume(),
               "",
-              "of %s on %s %s".formatted(services, it.target().host().hostname(), words(it)));
+              "of %s on %s %s".formatted(services, it.target().host().hostname(), detail(it)));
       case DataEvent.SlotReleased(String service, long slot) ->
           new EventSummary(
-              by, "service " + service, "", "may start slot " + slot + " without its data");
+              actor, "service " + service, "", "may start slot " + slot + " without its data");
       case DataEvent.SlotsReturned it
           when it.volumes().stream()
               .allMatch(each -> BackupLabels.isRestored(each.copy(), each.volume())) ->
           new EventSummary(
-              by,
+              actor,
               "service " + services,
               "",
               "is restored from a backup on " + it.host().hostname());
       case DataEvent.SlotsReturned it ->
           new EventSummary(
-              by,
+              actor,
               "service " + services,
               "",
               "returns to %s on %s"
@@ -43,16 +43,19 @@ final class DataSummary {
                       it.host().hostname()));
       case DataEvent.LossAccepted _ ->
           new EventSummary(
-              by, "service " + services, "", "goes on without the data that it has left or lost");
+              actor,
+              "service " + services,
+              "",
+              "goes on without the data that it has left or lost");
     };
   }
 
-  private static String words(DataEvent.OfVolume event) {
+  private static String detail(DataEvent.OfVolume event) {
     return switch (event) {
       case DataEvent.VolumeSeen it when it.replaced() ->
-          "was replaced by another volume of its name, which " + it.state().words("");
-      case DataEvent.VolumeSeen it -> it.state().words("");
-      case DataEvent.VolumeLost it -> it.state().words(it.movedTo());
+          "was replaced by another volume of its name, which " + it.state().describe("");
+      case DataEvent.VolumeSeen it -> it.state().describe("");
+      case DataEvent.VolumeLost it -> it.state().describe(it.movedTo());
       case DataEvent.VolumeGivenUp it ->
           "starts empty, " + (it.asked() ? "as asked" : "by the policy " + DataPolicy.LABEL);
       case DataEvent.VolumeDropped _ -> "is gone, and no service needs it";

@@ -24,7 +24,7 @@ public final class DeploymentSummary {
   private DeploymentSummary() {}
 
   /** Returns the stack's name with the deployment's notes, such as {@code shop, commit 4f2a}. */
-  public static String purpose(DeploymentSpec spec) {
+  public static String title(DeploymentSpec spec) {
     return spec.stack()
         + notes(spec).stream().map(note -> ", " + note).collect(Collectors.joining());
   }
@@ -33,42 +33,44 @@ public final class DeploymentSummary {
     DeploymentId undone = spec.undoes();
     Operation operation = spec.operation();
     return Stream.of(
-            operation == null ? "" : "to " + operation.word(),
+            operation == null ? "" : "to " + operation.apiName(),
             spec.message().isEmpty() ? "" : '"' + spec.message() + '"',
             spec.commit().isEmpty() ? "" : "commit " + spec.commit(),
-            undone == null ? "" : "to undo " + DisplayNames.brief(undone.value()))
+            undone == null ? "" : "to undo " + DisplayNames.shortId(undone.value()))
         .filter(note -> !note.isEmpty())
         .toList();
   }
 
-  static EventSummary of(String by, SwarmView after, String id, DeploymentEvent event) {
+  static EventSummary of(String actor, SwarmView after, String id, DeploymentEvent event) {
     String subject =
         "deployment %s (%s)"
             .formatted(
                 after.shared().nameOf(EntityKind.DEPLOYMENT, id).orElse(""),
-                DisplayNames.brief(id));
+                DisplayNames.shortId(id));
     return switch (event) {
-      case DeploymentStarted it -> new EventSummary(by, subject, "started", started(it));
+      case DeploymentStarted it -> new EventSummary(actor, subject, "started", startDetail(it));
       case StepFinished it
-          when it.problem() == null && it.object().startsWith(ContainerStep.KIND) ->
-          new EventSummary(by, subject, "", it.object() + outcome(after, id, it));
+          when it.problem() == null && it.object().startsWith(ContainerStep.STEP_NAME_PREFIX) ->
+          new EventSummary(actor, subject, "", it.object() + containerStepOutcome(after, id, it));
       case StepFinished it ->
           new EventSummary(
-              by,
+              actor,
               subject,
               "",
               it.object()
                   + (it.problem() != null
                       ? " is given up: " + it.problem()
                       : it.back() ? " is rolled back" : " is done"));
-      case DeploymentFailed it -> new EventSummary(by, subject, "", "failed: " + it.reason());
-      case DeploymentAbandoned _ -> new EventSummary(by, subject, "stopped", "without a rollback");
+      case DeploymentFailed it -> new EventSummary(actor, subject, "", "failed: " + it.reason());
+      case DeploymentAbandoned _ ->
+          new EventSummary(actor, subject, "stopped", "without a rollback");
       case DeploymentEnded it ->
-          new EventSummary(by, subject, "", "ended: " + it.outcome().word().replace('_', ' '));
+          new EventSummary(
+              actor, subject, "", "ended: " + it.outcome().apiName().replace('_', ' '));
     };
   }
 
-  private static String outcome(SwarmView after, String id, StepFinished step) {
+  private static String containerStepOutcome(SwarmView after, String id, StepFinished step) {
     return after
         .shared()
         .deployments()
@@ -77,23 +79,23 @@ public final class DeploymentSummary {
         .orElse(" is done");
   }
 
-  private static String started(DeploymentStarted started) {
+  private static String startDetail(DeploymentStarted started) {
     return Stream.of(
             notes(started.spec()).stream(),
-            started.changes().volumes().stream().map(each -> "create " + each.object().words()),
-            started.changes().stops().stream().map(each -> "stop " + each.words()),
+            started.changes().volumes().stream().map(each -> "create " + each.object().stepName()),
+            started.changes().stops().stream().map(each -> "stop " + each.stepName()),
             started.changes().services().stream()
-                .filter(ServiceStep::changes)
-                .map(step -> step.action().word() + " " + step.name()),
-            started.changes().starts().stream().map(each -> "start " + each.words()))
+                .filter(ServiceStep::changesService)
+                .map(step -> step.action().apiName() + " " + step.name()),
+            started.changes().starts().stream().map(each -> "start " + each.stepName()))
         .flatMap(part -> part)
         .collect(Collectors.joining(", "));
   }
 
   /** Names the deployment that has caused an event; empty if none has. */
-  static String behind(Meta meta) {
+  static String causingDeployment(Meta meta) {
     return DeploymentCause.of(meta.cause())
-        .map(cause -> "deployment " + DisplayNames.brief(cause.id().value()))
+        .map(cause -> "deployment " + DisplayNames.shortId(cause.id().value()))
         .orElse("");
   }
 }

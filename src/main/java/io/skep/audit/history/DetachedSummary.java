@@ -11,24 +11,25 @@ import io.skep.state.SwarmView;
 final class DetachedSummary {
   private DetachedSummary() {}
 
-  static EventSummary of(String by, SwarmView view, LoggedEvent logged) {
+  static EventSummary of(String actor, SwarmView view, LoggedEvent logged) {
     DisplayNames names = new DisplayNames(view);
     String subject =
         switch (logged.kind()) {
           case NODE -> "node " + names.node(new NodeId(logged.id()));
           case SERVICE -> "service " + names.service(new ServiceId(logged.id()));
-          default -> EventSummary.shared(view, view, logged);
+          default -> EventSummary.subjectOf(view, view, logged);
         };
-    String deed = EventSummary.deed(logged);
+    String action = EventSummary.actionOf(logged);
     return switch (logged.recorded().event()) {
-      case NodeEvent.NodeStatusChanged it -> new EventSummary(by, subject, "", it.status().state());
+      case NodeEvent.NodeStatusChanged it ->
+          new EventSummary(actor, subject, "", it.status().state());
       case NodeEvent.NodeUpdated it ->
-          new EventSummary(by, subject, deed, "availability " + it.spec().availability());
+          new EventSummary(actor, subject, action, "availability " + it.spec().availability());
       case ServiceEvent.UpdateStatusChanged it ->
-          new EventSummary(by, subject, "", "update " + it.status().state());
+          new EventSummary(actor, subject, "", "update " + it.status().state());
       case ServiceEvent.ServiceUpdated _, ServiceEvent.ServiceRolledBack _ ->
-          new EventSummary(by, subject, deed, "the archive has the differences");
-      default -> new EventSummary(by, subject, "", deed);
+          new EventSummary(actor, subject, action, "the archive has the differences");
+      default -> new EventSummary(actor, subject, "", action);
     };
   }
 }

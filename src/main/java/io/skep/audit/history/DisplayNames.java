@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats object names for users. An object that is not in the view is shown by its short id. */
 public record DisplayNames(SwarmView view) {
-  static final int SHORT = 7;
+  static final int SHORT_ID_LENGTH = 7;
 
   /** Returns a prefix of the id that is long enough to use in commands. */
-  public static String brief(String id) {
-    return id.substring(0, Math.min(SHORT, id.length()));
+  public static String shortId(String id) {
+    return id.substring(0, Math.min(SHORT_ID_LENGTH, id.length()));
   }
 
   /** Returns the node's hostname, followed by its short id if the hostname is not unique. */
@@ -33,16 +33,16 @@ public record DisplayNames(SwarmView view) {
     return node(id, name -> hostnames().filter(name::equals).count());
   }
 
-  private String node(NodeId id, ToLongFunction<String> nodesNamed) {
+  private String node(NodeId id, ToLongFunction<String> countNodesNamed) {
     String name = hostname(view.node(id).map(Versioned::value).orElse(null));
     if (name.isEmpty()) {
-      return brief(id.value());
+      return shortId(id.value());
     }
-    return nodesNamed.applyAsLong(name) > 1 ? name + " (" + brief(id.value()) + ")" : name;
+    return countNodesNamed.applyAsLong(name) > 1 ? name + " (" + shortId(id.value()) + ")" : name;
   }
 
   /** Like {@link #node(NodeId)}, but faster for many nodes, as it counts the hostnames once. */
-  public Function<NodeId, String> nodes() {
+  public Function<NodeId, String> nodeNamer() {
     Map<String, Long> counts =
         hostnames().collect(Collectors.groupingBy(name -> name, Collectors.counting()));
     return id -> node(id, name -> counts.getOrDefault(name, 0L));
@@ -71,31 +71,31 @@ public record DisplayNames(SwarmView view) {
   }
 
   public String service(ServiceId id) {
-    return view.service(id).map(each -> each.value().name()).orElse(brief(id.value()));
+    return view.service(id).map(each -> each.value().name()).orElse(shortId(id.value()));
   }
 
   /** Returns a name such as {@code web.1 (jf7pk0q)}. A global service has the node for the slot. */
   public String task(TaskId id, Task task) {
-    return slot(task) + " (" + brief(id.value()) + ")";
+    return slot(task) + " (" + shortId(id.value()) + ")";
   }
 
   /** Returns the name without the id: {@code web.1}. */
   String slot(Task task) {
     NodeId node = task.nodeId();
-    String last = task.slot() > 0 || node == null ? Long.toString(task.slot()) : node(node);
-    return task.serviceName() + "." + last;
+    String suffix = task.slot() > 0 || node == null ? Long.toString(task.slot()) : node(node);
+    return task.serviceName() + "." + suffix;
   }
 
   /** Returns the newest task with a {@linkplain TaskName name} such as {@code web.1}. */
-  public Optional<TaskId> taskIn(String slot) {
-    return new PresentObjects(view)
+  public Optional<TaskId> newestTaskIn(String slot) {
+    return new CurrentObjects(view)
         .named(EntityKind.TASK, slot).stream().findFirst().map(task -> new TaskId(task.id()));
   }
 
   /** Returns the name of a user, a node or a system component, without UID or forwarding node. */
-  public String who(Principal who) {
-    String name = who.name().replaceFirst("@[^@.]*$", "");
-    return switch (who.kind()) {
+  public String principal(Principal principal) {
+    String name = principal.name().replaceFirst("@[^@.]*$", "");
+    return switch (principal.kind()) {
       case "node" -> node(new NodeId(name));
       case "user" -> name.replaceFirst("\\(\\d+\\)$", "");
       default -> name;

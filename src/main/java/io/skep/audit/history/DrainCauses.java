@@ -14,17 +14,18 @@ final class DrainCauses {
   private DrainCauses() {}
 
   /** Returns the update that started a drain, given a later update of the still drained node. */
-  static LoggedEvent origin(EventHistory history, LoggedEvent update) {
+  static LoggedEvent drainStart(EventHistory history, LoggedEvent update) {
     return history
         .of(update.persistenceId())
         .filter(
             each ->
                 each.index() <= update.index() && each.recorded().event() instanceof NodeUpdated)
-        .reduce((earlier, later) -> drains(earlier) && drains(later) ? earlier : later)
+        .reduce(
+            (earlier, later) -> isDrainUpdate(earlier) && isDrainUpdate(later) ? earlier : later)
         .orElse(update);
   }
 
-  private static boolean drains(LoggedEvent event) {
+  private static boolean isDrainUpdate(LoggedEvent event) {
     return event.recorded().event() instanceof NodeUpdated updated
         && Availability.DRAIN.is(updated.spec().availability());
   }
@@ -37,7 +38,7 @@ final class DrainCauses {
             drain ->
                 "its node is being drained"
                     + drain
-                        .end()
+                        .finiteDeadline()
                         .map(end -> ", until " + end.truncatedTo(ChronoUnit.SECONDS) + " at most")
                         .orElse(""));
   }

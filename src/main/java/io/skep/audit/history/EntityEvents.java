@@ -17,27 +17,27 @@ import java.util.stream.Stream;
  */
 public interface EntityEvents {
   /** Returns the highest sequence number; 0 if there was no event. */
-  long last();
+  long lastSequenceNr();
 
   /** Returns the events within two inclusive bounds, in order and read lazily. */
   Stream<StoredEvent> between(long from, long to);
 
   /** Whether some events were moved to the archive. The first and the latest remain readable. */
-  default boolean isShortened() {
+  default boolean isPartlyArchived() {
     return false;
   }
 
   /** Returns the lowest sequence number from which no event is missing due to archiving. */
-  default long unbrokenFrom() {
-    if (!isShortened()) {
+  default long contiguousFrom() {
+    if (!isPartlyArchived()) {
       return 1;
     }
     long first = 1;
-    long before = 0;
-    for (Iterator<StoredEvent> all = between(1, last()).iterator(); all.hasNext(); ) {
+    long previous = 0;
+    for (Iterator<StoredEvent> all = between(1, lastSequenceNr()).iterator(); all.hasNext(); ) {
       StoredEvent event = all.next();
-      first = event.sequenceNr() == before + 1 ? first : event.sequenceNr();
-      before = event.sequenceNr();
+      first = event.sequenceNr() == previous + 1 ? first : event.sequenceNr();
+      previous = event.sequenceNr();
       if (event.place() == EventPlace.LIVE) {
         break;
       }
@@ -50,8 +50,8 @@ public interface EntityEvents {
     EntityEvents all = this;
     return new EntityEvents() {
       @Override
-      public long last() {
-        return all.last();
+      public long lastSequenceNr() {
+        return all.lastSequenceNr();
       }
 
       @Override
@@ -62,28 +62,29 @@ public interface EntityEvents {
   }
 
   /** Streams the events from a sequence number on, optimized for callers that stop early. */
-  default Stream<StoredEvent> from(long number) {
+  default Stream<StoredEvent> from(long sequenceNr) {
     // Reading in batches would be slow across the long gap that archiving leaves.
-    return isShortened()
-        ? between(number, last())
-        : NumberRanges.upwards(number, last()).flatMap(range -> between(range.from(), range.to()));
+    return isPartlyArchived()
+        ? between(sequenceNr, lastSequenceNr())
+        : NumberRanges.upwards(sequenceNr, lastSequenceNr())
+            .flatMap(range -> between(range.from(), range.to()));
   }
 
   /**
    * Streams the events backwards, down to {@code lowest}, optimized for callers that stop early.
    *
-   * @param taken extracts what the caller needs, because whole events may be too large to buffer
+   * @param extract extracts what the caller needs, because whole events may be too large to buffer
    */
   default <T> Stream<T> backFrom(
-      long number, long lowest, Function<StoredEvent, Optional<T>> taken) {
-    long unbroken = Math.max(lowest, unbrokenFrom());
-    Range kept = new Range(lowest, Math.min(number, unbroken - 1));
-    return Stream.concat(NumberRanges.downwards(number, unbroken), Stream.of(kept))
+      long sequenceNr, long lowest, Function<StoredEvent, Optional<T>> extract) {
+    long contiguousFrom = Math.max(lowest, contiguousFrom());
+    Range beforeGap = new Range(lowest, Math.min(sequenceNr, contiguousFrom - 1));
+    return Stream.concat(NumberRanges.downwards(sequenceNr, contiguousFrom), Stream.of(beforeGap))
         .filter(range -> range.from() <= range.to())
         .flatMap(
             range ->
                 between(range.from(), range.to())
-                    .flatMap(event -> taken.apply(event).stream())
+                    .flatMap(event -> extract.apply(event).stream())
                     .toList()
                     .reversed()
                     .stream());
@@ -104,7 +105,7 @@ public interface EntityEvents {
     }
     return new EntityEvents() {
       @Override
-      public long last() {
+      public long lastSequenceNr() {
         return events.size();
       }
 
@@ -121,13 +122,13 @@ public interface EntityEvents {
     EntityEvents all = this;
     return new EntityEvents() {
       @Override
-      public long last() {
-        return all.last();
+      public long lastSequenceNr() {
+        return all.lastSequenceNr();
       }
 
       @Override
-      public boolean isShortened() {
-        return all.isShortened();
+      public boolean isPartlyArchived() {
+        return all.isPartlyArchived();
       }
 
       @Override

@@ -36,10 +36,10 @@ public final class EventFilter implements Predicate<LoggedEvent> {
       Optional<Instant> since,
       Optional<Instant> until,
       Optional<String> request,
-      Part part) {}
+      Category category) {}
 
   /** A category of events. */
-  public enum Part {
+  public enum Category {
     ALL,
     /**
      * Events that clients caused directly, without their consequences. Excludes the
@@ -51,11 +51,11 @@ public final class EventFilter implements Predicate<LoggedEvent> {
   }
 
   /** How many of a request's newest consequences are remembered; they take about 10 MB. */
-  private static final int CONSEQUENCES = 100_000;
+  private static final int MAX_CONSEQUENCES = 100_000;
 
   private final Query query;
   private final List<ObjectFilter> objects;
-  private final Optional<ObjectFilter> author;
+  private final Optional<ObjectFilter> principalNode;
   private final TreeSet<Long> consequences = new TreeSet<>();
 
   /** Creates a filter, which must be given the events in log order. */
@@ -66,24 +66,24 @@ public final class EventFilter implements Predicate<LoggedEvent> {
                 query.service().map(name -> ObjectFilter.ofService(name, eventHistory)).stream(),
                 query.object().map(name -> ObjectFilter.of(name, eventHistory)).stream())
             .toList();
-    this.author = query.principal().map(name -> ObjectFilter.of(name, eventHistory));
+    this.principalNode = query.principal().map(name -> ObjectFilter.of(name, eventHistory));
   }
 
   @Override
   public boolean test(LoggedEvent event) {
-    boolean follows = query.request().map(id -> follows(event, id)).orElse(true);
+    boolean isCaused = query.request().map(id -> isCausedBy(event, id)).orElse(true);
     Instant time = event.recorded().meta().time();
-    return follows
-        && isIn(query.part(), event)
+    return isCaused
+        && isInCategory(query.category(), event)
         && query.since().map(since -> !time.isBefore(since)).orElse(true)
         && query.until().map(until -> !time.isAfter(until)).orElse(true)
         && query.principal().map(name -> isBy(event, name) || isByNode(event)).orElse(true)
         && objects.stream().allMatch(object -> object.test(event));
   }
 
-  public static boolean isIn(Part part, LoggedEvent event) {
+  public static boolean isInCategory(Category category, LoggedEvent event) {
     Meta meta = event.recorded().meta();
-    return switch (part) {
+    return switch (category) {
       case ALL -> true;
       case REFUSED -> event.kind() == EntityKind.REFUSAL;
       case COMMANDS ->
@@ -95,40 +95,41 @@ public final class EventFilter implements Predicate<LoggedEvent> {
   }
 
   /** Whether one of the requests caused the event, directly or through other events. */
-  private boolean follows(LoggedEvent event, String request) {
+  private boolean isCausedBy(LoggedEvent event, String request) {
     Cause cause = event.recorded().meta().cause();
-    OptionalLong earlier = cause.eventIndex();
-    boolean follows =
-        earlier.isPresent()
-            ? consequences.contains(earlier.getAsLong())
-            : Stream.of(request.split(",")).anyMatch(cause::isOf);
-    if (follows) {
+    OptionalLong causeIndex = cause.eventIndex();
+    boolean isCaused =
+        causeIndex.isPresent()
+            ? consequences.contains(causeIndex.getAsLong())
+            : Stream.of(request.split(",")).anyMatch(cause::isFromRequest);
+    if (isCaused) {
       consequences.add(event.index());
-      if (consequences.size() > CONSEQUENCES) {
+      if (consequences.size() > MAX_CONSEQUENCES) {
         consequences.pollFirst();
       }
     }
-    return follows;
+    return isCaused;
   }
 
   private boolean isByNode(LoggedEvent event) {
     Principal principal = event.recorded().meta().principal();
     String node = EntityKind.NODE.persistenceId(principal.name().replaceFirst("@[^@.]*$", ""));
-    return principal.kind().equals("node") && author.filter(it -> it.isKnown(node)).isPresent();
+    return principal.kind().equals("node")
+        && principalNode.filter(it -> it.matchesEntity(node)).isPresent();
   }
 
-  private static boolean isBy(LoggedEvent event, String wanted) {
-    String whole = event.recorded().meta().principal().toString();
+  private static boolean isBy(LoggedEvent event, String principal) {
+    String qualified = event.recorded().meta().principal().toString();
     String name = event.recorded().meta().principal().name();
-    String anywhere = name.replaceFirst("@[^@.]*$", "");
-    String user = anywhere.replaceFirst("\\(\\d+\\)$", "");
-    return whole.equals(wanted)
-        || whole.startsWith(wanted + "@")
-        || name.equals(wanted)
-        || anywhere.equals(wanted)
-        || (event.recorded().meta().principal().isTask() && anywhere.startsWith(wanted + "."))
-        || user.equals(wanted)
+    String withoutNode = name.replaceFirst("@[^@.]*$", "");
+    String user = withoutNode.replaceFirst("\\(\\d+\\)$", "");
+    return qualified.equals(principal)
+        || qualified.startsWith(principal + "@")
+        || name.equals(principal)
+        || withoutNode.equals(principal)
+        || (event.recorded().meta().principal().isTask() && withoutNode.startsWith(principal + "."))
+        || user.equals(principal)
         // Also accepts the form in which the access policy names local users.
-        || (whole.startsWith("user:") && wanted.equals("unix:" + user));
+        || (qualified.startsWith("user:") && principal.equals("unix:" + user));
   }
 }

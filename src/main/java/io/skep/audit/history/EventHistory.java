@@ -14,35 +14,35 @@ import java.util.stream.Stream;
 
 /** Reads past events from the journal. May read from disk, but never waits for the network. */
 public final class EventHistory implements StoredEvents {
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final EventLog log;
   private final HistoryReader reader;
-  private final Runnable check;
+  private final Runnable abortCheck;
 
   public EventHistory(EventLog log) {
     this(log, new HistoryReader(log), () -> {});
   }
 
-  private EventHistory(EventLog log, HistoryReader reader, Runnable check) {
+  private EventHistory(EventLog log, HistoryReader reader, Runnable abortCheck) {
     this.log = log;
     this.reader = reader;
-    this.check = check;
+    this.abortCheck = abortCheck;
   }
 
   /** Returns a view that runs a check before each read. The check aborts the read by throwing. */
-  public EventHistory checkedBy(Runnable other) {
-    return new EventHistory(log, reader, other);
+  public EventHistory checkedBy(Runnable newCheck) {
+    return new EventHistory(log, reader, newCheck);
   }
 
   public Optional<LoggedEvent> get(long index) {
-    check.run();
+    abortCheck.run();
     return log.get(index).map(LoggedEvents::of);
   }
 
   /** Returns at most {@code limit} events after an index, in order. */
   public List<LoggedEvent> after(long index, int limit) {
-    check.run();
+    abortCheck.run();
     return reader.read(log.read(index, limit));
   }
 
@@ -55,37 +55,37 @@ public final class EventHistory implements StoredEvents {
    */
   public void forEach(
       long after, long last, Predicate<StoredEvent> selected, Consumer<LoggedEvent> consumer) {
-    long read = after;
-    while (read < last) {
-      check.run();
-      List<StoredEvent> next = log.read(read, PAGE);
-      if (next.isEmpty()) {
+    long position = after;
+    while (position < last) {
+      abortCheck.run();
+      List<StoredEvent> page = log.read(position, PAGE_SIZE);
+      if (page.isEmpty()) {
         return;
       }
-      next.stream()
+      page.stream()
           .filter(
               event ->
                   event.index() <= last && !event.persistenceId().equals(LogStart.PERSISTENCE_ID))
           .filter(selected)
           .map(LoggedEvents::of)
           .forEachOrdered(consumer);
-      read = next.getLast().index();
+      position = page.getLast().index();
     }
   }
 
   /** Returns the swarm's state before the event with this index, from the nearest snapshot. */
-  public SwarmView before(LiveView live, long index) {
-    return live.at(index - 1, after -> after(after, Math.clamp(index - 1 - after, 1, PAGE)));
+  public SwarmView viewBefore(LiveView live, long index) {
+    return live.at(index - 1, after -> after(after, Math.clamp(index - 1 - after, 1, PAGE_SIZE)));
   }
 
   @Override
-  public long archived() {
-    return log.archived();
+  public long lastArchivedIndex() {
+    return log.lastArchivedIndex();
   }
 
   @Override
-  public List<StoredEvent> stored(long index, int limit) {
-    check.run();
+  public List<StoredEvent> readAfter(long index, int limit) {
+    abortCheck.run();
     return log.read(index, limit);
   }
 
@@ -93,26 +93,26 @@ public final class EventHistory implements StoredEvents {
   public EntityEvents eventsOf(String persistenceId) {
     return new EntityEvents() {
       @Override
-      public long last() {
-        return log.lastNumber(persistenceId);
+      public long lastSequenceNr() {
+        return log.lastSequenceNr(persistenceId);
       }
 
       @Override
-      public boolean isShortened() {
-        return log.isShortened(persistenceId);
+      public boolean isPartlyArchived() {
+        return log.isPartlyArchived(persistenceId);
       }
 
       @Override
       public Stream<StoredEvent> between(long from, long to) {
         return log.streamEntity(persistenceId, from, to);
       }
-    }.checkedBy(check);
+    }.checkedBy(abortCheck);
   }
 
   /** Returns the last event of an entity; empty if it has none. */
   Optional<LoggedEvent> last(String persistenceId) {
     EntityEvents events = eventsOf(persistenceId);
-    long last = events.last();
+    long last = events.lastSequenceNr();
     return events.between(last, last).findFirst().map(LoggedEvents::of);
   }
 
@@ -121,7 +121,7 @@ public final class EventHistory implements StoredEvents {
     return log.streamEntity(persistenceId)
         .map(
             event -> {
-              check.run();
+              abortCheck.run();
               return LoggedEvents.of(event);
             });
   }

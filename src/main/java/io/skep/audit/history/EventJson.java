@@ -27,7 +27,9 @@ public final class EventJson {
           .addModule(new JavaTimeModule())
           .addModule(new Jdk8Module())
           .addModule(
-              new SimpleModule().addSerializer(new Hidden()).addSerializer(new HiddenBytes()))
+              new SimpleModule()
+                  .addSerializer(new SealedSerializer())
+                  .addSerializer(new SealedBytesSerializer()))
           .addMixIn(HistoryEvent.class, WithoutState.class)
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
@@ -42,10 +44,10 @@ public final class EventJson {
   @JsonIgnoreProperties({"derived", "part"})
   private interface WithoutState {}
 
-  private static final class Hidden extends StdSerializer<Sealed> {
+  private static final class SealedSerializer extends StdSerializer<Sealed> {
     private static final long serialVersionUID = 1L;
 
-    Hidden() {
+    SealedSerializer() {
       super(Sealed.class);
     }
 
@@ -56,10 +58,10 @@ public final class EventJson {
     }
   }
 
-  private static final class HiddenBytes extends StdSerializer<SealedBytes> {
+  private static final class SealedBytesSerializer extends StdSerializer<SealedBytes> {
     private static final long serialVersionUID = 1L;
 
-    HiddenBytes() {
+    SealedBytesSerializer() {
       super(SealedBytes.class);
     }
 
@@ -102,9 +104,9 @@ public final class EventJson {
   public static ObjectNode of(LoggedEvent event, EventSummary eventSummary) {
     ObjectNode json = of(event);
     json.putObject("told")
-        .put("by", eventSummary.by())
+        .put("by", eventSummary.actor())
         .put("subject", eventSummary.subject())
-        .put("what", eventSummary.what());
+        .put("what", eventSummary.actionAndDetail());
     if (!eventSummary.differences().isEmpty()) {
       json.withObjectProperty("told")
           .set("differences", Difference.json(eventSummary.differences()));

@@ -1,6 +1,6 @@
 package io.skep.audit.history;
 
-import static io.skep.audit.history.ConditionSummary.news;
+import static io.skep.audit.history.ConditionSummary.newMessages;
 import static io.skep.audit.history.ConditionSummary.summary;
 
 import io.skep.audit.difference.Difference;
@@ -62,28 +62,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * A one-line summary of an event for users, with names instead of ids.
  *
- * @param by who caused the event
+ * @param actor who caused the event
  * @param subject the object, such as {@code node m1}
- * @param deed such as {@code updated}; empty if the object changed on its own
+ * @param action such as {@code updated}; empty if the object changed on its own
  * @param detail the change, such as {@code ready -> down (silent for 3.1 s)}; may be empty
  * @param differences the spec changes that {@code detail} lists, with their complete values
  */
 public record EventSummary(
-    String by, String subject, String deed, String detail, List<Difference> differences) {
-  private static final String SERVICE = "service ";
+    String actor, String subject, String action, String detail, List<Difference> differences) {
+  private static final String SERVICE_PREFIX = "service ";
   private static final String REFUSED = "refused";
 
   /** Escapes control characters, so that user-supplied text stays on one line. */
   public EventSummary {
-    by = PlainText.line(by);
+    actor = PlainText.line(actor);
     subject = PlainText.line(subject);
     detail = PlainText.line(detail);
     differences = List.copyOf(differences);
   }
 
   /** Creates the summary of an event that changes no spec. */
-  public EventSummary(String by, String subject, String deed, String detail) {
-    this(by, subject, deed, detail, List.of());
+  public EventSummary(String actor, String subject, String action, String detail) {
+    this(actor, subject, action, detail, List.of());
   }
 
   /** Summarizes an event, given the swarm's state before it. Masks credentials. */
@@ -92,30 +92,32 @@ public record EventSummary(
   }
 
   public static EventSummary of(SwarmView before, LoggedEvent logged, Masking masking) {
-    EventSummary summary = of(before, logged, Differences.in(masking, before));
-    String detail = summary.differences.isEmpty() ? masking.text(summary.detail) : summary.detail;
+    EventSummary summary = of(before, logged, Differences.of(masking, before));
+    String detail =
+        summary.differences.isEmpty() ? masking.maskText(summary.detail) : summary.detail;
     String approver = logged.recorded().meta().approver();
-    return new EventSummary(summary.by, summary.subject, summary.deed, detail, summary.differences)
-        .because(DeploymentSummary.behind(logged.recorded().meta()))
-        .because(approver == null ? "" : "approved by " + approver);
+    return new EventSummary(
+            summary.actor, summary.subject, summary.action, detail, summary.differences)
+        .withReason(DeploymentSummary.causingDeployment(logged.recorded().meta()))
+        .withReason(approver == null ? "" : "approved by " + approver);
   }
 
-  private static EventSummary of(SwarmView before, LoggedEvent logged, Differences specs) {
+  private static EventSummary of(SwarmView before, LoggedEvent logged, Differences differ) {
     SwarmView after = before.apply(logged);
-    String by = new DisplayNames(after).who(logged.recorded().meta().principal());
-    boolean isDetached = logged.place() == EventPlace.DETACHED;
+    String actor = new DisplayNames(after).principal(logged.recorded().meta().principal());
+    boolean lacksEarlierEvents = logged.place() == EventPlace.DETACHED;
     return switch (logged.recorded().event()) {
       case NodeEvent _, ServiceEvent _, ClusterEvent _, VolumeEvent _, SecretEvent _, ConfigEvent _
-          when isDetached ->
-          DetachedSummary.of(by, after, logged);
-      case NodeEvent event -> node(by, before, after, new NodeId(logged.id()), event, specs);
+          when lacksEarlierEvents ->
+          DetachedSummary.of(actor, after, logged);
+      case NodeEvent event -> node(actor, before, after, new NodeId(logged.id()), event, differ);
       case ServiceEvent event ->
-          service(by, before, after, new ServiceId(logged.id()), event, specs)
-              .because(motive(logged.recorded().meta()));
-      case TaskEvent event -> task(by, before, after, new TaskId(logged.id()), event);
+          service(actor, before, after, new ServiceId(logged.id()), event, differ)
+              .withReason(automationReason(logged.recorded().meta()));
+      case TaskEvent event -> task(actor, before, after, new TaskId(logged.id()), event);
       case CommandRefused event ->
           new EventSummary(
-              by,
+              actor,
               event.kind() + " " + event.target(),
               REFUSED,
               event.reason()
@@ -124,68 +126,71 @@ public record EventSummary(
                       : ", " + event.repeated() + (event.repeated() == 1 ? " time" : " times")));
       case ContainerEntered event ->
           RequestSummary.of(
-              by, new DisplayNames(after), logged.recorded().meta(), event, specs.masking());
+              actor, new DisplayNames(after), logged.recorded().meta(), event, differ.masking());
       case RequestServed event ->
-          RequestSummary.of(by, new DisplayNames(after), logged.recorded().meta(), event);
+          RequestSummary.of(actor, new DisplayNames(after), logged.recorded().meta(), event);
       case AccessEvent event -> {
         List<Difference> rules = PolicyDifferences.between(before.policy(), after.policy());
         yield rules.isEmpty()
-            ? new EventSummary(by, "access", deed(logged), AccessSummary.detail(event))
-            : listing(by, "access", deed(logged), rules, "");
+            ? new EventSummary(actor, "access", actionOf(logged), AccessSummary.detail(event))
+            : withDifferences(actor, "access", actionOf(logged), rules, "");
       }
       case EmptiedEvent event ->
-          new EventSummary(by, shared(before, after, logged), "removed the event's content", "");
+          new EventSummary(
+              actor, subjectOf(before, after, logged), "removed the event's content", "");
       case HistoryRemoved event ->
           new EventSummary(
-              by, "swarm", "", "history is complete from event " + event.index() + " on");
+              actor, "swarm", "", "history is complete from event " + event.index() + " on");
       case StateRecorded event ->
-          new EventSummary(by, "swarm", "", "recorded its state after event " + event.index());
+          new EventSummary(actor, "swarm", "", "recorded its state after event " + event.index());
       case HistoryArchived event ->
           new EventSummary(
-              by, "swarm", "", "events up to " + event.index() + " are in the archive");
+              actor, "swarm", "", "events up to " + event.index() + " are in the archive");
       case TermOpened event -> {
         String leader = new DisplayNames(after).node(new NodeId(event.node()));
-        yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
+        yield new EventSummary(actor, "swarm", "", leader + " leads (term " + event.term() + ")");
       }
-      case DeploymentEvent event -> DeploymentSummary.of(by, after, logged.id(), event);
-      case MoveEvent event -> MoveSummary.of(by, after, logged.id(), event);
-      case DataEvent event -> DataSummary.of(by, event);
+      case DeploymentEvent event -> DeploymentSummary.of(actor, after, logged.id(), event);
+      case MoveEvent event -> MoveSummary.of(actor, after, logged.id(), event);
+      case DataEvent event -> DataSummary.of(actor, event);
       case VolumeEvent event ->
           VolumeSummary.of(
-              by, shared(before, after, logged), before, new VolumeId(logged.id()), event);
-      case ClusterEvent event -> SwarmSummary.of(by, before, logged, event, specs);
+              actor, subjectOf(before, after, logged), before, new VolumeId(logged.id()), event);
+      case ClusterEvent event -> SwarmSummary.of(actor, before, logged, event, differ);
       case SecretEvent.SecretUpdated it -> {
         var old = before.shared().secrets().get(new SecretId(logged.id()));
-        yield relabelled(by, shared(before, after, logged), old, it.spec(), specs);
+        yield relabelled(actor, subjectOf(before, after, logged), old, it.spec(), differ);
       }
       case ConfigEvent.ConfigUpdated it -> {
         var old = before.shared().configs().get(new ConfigId(logged.id()));
-        yield relabelled(by, shared(before, after, logged), old, it.spec(), specs);
+        yield relabelled(actor, subjectOf(before, after, logged), old, it.spec(), differ);
       }
       case SubscriptionEvent event ->
-          new EventSummary(by, shared(before, after, logged), deed(logged), detail(event));
-      default -> new EventSummary(by, shared(before, after, logged), deed(logged), "");
+          new EventSummary(
+              actor, subjectOf(before, after, logged), actionOf(logged), detail(event));
+      default -> new EventSummary(actor, subjectOf(before, after, logged), actionOf(logged), "");
     };
   }
 
-  static EventSummary listing(
-      String by, String subject, String deed, List<Difference> differences, String suffix) {
-    return new EventSummary(by, subject, deed, Difference.words(differences) + suffix, differences);
+  static EventSummary withDifferences(
+      String actor, String subject, String action, List<Difference> differences, String suffix) {
+    return new EventSummary(
+        actor, subject, action, Difference.summary(differences) + suffix, differences);
   }
 
   private static EventSummary relabelled(
-      String by,
+      String actor,
       String subject,
       @Nullable Versioned<SealedPayload> old,
       PayloadSpec spec,
-      Differences specs) {
+      Differences differ) {
     return old == null
-        ? new EventSummary(by, subject, "updated", "")
-        : listing(by, subject, "updated", specs.between(old.value().spec(), spec), "");
+        ? new EventSummary(actor, subject, "updated", "")
+        : withDifferences(actor, subject, "updated", differ.between(old.value().spec(), spec), "");
   }
 
   /** Returns why automation changed a service; "" if a user, deployment or event caused it. */
-  private static String motive(Meta meta) {
+  private static String automationReason(Meta meta) {
     return meta.principal().kind().equals("system")
             && meta.cause().requestId().isPresent()
             && DeploymentCause.of(meta.cause()).isEmpty()
@@ -195,24 +200,27 @@ public record EventSummary(
 
   /** Returns a sentence such as {@code root updated web: replicas 2 -> 3}. */
   public String sentence() {
-    if (deed.equals(REFUSED)) {
-      return by + " was refused a change of " + subject.strip() + ": " + detail;
+    if (action.equals(REFUSED)) {
+      return actor + " was refused a change of " + subject.strip() + ": " + detail;
     }
-    String name = subject.startsWith(SERVICE) ? subject.substring(SERVICE.length()) : subject;
-    return deed.isEmpty() ? subject + "  " + detail : by + " " + deed + " " + name + afterDeed();
+    String name =
+        subject.startsWith(SERVICE_PREFIX) ? subject.substring(SERVICE_PREFIX.length()) : subject;
+    return action.isEmpty()
+        ? subject + "  " + detail
+        : actor + " " + action + " " + name + detailSuffix();
   }
 
   /** Returns the action and the detail, for tables with separate actor and subject columns. */
-  public String what() {
-    return deed.isEmpty() ? detail : deed + afterDeed();
+  public String actionAndDetail() {
+    return action.isEmpty() ? detail : action + detailSuffix();
   }
 
-  private String afterDeed() {
+  private String detailSuffix() {
     return detail.isEmpty() ? "" : (detail.startsWith("on ") ? " " : ": ") + detail;
   }
 
   /** Derives the action from the event's type: {@code removed} for {@code SecretRemoved}. */
-  static String deed(LoggedEvent logged) {
+  static String actionOf(LoggedEvent logged) {
     String words =
         logged
             .recorded()
@@ -237,7 +245,7 @@ public record EventSummary(
     };
   }
 
-  static String shared(SwarmView before, SwarmView after, LoggedEvent logged) {
+  static String subjectOf(SwarmView before, SwarmView after, LoggedEvent logged) {
     if (logged.kind() == EntityKind.SWARM) {
       return "swarm";
     }
@@ -245,118 +253,132 @@ public record EventSummary(
         Stream.of(after, before)
             .flatMap(view -> view.shared().nameOf(logged.kind(), logged.id()).stream())
             .findFirst()
-            .orElse(DisplayNames.brief(logged.id()));
+            .orElse(DisplayNames.shortId(logged.id()));
     return logged.kind() + " " + name;
   }
 
   private static EventSummary node(
-      String by, SwarmView before, SwarmView after, NodeId id, NodeEvent event, Differences specs) {
+      String actor,
+      SwarmView before,
+      SwarmView after,
+      NodeId id,
+      NodeEvent event,
+      Differences differ) {
     boolean gone = after.node(id).isEmpty();
     String subject = "node " + new DisplayNames(gone ? before : after).node(id);
     Node old = before.node(id).map(Versioned::value).orElse(null);
     if (gone || old == null) {
-      return new EventSummary(by, subject, gone ? "removed" : "joined", "");
+      return new EventSummary(actor, subject, gone ? "removed" : "joined", "");
     }
     return switch (event) {
       case NodeEvent.NodeStatusChanged changed ->
-          change(by, subject, old.status().state(), changed.status().state())
-              .because(changed.status().message());
+          change(actor, subject, old.status().state(), changed.status().state())
+              .withReason(changed.status().message());
       case NodeEvent.ManagerStatusChanged changed ->
-          change(by, subject, part(old.managerStatus()), part(changed.managerStatus()));
+          change(
+              actor,
+              subject,
+              managerRole(old.managerStatus()),
+              managerRole(changed.managerStatus()));
       case NodeEvent.NodeUpdated changed ->
-          listing(by, subject, "updated", specs.between(old.spec(), changed.spec()), "");
+          withDifferences(
+              actor, subject, "updated", differ.between(old.spec(), changed.spec()), "");
       case NodeEvent.NodeDescribed described
-          when described.description().onlyReroutes(old.description()) ->
-          new EventSummary(by, subject, "", "routes other subnets");
+          when described.description().differsOnlyInRoutes(old.description()) ->
+          new EventSummary(actor, subject, "", "routes other subnets");
       case NodeEvent.NodeDescribed described ->
-          described(by, subject, old.description(), described.description(), specs);
+          descriptionChange(actor, subject, old.description(), described.description(), differ);
       case NodeEvent.NetworksRepaired repaired ->
           new EventSummary(
-              by, subject, "repaired its networks", String.join("; ", repaired.repairs()));
+              actor, subject, "repaired its networks", String.join("; ", repaired.repairs()));
       case NodeEvent.NodeConditionsChanged changed ->
-          change(by, subject, summary(old.conditions()), summary(changed.conditions()))
-              .because(news(old.conditions(), changed.conditions()));
-      case NodeEvent.NodeJoined joined -> new EventSummary(by, subject, "joined", "");
-      case NodeEvent.NodeRemoved removed -> new EventSummary(by, subject, "removed", "");
+          change(actor, subject, summary(old.conditions()), summary(changed.conditions()))
+              .withReason(newMessages(old.conditions(), changed.conditions()));
+      case NodeEvent.NodeJoined joined -> new EventSummary(actor, subject, "joined", "");
+      case NodeEvent.NodeRemoved removed -> new EventSummary(actor, subject, "removed", "");
     };
   }
 
-  private static EventSummary described(
-      String by,
+  private static EventSummary descriptionChange(
+      String actor,
       String subject,
       @Nullable NodeDescription old,
-      NodeDescription now,
-      Differences specs) {
+      NodeDescription current,
+      Differences differ) {
     // Omits certificates and keys, which are meaningless to readers.
     List<Difference> shown =
         old == null
             ? List.of()
-            : specs.between(old, now).stream()
+            : differ.between(old, current).stream()
                 .filter(each -> !each.field().matches("tls .*|tunnel key"))
                 .toList();
     return shown.isEmpty()
-        ? new EventSummary(by, subject, "", "has described itself again")
-        : listing(by, subject, "", shown, "");
+        ? new EventSummary(actor, subject, "", "has described itself again")
+        : withDifferences(actor, subject, "", shown, "");
   }
 
-  private static String part(@Nullable ManagerStatus status) {
+  private static String managerRole(@Nullable ManagerStatus status) {
     return status == null
         ? "worker"
         : status.leader() ? "leader" : "manager, " + status.reachability();
   }
 
-  private static EventSummary change(String by, String subject, String from, String to) {
-    return new EventSummary(by, subject, "", from.equals(to) ? to : from + " -> " + to);
+  private static EventSummary change(String actor, String subject, String from, String to) {
+    return new EventSummary(actor, subject, "", from.equals(to) ? to : from + " -> " + to);
   }
 
-  private EventSummary because(@Nullable String why) {
-    return why == null || why.isEmpty()
+  private EventSummary withReason(@Nullable String reason) {
+    return reason == null || reason.isEmpty()
         ? this
         : new EventSummary(
-            by, subject, deed, (detail + "  (" + why + ")").stripLeading(), differences);
+            actor, subject, action, (detail + "  (" + reason + ")").stripLeading(), differences);
   }
 
   private static EventSummary service(
-      String by,
+      String actor,
       SwarmView before,
       SwarmView after,
       ServiceId id,
       ServiceEvent event,
-      Differences specs) {
+      Differences differ) {
     Service old = before.service(id).map(Versioned::value).orElse(null);
-    Service now = after.service(id).map(Versioned::value).orElse(null);
-    String subject = SERVICE + new DisplayNames(now == null ? before : after).service(id);
-    if (now == null) {
-      return new EventSummary(by, subject, "removed", "");
+    Service current = after.service(id).map(Versioned::value).orElse(null);
+    String subject =
+        SERVICE_PREFIX + new DisplayNames(current == null ? before : after).service(id);
+    if (current == null) {
+      return new EventSummary(actor, subject, "removed", "");
     }
-    String revision = " (revision " + now.revision() + ")";
+    String revision = " (revision " + current.revision() + ")";
     if (old == null) {
       return new EventSummary(
-          by, subject, "created", SpecDiff.image(EventJson.tree(now.spec())) + revision);
+          actor, subject, "created", SpecDiff.image(EventJson.tree(current.spec())) + revision);
     }
-    List<Difference> changed = specs.between(old.spec(), now.spec());
+    List<Difference> changed = differ.between(old.spec(), current.spec());
     return switch (event) {
       case ServiceEvent.CanariesPromoted it ->
-          new EventSummary(by, subject, "promoted", "revision " + now.revision())
-              .because(it.status().words());
-      case ServiceEvent.UpdateStatusChanged it when now.awaitsPromotion() ->
-          new EventSummary(by, subject, "holds", it.status().words());
+          new EventSummary(actor, subject, "promoted", "revision " + current.revision())
+              .withReason(it.status().displayMessage());
+      case ServiceEvent.UpdateStatusChanged it when current.awaitsPromotion() ->
+          new EventSummary(actor, subject, "holds", it.status().displayMessage());
       case ServiceEvent.UpdateStatusChanged status ->
-          change(by, subject, state(old.updateStatus()), state(status.status()))
-              .because(status.status().words());
-      case ServiceEvent.ServiceRolledBack back ->
-          listing(by, subject, "rolled back", changed, revision).because(back.status().words());
-      case ServiceEvent.ServiceCreated it -> listing(by, subject, "created", changed, revision);
+          change(actor, subject, state(old.updateStatus()), state(status.status()))
+              .withReason(status.status().displayMessage());
+      case ServiceEvent.ServiceRolledBack rollback ->
+          withDifferences(actor, subject, "rolled back", changed, revision)
+              .withReason(rollback.status().displayMessage());
+      case ServiceEvent.ServiceCreated it ->
+          withDifferences(actor, subject, "created", changed, revision);
       case ServiceEvent.ServiceUpdated it
           when it.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE ->
-          new EventSummary(by, subject, "updated", "only credentials or declared replicas");
+          new EventSummary(actor, subject, "updated", "only credentials or declared replicas");
       case ServiceEvent.ServiceUpdated it
           when it.automatic() != null && it.automatic().kind() == Automatic.Kind.RUN ->
-          new EventSummary(by, subject, "updated", "scheduled run" + revision);
+          new EventSummary(actor, subject, "updated", "scheduled run" + revision);
       case ServiceEvent.ServiceUpdated it when changed.isEmpty() && it.spec().runsToCompletion() ->
-          new EventSummary(by, subject, "updated", "no change, the job runs again" + revision);
-      case ServiceEvent.ServiceUpdated it -> listing(by, subject, "updated", changed, revision);
-      case ServiceEvent.ServiceRemoved it -> new EventSummary(by, subject, "removed", "");
+          new EventSummary(actor, subject, "updated", "no change, the job runs again" + revision);
+      case ServiceEvent.ServiceUpdated it ->
+          withDifferences(actor, subject, "updated", changed, revision);
+      case ServiceEvent.ServiceRemoved it -> new EventSummary(actor, subject, "removed", "");
     };
   }
 
@@ -366,51 +388,56 @@ public record EventSummary(
   }
 
   private static EventSummary task(
-      String by, SwarmView before, SwarmView after, TaskId id, TaskEvent event) {
+      String actor, SwarmView before, SwarmView after, TaskId id, TaskEvent event) {
     Task old = before.task(id).map(Versioned::value).orElse(null);
-    Task now = after.task(id).map(Versioned::value).orElse(old);
-    if (now == null) {
-      return new EventSummary(by, "task " + DisplayNames.brief(id.value()), deedOf(event), "");
+    Task current = after.task(id).map(Versioned::value).orElse(old);
+    if (current == null) {
+      return new EventSummary(
+          actor, "task " + DisplayNames.shortId(id.value()), taskAction(event), "");
     }
-    String subject = new DisplayNames(after).task(id, now);
+    String subject = new DisplayNames(after).task(id, current);
     return switch (event) {
       case TaskEvent.TaskCreated created ->
           new EventSummary(
-              by,
+              actor,
               subject,
               "created",
               created.replaces() == null
                   ? ""
-                  : "in place of " + DisplayNames.brief(created.replaces().value()));
+                  : "in place of " + DisplayNames.shortId(created.replaces().value()));
       case TaskEvent.TaskAssigned assigned ->
           new EventSummary(
-              by,
+              actor,
               subject,
               "placed",
               "on "
                   + new DisplayNames(after).node(assigned.nodeId())
                   + (assigned.leftBehind() == null
                       ? ""
-                      : "; it " + LeftData.words(assigned.leftBehind())));
+                      : "; it " + LeftData.describe(assigned.leftBehind())));
       case TaskEvent.TaskStatusChanged changed ->
-          change(by, subject, old == null ? "new" : old.state().toString(), now.state().toString())
-              .because(
-                  OneOffTasks.exitCode(now)
-                      .filter(_ -> OneOff.is(now.serviceId()))
+          change(
+                  actor,
+                  subject,
+                  old == null ? "new" : old.state().toString(),
+                  current.state().toString())
+              .withReason(
+                  OneOffTasks.exitCode(current)
+                      .filter(_ -> OneOff.isOneOff(current.serviceId()))
                       .map(code -> "exit code " + code)
-                      .orElse(reason(changed.status())));
+                      .orElse(failureReason(changed.status())));
       case TaskEvent.TaskDesired desired ->
-          new EventSummary(by, subject, "", "desired state: " + desired.desired());
-      case TaskEvent.TaskRemoved removed -> new EventSummary(by, subject, "forgotten", "");
+          new EventSummary(actor, subject, "", "desired state: " + desired.desired());
+      case TaskEvent.TaskRemoved removed -> new EventSummary(actor, subject, "forgotten", "");
     };
   }
 
-  private static String deedOf(TaskEvent event) {
+  private static String taskAction(TaskEvent event) {
     return event instanceof TaskEvent.TaskRemoved ? "forgotten" : "changed";
   }
 
   /** Returns what went wrong; empty if nothing did. */
-  static String reason(TaskStatus status) {
+  static String failureReason(TaskStatus status) {
     String error = status.explainedError();
     return error != null
         ? error

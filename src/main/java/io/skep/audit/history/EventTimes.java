@@ -17,18 +17,18 @@ public final class EventTimes {
    * @param last the index of the last event
    * @return 0 if all events are later
    */
-  public static long lastUntil(LongFunction<List<LoggedEvent>> history, long last, Instant time) {
-    long until = 0;
-    long after = last + 1;
-    while (after - until > 1) {
-      long middle = until + (after - until) / 2;
+  public static long lastIndexAt(LongFunction<List<LoggedEvent>> history, long last, Instant time) {
+    long low = 0;
+    long high = last + 1;
+    while (high - low > 1) {
+      long middle = low + (high - low) / 2;
       List<LoggedEvent> next = history.apply(middle - 1);
       if (next.isEmpty() || next.getFirst().recorded().meta().time().isAfter(time)) {
-        after = middle;
+        high = middle;
       } else {
-        until = Math.min(next.getFirst().index(), after - 1);
+        low = Math.min(next.getFirst().index(), high - 1);
       }
     }
-    return until;
+    return low;
   }
 }

@@ -26,12 +26,12 @@ import java.util.function.Function;
  * may see it. Reads from disk; not thread-safe.
  */
 final class EventTopics {
-  private static final int REMEMBERED = 100_000;
+  private static final int MAX_CACHED_TASKS = 100_000;
 
   private final Function<String, EntityEvents> entities;
   private final PastLabels labels;
   private final Map<String, String> serviceOfTask = new HashMap<>();
-  private final Map<String, String> requesters = new HashMap<>();
+  private final Map<String, String> requesterByApproval = new HashMap<>();
   private long policyEventsRead;
 
   EventTopics(Function<String, EntityEvents> entities) {
@@ -41,14 +41,14 @@ final class EventTopics {
 
   /** Returns an event's topic, based on its object's labels right after the event. */
   Topic of(LoggedEvent event) {
-    return PastLabels.givenBy(event.recorded().event())
-        .map(given -> Topic.of(kind(event), given))
-        .orElseGet(() -> at(event, event.index()));
+    return PastLabels.setBy(event.recorded().event())
+        .map(eventLabels -> Topic.of(kind(event), eventLabels))
+        .orElseGet(() -> topicAt(event, event.index()));
   }
 
   /** Like {@link #of}, but with the labels before the event, unless the object is new. */
   Topic before(LoggedEvent event) {
-    Topic earlier = at(event, event.index() - 1);
+    Topic earlier = topicAt(event, event.index() - 1);
     return earlier.labels() == null ? of(event) : earlier;
   }
 
@@ -58,10 +58,10 @@ final class EventTopics {
         Kind.SERVICE, labels.at(EntityKind.SERVICE.persistenceId(id), time).orElse(null));
   }
 
-  private Topic at(LoggedEvent event, long index) {
+  private Topic topicAt(LoggedEvent event, long index) {
     Object body = event.recorded().event();
     if (body instanceof EmptiedEvent || namesOtherObjects(body)) {
-      return Topic.ANYTHING;
+      return Topic.RESTRICTED;
     }
     String author = event.recorded().meta().principal().subject();
     return switch (event.kind()) {
@@ -75,7 +75,7 @@ final class EventTopics {
       case TERM -> Topic.of(Kind.NODE, null);
       case DEPLOYMENT -> ofDeployment(event);
       case MOVE, DATA -> Topic.of(Kind.SERVICE, null);
-      case SUBSCRIPTION -> Topic.ANYTHING;
+      case SUBSCRIPTION -> Topic.RESTRICTED;
     };
   }
 
@@ -89,8 +89,8 @@ final class EventTopics {
             first ->
                 first.event() instanceof DeploymentStarted started
                     ? new DeploymentDecider(event.id()).apply(null, started, first.meta()).topic()
-                    : Topic.ANYTHING)
-        .orElse(Topic.ANYTHING);
+                    : Topic.RESTRICTED)
+        .orElse(Topic.RESTRICTED);
   }
 
   /** Whether the event may mention any client's networks or standalone containers. */
@@ -119,7 +119,7 @@ final class EventTopics {
           it.service().isEmpty() ? Topic.ownedBy(author) : ofService(it.service(), index);
       case RequestServed it ->
           it.service().isEmpty() ? Topic.ownedBy(author) : ofService(it.service(), index);
-      default -> Topic.ANYTHING;
+      default -> Topic.RESTRICTED;
     };
   }
 
@@ -130,7 +130,7 @@ final class EventTopics {
 
   /** Returns the id of a task's service; empty if retention has removed the task's creation. */
   private String serviceOf(LoggedEvent event) {
-    if (serviceOfTask.size() > REMEMBERED) {
+    if (serviceOfTask.size() > MAX_CACHED_TASKS) {
       serviceOfTask.clear();
     }
     return serviceOfTask.computeIfAbsent(
@@ -157,30 +157,30 @@ final class EventTopics {
   /** All events of an approval belong to the client that requested it. */
   private Topic ofPolicy(Object event) {
     return switch (event) {
-      case AccessEvent.ApprovalRequested asked -> Topic.ownedBy(asked.subject());
+      case AccessEvent.ApprovalRequested request -> Topic.ownedBy(request.subject());
       case AccessEvent.OfApproval step ->
-          requester(step.id()).map(Topic::ownedBy).orElse(Topic.ANYTHING);
+          requester(step.id()).map(Topic::ownedBy).orElse(Topic.RESTRICTED);
       default -> Topic.of(Kind.ACCESS, null);
     };
   }
 
   private Optional<String> requester(String approval) {
-    if (!requesters.containsKey(approval)) {
+    if (!requesterByApproval.containsKey(approval)) {
       EntityEvents events = entities.apply(EntityKind.ACCESS.persistenceId(Policy.ID));
-      long last = events.last();
+      long last = events.lastSequenceNr();
       if (last > policyEventsRead) {
         events
             .between(policyEventsRead + 1, last)
             .forEach(
                 each -> {
                   if (LoggedEvents.of(each).recorded().event()
-                      instanceof AccessEvent.ApprovalRequested asked) {
-                    requesters.put(asked.id(), asked.subject());
+                      instanceof AccessEvent.ApprovalRequested request) {
+                    requesterByApproval.put(request.id(), request.subject());
                   }
                 });
       }
       policyEventsRead = last;
     }
-    return Optional.ofNullable(requesters.get(approval));
+    return Optional.ofNullable(requesterByApproval.get(approval));
   }
 }

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Selects events by kind ({@code node}) or name ({@code service-created}); all if empty. */
-public record EventTypes(Set<String> wanted) implements Predicate<LoggedEvent> {
+public record EventTypes(Set<String> types) implements Predicate<LoggedEvent> {
   /** Throws {@link IllegalArgumentException} for an unknown type. */
   public EventTypes {
-    wanted = Set.copyOf(wanted);
-    for (String type : wanted) {
+    types = Set.copyOf(types);
+    for (String type : types) {
       if (!isKind(type) && !EventNames.all().contains(type)) {
         throw new IllegalArgumentException(
             "type: %s (expected: one of %s, or one of %s)"
@@ -32,8 +32,8 @@ public record EventTypes(Set<String> wanted) implements Predicate<LoggedEvent> {
 
   @Override
   public boolean test(LoggedEvent event) {
-    return wanted.isEmpty()
-        || wanted.contains(event.kind().toString())
-        || wanted.contains(EventNames.of(event.recorded().event()));
+    return types.isEmpty()
+        || types.contains(event.kind().toString())
+        || types.contains(EventNames.of(event.recorded().event()));
   }
 }

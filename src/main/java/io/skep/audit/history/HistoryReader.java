@@ -22,13 +22,14 @@ import org.jspecify.annotations.Nullable;
  * archived events with a placeholder that carries the state after them.
  */
 public final class HistoryReader {
-  private static final String HORIZONS = EntityKind.HISTORY.persistenceId(HistoryRemoved.ID);
+  private static final String RETENTION_ENTITY =
+      EntityKind.HISTORY.persistenceId(HistoryRemoved.ID);
 
   /** Batches of this size are deserialized in parallel, as that dominates reading a long log. */
-  private static final int MANY = 100;
+  private static final int PARALLEL_THRESHOLD = 100;
 
   private final Function<String, List<StoredEvent>> entities;
-  private volatile @Nullable HistoryRemoved newest;
+  private volatile @Nullable HistoryRemoved latestHorizon;
 
   public HistoryReader(EventLog log) {
     this(log::readEntity);
@@ -46,39 +47,40 @@ public final class HistoryReader {
    *     yet; a retry may succeed
    */
   public List<LoggedEvent> read(List<StoredEvent> events) {
-    if (events.size() >= MANY) {
+    if (events.size() >= PARALLEL_THRESHOLD) {
       events.parallelStream().forEach(StoredEvent::payload);
     }
-    List<LoggedEvent> read = new ArrayList<>(events.size());
+    List<LoggedEvent> converted = new ArrayList<>(events.size());
     for (StoredEvent event : events) {
       if (event.payload() instanceof LogStart start) {
-        read.add(
-            ArchiveRecord.among(entities.apply(ArchiveRecord.entity(start.index())), start.index())
-                .standIn());
+        converted.add(
+            ArchiveRecord.findIn(
+                    entities.apply(ArchiveRecord.persistenceId(start.index())), start.index())
+                .placeholder());
         continue;
       }
       if (event.place() != EventPlace.LIVE) {
-        read.add(LoggedEvents.of(event));
+        converted.add(LoggedEvents.of(event));
         continue;
       }
-      HistoryRemoved horizon = newest;
+      HistoryRemoved horizon = latestHorizon;
       if (event.isEmptied()
-          && isOfState(event)
+          && affectsState(event)
           && (horizon == null || event.index() > horizon.index())) {
-        horizon = horizonAfter(event);
-        newest = horizon;
+        horizon = horizonCovering(event);
+        latestHorizon = horizon;
       }
       LoggedEvent logged = LoggedEvents.of(event);
-      read.add(
+      converted.add(
           horizon != null && horizon.index() == event.index()
               ? new LoggedEvent(
                   logged.index(), logged.persistenceId(), logged.recorded(), horizon.derived())
               : logged);
     }
-    return read;
+    return converted;
   }
 
-  private static boolean isOfState(StoredEvent event) {
+  private static boolean affectsState(StoredEvent event) {
     return switch (EntityKind.of(event.persistenceId())) {
       case SWARM, NODE, SERVICE, TASK, SECRET, CONFIG, NETWORK, VOLUME -> true;
       case SUBSCRIPTION, DEPLOYMENT, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
@@ -86,8 +88,8 @@ public final class HistoryReader {
     };
   }
 
-  private HistoryRemoved horizonAfter(StoredEvent emptied) {
-    List<StoredEvent> records = entities.apply(HORIZONS);
+  private HistoryRemoved horizonCovering(StoredEvent emptied) {
+    List<StoredEvent> records = entities.apply(RETENTION_ENTITY);
     if (!records.isEmpty()
         && LoggedEvents.of(records.getLast()).recorded().event() instanceof HistoryRemoved last
         && last.index() >= emptied.index()) {

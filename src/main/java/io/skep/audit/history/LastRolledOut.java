@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /** Finds a service's last good revision: the newest one before any failed or unfinished updates. */
 public final class LastRolledOut {
-  private static final int MOST_LINES = 50;
+  private static final int MAX_REVISIONS_SEARCHED = 50;
 
   private LastRolledOut() {}
 
@@ -23,31 +23,31 @@ public final class LastRolledOut {
     return of(revisions, spec -> !RepeatedSpecs.sameTasks(spec, failing));
   }
 
-  private static Optional<Revision> of(ServiceRevisions revisions, Predicate<ServiceSpec> wanted) {
+  private static Optional<Revision> of(ServiceRevisions revisions, Predicate<ServiceSpec> filter) {
     List<Revision> recent =
         revisions
-            .page(Long.MAX_VALUE, MOST_LINES, true)
+            .page(Long.MAX_VALUE, MAX_REVISIONS_SEARCHED, true)
             .lines()
             .map(RevisionPage.Line::revision)
             .toList()
             .reversed();
     // Scaling has no rollout, so revisions with the same task spec are judged as a group.
-    for (int newest = 0; newest < recent.size(); ) {
-      ServiceSpec spec = recent.get(newest).spec();
-      List<Revision> alike =
+    for (int groupStart = 0; groupStart < recent.size(); ) {
+      ServiceSpec spec = recent.get(groupStart).spec();
+      List<Revision> sameTaskSpec =
           recent.stream()
-              .skip(newest)
+              .skip(groupStart)
               .takeWhile(each -> RepeatedSpecs.sameTasks(each.spec(), spec))
               .toList();
-      if (wanted.test(spec)
-          && alike.stream()
+      if (filter.test(spec)
+          && sameTaskSpec.stream()
               .filter(each -> each.outcome() != null)
               .findFirst()
               .map(LastRolledOut::isComplete)
               .orElse(true)) {
-        return Optional.of(alike.getFirst());
+        return Optional.of(sameTaskSpec.getFirst());
       }
-      newest += alike.size();
+      groupStart += sameTaskSpec.size();
     }
     return Optional.empty();
   }

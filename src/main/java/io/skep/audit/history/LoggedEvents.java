@@ -10,7 +10,7 @@ import io.skep.state.LoggedEvent;
 
 /** Deserializes stored events, and supplies a principal and a cause where they are missing. */
 public final class LoggedEvents {
-  private static final Principal REMOVED = Principal.system("retention");
+  private static final Principal RETENTION = Principal.system("retention");
 
   private LoggedEvents() {}
 
@@ -29,15 +29,15 @@ public final class LoggedEvents {
       case Recorded<?> recorded -> recorded;
       case EmptiedEvent emptied ->
           new Recorded<>(
-              new Meta(stored.writtenAt(), REMOVED, Cause.command("retention", "removed")),
+              new Meta(stored.writtenAt(), RETENTION, Cause.command("retention", "removed")),
               emptied);
-      case Object own ->
+      case Object journalEvent ->
           new Recorded<>(
               new Meta(
                   stored.writtenAt(),
                   Principal.system("journal"),
                   Cause.command("term-" + stored.term(), "election")),
-              own);
+              journalEvent);
     };
   }
 }

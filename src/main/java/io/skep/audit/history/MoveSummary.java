@@ -18,24 +18,24 @@ import java.util.stream.Collectors;
 final class MoveSummary {
   private MoveSummary() {}
 
-  static EventSummary of(String by, SwarmView after, String id, MoveEvent event) {
-    String subject = "move " + DisplayNames.brief(id);
+  static EventSummary of(String actor, SwarmView after, String id, MoveEvent event) {
+    String subject = "move " + DisplayNames.shortId(id);
     Move move = after.shared().moves().get(new MoveId(id)).map(Versioned::value).orElse(null);
     if (move == null) {
-      return new EventSummary(by, subject, "", "has changed");
+      return new EventSummary(actor, subject, "", "has changed");
     }
     String from = move.spec().from().hostname();
     MoveSpec.Part part =
         event instanceof MoveEvent.Step step && step.part() < move.spec().parts().size()
             ? move.spec().parts().get(step.part())
-            : move.present();
+            : move.currentPart();
     String to = part.to().hostname();
     String volumes = volumes(part);
-    String words =
+    String detail =
         switch (event) {
           case MoveEvent.MoveStarted(MoveSpec spec) ->
               spec.parts().stream()
-                      .map(each -> started(from, each))
+                      .map(each -> describePart(from, each))
                       .collect(Collectors.joining("; "))
                   + (spec.drain() == null ? "" : "; then drain " + from);
           case MoveEvent.DataCopied _ ->
@@ -65,10 +65,10 @@ final class MoveSummary {
                       : "");
         };
     return new EventSummary(
-        by, subject, event instanceof MoveEvent.MoveStarted ? "started" : "", words);
+        actor, subject, event instanceof MoveEvent.MoveStarted ? "started" : "", detail);
   }
 
-  private static String started(String from, MoveSpec.Part part) {
+  private static String describePart(String from, MoveSpec.Part part) {
     return "%s of %s (%s) from %s to %s"
         .formatted(
             volumes(part),

@@ -25,17 +25,17 @@ import java.util.stream.Stream;
  * runs, and those of unfinished tasks and deployments. May read from disk. Thread-safe.
  */
 public final class NeededImages {
-  private static final int PAGE = 16;
+  private static final int PAGE_SIZE = 16;
 
-  private record Key(ServiceId service, int keep) {}
+  private record CacheKey(ServiceId service, int keep) {}
 
   /** The last distinct images up to a revision, the newest first. */
-  private record Recent(long revision, List<String> images) {}
+  private record RecentImages(long revision, List<String> images) {}
 
   private final Function<String, EntityEvents> events;
 
   /** Cached, because finding a few distinct images may mean reading thousands of revisions. */
-  private final Map<Key, Recent> known = new HashMap<>();
+  private final Map<CacheKey, RecentImages> cache = new HashMap<>();
 
   /** {@code events} returns an entity's events by its persistence id. */
   public NeededImages(Function<String, EntityEvents> events) {
@@ -47,15 +47,15 @@ public final class NeededImages {
    *
    * @param keep how many distinct images to keep per service, including its current one
    */
-  public synchronized Set<String> in(SwarmView view, int keep) {
-    known.keySet().removeIf(key -> view.service(key.service()).isEmpty());
+  public synchronized Set<String> find(SwarmView view, int keep) {
+    cache.keySet().removeIf(key -> view.service(key.service()).isEmpty());
     Set<String> images = new HashSet<>();
     view.services()
         .forEach(
             (id, entry) -> {
               Service service = entry.value();
               images.add(service.spec().image());
-              images.addAll(recent(view, new Key(id, keep), service.revision()));
+              images.addAll(recentImages(view, new CacheKey(id, keep), service.revision()));
               if (service.previousSpec() != null && !service.hasSettled()) {
                 images.add(service.previousSpec().image());
               }
@@ -64,7 +64,9 @@ public final class NeededImages {
     deployments.underWay().keySet().stream()
         .flatMap(id -> deployments.get(id).orElseThrow().changes().services().stream())
         .flatMap(
-            step -> Stream.concat(Stream.ofNullable(step.back()), Stream.ofNullable(step.to())))
+            step ->
+                Stream.concat(
+                    Stream.ofNullable(step.rollbackTarget()), Stream.ofNullable(step.to())))
         .forEach(version -> images.add(version.spec().image()));
     for (Versioned<Task> task : view.tasks().values()) {
       ContainerSpec container = task.value().spec().containerSpec();
@@ -80,13 +82,13 @@ public final class NeededImages {
     return image.contains("@") ? image.substring(image.indexOf('@')) : ImageName.familiar(image);
   }
 
-  private List<String> recent(SwarmView view, Key key, long revision) {
-    Recent earlier =
-        Optional.ofNullable(known.get(key))
+  private List<String> recentImages(SwarmView view, CacheKey key, long revision) {
+    RecentImages cached =
+        Optional.ofNullable(cache.get(key))
             .filter(it -> it.revision() <= revision)
-            .orElse(new Recent(0, List.of()));
-    if (earlier.revision() == revision) {
-      return earlier.images();
+            .orElse(new RecentImages(0, List.of()));
+    if (cached.revision() == revision) {
+      return cached.images();
     }
     ServiceId id = key.service();
     Optional<ServiceRevisions> revisions =
@@ -94,14 +96,14 @@ public final class NeededImages {
     Map<String, String> found = new LinkedHashMap<>();
     Consumer<String> add = image -> found.putIfAbsent(identity(image), image);
     long before = revision + 1;
-    while (revisions.isPresent() && found.size() < key.keep() && before > earlier.revision() + 1) {
-      RevisionPage page = revisions.get().page(before, PAGE, true);
+    while (revisions.isPresent() && found.size() < key.keep() && before > cached.revision() + 1) {
+      RevisionPage page = revisions.get().page(before, PAGE_SIZE, true);
       page.lines().map(line -> line.revision().spec().image()).toList().reversed().forEach(add);
       before = page.next().orElse(0);
     }
-    earlier.images().forEach(add);
+    cached.images().forEach(add);
     List<String> images = found.values().stream().limit(key.keep()).toList();
-    known.put(key, new Recent(revision, images));
+    cache.put(key, new RecentImages(revision, images));
     return images;
   }
 }

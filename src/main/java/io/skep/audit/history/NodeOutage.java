@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Finds the time at which a node went down, which only its events record. */
 public final class NodeOutage {
-  private static final int MOST_EVENTS = 1_000;
+  private static final int MAX_EVENTS_READ = 1_000;
 
   private NodeOutage() {}
 
@@ -18,11 +18,11 @@ public final class NodeOutage {
    *
    * @param index the log index of the last event to consider
    */
-  public static Optional<Instant> since(EntityEvents events, long index) {
+  public static Optional<Instant> downSince(EntityEvents events, long index) {
     return events
         .backFrom(
-            events.last(),
-            Math.max(1, events.last() - MOST_EVENTS),
+            events.lastSequenceNr(),
+            Math.max(1, events.lastSequenceNr() - MAX_EVENTS_READ),
             stored -> Optional.of(stored).filter(it -> it.index() <= index).map(LoggedEvents::of))
         .takeWhile(event -> !becomes(NodeState.READY, event))
         .filter(event -> becomes(NodeState.DOWN, event))

@@ -30,24 +30,24 @@ import org.jspecify.annotations.Nullable;
  * them. Also matches removed objects, by the names they were created with. Not thread-safe.
  */
 final class ObjectFilter implements Predicate<LoggedEvent> {
-  private static final int REMEMBERED = 10_000;
+  private static final int MAX_CACHE_SIZE = 10_000;
 
-  private final String wanted;
+  private final String nameOrId;
   private final List<EntityKind> kinds;
-  private final TaskName task;
-  private final boolean isService;
+  private final TaskName taskName;
+  private final boolean servicesOnly;
   private final EventHistory eventHistory;
-  private final Map<String, Boolean> known = new HashMap<>();
+  private final Map<String, Boolean> matchCache = new HashMap<>();
 
   /** Filters for the node names that a task name may contain; at most two entries. */
-  private final Map<String, ObjectFilter> nodes = new HashMap<>();
+  private final Map<String, ObjectFilter> nodeFilters = new HashMap<>();
 
-  private ObjectFilter(String name, boolean isService, EventHistory eventHistory) {
-    ObjectNames.Asked asked = ObjectNames.Asked.of(List.of(EntityKind.values()), name);
-    this.wanted = asked.text();
-    this.kinds = asked.kinds();
-    this.task = TaskName.of(wanted);
-    this.isService = isService;
+  private ObjectFilter(String name, boolean servicesOnly, EventHistory eventHistory) {
+    ObjectNames.ParsedName parsed = ObjectNames.ParsedName.of(List.of(EntityKind.values()), name);
+    this.nameOrId = parsed.text();
+    this.kinds = parsed.kinds();
+    this.taskName = TaskName.of(nameOrId);
+    this.servicesOnly = servicesOnly;
     this.eventHistory = eventHistory;
   }
 
@@ -63,14 +63,14 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
 
   @Override
   public boolean test(LoggedEvent event) {
-    if (!isService && givesName(event)) {
-      known.put(event.persistenceId(), true); // overrides a result cached before a rename
+    if (!servicesOnly && assignsName(event)) {
+      matchCache.put(event.persistenceId(), true); // overrides a result cached before a rename
     }
-    return event.id().equals(wanted)
-        || (!isService && stopsOrStarts(event))
-        || isKnown(event.persistenceId())
+    return event.id().equals(nameOrId)
+        || (!servicesOnly && stopsOrStartsContainer(event))
+        || matchesEntity(event.persistenceId())
         || DeploymentCause.of(event.recorded().meta().cause())
-            .filter(cause -> isKnown(EntityKind.DEPLOYMENT.persistenceId(cause.id().value())))
+            .filter(cause -> matchesEntity(EntityKind.DEPLOYMENT.persistenceId(cause.id().value())))
             .isPresent();
   }
 
@@ -78,9 +78,9 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
    * Whether the event is a deployment's start or step that stops or restarts the named standalone
    * container, as when Skep takes over a Compose project or undoes that.
    */
-  private boolean stopsOrStarts(LoggedEvent event) {
+  private boolean stopsOrStartsContainer(LoggedEvent event) {
     return event.recorded().event() instanceof DeploymentEvent.StepFinished step
-        ? step.object().startsWith(ContainerStep.KIND)
+        ? step.object().startsWith(ContainerStep.STEP_NAME_PREFIX)
             && eventHistory
                 .of(event.persistenceId())
                 .findFirst()
@@ -92,114 +92,115 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   private boolean changesContainer(LoggedEvent first, Predicate<String> isStep) {
     return first.recorded().event() instanceof DeploymentEvent.DeploymentStarted started
         && Stream.concat(started.changes().stops().stream(), started.changes().starts().stream())
-            .filter(it -> it.name().equals(wanted) || isId(it.id()))
-            .map(ContainerStep::words)
+            .filter(it -> it.name().equals(nameOrId) || matchesId(it.id()))
+            .map(ContainerStep::stepName)
             .anyMatch(isStep);
   }
 
   /** Whether the entity matches the name. The result is cached. */
-  boolean isKnown(String persistenceId) {
-    if (known.size() > REMEMBERED) {
-      known.clear();
+  boolean matchesEntity(String persistenceId) {
+    if (matchCache.size() > MAX_CACHE_SIZE) {
+      matchCache.clear();
     }
-    return known.computeIfAbsent(persistenceId, this::isWanted);
+    return matchCache.computeIfAbsent(persistenceId, this::computeMatch);
   }
 
-  private boolean isWanted(String persistenceId) {
+  private boolean computeMatch(String persistenceId) {
     Optional<LoggedEvent> first = eventHistory.of(persistenceId).findFirst();
-    return first.filter(this::isFirst).isPresent()
-        || (first.filter(this::isNamedLater).isPresent()
-            && eventHistory.of(persistenceId).anyMatch(this::givesName));
+    return first.filter(this::matchesFirstEvent).isPresent()
+        || (first.filter(this::mayBeNamedLater).isPresent()
+            && eventHistory.of(persistenceId).anyMatch(this::assignsName));
   }
 
   /** Given an object's first event, whether a later event could give it the name. */
-  private boolean isNamedLater(LoggedEvent first) {
-    return !isService
+  private boolean mayBeNamedLater(LoggedEvent first) {
+    return !servicesOnly
         && (first.kind() == EntityKind.NODE
             || (first.recorded().event() instanceof TaskCreated created
-                && (ObjectNames.CONTAINER.matcher(wanted).matches()
-                    || (created.slot() == 0 && created.serviceName().equals(task.service())))));
+                && (ObjectNames.CONTAINER_ID.matcher(nameOrId).matches()
+                    || (created.slot() == 0 && created.serviceName().equals(taskName.service())))));
   }
 
-  private boolean givesName(LoggedEvent event) {
+  private boolean assignsName(LoggedEvent event) {
     return kinds.contains(event.kind())
         && switch (event.recorded().event()) {
-          case NodeDescribed described -> wanted.equals(PastObjects.name(described));
+          case NodeDescribed described -> nameOrId.equals(PastObjects.name(described));
           case TaskStatusChanged changed ->
-              ObjectNames.CONTAINER.matcher(wanted).matches()
-                  && PresentObjects.hasContainer(changed.status().containerStatus(), wanted);
+              ObjectNames.CONTAINER_ID.matcher(nameOrId).matches()
+                  && CurrentObjects.hasContainer(changed.status().containerStatus(), nameOrId);
           case TaskAssigned assigned ->
-              !task.service().isEmpty()
+              !taskName.service().isEmpty()
                   && eventHistory
                       .of(event.persistenceId())
                       .findFirst()
-                      .filter(first -> isTask(first, assigned.nodeId()))
+                      .filter(first -> matchesTask(first, assigned.nodeId()))
                       .isPresent();
           default -> false;
         };
   }
 
-  private boolean isTask(LoggedEvent first, @Nullable NodeId node) {
+  private boolean matchesTask(LoggedEvent first, @Nullable NodeId node) {
     return first.recorded().event() instanceof TaskCreated created
-        && created.serviceName().equals(task.service())
-        && task.matches(first.id(), created.slot(), node, this::wasCalled);
+        && created.serviceName().equals(taskName.service())
+        && taskName.matches(first.id(), created.slot(), node, this::nodeHadName);
   }
 
-  private boolean wasCalled(NodeId node, String text) {
-    return nodes
+  private boolean nodeHadName(NodeId node, String text) {
+    return nodeFilters
         .computeIfAbsent(text, name -> of(name, eventHistory))
-        .isKnown(EntityKind.NODE.persistenceId(node.value()));
+        .matchesEntity(EntityKind.NODE.persistenceId(node.value()));
   }
 
-  private boolean isId(String id) {
-    return ObjectNames.isPrinted(id, wanted);
+  private boolean matchesId(String id) {
+    return ObjectNames.matchesId(id, nameOrId);
   }
 
-  private boolean isFirst(LoggedEvent first) {
+  private boolean matchesFirstEvent(LoggedEvent first) {
     return switch (first.recorded().event()) {
       case ContainerEntered entered ->
-          isId(entered.service())
-              || (isService ? entered.isOfService(wanted) : entered.concerns(wanted));
+          matchesId(entered.service())
+              || (servicesOnly ? entered.isOfService(nameOrId) : entered.concerns(nameOrId));
       case RequestServed served ->
-          isId(served.service())
-              || (isService ? served.isOfService(wanted) : served.concerns(wanted));
-      case CommandRefused refused -> isRefusal(refused);
-      case MoveEvent.MoveStarted started -> isId(first.id()) || concerns(started.spec());
+          matchesId(served.service())
+              || (servicesOnly ? served.isOfService(nameOrId) : served.concerns(nameOrId));
+      case CommandRefused refused -> matchesRefusal(refused);
+      case MoveEvent.MoveStarted started -> matchesId(first.id()) || matchesMove(started.spec());
       case DataEvent event ->
-          event.services().contains(wanted)
-              || (!isService
+          event.services().contains(nameOrId)
+              || (!servicesOnly
                   && event instanceof DataEvent.OfVolume it
-                  && it.target().volume().equals(wanted));
-      case TaskCreated created when isService ->
-          OneOff.ownerName(created.serviceName()).equals(wanted)
-              || isId(OneOff.owner(created.serviceId()).value());
-      case Object any when isService && first.kind() != EntityKind.SERVICE -> false;
+                  && it.target().volume().equals(nameOrId));
+      case TaskCreated created when servicesOnly ->
+          OneOff.ownerName(created.serviceName()).equals(nameOrId)
+              || matchesId(OneOff.owner(created.serviceId()).value());
+      case Object any when servicesOnly && first.kind() != EntityKind.SERVICE -> false;
       case Object any when !kinds.contains(first.kind()) -> false;
-      case TaskCreated created -> isId(first.id()) || isTask(first, created.nodeId());
+      case TaskCreated created -> matchesId(first.id()) || matchesTask(first, created.nodeId());
       case Object any ->
-          isId(first.id()) || (!wanted.isEmpty() && wanted.equals(PastObjects.name(any)));
+          matchesId(first.id()) || (!nameOrId.isEmpty() && nameOrId.equals(PastObjects.name(any)));
     };
   }
 
   /** Whether a volume move involves the name as a service, slot, volume or node. */
-  private boolean concerns(MoveSpec move) {
+  private boolean matchesMove(MoveSpec move) {
     Predicate<MoveSpec.Host> isNode =
-        host -> host.hostname().equals(wanted) || isId(host.id().value());
+        host -> host.hostname().equals(nameOrId) || matchesId(host.id().value());
     return move.parts().stream()
         .anyMatch(
             part ->
-                part.uses().stream().anyMatch(use -> use.service().equals(wanted))
-                    || (!isService
-                        && (part.slotNames().contains(wanted)
-                            || part.volumes().contains(wanted)
+                part.uses().stream().anyMatch(use -> use.service().equals(nameOrId))
+                    || (!servicesOnly
+                        && (part.slotNames().contains(nameOrId)
+                            || part.volumes().contains(nameOrId)
                             || isNode.test(part.to())
                             || isNode.test(move.from()))));
   }
 
   /** Whether a refused command targeted the object, by its name or by its id. */
-  private boolean isRefusal(CommandRefused refused) {
-    return (!isService || refused.kind().equals("service"))
+  private boolean matchesRefusal(CommandRefused refused) {
+    return (!servicesOnly || refused.kind().equals("service"))
         && !refused.target().isEmpty()
-        && (refused.target().equals(wanted) || isWanted(refused.kind() + "|" + refused.target()));
+        && (refused.target().equals(nameOrId)
+            || computeMatch(refused.kind() + "|" + refused.target()));
   }
 }

@@ -39,19 +39,19 @@ public final class ObjectNames {
   /** How many events before an object's creation are searched for a namesake (same name). */
   private static final int NAMESAKE_DISTANCE = 20_000;
 
-  private static final int MOST_NAMESAKES = 5;
+  private static final int MAX_NAMESAKES = 5;
 
   /** How many of the most recently removed nodes are searched for namesakes. */
-  private static final int NAMESAKE_NODES = 100;
+  private static final int MAX_REMOVED_NODES = 100;
 
   private static final Pattern ID = Pattern.compile("[0-9a-z]{1,25}");
-  static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{12,64}");
+  static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12,64}");
 
   /** Matches a name followed by an id, as in {@code web.1 (jf7pk0q)}. */
-  private static final Pattern WITH_ID = Pattern.compile(".* \\(([0-9a-z]{1,25})\\)");
+  private static final Pattern NAME_WITH_ID = Pattern.compile(".* \\(([0-9a-z]{1,25})\\)");
 
   private final SwarmView view;
-  private final PresentObjects present;
+  private final CurrentObjects current;
   private final PastObjects past;
   private final Predicate<NamedObject> visible;
 
@@ -64,7 +64,7 @@ public final class ObjectNames {
   public ObjectNames(StoredEvents log, SwarmView view, Predicate<String> visible) {
     this.view = view;
     this.visible = object -> visible.test(object.persistenceId());
-    this.present = new PresentObjects(view);
+    this.current = new CurrentObjects(view);
     this.past = new PastObjects(log, view, this.visible);
   }
 
@@ -73,39 +73,47 @@ public final class ObjectNames {
    *
    * @throws AmbiguousNameException if several objects match equally well
    */
-  public Optional<NamedObject> find(List<EntityKind> among, String text) {
-    Asked asked = Asked.of(among, text);
-    String name = asked.text();
-    List<EntityKind> kinds = asked.kinds();
+  public Optional<NamedObject> find(List<EntityKind> allowedKinds, String text) {
+    ParsedName parsed = ParsedName.of(allowedKinds, text);
+    String name = parsed.text();
+    List<EntityKind> kinds = parsed.kinds();
     if (kinds.isEmpty()) {
       return Optional.empty();
     }
     boolean isId = ID.matcher(name).matches();
-    boolean isLong = isId && name.length() >= DisplayNames.SHORT;
+    boolean isLongPrefix = isId && name.length() >= DisplayNames.SHORT_ID_LENGTH;
     boolean hasTasks = kinds.contains(EntityKind.TASK);
-    Supplier<Optional<NamedObject>> byStart =
+    Supplier<Optional<NamedObject>> byIdPrefix =
         () ->
-            first(kinds, name, kind -> present.withId(kind, id -> isId && id.startsWith(name)))
-                .or(() -> hasTasks ? only(name, present.withContainer(name)) : Optional.empty());
-    return first(kinds, name, kind -> present.withId(kind, name::equals))
-        .or(() -> first(kinds, name, kind -> present.named(kind, name)))
-        .or(() -> isLong || CONTAINER.matcher(name).matches() ? byStart.get() : Optional.empty())
-        .or(() -> first(kinds, name, kind -> past.get(kind, name).stream().toList()))
-        .or(() -> kinds.contains(EntityKind.NODE) ? formerNode(name) : Optional.empty())
-        .or(() -> hasTasks ? formerTask(TaskName.of(name)) : Optional.empty())
-        .or(() -> past.removed(kinds, name, isLong ? name : "", view.index(), 1).findFirst())
-        .or(byStart)
+            firstMatch(kinds, name, kind -> current.withId(kind, id -> isId && id.startsWith(name)))
+                .or(
+                    () ->
+                        hasTasks
+                            ? uniqueMatch(name, current.withContainer(name))
+                            : Optional.empty());
+    return firstMatch(kinds, name, kind -> current.withId(kind, name::equals))
+        .or(() -> firstMatch(kinds, name, kind -> current.named(kind, name)))
         .or(
             () ->
-                isId && !isLong
-                    ? only(
+                isLongPrefix || CONTAINER_ID.matcher(name).matches()
+                    ? byIdPrefix.get()
+                    : Optional.empty())
+        .or(() -> firstMatch(kinds, name, kind -> past.get(kind, name).stream().toList()))
+        .or(() -> kinds.contains(EntityKind.NODE) ? nodeByPastHostname(name) : Optional.empty())
+        .or(() -> hasTasks ? removedTask(TaskName.of(name)) : Optional.empty())
+        .or(() -> past.removed(kinds, name, isLongPrefix ? name : "", view.index(), 1).findFirst())
+        .or(byIdPrefix)
+        .or(
+            () ->
+                isId && !isLongPrefix
+                    ? uniqueMatch(
                         name,
                         past.removed(kinds, "", name, view.index(), 1).distinct().limit(9).toList())
                     : Optional.empty())
         .or(
             () ->
-                hasTasks && CONTAINER.matcher(name).matches()
-                    ? past.container(name)
+                hasTasks && CONTAINER_ID.matcher(name).matches()
+                    ? past.taskByContainer(name)
                     : Optional.empty());
   }
 
@@ -114,86 +122,89 @@ public final class ObjectNames {
    * long log, it finds only a few, and only if each was removed shortly before its successor was
    * created. Returns none for a task, because all tasks of a slot share a name.
    */
-  public List<NamedObject> earlier(NamedObject object) {
+  public List<NamedObject> previousNamesakes(NamedObject object) {
     if (object.kind() == EntityKind.TASK || object.name().isEmpty()) {
       return List.of();
     }
     if (object.kind() == EntityKind.NODE) {
-      return past.nodesCalled(object.name(), removedNodes().limit(NAMESAKE_NODES))
+      return past.nodesWithHostname(object.name(), removedNodes().limit(MAX_REMOVED_NODES))
           .filter(node -> node.createdIndex() < object.createdIndex())
-          .limit(MOST_NAMESAKES)
+          .limit(MAX_NAMESAKES)
           .toList();
     }
     List<NamedObject> found = new ArrayList<>();
-    for (Optional<NamedObject> next = before(object);
-        next.isPresent() && found.size() < MOST_NAMESAKES;
-        next = before(next.get())) {
+    for (Optional<NamedObject> next = previousNamesake(object);
+        next.isPresent() && found.size() < MAX_NAMESAKES;
+        next = previousNamesake(next.get())) {
       found.add(next.get());
     }
     return found;
   }
 
-  private Optional<NamedObject> before(NamedObject object) {
+  private Optional<NamedObject> previousNamesake(NamedObject object) {
     long created = object.createdIndex();
     return past.removed(
             List.of(object.kind()), object.name(), "", created - 1, created - NAMESAKE_DISTANCE)
         .findFirst();
   }
 
-  private Optional<NamedObject> formerNode(String name) {
-    return past.nodesCalled(name, view.nodes().keySet().stream())
+  private Optional<NamedObject> nodeByPastHostname(String name) {
+    return past.nodesWithHostname(name, view.nodes().keySet().stream())
         .max(Comparator.comparingLong(NamedObject::createdIndex))
-        .or(() -> past.nodesCalled(name, removedNodes()).findFirst());
+        .or(() -> past.nodesWithHostname(name, removedNodes()).findFirst());
   }
 
   private Stream<NodeId> removedNodes() {
-    return view.removedNodes().after(0).reversed().stream();
+    return view.removedNodes().removedAfter(0).reversed().stream();
   }
 
   /** Finds a removed task. Scanning all tasks is slow, so it first checks for the service. */
-  private Optional<NamedObject> formerTask(TaskName name) {
-    boolean isKnown =
+  private Optional<NamedObject> removedTask(TaskName name) {
+    boolean serviceExisted =
         !name.service().isEmpty()
             && (view.serviceNamed(name.service()).isPresent()
                 || past.removed(List.of(EntityKind.SERVICE), name.service(), "", view.index(), 1)
                     .findFirst()
                     .isPresent());
-    return isKnown ? past.task(name) : Optional.empty();
+    return serviceExisted ? past.newestTask(name) : Optional.empty();
   }
 
-  private Optional<NamedObject> first(
-      List<EntityKind> kinds, String asked, Function<EntityKind, List<NamedObject>> search) {
-    return kinds.stream().flatMap(kind -> only(asked, search.apply(kind)).stream()).findFirst();
+  private Optional<NamedObject> firstMatch(
+      List<EntityKind> kinds, String name, Function<EntityKind, List<NamedObject>> search) {
+    return kinds.stream()
+        .flatMap(kind -> uniqueMatch(name, search.apply(kind)).stream())
+        .findFirst();
   }
 
-  private Optional<NamedObject> only(String asked, List<NamedObject> all) {
+  private Optional<NamedObject> uniqueMatch(String name, List<NamedObject> all) {
     List<NamedObject> found = all.stream().filter(visible).toList();
     if (found.size() > 1) {
-      throw new AmbiguousNameException(asked, found);
+      throw new AmbiguousNameException(name, found);
     }
     return found.stream().findFirst();
   }
 
   /** Whether the text is the id, or a prefix of it that is at least as long as a printed one. */
-  static boolean isPrinted(String id, String text) {
-    return id.equals(text) || (text.length() >= DisplayNames.SHORT && id.startsWith(text));
+  static boolean matchesId(String id, String text) {
+    return id.equals(text)
+        || (text.length() >= DisplayNames.SHORT_ID_LENGTH && id.startsWith(text));
   }
 
   /** A name without the decoration that the log prints: a leading kind or a trailing id. */
-  record Asked(List<EntityKind> kinds, String text) {
-    static Asked of(List<EntityKind> kinds, String given) {
+  record ParsedName(List<EntityKind> kinds, String text) {
+    static ParsedName of(List<EntityKind> kinds, String given) {
       String text = given.strip();
       for (EntityKind kind : kinds) {
         if (text.startsWith(kind + " ")) {
-          return bare(List.of(kind), text.substring(text.indexOf(' ')).strip());
+          return preferringId(List.of(kind), text.substring(text.indexOf(' ')).strip());
         }
       }
-      return bare(kinds, text);
+      return preferringId(kinds, text);
     }
 
-    private static Asked bare(List<EntityKind> kinds, String text) {
-      Matcher withId = WITH_ID.matcher(text);
-      return new Asked(kinds, withId.matches() ? withId.group(1) : text);
+    private static ParsedName preferringId(List<EntityKind> kinds, String text) {
+      Matcher withId = NAME_WITH_ID.matcher(text);
+      return new ParsedName(kinds, withId.matches() ? withId.group(1) : text);
     }
   }
 }

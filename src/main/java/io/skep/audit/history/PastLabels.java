@@ -22,42 +22,44 @@ import org.jspecify.annotations.Nullable;
  * swarm state, and so also works for removed objects. Reads from disk; not thread-safe.
  */
 final class PastLabels {
-  private static final int REMEMBERED = 10_000;
+  private static final int MAX_CACHE_SIZE = 10_000;
 
   /**
    * An object's cached labels for the log indexes between two of its consecutive events.
    *
-   * @param number the sequence number of the earlier event
+   * @param sequenceNr the sequence number of the earlier event
    * @param until the last index that is known to precede the later event
    */
-  private record Span(long number, long from, long until, Optional<Map<String, String>> labels) {}
+  private record LabelSpan(
+      long sequenceNr, long from, long until, Optional<Map<String, String>> labels) {}
 
   private final Function<String, EntityEvents> entities;
-  private final Map<String, Span> spans = new HashMap<>();
+  private final Map<String, LabelSpan> cache = new HashMap<>();
 
   PastLabels(Function<String, EntityEvents> entities) {
     this.entities = entities;
   }
 
   /** Returns the labels that an event sets on its object; empty if the event has no spec. */
-  static Optional<Map<String, String>> givenBy(Object event) {
+  static Optional<Map<String, String>> setBy(Object event) {
     return switch (event) {
-      case ServiceEvent.ServiceCreated it -> some(it.spec().labels());
-      case ServiceEvent.ServiceUpdated it -> some(it.spec().labels());
-      case ServiceEvent.ServiceRolledBack it -> some(it.spec().labels());
-      case NodeEvent.NodeJoined it -> some(it.spec().labels());
-      case NodeEvent.NodeUpdated it -> some(it.spec().labels());
-      case SecretEvent.SecretCreated it -> some(it.spec().labels());
-      case SecretEvent.SecretUpdated it -> some(it.spec().labels());
-      case ConfigEvent.ConfigCreated it -> some(it.spec().labels());
-      case ConfigEvent.ConfigUpdated it -> some(it.spec().labels());
-      case NetworkEvent.NetworkCreated it -> some(it.spec().labels());
-      case VolumeEvent.VolumeCreated it -> some(it.spec().labels());
+      case ServiceEvent.ServiceCreated it -> labelsOrEmptyMap(it.spec().labels());
+      case ServiceEvent.ServiceUpdated it -> labelsOrEmptyMap(it.spec().labels());
+      case ServiceEvent.ServiceRolledBack it -> labelsOrEmptyMap(it.spec().labels());
+      case NodeEvent.NodeJoined it -> labelsOrEmptyMap(it.spec().labels());
+      case NodeEvent.NodeUpdated it -> labelsOrEmptyMap(it.spec().labels());
+      case SecretEvent.SecretCreated it -> labelsOrEmptyMap(it.spec().labels());
+      case SecretEvent.SecretUpdated it -> labelsOrEmptyMap(it.spec().labels());
+      case ConfigEvent.ConfigCreated it -> labelsOrEmptyMap(it.spec().labels());
+      case ConfigEvent.ConfigUpdated it -> labelsOrEmptyMap(it.spec().labels());
+      case NetworkEvent.NetworkCreated it -> labelsOrEmptyMap(it.spec().labels());
+      case VolumeEvent.VolumeCreated it -> labelsOrEmptyMap(it.spec().labels());
       default -> Optional.empty();
     };
   }
 
-  private static Optional<Map<String, String>> some(@Nullable Map<String, String> labels) {
+  private static Optional<Map<String, String>> labelsOrEmptyMap(
+      @Nullable Map<String, String> labels) {
     return Optional.of(Immutable.sortedOrEmpty(labels));
   }
 
@@ -66,26 +68,28 @@ final class PastLabels {
    * Empty if the object did not exist yet, or if retention has removed its specs.
    */
   Optional<Map<String, String>> at(String persistenceId, long index) {
-    Span known = spans.get(persistenceId);
-    if (known != null && known.from() <= index && index <= known.until()) {
-      return known.labels();
+    LabelSpan cached = cache.get(persistenceId);
+    if (cached != null && cached.from() <= index && index <= cached.until()) {
+      return cached.labels();
     }
     EntityEvents events = entities.apply(persistenceId);
-    Span earlier = known != null && known.from() <= index ? known : null;
-    long least = earlier == null ? 0 : earlier.number();
-    long number = lastThat(events, least, event -> event.index() <= index);
+    LabelSpan earlier = cached != null && cached.from() <= index ? cached : null;
+    long knownSequenceNr = earlier == null ? 0 : earlier.sequenceNr();
+    long sequenceNr = lastMatching(events, knownSequenceNr, event -> event.index() <= index);
     Optional<Map<String, String>> labels =
-        newest(persistenceId, events, number, least + 1)
+        newestLabels(persistenceId, events, sequenceNr, knownSequenceNr + 1)
             .or(() -> earlier == null ? Optional.empty() : earlier.labels());
-    if (spans.size() > REMEMBERED) {
-      spans.clear();
+    if (cache.size() > MAX_CACHE_SIZE) {
+      cache.clear();
     }
-    spans.put(
+    cache.put(
         persistenceId,
-        new Span(
-            number,
-            number == 0 ? 0 : first(events, number).map(StoredEvent::index).orElse(index),
-            first(events, number + 1).map(next -> next.index() - 1).orElse(index),
+        new LabelSpan(
+            sequenceNr,
+            sequenceNr == 0
+                ? 0
+                : firstFrom(events, sequenceNr).map(StoredEvent::index).orElse(index),
+            firstFrom(events, sequenceNr + 1).map(next -> next.index() - 1).orElse(index),
             labels));
     return labels;
   }
@@ -93,8 +97,11 @@ final class PastLabels {
   /** Returns the labels at a time, according to the managers' clocks. */
   Optional<Map<String, String>> at(String persistenceId, Instant time) {
     EntityEvents events = entities.apply(persistenceId);
-    return newest(
-        persistenceId, events, lastThat(events, 0, event -> !event.writtenAt().isAfter(time)), 1);
+    return newestLabels(
+        persistenceId,
+        events,
+        lastMatching(events, 0, event -> !event.writtenAt().isAfter(time)),
+        1);
   }
 
   /**
@@ -102,46 +109,51 @@ final class PastLabels {
    * team, may have changed in archived events. For that period, the first labels after the archived
    * events apply, because the tasks of that period still belong to the service.
    */
-  private static Optional<Map<String, String>> newest(
+  private static Optional<Map<String, String>> newestLabels(
       String persistenceId, EntityEvents events, long from, long lowest) {
     if (from < lowest) {
       return Optional.empty();
     }
-    long unbroken = EntityKind.of(persistenceId) == EntityKind.SERVICE ? events.unbrokenFrom() : 1;
+    long contiguousFrom =
+        EntityKind.of(persistenceId) == EntityKind.SERVICE ? events.contiguousFrom() : 1;
     return events
-        .backFrom(from, Math.max(lowest, unbroken), PastLabels::labels)
+        .backFrom(from, Math.max(lowest, contiguousFrom), PastLabels::labels)
         .findFirst()
         .or(
             () ->
-                unbroken > lowest
-                    ? events.from(unbroken).flatMap(each -> labels(each).stream()).findFirst()
+                contiguousFrom > lowest
+                    ? events.from(contiguousFrom).flatMap(each -> labels(each).stream()).findFirst()
                     : Optional.empty());
   }
 
   private static Optional<Map<String, String>> labels(StoredEvent event) {
-    return givenBy(LoggedEvents.of(event).recorded().event());
+    return setBy(LoggedEvents.of(event).recorded().event());
   }
 
   /** Binary search for the last sequence number that passes, given one that is known to pass. */
-  private static long lastThat(EntityEvents events, long least, Predicate<StoredEvent> passes) {
-    long low = least;
-    long high = events.last();
+  private static long lastMatching(
+      EntityEvents events, long knownSequenceNr, Predicate<StoredEvent> passes) {
+    long low = knownSequenceNr;
+    long high = events.lastSequenceNr();
     // Probes the next event first, because callers mostly read the log in order.
-    long tried = low + 1;
+    long probe = low + 1;
     while (low < high) {
-      if (first(events, tried).filter(passes).isPresent()) {
-        low = tried;
+      if (firstFrom(events, probe).filter(passes).isPresent()) {
+        low = probe;
       } else {
-        high = tried - 1;
+        high = probe - 1;
       }
-      tried = low == least + 1 ? low + 1 : (low + high + 1) / 2;
+      probe = low == knownSequenceNr + 1 ? low + 1 : (low + high + 1) / 2;
     }
     return low;
   }
 
-  private static Optional<StoredEvent> first(EntityEvents events, long number) {
-    return number > events.last()
+  private static Optional<StoredEvent> firstFrom(EntityEvents events, long sequenceNr) {
+    return sequenceNr > events.lastSequenceNr()
         ? Optional.empty()
-        : events.between(number, number).findFirst().or(() -> events.from(number).findFirst());
+        : events
+            .between(sequenceNr, sequenceNr)
+            .findFirst()
+            .or(() -> events.from(sequenceNr).findFirst());
   }
 }

@@ -49,9 +49,9 @@ final class PastObjects {
   }
 
   private Optional<NamedObject> read(EntityKind kind, String id) {
-    Optional<NamedObject> present = new PresentObjects(view).get(kind, id);
-    if (present.isPresent() || id.isEmpty()) {
-      return present;
+    Optional<NamedObject> existing = new CurrentObjects(view).get(kind, id);
+    if (existing.isPresent() || id.isEmpty()) {
+      return existing;
     }
     EntityEvents events = log.eventsOf(kind.persistenceId(id));
     return events
@@ -62,14 +62,14 @@ final class PastObjects {
             first -> {
               long last =
                   events
-                      .backFrom(events.last(), 1, event -> Optional.of(event.index()))
+                      .backFrom(events.lastSequenceNr(), 1, event -> Optional.of(event.index()))
                       .filter(index -> index <= view.index())
                       .findFirst()
                       .orElse(first.index());
               String name =
                   kind == EntityKind.NODE
                       ? hostnames(new NodeId(id)).reversed().stream().findFirst().orElse("")
-                      : name(body(first));
+                      : name(payload(first));
               return new NamedObject(kind, id, name, first.index(), last, true);
             });
   }
@@ -78,15 +78,15 @@ final class PastObjects {
    * Returns the objects of the given kinds that were removed between two indexes, newest first.
    *
    * @param name matches objects by name; empty to match none that way
-   * @param start matches objects by id prefix; empty to match none that way
+   * @param idPrefix matches objects by id prefix; empty to match none that way
    */
   Stream<NamedObject> removed(
-      Collection<EntityKind> kinds, String name, String start, long highest, long lowest) {
+      Collection<EntityKind> kinds, String name, String idPrefix, long highest, long lowest) {
     return log.backFrom(highest, lowest)
         .filter(event -> kinds.contains(kindOf(event)) && isRemoval(event))
         .filter(
             event ->
-                (!start.isEmpty() && idOf(event).startsWith(start))
+                (!idPrefix.isEmpty() && idOf(event).startsWith(idPrefix))
                     || (!name.isEmpty() && hasName(event, name)))
         .flatMap(event -> get(kindOf(event), idOf(event)).stream())
         .filter(NamedObject::isRemoved);
@@ -98,19 +98,20 @@ final class PastObjects {
         && log.eventsOf(removal.persistenceId())
             .from(1)
             .findFirst()
-            .filter(first -> name(body(first)).equals(name))
+            .filter(first -> name(payload(first)).equals(name))
             .isPresent();
   }
 
   /** Returns the newest task with a name. */
-  Optional<NamedObject> task(TaskName name) {
+  Optional<NamedObject> newestTask(TaskName name) {
     return log.backFrom(view.index(), 1)
-        .filter(event -> may(event, "task-created"))
+        .filter(event -> mayHaveType(event, "task-created"))
         .filter(
             event ->
-                body(event) instanceof TaskCreated task
+                payload(event) instanceof TaskCreated task
                     && task.serviceName().equals(name.service())
-                    && name.matches(idOf(event), task.slot(), nodeOf(event, task), this::wasCalled))
+                    && name.matches(
+                        idOf(event), task.slot(), nodeOf(event, task), this::nodeHadName))
         .flatMap(event -> get(EntityKind.TASK, idOf(event)).stream())
         .findFirst();
   }
@@ -122,34 +123,34 @@ final class PastObjects {
     }
     return log.eventsOf(created.persistenceId())
         .from(1)
-        .map(PastObjects::body)
+        .map(PastObjects::payload)
         .flatMap(each -> each instanceof TaskAssigned to ? Stream.of(to.nodeId()) : Stream.empty())
         .findFirst()
         .orElse(null);
   }
 
   /** Returns the task that had a container with this id prefix. */
-  Optional<NamedObject> container(String start) {
+  Optional<NamedObject> taskByContainer(String idPrefix) {
     return log.backFrom(view.index(), 1)
-        .filter(event -> may(event, "task-status-changed"))
+        .filter(event -> mayHaveType(event, "task-status-changed"))
         .filter(
             event ->
-                body(event) instanceof TaskStatusChanged changed
-                    && PresentObjects.hasContainer(changed.status().containerStatus(), start))
+                payload(event) instanceof TaskStatusChanged changed
+                    && CurrentObjects.hasContainer(changed.status().containerStatus(), idPrefix))
         .flatMap(event -> get(EntityKind.TASK, idOf(event)).stream())
         .findFirst();
   }
 
   /** Returns those of the given nodes that have ever had the hostname. */
-  Stream<NamedObject> nodesCalled(String name, Stream<NodeId> nodes) {
+  Stream<NamedObject> nodesWithHostname(String name, Stream<NodeId> nodes) {
     return nodes
         .filter(node -> hostnames(node).contains(name))
         .flatMap(node -> get(EntityKind.NODE, node.value()).stream());
   }
 
   /** Whether the text is a current or past hostname of the node, or its full or short id. */
-  boolean wasCalled(NodeId node, String text) {
-    return ObjectNames.isPrinted(node.value(), text) || hostnames(node).contains(text);
+  boolean nodeHadName(NodeId node, String text) {
+    return ObjectNames.matchesId(node.value(), text) || hostnames(node).contains(text);
   }
 
   private List<String> hostnames(NodeId node) {
@@ -159,8 +160,10 @@ final class PastObjects {
             log.eventsOf(EntityKind.NODE.persistenceId(node.value()))
                 .from(1)
                 .takeWhile(event -> event.index() <= view.index())
-                .filter(event -> may(event, "node-joined") || may(event, "node-described"))
-                .map(event -> name(body(event)))
+                .filter(
+                    event ->
+                        mayHaveType(event, "node-joined") || mayHaveType(event, "node-described"))
+                .map(event -> name(payload(event)))
                 .filter(name -> !name.isEmpty())
                 .toList());
   }
@@ -189,17 +192,17 @@ final class PastObjects {
   }
 
   /** Whether the event may have the type. An in-memory log stores no types, so any may match. */
-  private static boolean may(StoredEvent event, String type) {
+  private static boolean mayHaveType(StoredEvent event, String type) {
     return !event.isEmptied() && (event.type().isEmpty() || event.type().equals(type));
   }
 
   private static boolean isRemoval(StoredEvent event) {
     return event.type().isEmpty()
-        ? event.isEmptied() || body(event).getClass().getSimpleName().endsWith("Removed")
+        ? event.isEmptied() || payload(event).getClass().getSimpleName().endsWith("Removed")
         : event.type().endsWith("-removed");
   }
 
-  private static Object body(StoredEvent event) {
+  private static Object payload(StoredEvent event) {
     return LoggedEvents.of(event).recorded().event();
   }
 

@@ -20,7 +20,7 @@ final class PolicyDifferences {
         && from.protection().equals(to.protection())) {
       return List.of();
     }
-    return Differences.in(Masking.OFF).between(tree(from), tree(to));
+    return Differences.of(Masking.OFF).between(tree(from), tree(to));
   }
 
   /** Flattens a policy into lists of strings, so that each rule is compared separately. */

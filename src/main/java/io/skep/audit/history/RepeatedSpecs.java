@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * service, and they must not be reported as the cause of a problem.
  */
 public final class RepeatedSpecs {
-  private static final int READ = 1_000;
+  private static final int MAX_EVENTS_READ = 1_000;
 
   private RepeatedSpecs() {}
 
   /** Whether the update is a no-op. For a job it never is, because the same spec runs it again. */
-  public static boolean repeats(@Nullable ServiceSpec before, ServiceSpec after) {
+  public static boolean isNoOp(@Nullable ServiceSpec before, ServiceSpec after) {
     return after.equals(before) && !after.runsToCompletion();
   }
 
   /** Whether both have the same task spec, ignoring restarts by {@code --force}. */
   static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
-    return unforced(one.taskTemplate()).equals(unforced(other.taskTemplate()));
+    return withoutForceUpdate(one.taskTemplate()).equals(withoutForceUpdate(other.taskTemplate()));
   }
 
   /** Returns the task spec with its {@code --force} counter reset. */
-  public static Optional<TaskSpec> unforced(@Nullable TaskSpec spec) {
+  public static Optional<TaskSpec> withoutForceUpdate(@Nullable TaskSpec spec) {
     return Optional.ofNullable(spec).map(each -> each.withForceUpdate(0));
   }
 
@@ -47,9 +47,11 @@ public final class RepeatedSpecs {
   /**
    * Returns the event that introduced the spec which this event repeats; empty if the spec is new.
    *
-   * @param ofTasks whether to compare only the task spec, so that scaling and restarts are repeats
+   * @param taskSpecOnly whether to compare only the task spec, so that scaling and restarts are
+   *     repeats
    */
-  static Optional<LoggedEvent> origin(EventHistory history, LoggedEvent event, boolean ofTasks) {
+  static Optional<LoggedEvent> origin(
+      EventHistory history, LoggedEvent event, boolean taskSpecOnly) {
     ServiceSpec spec = specOf(event.recorded().event()).orElse(null);
     if (spec == null || spec.runsToCompletion()) {
       return Optional.empty();
@@ -57,8 +59,8 @@ public final class RepeatedSpecs {
     EntityEvents events = history.eventsOf(event.persistenceId());
     return events
         .backFrom(
-            events.last(),
-            Math.max(1, events.last() - READ),
+            events.lastSequenceNr(),
+            Math.max(1, events.lastSequenceNr() - MAX_EVENTS_READ),
             stored ->
                 Optional.of(stored)
                     .filter(each -> each.index() < event.index())
@@ -67,7 +69,7 @@ public final class RepeatedSpecs {
         .takeWhile(
             each -> {
               ServiceSpec earlier = specOf(each.recorded().event()).orElseThrow();
-              return ofTasks ? sameTasks(earlier, spec) : earlier.equals(spec);
+              return taskSpecOnly ? sameTasks(earlier, spec) : earlier.equals(spec);
             })
         .reduce((later, earlier) -> earlier);
   }

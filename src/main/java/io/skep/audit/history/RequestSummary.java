@@ -16,84 +16,87 @@ import org.jspecify.annotations.Nullable;
 /** Summarizes, for users, the API requests that nodes record in the audit log. */
 final class RequestSummary {
   /** If a request is logged with more than this delay, its summary shows when it was made. */
-  private static final Duration LATE = Duration.ofSeconds(5);
+  private static final Duration LATE_THRESHOLD = Duration.ofSeconds(5);
 
   private RequestSummary() {}
 
-  static EventSummary of(String by, DisplayNames names, Meta meta, RequestServed it) {
-    String node = names.node(new NodeId(it.node()));
-    Long times = it.repeated();
-    if (it.action().equals("lose")) {
+  static EventSummary of(String actor, DisplayNames names, Meta meta, RequestServed event) {
+    String node = names.node(new NodeId(event.node()));
+    Long times = event.repeated();
+    if (event.action().equals("lose")) {
       return new EventSummary(
-          by,
+          actor,
           "node " + node,
           "",
           "could not keep the records of %s requests from %s on, as too many were waiting"
-              .formatted(times, seconds(it.at())));
+              .formatted(times, wholeSeconds(event.at())));
     }
-    if (hasJoinedSince(names, it)) {
+    if (hasJoinedSince(names, event)) {
       return new EventSummary(
-          by,
+          actor,
           "swarm",
           "asked to join",
           "on " + node + ", which joined after the request had ended");
     }
-    List<String> parts = new ArrayList<>(it.details());
+    List<String> parts = new ArrayList<>(event.details());
     parts.add("on " + node);
     if (times != null) {
       parts.add(times == 1 ? "1 time" : times + " times");
     }
-    parts.addAll(outcome(meta, it.at(), it.action().equals("leave") ? null : it.status()));
+    parts.addAll(outcome(meta, event.at(), event.action().equals("leave") ? null : event.status()));
     return new EventSummary(
-        by,
-        it.task().isEmpty() ? (it.kind() + " " + it.name()).strip() : task(it),
-        it.status() == 0
-            ? "asked to " + it.action()
-            : it.status() >= 300 || it.details().contains(RequestServed.FAILED)
-                ? "tried to " + it.action()
-                : past(it.action()),
+        actor,
+        event.task().isEmpty() ? (event.kind() + " " + event.name()).strip() : task(event),
+        event.status() == 0
+            ? "asked to " + event.action()
+            : event.status() >= 300 || event.details().contains(RequestServed.FAILED)
+                ? "tried to " + event.action()
+                : pastTense(event.action()),
         String.join(", ", parts));
   }
 
   static EventSummary of(
-      String by, DisplayNames names, Meta meta, ContainerEntered it, Masking masking) {
-    List<String> parts = new ArrayList<>(Objects.requireNonNullElse(it.details(), List.of()));
-    if (it.node() != null && it.at() != null) {
-      parts.add("on " + names.node(new NodeId(it.node())));
-      parts.addAll(outcome(meta, it.at(), it.status()));
+      String actor, DisplayNames names, Meta meta, ContainerEntered event, Masking masking) {
+    List<String> parts = new ArrayList<>(Objects.requireNonNullElse(event.details(), List.of()));
+    if (event.node() != null && event.at() != null) {
+      parts.add("on " + names.node(new NodeId(event.node())));
+      parts.addAll(outcome(meta, event.at(), event.status()));
     }
-    String more = parts.isEmpty() ? "" : "  (" + String.join(", ", parts) + ")";
+    String suffix = parts.isEmpty() ? "" : "  (" + String.join(", ", parts) + ")";
     String command =
-        switch (it.action()) {
-          case "exec", "run" -> masking.commandLine(it.command());
-          case "kill" -> it.command().isEmpty() ? "KILL" : it.command().getFirst();
-          default -> String.join(" ", masking.command(it.command()));
+        switch (event.action()) {
+          case "exec", "run" -> masking.maskCommandLine(event.command());
+          case "kill" -> event.command().isEmpty() ? "KILL" : event.command().getFirst();
+          default -> String.join(" ", masking.maskCommand(event.command()));
         };
-    return new EventSummary(by, it.container(), it.action(), (command + more).strip());
+    return new EventSummary(actor, event.container(), event.action(), (command + suffix).strip());
   }
 
   /**
    * Whether a join that got a 503 succeeded later. A slow join responds with 503 and continues, but
    * a node that is already in a swarm responds with 503 too.
    */
-  private static boolean hasJoinedSince(DisplayNames names, RequestServed it) {
-    return it.action().equals("join")
-        && it.status() == 503
+  private static boolean hasJoinedSince(DisplayNames names, RequestServed event) {
+    return event.action().equals("join")
+        && event.status() == 503
         && names
             .view()
-            .node(new NodeId(it.node()))
-            .filter(node -> node.value().createdAt().isAfter(it.at()))
+            .node(new NodeId(event.node()))
+            .filter(node -> node.value().createdAt().isAfter(event.at()))
             .isPresent();
   }
 
-  private static String task(RequestServed it) {
-    return it.name().replace("." + it.task(), "") + " (" + DisplayNames.brief(it.task()) + ")";
+  private static String task(RequestServed event) {
+    return event.name().replace("." + event.task(), "")
+        + " ("
+        + DisplayNames.shortId(event.task())
+        + ")";
   }
 
   private static List<String> outcome(Meta meta, Instant at, @Nullable Integer status) {
     List<String> parts = new ArrayList<>();
-    if (meta.time().isAfter(at.plus(LATE))) {
-      parts.add("at " + seconds(at));
+    if (meta.time().isAfter(at.plus(LATE_THRESHOLD))) {
+      parts.add("at " + wholeSeconds(at));
     }
     if (status != null && (status == 0 || status >= 300)) {
       parts.add(
@@ -102,12 +105,12 @@ final class RequestSummary {
     return parts;
   }
 
-  private static Instant seconds(Instant time) {
+  private static Instant wholeSeconds(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS);
   }
 
   /** Returns the past tense of an action, which may have several words. */
-  static String past(String action) {
+  static String pastTense(String action) {
     String verb = action.split(" ", 2)[0];
     String past =
         switch (verb) {

@@ -10,7 +10,7 @@ public final class Restores {
   private Restores() {}
 
   /** Returns the first event of each restore, the oldest first; reads from disk. */
-  public static Stream<LoggedEvent> in(EventHistory history) {
+  public static Stream<LoggedEvent> firstEvents(EventHistory history) {
     return history
         .of(EntityKind.SWARM.persistenceId("swarm"))
         .filter(

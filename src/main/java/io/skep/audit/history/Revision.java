@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param number from 1; retention leaves gaps among old scheduled runs and automatic scalings
  * @param index the log index of the event that created the revision
  * @param meta the metadata of that event
- * @param sameAs the earlier revision that a rollback restored; null if this is not a rollback
+ * @param restoredRevision the earlier revision that a rollback restored; null if this is not a
+ *     rollback
  * @param automatic the kind of automatic update; null for a user's change
  * @param changesApplication false for job runs, scalings and the like, which a rollback skips
  * @param registryAuth the registry credentials for its image
@@ -30,7 +31,7 @@ public record Revision(
     long index,
     Meta meta,
     Origin origin,
-    @Nullable Long sameAs,
+    @Nullable Long restoredRevision,
     Automatic.@Nullable Kind automatic,
     boolean changesApplication,
     ServiceSpec spec,
@@ -46,27 +47,28 @@ public record Revision(
   }
 
   /** Describes the changes since the previous revision; for the first revision, its image. */
-  public String changed(@Nullable Revision before, Differences specs) {
+  public String describeChanges(@Nullable Revision before, Differences differ) {
     if (before == null) {
       return SpecDiff.image(EventJson.tree(spec));
     }
-    List<Difference> differences = specs.between(before.spec(), spec);
+    List<Difference> differences = differ.between(before.spec(), spec);
     return differences.isEmpty() && origin == Origin.UPDATED && spec.runsToCompletion()
         ? "the job runs again"
-        : Difference.words(differences);
+        : Difference.summary(differences);
   }
 
   /** Whether a later revision replaced this one before its rollout finished. */
   public boolean isSuperseded(long newest) {
-    UpdateState rolling = sameAs == null ? UpdateState.UPDATING : UpdateState.ROLLBACK_STARTED;
-    return rolloutUntil < newest && outcome != null && rolling.is(outcome.state());
+    UpdateState inProgress =
+        restoredRevision == null ? UpdateState.UPDATING : UpdateState.ROLLBACK_STARTED;
+    return rolloutUntil < newest && outcome != null && inProgress.is(outcome.state());
   }
 
   Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth) {
     return with(newOutcome, newAuth, rolloutUntil);
   }
 
-  Revision spanning(long later) {
+  Revision withRolloutUntil(long later) {
     return with(outcome, registryAuth, later);
   }
 
@@ -76,7 +78,7 @@ public record Revision(
         index,
         meta,
         origin,
-        sameAs,
+        restoredRevision,
         automatic,
         changesApplication,
         spec,

@@ -17,64 +17,67 @@ import org.jspecify.annotations.Nullable;
 final class RevisionCursor {
   private final EntityEvents events;
   private final long lowest;
-  private Place place;
-  private @Nullable Iterator<Step> earlier;
+  private Position position;
+  private @Nullable Iterator<RevisionEvent> earlierEvents;
 
   /** A revision, and the sequence number of the event that created it. */
-  record Place(long revision, long sequenceNr, RevisionMark mark) {
+  record Position(long revision, long sequenceNr, RevisionMark mark) {
     /** Returns the first revision of the series that ends here; this revision if none does. */
-    long since() {
+    long seriesStart() {
       Automatic automatic = mark.automatic();
       return automatic == null ? revision : automatic.since();
     }
   }
 
   /** An event that creates a revision. */
-  record Step(long sequenceNr, RevisionMark mark) {
-    static Optional<Step> of(StoredEvent event) {
+  record RevisionEvent(long sequenceNr, RevisionMark mark) {
+    static Optional<RevisionEvent> of(StoredEvent event) {
       return RevisionMark.of(LoggedEvents.of(event).recorded())
-          .map(mark -> new Step(event.sequenceNr(), mark));
+          .map(mark -> new RevisionEvent(event.sequenceNr(), mark));
     }
 
-    Place place(long counted) {
-      return new Place(mark.number(counted), sequenceNr, mark);
+    Position position(long countedRevision) {
+      return new Position(mark.number(countedRevision), sequenceNr, mark);
     }
   }
 
   /** Creates a cursor that does not go below the sequence number {@code lowest}. */
-  RevisionCursor(EntityEvents events, long lowest, Place start) {
+  RevisionCursor(EntityEvents events, long lowest, Position start) {
     this.lowest = lowest;
     this.events = events;
-    this.place = start;
+    this.position = start;
   }
 
   /** Moves to the newest retained revision at or below the given one; empty if there is none. */
-  Optional<Place> backTo(long revision) {
+  Optional<Position> backTo(long revision) {
     return backTo(revision, lowest);
   }
 
   /** Moves to exactly this revision; empty if it was removed. */
-  Optional<Place> find(long revision) {
-    earlier = null;
-    Optional<Place> found =
+  Optional<Position> find(long revision) {
+    earlierEvents = null;
+    Optional<Position> found =
         backTo(revision, Math.max(lowest, revision)).filter(at -> at.revision() == revision);
-    earlier = null;
+    earlierEvents = null;
     return found;
   }
 
-  private Optional<Place> backTo(long revision, long lowestSequenceNr) {
-    while (revision >= 1 && place.revision() > revision) {
-      long jump = place.revision() - Math.max(revision, place.since() - 1);
-      Iterator<Step> steps = earlier;
-      if (steps == null || jump > 1) {
-        steps = events.backFrom(place.sequenceNr() - jump, lowestSequenceNr, Step::of).iterator();
-        earlier = steps;
+  private Optional<Position> backTo(long revision, long lowestSequenceNr) {
+    while (revision >= 1 && position.revision() > revision) {
+      long jump = position.revision() - Math.max(revision, position.seriesStart() - 1);
+      Iterator<RevisionEvent> revisionEvents = earlierEvents;
+      if (revisionEvents == null || jump > 1) {
+        revisionEvents =
+            events
+                .backFrom(position.sequenceNr() - jump, lowestSequenceNr, RevisionEvent::of)
+                .iterator();
+        earlierEvents = revisionEvents;
       }
-      if (!steps.hasNext()) {
+      if (!revisionEvents.hasNext()) {
         return Optional.empty();
       }
-      place = steps.next().place(place.since() - 1);
+      position = revisionEvents.next().position(position.seriesStart() - 1);
     }
-    return revision < 1 ? Optional.empty() : Optional.of(place);
+    return revision < 1 ? Optional.empty() : Optional.of(position);
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RevisionMark(@Nullable Automatic automatic, @Nullable Kind kind, boolean movesPrevious) {
   /** Before storage format 3, only the principal identifies an update as automatic. */
-  private static final Map<Principal, Kind> UNMARKED =
+  private static final Map<Principal, Kind> KIND_BY_PRINCIPAL =
       Map.of(
           Principal.system("cron"), Kind.RUN,
           Principal.system("autoscaler"), Kind.SCALING,
@@ -33,8 +33,10 @@ record RevisionMark(@Nullable Automatic automatic, @Nullable Kind kind, boolean 
       case ServiceUpdated updated when updated.minor() != ServiceUpdated.Minor.NOTE -> {
         Automatic automatic = updated.automatic();
         Kind kind =
-            automatic == null ? UNMARKED.get(recorded.meta().principal()) : automatic.kind();
-        yield Optional.of(new RevisionMark(automatic, kind, updated.movesPrevious()));
+            automatic == null
+                ? KIND_BY_PRINCIPAL.get(recorded.meta().principal())
+                : automatic.kind();
+        yield Optional.of(new RevisionMark(automatic, kind, updated.replacesPreviousSpec()));
       }
       default -> Optional.empty();
     };

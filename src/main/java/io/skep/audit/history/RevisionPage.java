@@ -25,7 +25,7 @@ public record RevisionPage(Stream<Line> lines, OptionalLong next) {
    * The start of a series.
    *
    * @param first the number of its first revision, which retention may have removed
-   * @param begun when that revision was created; null if no longer known
+   * @param startedAt when that revision was created; null if no longer known
    */
-  public record Series(long first, @Nullable Instant begun) {}
+  public record Series(long first, @Nullable Instant startedAt) {}
 }

@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Revisions {
   /** A canary rollout is tracked through at most this many later revisions. */
-  private static final int MOST_SPANNED = 100;
+  private static final int MAX_ROLLOUT_SPAN = 100;
 
-  private long counted;
+  private long nextNumber;
 
   /** Supplies the latest revision so far that changed the rollback target (the previous spec). */
-  private LongSupplier lastChange;
+  private LongSupplier lastTargetChange;
 
   /** The revisions that later events may still amend, oldest first. */
-  private final List<Revision> open = new ArrayList<>();
+  private final List<Revision> pending = new ArrayList<>();
 
   /**
    * Whether the first pending revision started the current rollout. An update that keeps the
@@ -41,9 +41,9 @@ public final class Revisions {
    */
   private boolean ownsRollout;
 
-  private Revisions(long first, LongSupplier lastChange) {
-    this.counted = first;
-    this.lastChange = lastChange;
+  private Revisions(long first, LongSupplier lastTargetChange) {
+    this.nextNumber = first;
+    this.lastTargetChange = lastTargetChange;
   }
 
   /**
@@ -59,51 +59,52 @@ public final class Revisions {
   /**
    * Like {@link #of}, for a history that starts with the event of revision {@code first}.
    *
-   * @param lastChange finds the last earlier revision that changed the rollback target; 0 if it is
-   *     archived
+   * @param lastTargetChange finds the last earlier revision that changed the rollback target; 0 if
+   *     it is archived
    */
-  static Stream<Revision> from(long first, LongSupplier lastChange, Stream<LoggedEvent> history) {
+  static Stream<Revision> from(
+      long first, LongSupplier lastTargetChange, Stream<LoggedEvent> history) {
     return history.gather(
         Gatherer.<LoggedEvent, Revisions, Revision>ofSequential(
-            () -> new Revisions(first, lastChange),
-            (found, event, out) -> found.next(event).stream().allMatch(out::push),
-            (found, out) -> found.open.forEach(out::push)));
+            () -> new Revisions(first, lastTargetChange),
+            (state, event, out) -> state.accept(event).stream().allMatch(out::push),
+            (state, out) -> state.pending.forEach(out::push)));
   }
 
   /** Processes an event, and returns the revisions that can no longer change. */
-  private List<Revision> next(LoggedEvent logged) {
+  private List<Revision> accept(LoggedEvent logged) {
     Object event = logged.recorded().event();
     amend(event);
     RevisionMark mark = RevisionMark.of(logged.recorded()).orElse(null);
     if (mark == null) {
       return List.of();
     }
-    long number = mark.number(counted);
+    long number = mark.number(nextNumber);
     boolean keepsCanaries = event instanceof ServiceUpdated it && it.canaries() == CanaryStep.KEEP;
-    List<Revision> ended = List.of();
-    if (keepsCanaries && ownsRollout && open.size() <= MOST_SPANNED) {
-      open.set(0, open.getFirst().spanning(number));
+    List<Revision> finished = List.of();
+    if (keepsCanaries && ownsRollout && pending.size() <= MAX_ROLLOUT_SPAN) {
+      pending.set(0, pending.getFirst().withRolloutUntil(number));
     } else {
-      ended = List.copyOf(open);
-      open.clear();
+      finished = List.copyOf(pending);
+      pending.clear();
       ownsRollout = !keepsCanaries;
     }
-    open.add(begun(logged, mark, number));
-    counted = number + 1;
+    pending.add(newRevision(logged, mark, number));
+    nextNumber = number + 1;
     if (mark.movesPrevious()) {
-      lastChange = () -> number;
+      lastTargetChange = () -> number;
     }
-    return ended;
+    return finished;
   }
 
   private void amend(Object event) {
-    if (event instanceof ServiceUpdated noted && noted.minor() == ServiceUpdated.Minor.NOTE) {
-      if (!open.isEmpty()) {
-        Revision last = open.removeLast();
-        open.add(last.with(last.outcome(), noted.registryAuth()));
+    if (event instanceof ServiceUpdated update && update.minor() == ServiceUpdated.Minor.NOTE) {
+      if (!pending.isEmpty()) {
+        Revision last = pending.removeLast();
+        pending.add(last.with(last.outcome(), update.registryAuth()));
       }
     } else if (ownsRollout) {
-      open.set(0, amended(open.getFirst(), event));
+      pending.set(0, amended(pending.getFirst(), event));
     }
   }
 
@@ -113,14 +114,14 @@ public final class Revisions {
     return switch (event) {
       case ServiceEvent.CanariesPromoted it -> revision.with(it.status(), revision.registryAuth());
       case UpdateStatusChanged changed -> revision.with(changed.status(), revision.registryAuth());
-      case ServiceRolledBack back
+      case ServiceRolledBack rollback
           when UpdateState.UPDATING.is(state) || UpdateState.PAUSED.is(state) ->
-          revision.with(back.status(), revision.registryAuth());
+          revision.with(rollback.status(), revision.registryAuth());
       default -> revision;
     };
   }
 
-  private Revision begun(LoggedEvent logged, RevisionMark mark, long number) {
+  private Revision newRevision(LoggedEvent logged, RevisionMark mark, long number) {
     Content content =
         switch (logged.recorded().event()) {
           case ServiceCreated it ->
@@ -129,7 +130,11 @@ public final class Revisions {
               new Content(Origin.UPDATED, null, it.spec(), it.registryAuth(), null);
           case ServiceRolledBack it ->
               new Content(
-                  Origin.ROLLED_BACK, target(it), it.spec(), it.registryAuth(), it.status());
+                  Origin.ROLLED_BACK,
+                  rollbackTarget(it),
+                  it.spec(),
+                  it.registryAuth(),
+                  it.status());
           default -> throw new IllegalArgumentException("event " + logged.index() + " has no spec");
         };
     return new Revision(
@@ -137,7 +142,7 @@ public final class Revisions {
         logged.index(),
         logged.recorded().meta(),
         content.origin(),
-        content.sameAs(),
+        content.restoredRevision(),
         mark.kind(),
         mark.changesApplication(),
         content.spec(),
@@ -148,7 +153,7 @@ public final class Revisions {
 
   private record Content(
       Origin origin,
-      @Nullable Long sameAs,
+      @Nullable Long restoredRevision,
       ServiceSpec spec,
       @Nullable Sealed registryAuth,
       @Nullable UpdateStatus status) {}
@@ -157,12 +162,12 @@ public final class Revisions {
    * Returns the revision that a rollback restored: the one it names, or else that of the previous
    * spec. Null if that revision is archived.
    */
-  private @Nullable Long target(ServiceRolledBack back) {
-    Long named = back.toRevision();
+  private @Nullable Long rollbackTarget(ServiceRolledBack rollback) {
+    Long named = rollback.toRevision();
     if (named != null) {
       return named;
     }
-    long change = lastChange.getAsLong();
+    long change = lastTargetChange.getAsLong();
     return change == 0 ? null : Math.max(1, change - 1);
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.audit.history;
 
-import io.skep.audit.history.RevisionCursor.Place;
-import io.skep.audit.history.RevisionCursor.Step;
+import io.skep.audit.history.RevisionCursor.Position;
+import io.skep.audit.history.RevisionCursor.RevisionEvent;
 import io.skep.audit.history.RevisionPage.Line;
 import io.skep.audit.history.RevisionPage.Series;
 import io.skep.journal.StoredEvent;
@@ -27,20 +27,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceRevisions {
   /** Unmarked automatic updates must be read one by one, so a page ends after this many. */
-  static final int MOST_UNMARKED = 2_000;
+  static final int MAX_UNMARKED_PER_PAGE = 2_000;
 
   /** Up to this revision, counting from the first event is fast enough. */
-  private static final long EARLY = 100;
+  private static final long MAX_FORWARD_COUNT = 100;
 
   private final EntityEvents events;
-  private final long lowest;
-  private final long until;
-  private final Place newest;
+  private final long lowestSequenceNr;
+  private final long maxIndex;
+  private final Position newest;
 
-  private ServiceRevisions(EntityEvents events, long lowest, long until, Place newest) {
-    this.lowest = lowest;
+  private ServiceRevisions(
+      EntityEvents events, long lowestSequenceNr, long maxIndex, Position newest) {
+    this.lowestSequenceNr = lowestSequenceNr;
     this.events = events;
-    this.until = until;
+    this.maxIndex = maxIndex;
     this.newest = newest;
   }
 
@@ -50,36 +51,42 @@ public final class ServiceRevisions {
    */
   public static Optional<ServiceRevisions> of(EntityEvents all, SwarmView view, ServiceId id) {
     // Revisions cannot be counted across archived events, so only the later events are used.
-    long lowest = all.unbrokenFrom();
-    EntityEvents events = lowest > 1 ? all.since(lowest) : all;
-    Iterator<Step> steps =
+    long lowestSequenceNr = all.contiguousFrom();
+    EntityEvents events = lowestSequenceNr > 1 ? all.since(lowestSequenceNr) : all;
+    Iterator<RevisionEvent> revisionEvents =
         events
             .backFrom(
-                events.last(),
-                lowest,
-                event -> event.index() <= view.index() ? Step.of(event) : Optional.<Step>empty())
+                events.lastSequenceNr(),
+                lowestSequenceNr,
+                event ->
+                    event.index() <= view.index()
+                        ? RevisionEvent.of(event)
+                        : Optional.<RevisionEvent>empty())
             .iterator();
-    if (!steps.hasNext()) {
+    if (!revisionEvents.hasNext()) {
       return Optional.empty();
     }
-    Step last = steps.next();
-    if (lowest > 1 && view.service(id).isEmpty()) {
+    RevisionEvent last = revisionEvents.next();
+    if (lowestSequenceNr > 1 && view.service(id).isEmpty()) {
       return Optional.empty();
     }
     long revision =
-        view.service(id).map(known -> known.value().revision()).orElseGet(() -> count(last, steps));
-    return Optional.of(new ServiceRevisions(events, lowest, view.index(), last.place(revision)));
+        view.service(id)
+            .map(known -> known.value().revision())
+            .orElseGet(() -> countRevisions(last, revisionEvents));
+    return Optional.of(
+        new ServiceRevisions(events, lowestSequenceNr, view.index(), last.position(revision)));
   }
 
   /** Derives the last revision number by counting back to a marked event, or to the first event. */
-  private static long count(Step last, Iterator<Step> earlier) {
+  private static long countRevisions(RevisionEvent last, Iterator<RevisionEvent> earlier) {
     long later = 0;
-    Step step = last;
-    while (step.mark().automatic() == null && earlier.hasNext()) {
-      step = earlier.next();
+    RevisionEvent revisionEvent = last;
+    while (revisionEvent.mark().automatic() == null && earlier.hasNext()) {
+      revisionEvent = earlier.next();
       later++;
     }
-    return step.mark().number(1) + later;
+    return revisionEvent.mark().number(1) + later;
   }
 
   public long newest() {
@@ -93,10 +100,10 @@ public final class ServiceRevisions {
 
   /** Returns the event that created a revision; empty like {@link #get}. */
   Optional<LoggedEvent> eventOf(long revision) {
-    return find(revision).flatMap(place -> from(place.sequenceNr()).findFirst());
+    return find(revision).flatMap(position -> eventsFrom(position.sequenceNr()).findFirst());
   }
 
-  private Optional<Place> find(long revision) {
+  private Optional<Position> find(long revision) {
     if (revision < 1 || revision > newest.revision()) {
       return Optional.empty();
     }
@@ -104,44 +111,45 @@ public final class ServiceRevisions {
       return events
           .between(revision, revision)
           .findFirst()
-          .flatMap(Step::of)
-          .map(step -> step.place(revision));
+          .flatMap(RevisionEvent::of)
+          .map(revisionEvent -> revisionEvent.position(revision));
     }
-    Optional<Place> early = revision <= EARLY ? early(revision) : marked(revision);
-    return early.or(() -> new RevisionCursor(events, lowest, newest).find(revision));
+    Optional<Position> found =
+        revision <= MAX_FORWARD_COUNT ? findByCounting(revision) : findMarked(revision);
+    return found.or(() -> new RevisionCursor(events, lowestSequenceNr, newest).find(revision));
   }
 
   /** Finds a revision inside a series. Each marked event shows how far to skip ahead at least. */
-  private Optional<Place> marked(long revision) {
+  private Optional<Position> findMarked(long revision) {
     long number = revision;
     while (number <= newest.sequenceNr()) {
-      Optional<Place> there =
+      Optional<Position> probe =
           events
               .between(number, number)
               .findFirst()
-              .flatMap(Step::of)
-              .filter(step -> step.mark().automatic() != null)
-              .map(step -> step.place(revision));
-      if (there.isEmpty() || there.get().revision() >= revision) {
-        return there.filter(place -> place.revision() == revision);
+              .flatMap(RevisionEvent::of)
+              .filter(revisionEvent -> revisionEvent.mark().automatic() != null)
+              .map(revisionEvent -> revisionEvent.position(revision));
+      if (probe.isEmpty() || probe.get().revision() >= revision) {
+        return probe.filter(position -> position.revision() == revision);
       }
-      number += revision - there.get().revision();
+      number += revision - probe.get().revision();
     }
     return Optional.empty();
   }
 
   /** Finds a revision by counting from the first event. Stops at events that retention removed. */
-  private Optional<Place> early(long revision) {
+  private Optional<Position> findByCounting(long revision) {
     long counted = 0;
-    Iterator<StoredEvent> first = events.from(lowest).iterator();
+    Iterator<StoredEvent> first = events.from(lowestSequenceNr).iterator();
     for (long expected = 1; first.hasNext(); expected++) {
       StoredEvent event = first.next();
       if (event.isEmptied() || event.sequenceNr() != expected) {
         break;
       }
-      Optional<Step> step = Step.of(event);
-      if (step.isPresent() && ++counted == revision) {
-        return Optional.of(step.get().place(revision));
+      Optional<RevisionEvent> revisionEvent = RevisionEvent.of(event);
+      if (revisionEvent.isPresent() && ++counted == revision) {
+        return Optional.of(revisionEvent.get().position(revision));
       }
     }
     return Optional.empty();
@@ -151,44 +159,48 @@ public final class ServiceRevisions {
   public Stream<Line> all() {
     AtomicReference<@Nullable Revision> before = new AtomicReference<>();
     return Revisions.from(
-            oldest(), () -> lowest > 1 ? 0 : 1, logged(events.between(lowest, events.last())))
+            oldest(),
+            () -> lowestSequenceNr > 1 ? 0 : 1,
+            deserialize(events.between(lowestSequenceNr, events.lastSequenceNr())))
         .map(revision -> new Line(revision, before.getAndSet(revision), null));
   }
 
   /** Returns the number of the first revision that is not in the archive. */
   private long oldest() {
-    if (lowest == 1) {
+    if (lowestSequenceNr == 1) {
       return 1;
     }
-    RevisionCursor cursor = new RevisionCursor(events, lowest, newest);
+    RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, newest);
     long oldest = newest.revision();
-    for (Optional<Place> at = Optional.of(newest); at.isPresent(); at = cursor.backTo(oldest - 1)) {
+    for (Optional<Position> at = Optional.of(newest);
+        at.isPresent();
+        at = cursor.backTo(oldest - 1)) {
       oldest = at.get().revision();
     }
     return oldest;
   }
 
   /** The revisions from {@code first} to {@code last}, which follow {@code before}. */
-  private record Span(@Nullable Place before, long first, Place last) {}
+  private record Span(@Nullable Position before, long first, Position last) {}
 
   /**
    * Returns a page with the newest revisions below {@code before}.
    *
    * @param limit the maximum number of lines
-   * @param fold whether to collapse a series of runs or scalings into one line
+   * @param collapse whether to collapse a series of runs or scalings into one line
    */
-  public RevisionPage page(long before, int limit, boolean fold) {
-    RevisionCursor cursor = new RevisionCursor(events, lowest, newest);
+  public RevisionPage page(long before, int limit, boolean collapse) {
+    RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, newest);
     List<Span> spans = new ArrayList<>();
-    Optional<Place> next = cursor.backTo(before - 1);
+    Optional<Position> next = cursor.backTo(before - 1);
     int unmarked = 0;
-    while (next.isPresent() && spans.size() < limit && unmarked < MOST_UNMARKED) {
-      Place last = next.get();
-      boolean folds = fold && last.mark().isRoutine();
-      long first = folds ? last.since() : last.revision();
+    while (next.isPresent() && spans.size() < limit && unmarked < MAX_UNMARKED_PER_PAGE) {
+      Position last = next.get();
+      boolean collapses = collapse && last.mark().isRoutine();
+      long first = collapses ? last.seriesStart() : last.revision();
       next = cursor.backTo(first - 1);
-      while (folds && continues(next, last) && ++unmarked < MOST_UNMARKED) {
-        first = next.orElseThrow().since();
+      while (collapses && continuesSeries(next, last) && ++unmarked < MAX_UNMARKED_PER_PAGE) {
+        first = next.orElseThrow().seriesStart();
         next = cursor.backTo(first - 1);
       }
       spans.addFirst(new Span(next.orElse(null), first, last));
@@ -198,12 +210,12 @@ public final class ServiceRevisions {
         next.isPresent() ? OptionalLong.of(spans.getFirst().first()) : OptionalLong.empty());
   }
 
-  private static boolean continues(Optional<Place> earlier, Place last) {
+  private static boolean continuesSeries(Optional<Position> earlier, Position last) {
     return earlier.isPresent() && earlier.get().mark().kind() == last.mark().kind();
   }
 
   private Stream<Line> lines(List<Span> spans) {
-    Place start = spans.isEmpty() ? null : spans.getFirst().before();
+    Position start = spans.isEmpty() ? null : spans.getFirst().before();
     AtomicReference<@Nullable Revision> before =
         new AtomicReference<>(start == null ? null : read(start));
     return spans.stream()
@@ -211,7 +223,9 @@ public final class ServiceRevisions {
             span -> {
               Revision last = read(span.last());
               Series series =
-                  span.first() == last.number() ? null : new Series(span.first(), begun(span));
+                  span.first() == last.number()
+                      ? null
+                      : new Series(span.first(), seriesStartTime(span));
               return new Line(last, before.getAndSet(last), series);
             });
   }
@@ -220,8 +234,8 @@ public final class ServiceRevisions {
    * Returns when a series started; null if unknown. An event without content still has its time,
    * but a copy of the log may lack the event altogether.
    */
-  private @Nullable Instant begun(Span span) {
-    Place before = span.before();
+  private @Nullable Instant seriesStartTime(Span span) {
+    Position before = span.before();
     if (before == null || before.revision() != span.first() - 1) {
       return null;
     }
@@ -231,42 +245,42 @@ public final class ServiceRevisions {
       if (event.sequenceNr() != expected) {
         break;
       }
-      if (event.isEmptied() || Step.of(event).isPresent()) {
+      if (event.isEmptied() || RevisionEvent.of(event).isPresent()) {
         return LoggedEvents.of(event).recorded().meta().time();
       }
     }
     return null;
   }
 
-  private Revision read(Place place) {
-    Stream<LoggedEvent> own = logged(untilRemoved(place.sequenceNr()));
-    return Revisions.from(place.revision(), () -> lastChangeBefore(place), own)
+  private Revision read(Position position) {
+    Stream<LoggedEvent> revisionEvents = deserialize(eventsUntilEmptied(position.sequenceNr()));
+    return Revisions.from(position.revision(), () -> lastChangeBefore(position), revisionEvents)
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "the retention has just removed revision " + place.revision()));
+                    "the retention has just removed revision " + position.revision()));
   }
 
   /** Stops at an emptied event, as the many events after it cannot belong to the revision. */
-  private Stream<StoredEvent> untilRemoved(long sequenceNr) {
+  private Stream<StoredEvent> eventsUntilEmptied(long sequenceNr) {
     return events.from(sequenceNr).takeWhile(event -> !event.isEmptied());
   }
 
-  private long lastChangeBefore(Place place) {
-    RevisionCursor cursor = new RevisionCursor(events, lowest, place);
-    Optional<Place> at = cursor.backTo(place.revision() - 1);
+  private long lastChangeBefore(Position position) {
+    RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, position);
+    Optional<Position> at = cursor.backTo(position.revision() - 1);
     while (at.isPresent() && !at.get().mark().movesPrevious()) {
-      at = cursor.backTo(at.get().since() - 1);
+      at = cursor.backTo(at.get().seriesStart() - 1);
     }
-    return at.map(Place::revision).orElse(lowest > 1 ? 0 : 1L);
+    return at.map(Position::revision).orElse(lowestSequenceNr > 1 ? 0 : 1L);
   }
 
-  private Stream<LoggedEvent> from(long sequenceNr) {
-    return logged(events.from(sequenceNr));
+  private Stream<LoggedEvent> eventsFrom(long sequenceNr) {
+    return deserialize(events.from(sequenceNr));
   }
 
-  private Stream<LoggedEvent> logged(Stream<StoredEvent> stored) {
-    return stored.takeWhile(event -> event.index() <= until).map(LoggedEvents::of);
+  private Stream<LoggedEvent> deserialize(Stream<StoredEvent> stored) {
+    return stored.takeWhile(event -> event.index() <= maxIndex).map(LoggedEvents::of);
   }
 }

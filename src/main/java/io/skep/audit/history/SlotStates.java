@@ -23,19 +23,19 @@ import java.util.Optional;
  */
 record SlotStates(long running, List<TaskId> missing) {
   static SlotStates of(SwarmView view, ServiceId id) {
-    if (view.service(id).filter(service -> service.value().rests()).isPresent()) {
+    if (view.service(id).filter(service -> service.value().runsNoTasks()).isPresent()) {
       return new SlotStates(0, List.of());
     }
     long running = 0;
     List<SlotHistory.Entry> missing = new ArrayList<>();
     for (SlotHistory slot : SlotHistory.of(view, id, _ -> true)) {
-      if (slot.tasks().stream().anyMatch(each -> runs(view, each.task()))) {
+      if (slot.tasks().stream().anyMatch(each -> isRunning(view, each.task()))) {
         running++;
       } else if (exists(view, slot) && isMissing(view, slot.tasks().getLast().task())) {
         missing.add(slot.tasks().getLast());
       }
     }
-    missing.sort(Comparator.comparingLong(SlotHistory.Entry::created).reversed());
+    missing.sort(Comparator.comparingLong(SlotHistory.Entry::createdIndex).reversed());
     return new SlotStates(running, missing.stream().map(SlotHistory.Entry::id).toList());
   }
 
@@ -45,7 +45,7 @@ record SlotStates(long running, List<TaskId> missing) {
     return node == null || view.node(node).isPresent();
   }
 
-  private static boolean runs(SwarmView view, Task task) {
+  private static boolean isRunning(SwarmView view, Task task) {
     return task.isRunning()
         && task.desired() == TaskState.RUNNING
         && lostNode(view, task).isEmpty();

@@ -7,18 +7,18 @@ import java.util.stream.Stream;
 /** The serialized event log, for searches that deserialize few events. May read from disk. */
 public interface StoredEvents {
   /** Returns at most {@code limit} events after an index, in order. */
-  List<StoredEvent> stored(long index, int limit);
+  List<StoredEvent> readAfter(long index, int limit);
 
   EntityEvents eventsOf(String persistenceId);
 
   /** Returns the index of the last event that is in the archive; 0 if none is. */
-  default long archived() {
+  default long lastArchivedIndex() {
     return 0;
   }
 
   /** Streams lazily backwards between two inclusive indexes. Skips archived events. */
   default Stream<StoredEvent> backFrom(long highest, long lowest) {
-    return NumberRanges.downwards(highest, Math.max(archived() + 1, lowest))
+    return NumberRanges.downwards(highest, Math.max(lastArchivedIndex() + 1, lowest))
         .flatMap(
             range ->
                 Stream.iterate(
@@ -35,7 +35,7 @@ public interface StoredEvents {
   private List<StoredEvent> page(long after, long last) {
     return after >= last
         ? List.of()
-        : stored(after, (int) (last - after)).stream()
+        : readAfter(after, (int) (last - after)).stream()
             .filter(event -> event.index() <= last)
             .toList();
   }

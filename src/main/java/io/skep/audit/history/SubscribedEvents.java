@@ -30,7 +30,7 @@ public final class SubscribedEvents implements Predicate<LoggedEvent> {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                selection.commands() ? EventFilter.Part.COMMANDS : EventFilter.Part.ALL),
+                selection.commands() ? EventFilter.Category.COMMANDS : EventFilter.Category.ALL),
             history);
   }
 

@@ -17,31 +17,32 @@ final class SwarmSummary {
   private SwarmSummary() {}
 
   static EventSummary of(
-      String by, SwarmView before, LoggedEvent logged, ClusterEvent event, Differences specs) {
+      String actor, SwarmView before, LoggedEvent logged, ClusterEvent event, Differences differ) {
     return switch (event) {
       case ClusterEvent.SwarmUpdated(var spec, Branch branch) when branch != null ->
-          new EventSummary(by, SWARM, "", "the log branches after event " + branch.after());
+          new EventSummary(actor, SWARM, "", "the log branches after event " + branch.after());
       case ClusterEvent.SwarmUpdated it when before.cluster() != null -> {
-        List<Difference> changed = specs.between(before.cluster().value().spec(), it.spec());
+        List<Difference> changed = differ.between(before.cluster().value().spec(), it.spec());
         yield changed.isEmpty() && CauseOfEvent.isRestore(logged)
-            ? new EventSummary(by, SWARM, "restored", "")
-            : EventSummary.listing(by, SWARM, "updated", changed, "");
+            ? new EventSummary(actor, SWARM, "restored", "")
+            : EventSummary.withDifferences(actor, SWARM, "updated", changed, "");
       }
       case ClusterEvent.JoinPassIssued it ->
           new EventSummary(
-              by,
+              actor,
               token(it.id()),
               "created",
               "role %s, uses %d, until %s"
                   .formatted(it.role(), it.uses(), it.expiresAt().truncatedTo(ChronoUnit.SECONDS)));
       case ClusterEvent.JoinPassUsed it ->
           new EventSummary(
-              by, token(it.id()), "used", "by " + DisplayNames.brief(it.node().value()));
-      case ClusterEvent.JoinPassRevoked it -> new EventSummary(by, token(it.id()), "revoked", "");
+              actor, token(it.id()), "used", "by " + DisplayNames.shortId(it.node().value()));
+      case ClusterEvent.JoinPassRevoked it ->
+          new EventSummary(actor, token(it.id()), "revoked", "");
       case ClusterEvent.DefaultsAdopted(int format) ->
           new EventSummary(
-              by, SWARM, "defaults adopted", "of Skep " + Release.oldestWith(format).version());
-      default -> new EventSummary(by, SWARM, EventSummary.deed(logged), "");
+              actor, SWARM, "defaults adopted", "of Skep " + Release.oldestWith(format).version());
+      default -> new EventSummary(actor, SWARM, EventSummary.actionOf(logged), "");
     };
   }
 

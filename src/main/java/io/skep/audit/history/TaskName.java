@@ -17,7 +17,7 @@ record TaskName(String service, String rest) {
   static TaskName of(String text) {
     String name = text.replaceFirst("^/", "").replaceFirst("@[^@]*$", "");
     int dot = name.indexOf('.');
-    if (dot > 0 && name.startsWith(OneOff.name("") + ".", dot)) {
+    if (dot > 0 && name.startsWith(OneOff.serviceName("") + ".", dot)) {
       dot = name.indexOf('.', dot + 1);
     }
     return dot < 1
@@ -27,19 +27,19 @@ record TaskName(String service, String rest) {
 
   /** Whether this name denotes the given task, which must belong to the named service. */
   boolean matches(
-      String id, long slot, @Nullable NodeId node, BiPredicate<NodeId, String> isCalled) {
+      String id, long slot, @Nullable NodeId node, BiPredicate<NodeId, String> nodeHasNameOrId) {
     int dot = rest.lastIndexOf('.');
-    String tail = rest.substring(dot + 1);
-    return isPlace(rest, slot, node, isCalled)
+    String idPrefix = rest.substring(dot + 1);
+    return matchesSlotOrNode(rest, slot, node, nodeHasNameOrId)
         || (dot > 0
-            && !tail.isEmpty()
-            && id.startsWith(tail)
-            && isPlace(rest.substring(0, dot), slot, node, isCalled));
+            && !idPrefix.isEmpty()
+            && id.startsWith(idPrefix)
+            && matchesSlotOrNode(rest.substring(0, dot), slot, node, nodeHasNameOrId));
   }
 
-  private static boolean isPlace(
-      String place, long slot, @Nullable NodeId node, BiPredicate<NodeId, String> isCalled) {
-    return place.equals(Long.toString(slot))
-        || (slot == 0 && node != null && isCalled.test(node, place));
+  private static boolean matchesSlotOrNode(
+      String text, long slot, @Nullable NodeId node, BiPredicate<NodeId, String> nodeHasNameOrId) {
+    return text.equals(Long.toString(slot))
+        || (slot == 0 && node != null && nodeHasNameOrId.test(node, text));
   }
 }

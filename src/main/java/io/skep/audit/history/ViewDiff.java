@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 public final class ViewDiff {
   private final SwarmView from;
   private final SwarmView to;
-  private final Differences specs;
+  private final Differences differ;
   private final List<Change> changes = new ArrayList<>();
 
   private ViewDiff(SwarmView from, SwarmView to, Masking masking) {
-    this.specs = Differences.in(masking, to, from);
+    this.differ = Differences.of(masking, to, from);
     this.from = from;
     this.to = to;
   }
@@ -50,21 +50,21 @@ public final class ViewDiff {
    * @param kind such as {@code service}
    * @param id its id; for a task, that of the newer task in the slot
    * @param name its display name, such as {@code web.1}
-   * @param words a one-line description of the differences
+   * @param summary a one-line description of the differences
    * @param differences the differences of its spec and state, with complete values; none for a task
-   * @param concerns the object's own id or, for a task, the ids of its services and nodes
+   * @param relatedIds the object's own id or, for a task, the ids of its services and nodes
    */
   public record Change(
       String kind,
       String id,
       String name,
       How how,
-      String words,
+      String summary,
       List<Difference> differences,
-      Set<String> concerns) {
+      Set<String> relatedIds) {
     public Change {
       differences = List.copyOf(differences);
-      concerns = Set.copyOf(concerns);
+      relatedIds = Set.copyOf(relatedIds);
     }
   }
 
@@ -75,74 +75,77 @@ public final class ViewDiff {
 
   public static List<Change> of(SwarmView from, SwarmView to, Masking masking) {
     ViewDiff diff = new ViewDiff(from, to, masking);
-    diff.settings();
-    diff.objects(
-        "node", SwarmView::nodes, (view, id) -> new DisplayNames(view).node(id), diff::node);
-    diff.objects(
+    diff.compareSettings();
+    diff.compareObjects(
+        "node",
+        SwarmView::nodes,
+        (view, id) -> new DisplayNames(view).node(id),
+        diff::nodeDifferences);
+    diff.compareObjects(
         "service",
         SwarmView::services,
         (view, id) -> new DisplayNames(view).service(id),
-        (old, now) -> diff.specs.between(old.spec(), now.spec()));
-    diff.tasks();
-    diff.payloads("secret", view -> view.shared().secrets());
-    diff.payloads("config", view -> view.shared().configs());
-    diff.objects(
+        (old, current) -> diff.differ.between(old.spec(), current.spec()));
+    diff.compareTasks();
+    diff.compareSecretsOrConfigs("secret", view -> view.shared().secrets());
+    diff.compareSecretsOrConfigs("config", view -> view.shared().configs());
+    diff.compareObjects(
         "network",
         view -> view.shared().networks(),
         (view, id) -> Objects.requireNonNull(view.shared().networks().get(id)).value().name(),
-        (old, now) -> diff.specs.between(old.spec(), now.spec()));
-    diff.objects(
+        (old, current) -> diff.differ.between(old.spec(), current.spec()));
+    diff.compareObjects(
         "volume",
         view -> view.shared().volumes().all(),
         (view, id) -> view.shared().volumes().get(id).orElseThrow().name(),
-        ViewDiff::volume);
+        ViewDiff::volumeDifferences);
     return List.copyOf(diff.changes);
   }
 
-  private void settings() {
+  private void compareSettings() {
     if (from.cluster() != null && to.cluster() != null) {
       String id = to.cluster().value().id().value();
       List<Difference> found =
-          specs.between(from.cluster().value().spec(), to.cluster().value().spec());
+          differ.between(from.cluster().value().spec(), to.cluster().value().spec());
       if (!found.isEmpty()) {
         changes.add(
-            new Change("swarm", id, "", How.CHANGED, Difference.words(found), found, Set.of()));
+            new Change("swarm", id, "", How.CHANGED, Difference.summary(found), found, Set.of()));
       }
     }
   }
 
-  private <K> void payloads(
-      String kind, Function<SwarmView, Map<K, Versioned<SealedPayload>>> held) {
-    objects(
+  private <K> void compareSecretsOrConfigs(
+      String kind, Function<SwarmView, Map<K, Versioned<SealedPayload>>> objectsOf) {
+    compareObjects(
         kind,
-        held,
-        (view, id) -> Objects.requireNonNull(held.apply(view).get(id)).value().name(),
-        (old, now) -> specs.between(old.spec(), now.spec()));
+        objectsOf,
+        (view, id) -> Objects.requireNonNull(objectsOf.apply(view).get(id)).value().name(),
+        (old, current) -> differ.between(old.spec(), current.spec()));
   }
 
   /** Compares the objects of one kind. {@code compare} returns the differences of one object. */
-  private <K, V> void objects(
+  private <K, V> void compareObjects(
       String kind,
-      Function<SwarmView, Map<K, Versioned<V>>> held,
+      Function<SwarmView, Map<K, Versioned<V>>> objectsOf,
       BiFunction<SwarmView, K, String> name,
       BiFunction<V, V, List<Difference>> compare) {
-    Map<K, Versioned<V>> before = held.apply(from);
-    Map<K, Versioned<V>> after = held.apply(to);
+    Map<K, Versioned<V>> before = objectsOf.apply(from);
+    Map<K, Versioned<V>> after = objectsOf.apply(to);
     List<Change> found = new ArrayList<>();
     before.forEach(
         (id, old) -> {
-          Versioned<V> now = after.get(id);
-          if (now == null) {
+          Versioned<V> current = after.get(id);
+          if (current == null) {
             found.add(change(kind, id, name.apply(from, id), How.REMOVED, List.of()));
-          } else if (now.index() != old.index()) {
-            List<Difference> different = compare.apply(old.value(), now.value());
+          } else if (current.index() != old.index()) {
+            List<Difference> different = compare.apply(old.value(), current.value());
             if (!different.isEmpty()) {
               found.add(change(kind, id, name.apply(to, id), How.CHANGED, different));
             }
           }
         });
     after.forEach(
-        (id, now) -> {
+        (id, current) -> {
           if (!before.containsKey(id)) {
             found.add(change(kind, id, name.apply(to, id), How.ADDED, List.of()));
           }
@@ -152,88 +155,91 @@ public final class ViewDiff {
 
   private static Change change(
       String kind, Object id, String name, How how, List<Difference> found) {
-    String words = found.isEmpty() ? "" : Difference.words(found);
-    return new Change(kind, id.toString(), name, how, words, found, Set.of(id.toString()));
+    String summary = found.isEmpty() ? "" : Difference.summary(found);
+    return new Change(kind, id.toString(), name, how, summary, found, Set.of(id.toString()));
   }
 
-  private List<Difference> node(Node old, Node now) {
+  private List<Difference> nodeDifferences(Node old, Node current) {
     return Stream.concat(
-            specs.between(old.spec(), now.spec()).stream(),
+            differ.between(old.spec(), current.spec()).stream(),
             Stream.of(
-                    Difference.of("state", old.status().state(), now.status().state()),
-                    Difference.of("manager", part(old), part(now)))
+                    Difference.of("state", old.status().state(), current.status().state()),
+                    Difference.of("manager", managerRole(old), managerRole(current)))
                 .filter(each -> !Objects.equals(each.from(), each.to())))
         .toList();
   }
 
   /** Compares availability and nodes, because nothing else about a volume can change. */
-  private static List<Difference> volume(Volume old, Volume now) {
+  private static List<Difference> volumeDifferences(Volume old, Volume current) {
     return Stream.of(
-            Difference.of("availability", old.availability(), now.availability()),
-            Difference.of("nodes", hosts(old), hosts(now)))
+            Difference.of("availability", old.availability(), current.availability()),
+            Difference.of("nodes", hosts(old), hosts(current)))
         .filter(each -> !Objects.equals(each.from(), each.to()))
         .toList();
   }
 
   private static String hosts(Volume volume) {
     List<String> names =
-        volume.attached().stream().map(each -> each.host().hostname()).sorted().toList();
+        volume.activeAttachments().stream().map(each -> each.host().hostname()).sorted().toList();
     return names.isEmpty() ? "none" : String.join(" ", names);
   }
 
-  private static String part(Node node) {
+  private static String managerRole(Node node) {
     return node.managerStatus() == null
         ? "no"
         : node.managerStatus().leader() ? "leader" : node.managerStatus().reachability();
   }
 
   /** Compares tasks by slot (replica position), because tasks are replaced all the time. */
-  private void tasks() {
-    Map<String, Held> before = slots(from);
-    Map<String, Held> after = slots(to);
+  private void compareTasks() {
+    Map<String, SlotTask> before = slots(from);
+    Map<String, SlotTask> after = slots(to);
     Set<String> names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
     for (String name : names) {
-      Held old = before.get(name);
-      Held now = after.get(name);
-      if (old == null && now != null) {
-        changes.add(now.change(name, How.ADDED, now.words(), now));
-      } else if (old != null && now == null) {
-        changes.add(old.change(name, How.REMOVED, old.words(), old));
-      } else if (old != null && now != null) {
-        String replaced = old.id().equals(now.id()) ? "" : ", another task";
-        String words = old.words().equals(now.words()) ? "" : old.words() + " -> " + now.words();
-        if (!words.isEmpty() || !replaced.isEmpty()) {
-          String all = words.isEmpty() ? now.words() : words;
-          changes.add(now.change(name, How.CHANGED, all + replaced, old));
+      SlotTask old = before.get(name);
+      SlotTask current = after.get(name);
+      if (old == null && current != null) {
+        changes.add(current.change(name, How.ADDED, current.summary(), current));
+      } else if (old != null && current == null) {
+        changes.add(old.change(name, How.REMOVED, old.summary(), old));
+      } else if (old != null && current != null) {
+        String replaced = old.id().equals(current.id()) ? "" : ", another task";
+        String summary =
+            old.summary().equals(current.summary())
+                ? ""
+                : old.summary() + " -> " + current.summary();
+        if (!summary.isEmpty() || !replaced.isEmpty()) {
+          String all = summary.isEmpty() ? current.summary() : summary;
+          changes.add(current.change(name, How.CHANGED, all + replaced, old));
         }
       }
     }
   }
 
   /** The task that is meant to run in a slot. */
-  private record Held(TaskId id, Task task, String node) {
-    String words() {
+  private record SlotTask(TaskId id, Task task, String node) {
+    String summary() {
       return task.state() + (node.isEmpty() ? "" : " on " + node);
     }
 
     /** Describes a change to this task; {@code other} is its predecessor, or the task itself. */
-    Change change(String name, How how, String words, Held other) {
-      Set<String> concerns = new TreeSet<>();
+    Change change(String name, How how, String summary, SlotTask other) {
+      Set<String> relatedIds = new TreeSet<>();
       for (Task each : List.of(task, other.task())) {
-        concerns.add(each.serviceId().value());
-        NodeId on = each.nodeId();
-        if (on != null) {
-          concerns.add(on.value());
+        relatedIds.add(each.serviceId().value());
+        NodeId nodeId = each.nodeId();
+        if (nodeId != null) {
+          relatedIds.add(nodeId.value());
         }
       }
-      return new Change("task", id.value(), name, how, words, List.of(), concerns);
+      return new Change("task", id.value(), name, how, summary, List.of(), relatedIds);
     }
   }
 
-  private static Map<String, Held> slots(SwarmView view) {
+  private static Map<String, SlotTask> slots(SwarmView view) {
     DisplayNames names = new DisplayNames(view);
-    Map<String, Held> slots = new TreeMap<>();
+    Map<String, SlotTask> slots = new TreeMap<>();
     view.tasks()
         .forEach(
             (id, entry) -> {
@@ -241,14 +247,14 @@ public final class ViewDiff {
               if (task.desired().compareTo(TaskState.RUNNING) <= 0 && !task.state().isTerminal()) {
                 slots.merge(
                     names.slot(task),
-                    new Held(id, task, hostname(names, task.nodeId())),
+                    new SlotTask(id, task, hostname(names, task.nodeId())),
                     ViewDiff::newer);
               }
             });
     return slots;
   }
 
-  private static Held newer(Held one, Held other) {
+  private static SlotTask newer(SlotTask one, SlotTask other) {
     return one.task().createdAt().isAfter(other.task().createdAt()) ? one : other;
   }
 

@@ -15,79 +15,80 @@ import org.jspecify.annotations.Nullable;
 
 /** Summarizes, for users, the events of cluster volumes. */
 final class VolumeSummary {
-  private final String by;
+  private final String actor;
   private final String subject;
   private final SwarmView before;
   private final List<Attachment> attachments;
 
-  private VolumeSummary(String by, String subject, SwarmView before, VolumeId id) {
-    this.by = by;
+  private VolumeSummary(String actor, String subject, SwarmView before, VolumeId id) {
+    this.actor = actor;
     this.subject = subject;
     this.before = before;
     this.attachments = before.shared().volumes().get(id).map(Volume::attachments).orElse(List.of());
   }
 
   static EventSummary of(
-      String by, String subject, SwarmView before, VolumeId id, VolumeEvent event) {
-    return new VolumeSummary(by, subject, before, id).of(event);
+      String actor, String subject, SwarmView before, VolumeId id, VolumeEvent event) {
+    return new VolumeSummary(actor, subject, before, id).of(event);
   }
 
   private EventSummary of(VolumeEvent event) {
     return switch (event) {
       case VolumeEvent.VolumeCreated(VolumeSpec spec) ->
-          deed(
+          action(
               "created",
               "driver %s, scope %s, sharing %s"
                   .formatted(spec.driver(), spec.mode().scope(), spec.mode().sharing()));
       case VolumeEvent.VolumeProvisioned it ->
-          step("created by its driver as " + it.info().volumeId());
-      case VolumeEvent.VolumeUpdated it -> deed("updated", "availability " + it.availability());
+          progress("created by its driver as " + it.info().volumeId());
+      case VolumeEvent.VolumeUpdated it -> action("updated", "availability " + it.availability());
       case VolumeEvent.VolumeGranted it ->
-          step(
+          progress(
               "granted to %s on %s%s"
                   .formatted(
                       it.grant().name(),
                       it.host().hostname(),
                       it.grant().writes() ? "" : ", read-only"));
-      case VolumeEvent.VolumeAttached it -> step("attached to " + node(it.node()));
-      case VolumeEvent.VolumeMounted it -> step("mounted on " + node(it.node()));
-      case VolumeEvent.VolumeReturned it -> step("returned by " + tasks(it.tasks()));
-      case VolumeEvent.VolumeVacated it -> step("no longer needed on " + node(it.node()));
-      case VolumeEvent.VolumeUnmounted it -> step("unmounted on " + node(it.node()));
+      case VolumeEvent.VolumeAttached it -> progress("attached to " + node(it.node()));
+      case VolumeEvent.VolumeMounted it -> progress("mounted on " + node(it.node()));
+      case VolumeEvent.VolumeReturned it -> progress("returned by " + tasks(it.tasks()));
+      case VolumeEvent.VolumeVacated it -> progress("no longer needed on " + node(it.node()));
+      case VolumeEvent.VolumeUnmounted it -> progress("unmounted on " + node(it.node()));
       case VolumeEvent.VolumeReleased it ->
-          deed(
+          action(
               "released",
               "from %s%s  (%s)"
                   .formatted(
                       node(it.node()),
                       it.withoutDriver() ? ", without its driver" : "",
                       it.reason()));
-      case VolumeEvent.VolumeDetached it -> step("detached from " + node(it.node()));
+      case VolumeEvent.VolumeDetached it -> progress("detached from " + node(it.node()));
       case VolumeEvent.VolumeNodeGone it ->
-          step("is not cleaned up on " + node(it.node()) + ", which was removed");
+          progress("is not cleaned up on " + node(it.node()) + ", which was removed");
       case VolumeEvent.VolumeFailed it ->
-          step("failed to " + it.step().words(node(it.node())) + ": " + it.error());
-      case VolumeEvent.VolumeSuspended _ -> deed("suspended", "the swarm was restored");
+          progress("failed to " + it.step().describe(node(it.node())) + ": " + it.error());
+      case VolumeEvent.VolumeSuspended _ -> action("suspended", "the swarm was restored");
       case VolumeEvent.VolumeDoubted it ->
-          step(
+          progress(
               "may also be attached to "
                   + it.suspects().stream()
                       .map(Attachment.Host::hostname)
                       .collect(Collectors.joining(", "))
                   + ", as later events may be lost");
-      case VolumeEvent.VolumeDeleting _ -> deed("removed", "its driver is to delete the data");
-      case VolumeEvent.VolumeForgotten _ -> deed("removed", "by force, while it is attached");
+      case VolumeEvent.VolumeDeleting _ -> action("removed", "its driver is to delete the data");
+      case VolumeEvent.VolumeForgotten _ -> action("removed", "by force, while it is attached");
       case VolumeEvent.VolumeRemoved it ->
-          step(it.destroyed() ? "deleted by its driver" : "gone; its driver has deleted nothing");
+          progress(
+              it.destroyed() ? "deleted by its driver" : "gone; its driver has deleted nothing");
     };
   }
 
-  private EventSummary deed(String deed, String detail) {
-    return new EventSummary(by, subject, deed, detail);
+  private EventSummary action(String action, String detail) {
+    return new EventSummary(actor, subject, action, detail);
   }
 
-  private EventSummary step(String detail) {
-    return deed("", detail);
+  private EventSummary progress(String detail) {
+    return action("", detail);
   }
 
   private String node(@Nullable NodeId node) {

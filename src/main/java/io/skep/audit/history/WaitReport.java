@@ -43,12 +43,12 @@ public final class WaitReport {
             : Optional.empty();
     String wait =
         task.filter(it -> it.status().err() == null && SlotStates.lostNode(view, it).isEmpty())
-            .flatMap(it -> TaskWaits.overdue(view, it, now))
+            .flatMap(it -> TaskWaits.overdueReason(view, it, now))
             .orElse("");
     if (!reason.contains(wait)) {
       reason += (reason.isEmpty() ? "" : ", ") + wait;
     }
-    Optional<TaskId> stuck = service.flatMap(id -> TaskWaits.notStopping(view, id, now));
+    Optional<TaskId> stuck = service.flatMap(id -> TaskWaits.overdueToStop(view, id, now));
     if (stuck.isPresent() && !reason.contains(" has not stopped: ")) {
       Task old = view.task(stuck.get()).orElseThrow().value();
       DisplayNames names = new DisplayNames(view);
@@ -57,15 +57,15 @@ public final class WaitReport {
               .formatted(
                   names.task(stuck.get(), old),
                   Optional.ofNullable(old.nodeId()).map(id -> " on " + names.node(id)).orElse(""),
-                  TaskWaits.overdue(view, old, now).orElse(""));
+                  TaskWaits.overdueReason(view, old, now).orElse(""));
     }
     if ((task.isEmpty() || stuck.isPresent()) && !reason.contains(" has not started: ")) {
-      String said = reason;
-      reason += service.map(id -> heldUpdate(view, id, now, said)).orElse("");
+      String existingReason = reason;
+      reason += service.map(id -> blockedUpdate(view, id, now, existingReason)).orElse("");
     }
     String move = service.map(id -> lastMove(view, id)).orElse("");
     reason += (reason.isEmpty() || move.isEmpty() ? "" : "; ") + move;
-    return new CauseReport(report.subject(), report.state(), reason, report.because());
+    return new CauseReport(report.subject(), report.state(), reason, report.causes());
   }
 
   private static String lastMove(SwarmView view, ServiceId id) {
@@ -79,23 +79,23 @@ public final class WaitReport {
             part.uses().stream().filter(use -> use.service().equals(name)).toList();
         if (hasMoved
             && !uses.isEmpty()
-            && uses.stream().noneMatch(use -> isOn(view, use, part.to()))) {
+            && uses.stream().noneMatch(use -> hasDataOn(view, use, part.to()))) {
           return ""; // The tasks have since left that node.
         }
-        if ((hasMoved || move.outstanding().contains(part)) && !uses.isEmpty()) {
+        if ((hasMoved || move.remainingParts().contains(part)) && !uses.isEmpty()) {
           return "data %s from %s to %s (move %s)"
               .formatted(
                   hasMoved ? "were moved" : "are moving",
                   move.spec().from().hostname(),
                   part.to().hostname(),
-                  DisplayNames.brief(each.value()));
+                  DisplayNames.shortId(each.value()));
         }
       }
     }
     return "";
   }
 
-  private static boolean isOn(SwarmView view, MoveSpec.Use use, MoveSpec.Host host) {
+  private static boolean hasDataOn(SwarmView view, MoveSpec.Use use, MoveSpec.Host host) {
     return view
         .shared()
         .homes()
@@ -104,26 +104,28 @@ public final class WaitReport {
         .homes()
         .stream()
         .limit(1)
-        .anyMatch(home -> new LocalData(view).node(home).equals(host.id()));
+        .anyMatch(location -> new LocalData(view).currentNode(location).equals(host.id()));
   }
 
   /** Describes a task that blocks the update, unless the existing reason already covers it. */
-  private static String heldUpdate(SwarmView view, ServiceId id, Instant now, String said) {
+  private static String blockedUpdate(
+      SwarmView view, ServiceId id, Instant now, String existingReason) {
     DisplayNames names = new DisplayNames(view);
-    Optional<TaskId> waiting = TaskWaits.notStarting(view, id, now);
+    Optional<TaskId> waiting = TaskWaits.overdueToStart(view, id, now);
     if (waiting.isPresent()) {
       Task task = view.task(waiting.get()).orElseThrow().value();
-      return TaskWaits.overdue(view, task, now)
-          .filter(why -> !said.contains(why))
+      return TaskWaits.overdueReason(view, task, now)
+          .filter(why -> !existingReason.contains(why))
           .map(why -> "; " + names.task(waiting.get(), task) + " has not started: " + why)
           .orElse("");
     }
-    return view.service(id).map(it -> leftOut(view, id, it.value(), names)).orElse("");
+    return view.service(id).map(it -> skippedNode(view, id, it.value(), names)).orElse("");
   }
 
   /** Names an unhealthy node that a global service's update has skipped; "" if there is none. */
-  private static String leftOut(SwarmView view, ServiceId id, Service service, DisplayNames names) {
-    SickNodes sickNodes = new SickNodes(view);
+  private static String skippedNode(
+      SwarmView view, ServiceId id, Service service, DisplayNames names) {
+    SickNodes unhealthyNodes = new SickNodes(view);
     return view.tasksOf(id).stream()
         .map(each -> view.task(each).orElseThrow().value())
         .filter(task -> task.slot() == 0 && task.isRunnable())
@@ -135,7 +137,7 @@ public final class WaitReport {
             node ->
                 view
                     .node(node)
-                    .flatMap(it -> sickNodes.blocking(it.value(), service.spec()))
+                    .flatMap(it -> unhealthyNodes.blockingCondition(it.value(), service.spec()))
                     .stream()
                     .map(condition -> names.node(node) + " (" + condition.summary() + ")"))
         .findFirst()

@@ -32,7 +32,7 @@ public record Failure(
   static final Comparator<Failure> NEWEST_FIRST =
       Comparator.comparing(Failure::time).thenComparing(each -> each.task().value()).reversed();
 
-  private static final int LONGEST_ERROR = 1000;
+  private static final int MAX_ERROR_LENGTH = 1000;
 
   /**
    * Returns the failure of a task or of its health check; empty if it has not failed, or if its
@@ -40,16 +40,16 @@ public record Failure(
    */
   static Optional<Failure> of(SwarmView view, TaskId id, Task task) {
     NodeId node = task.nodeId();
-    boolean failsCheck = task.isRunnable() && task.status().failsCheck();
-    Instant time = failsCheck ? task.updatedAt() : task.endedAt();
-    if (!(failsCheck || task.outcome().hasLastOutput())
+    boolean isUnhealthy = task.isRunnable() && task.status().failsHealthCheck();
+    Instant time = isUnhealthy ? task.updatedAt() : task.endedAt();
+    if (!(isUnhealthy || task.outcome().hasLastOutput())
         || node == null
         || time == null
         || !LastOutputLabel.allows(task.serviceLabels())) {
       return Optional.empty();
     }
     String error = Objects.requireNonNullElse(task.status().explainedError(), "");
-    int length = Math.min(error.codePointCount(0, error.length()), LONGEST_ERROR);
+    int length = Math.min(error.codePointCount(0, error.length()), MAX_ERROR_LENGTH);
     return Optional.of(
         new Failure(
             id,
@@ -57,7 +57,7 @@ public record Failure(
             node,
             new DisplayNames(view).node(node),
             task.revision(),
-            RepeatedSpecs.unforced(task.spec())
+            RepeatedSpecs.withoutForceUpdate(task.spec())
                 .map(spec -> EventJson.tree(spec).toString())
                 .orElse("")
                 .hashCode(),

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 public record KeptOutput(
     ServiceId service, long created, Instant removedUntil, List<Entry> entries) {
   /** How many of the latest failures are stored, in addition to the first of their series. */
-  static final int LATEST = 9;
+  static final int MAX_LATEST = 9;
 
   /** A failure starts a new series if no failure with the same task spec is within this time. */
-  private static final Duration PAUSE = Duration.ofHours(1);
+  private static final Duration SERIES_GAP = Duration.ofHours(1);
 
   /**
    * Newest first. Of duplicates, the longer output comes first, because a second leader may have
@@ -48,7 +48,7 @@ public record KeptOutput(
     Set<TaskId> seen = new HashSet<>();
     for (Entry entry : entries.stream().sorted(ORDER).toList()) {
       boolean fits =
-          kept.size() < LATEST || (entry.first() && kept.stream().noneMatch(Entry::first));
+          kept.size() < MAX_LATEST || (entry.first() && kept.stream().noneMatch(Entry::first));
       if (seen.add(entry.failure().task())
           && fits
           && entry.failure().time().isAfter(removedUntil)) {
@@ -59,7 +59,7 @@ public record KeptOutput(
   }
 
   /** Returns an instance without entries; empty if the service does not exist in the view. */
-  static Optional<KeptOutput> none(SwarmView view, ServiceId service) {
+  static Optional<KeptOutput> emptyFor(SwarmView view, ServiceId service) {
     return view.service(service)
         .map(found -> new KeptOutput(service, found.createdIndex(), Instant.EPOCH, List.of()));
   }
@@ -70,16 +70,17 @@ public record KeptOutput(
             created,
             removedUntil,
             Stream.concat(entries.stream(), other.entries.stream()).toList())
-        .withoutUntil(other.removedUntil);
+        .withoutEntriesUntil(other.removedUntil);
   }
 
-  KeptOutput withoutUntil(Instant time) {
+  KeptOutput withoutEntriesUntil(Instant time) {
     return time.isAfter(removedUntil) ? new KeptOutput(service, created, time, entries) : this;
   }
 
   /** Removes all entries, even future-dated ones from a leader whose clock is ahead. */
-  KeptOutput emptied(Instant now) {
-    return withoutUntil(now).withoutUntil(entries.isEmpty() ? now : time(entries.getFirst()));
+  KeptOutput cleared(Instant now) {
+    return withoutEntriesUntil(now)
+        .withoutEntriesUntil(entries.isEmpty() ? now : time(entries.getFirst()));
   }
 
   KeptOutput with(Failure failure, TaskOutput output) {
@@ -87,22 +88,23 @@ public record KeptOutput(
         entries.stream()
             .filter(entry -> entry.failure().spec() == failure.spec())
             .noneMatch(
-                entry -> Duration.between(time(entry), failure.time()).abs().compareTo(PAUSE) < 0);
+                entry ->
+                    Duration.between(time(entry), failure.time()).abs().compareTo(SERIES_GAP) < 0);
     Entry added = new Entry(failure, first, output);
     return new KeptOutput(
         service, created, removedUntil, Stream.concat(entries.stream(), Stream.of(added)).toList());
   }
 
   /** Whether this failure's output is missing, and is recent enough to be stored. */
-  boolean lacks(Failure failure) {
+  boolean needs(Failure failure) {
     return failure.time().isAfter(removedUntil)
         && entries.stream()
             .noneMatch(
                 entry ->
                     entry.failure().task().equals(failure.task())
                         && entry.failure().error().equals(failure.error()))
-        && (entries.size() < LATEST
-            || Failure.NEWEST_FIRST.compare(failure, entries.get(LATEST - 1).failure()) < 0);
+        && (entries.size() < MAX_LATEST
+            || Failure.NEWEST_FIRST.compare(failure, entries.get(MAX_LATEST - 1).failure()) < 0);
   }
 
   Optional<Instant> oldest() {

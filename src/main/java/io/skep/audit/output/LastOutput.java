@@ -27,7 +27,7 @@ public final class LastOutput implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LastOutput.class);
 
   /** A new leader accepts requests shortly before it calls {@link #lead}, so requests wait. */
-  private static final Duration BEGINNING = Duration.ofSeconds(5);
+  private static final Duration LEADER_START_TIMEOUT = Duration.ofSeconds(5);
 
   public record Context(
       NodeId self,
@@ -38,7 +38,7 @@ public final class LastOutput implements AutoCloseable {
       InstantSource clock) {}
 
   /** A service's stored output, newest first, or the reason why storing it is disabled. */
-  public record Shown(Optional<String> off, List<KeptOutput.Entry> entries) {}
+  public record ServiceOutput(Optional<String> disabledReason, List<KeptOutput.Entry> entries) {}
 
   /**
    * The result of a removal.
@@ -59,15 +59,15 @@ public final class LastOutput implements AutoCloseable {
 
   private final Context context;
   private final OutputStore store;
-  private final ViewListener removals = this::follow;
+  private final ViewListener removalListener = this::onEvents;
   private volatile @Nullable OutputTerm term;
 
   /** Opens this manager's replica; does not block. */
   public LastOutput(Context context, OutputFiles files) {
     this.context = context;
     this.store = new OutputStore(files, context.view()::current);
-    var _ = context.view().listen(removals);
-    sweep();
+    var _ = context.view().addListener(removalListener);
+    deleteRemovedAsync();
   }
 
   public OutputStore store() {
@@ -75,16 +75,16 @@ public final class LastOutput implements AutoCloseable {
   }
 
   /** Starts the leader's work and returns its stop action. After a failure, call it again. */
-  public Runnable lead(Consumer<Throwable> failed) {
-    OutputTerm begun = new OutputTerm(context, store, failed);
-    begun.begin(failed);
-    term = begun;
-    return begun::end;
+  public Runnable lead(Consumer<Throwable> onFailure) {
+    OutputTerm started = new OutputTerm(context, store, onFailure);
+    started.start(onFailure);
+    term = started;
+    return started::stop;
   }
 
   /** Returns a service's stored output. Blocks, and may throw {@link Unavailable}. */
-  public Shown show(ServiceId service) {
-    return leading().show(service);
+  public ServiceOutput show(ServiceId service) {
+    return awaitTerm().show(service);
   }
 
   /**
@@ -92,39 +92,39 @@ public final class LastOutput implements AutoCloseable {
    * throw {@link Unavailable}.
    */
   public Removed remove(ServiceId service) {
-    return leading().remove(service);
+    return awaitTerm().remove(service);
   }
 
-  private OutputTerm leading() {
-    long deadline = System.nanoTime() + BEGINNING.toNanos();
+  private OutputTerm awaitTerm() {
+    long deadline = System.nanoTime() + LEADER_START_TIMEOUT.toNanos();
     while (deadline - System.nanoTime() > 0) {
-      OutputTerm now = term;
-      if (now != null && !now.hasEnded()) {
-        return now;
+      OutputTerm current = term;
+      if (current != null && !current.hasEnded()) {
+        return current;
       }
-      LockSupport.parkNanos(OutputTerm.LOOK_AGAIN.toNanos());
+      LockSupport.parkNanos(OutputTerm.POLL_INTERVAL.toNanos());
     }
     throw new Unavailable("this manager does not lead");
   }
 
-  private void follow(SwarmView view, List<LoggedEvent> events) {
+  private void onEvents(SwarmView view, List<LoggedEvent> events) {
     if (events.stream()
         .anyMatch(
             it ->
                 it.kind() == EntityKind.HISTORY
                     || ((it.kind() == EntityKind.SERVICE || it.kind() == EntityKind.DEPLOYMENT)
                         && view.isGone(it.persistenceId())))) {
-      sweep();
+      deleteRemovedAsync();
     }
   }
 
-  private void sweep() {
+  private void deleteRemovedAsync() {
     Thread.ofVirtual()
         .name("output-sweep")
         .start(
             () -> {
               try {
-                store.sweep();
+                store.deleteRemovedServices();
               } catch (UncheckedIOException e) {
                 LOG.error("cannot delete the last output of removed services: {}", e.toString());
               }
@@ -133,7 +133,7 @@ public final class LastOutput implements AutoCloseable {
 
   @Override
   public void close() {
-    context.view().unlisten(removals);
+    context.view().removeListener(removalListener);
     store.close();
   }
 }

@@ -12,5 +12,5 @@ public interface OtherManagers {
   CompletionStage<Map<String, String>> digests(String address);
 
   /** Calls {@link OutputStore#merge} on that manager. */
-  CompletionStage<KeptOutput> merge(String address, KeptOutput kept);
+  CompletionStage<KeptOutput> merge(String address, KeptOutput output);
 }

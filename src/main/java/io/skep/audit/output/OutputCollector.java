@@ -25,123 +25,133 @@ import java.util.function.Predicate;
  * that are too old to be stored. Thread-safe.
  */
 final class OutputCollector {
-  private static final Duration ANSWER = Duration.ofSeconds(15);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration FETCH_INTERVAL = Duration.ofSeconds(1);
 
   /** Enough for nodes to connect to a new leader. A node that was down is retried on its return. */
-  private static final int ATTEMPTS = 30;
+  private static final int MAX_RETRIES = 30;
 
   private final OutputStore store;
   private final AgentQuestions agents;
-  private final Predicate<ServiceId> allowed;
-  private final Consumer<ServiceId> changed;
-  private final Consumer<Throwable> failed;
+  private final Predicate<ServiceId> isEnabled;
+  private final Consumer<ServiceId> onChange;
+  private final Consumer<Throwable> onFailure;
 
   /** The failures whose output is to be fetched, newest first, with the attempts so far. */
-  private final Map<ServiceId, NavigableMap<Failure, Integer>> waiting = new HashMap<>();
+  private final Map<ServiceId, NavigableMap<Failure, Integer>> pending = new HashMap<>();
 
-  private boolean ended;
+  private boolean stopped;
 
   OutputCollector(
       OutputStore store,
       AgentQuestions agents,
-      Predicate<ServiceId> allowed,
-      Consumer<ServiceId> changed,
-      Consumer<Throwable> failed) {
+      Predicate<ServiceId> isEnabled,
+      Consumer<ServiceId> onChange,
+      Consumer<Throwable> onFailure) {
     this.store = store;
     this.agents = agents;
-    this.allowed = allowed;
-    this.changed = changed;
-    this.failed = failed;
+    this.isEnabled = isEnabled;
+    this.onChange = onChange;
+    this.onFailure = onFailure;
   }
 
   /** Queues a failure for fetching; does not block. */
   synchronized void add(ServiceId service, Failure failure) {
-    NavigableMap<Failure, Integer> due = waiting.get(service);
-    if (due == null) {
-      due = new TreeMap<>(Failure.NEWEST_FIRST);
-      waiting.put(service, due);
+    NavigableMap<Failure, Integer> failures = pending.get(service);
+    if (failures == null) {
+      failures = new TreeMap<>(Failure.NEWEST_FIRST);
+      pending.put(service, failures);
       Thread.ofVirtual()
           .name("last-output")
-          .uncaughtExceptionHandler((thread, why) -> failed.accept(why))
+          .uncaughtExceptionHandler((thread, error) -> onFailure.accept(error))
           .start(() -> collect(service));
     }
-    due.put(failure, 0);
-    if (due.size() > KeptOutput.LATEST + 1) {
-      due.remove(due.lowerKey(due.lastKey())); // Keeps the oldest, which may begin a series.
+    failures.put(failure, 0);
+    if (failures.size() > KeptOutput.MAX_LATEST + 1) {
+      failures.remove(
+          failures.lowerKey(failures.lastKey())); // Keeps the oldest, which may begin a series.
     }
   }
 
-  synchronized void end() {
-    ended = true;
+  synchronized void stop() {
+    stopped = true;
   }
 
   private void collect(ServiceId service) {
-    for (List<Failure> due = next(service); !due.isEmpty(); due = next(service)) {
-      KeptOutput kept = store.read(service).filter(_ -> allowed.test(service)).orElse(null);
-      Map<Failure, CompletableFuture<Optional<TaskOutput>>> asked = new HashMap<>();
-      due.stream()
-          .filter(failure -> kept != null && kept.lacks(failure))
-          .forEach(failure -> asked.put(failure, ask(failure)));
-      NavigableMap<Failure, TaskOutput> answered = new TreeMap<>(Failure.NEWEST_FIRST.reversed());
-      asked.forEach((failure, answer) -> answer.join().ifPresent(it -> answered.put(failure, it)));
-      keep(service, answered);
-      settle(service, due, failure -> !asked.containsKey(failure) || answered.containsKey(failure));
-      LockSupport.parkNanos(asked.isEmpty() ? 0 : PAUSE.toNanos());
+    for (List<Failure> failures = nextBatch(service);
+        !failures.isEmpty();
+        failures = nextBatch(service)) {
+      KeptOutput stored = store.read(service).filter(_ -> isEnabled.test(service)).orElse(null);
+      Map<Failure, CompletableFuture<Optional<TaskOutput>>> requests = new HashMap<>();
+      failures.stream()
+          .filter(failure -> stored != null && stored.needs(failure))
+          .forEach(failure -> requests.put(failure, fetch(failure)));
+      NavigableMap<Failure, TaskOutput> responses = new TreeMap<>(Failure.NEWEST_FIRST.reversed());
+      requests.forEach(
+          (failure, response) -> response.join().ifPresent(it -> responses.put(failure, it)));
+      save(service, responses);
+      finishAttempt(
+          service,
+          failures,
+          failure -> !requests.containsKey(failure) || responses.containsKey(failure));
+      LockSupport.parkNanos(requests.isEmpty() ? 0 : FETCH_INTERVAL.toNanos());
     }
   }
 
-  private CompletableFuture<Optional<TaskOutput>> ask(Failure failure) {
+  private CompletableFuture<Optional<TaskOutput>> fetch(Failure failure) {
     return agents
-        .ask(failure.node(), new AgentQuestion.ReadOutput(failure.task(), failure.name()), ANSWER)
+        .ask(
+            failure.node(),
+            new AgentQuestion.ReadOutput(failure.task(), failure.name()),
+            RESPONSE_TIMEOUT)
         .thenApply(
-            answer ->
-                answer.orElse(null) instanceof AgentAnswer.Output(TaskOutput output)
+            response ->
+                response.orElse(null) instanceof AgentAnswer.Output(TaskOutput output)
                     ? Optional.ofNullable(output)
                     : Optional.<TaskOutput>empty())
         .toCompletableFuture();
   }
 
-  private void keep(ServiceId service, Map<Failure, TaskOutput> oldestFirst) {
+  private void save(ServiceId service, Map<Failure, TaskOutput> oldestFirst) {
     if (!oldestFirst.isEmpty()
-        && allowed.test(service)
-        && store.change(service, kept -> with(kept, oldestFirst))) {
-      changed.accept(service);
+        && isEnabled.test(service)
+        && store.update(service, stored -> with(stored, oldestFirst))) {
+      onChange.accept(service);
     }
   }
 
   private static KeptOutput with(KeptOutput before, Map<Failure, TaskOutput> oldestFirst) {
-    KeptOutput kept = before;
+    KeptOutput stored = before;
     for (Map.Entry<Failure, TaskOutput> each : oldestFirst.entrySet()) {
-      kept = kept.with(each.getKey(), each.getValue());
+      stored = stored.with(each.getKey(), each.getValue());
     }
-    return kept;
+    return stored;
   }
 
   /** Whether a failure up to the given time is still waiting for its first attempt. */
   synchronized boolean isFetching(ServiceId service, Instant until) {
-    NavigableMap<Failure, Integer> due = waiting.get(service);
-    return due != null
-        && due.entrySet().stream()
+    NavigableMap<Failure, Integer> failures = pending.get(service);
+    return failures != null
+        && failures.entrySet().stream()
             .anyMatch(each -> each.getValue() == 0 && !each.getKey().time().isAfter(until));
   }
 
-  private synchronized List<Failure> next(ServiceId service) {
-    NavigableMap<Failure, Integer> due = waiting.get(service);
-    if (ended || due == null || due.isEmpty()) {
-      waiting.remove(service);
+  private synchronized List<Failure> nextBatch(ServiceId service) {
+    NavigableMap<Failure, Integer> failures = pending.get(service);
+    if (stopped || failures == null || failures.isEmpty()) {
+      pending.remove(service);
       return List.of();
     }
-    return List.copyOf(due.keySet());
+    return List.copyOf(failures.keySet());
   }
 
-  private synchronized void settle(
-      ServiceId service, List<Failure> tried, Predicate<Failure> done) {
-    NavigableMap<Failure, Integer> due = Objects.requireNonNull(waiting.get(service));
-    for (Failure failure : tried) {
-      Integer attempts = due.remove(failure);
-      if (attempts != null && attempts < ATTEMPTS && !done.test(failure)) {
-        due.put(failure, attempts + 1);
+  private synchronized void finishAttempt(
+      ServiceId service, List<Failure> attempted, Predicate<Failure> done) {
+    NavigableMap<Failure, Integer> failures = Objects.requireNonNull(pending.get(service));
+    for (Failure failure : attempted) {
+      Integer attempts = failures.remove(failure);
+      if (attempts != null && attempts < MAX_RETRIES && !done.test(failure)) {
+        failures.put(failure, attempts + 1);
       }
     }
   }

@@ -30,38 +30,40 @@ import org.slf4j.LoggerFactory;
 public final class OutputFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
 
-  private final Path folder;
+  private final Path directory;
   private final SecretCipher cipher;
 
-  public OutputFiles(Path swarm, SecretCipher cipher) {
-    this.folder = folder(swarm);
+  public OutputFiles(Path swarmDirectory, SecretCipher cipher) {
+    this.directory = directory(swarmDirectory);
     this.cipher = cipher;
   }
 
-  public static Path folder(Path swarm) {
-    return swarm.resolve("output");
+  public static Path directory(Path swarmDirectory) {
+    return swarmDirectory.resolve("output");
   }
 
   /** Returns the encrypted content of all files, for a backup. */
-  public List<String> exported() throws IOException {
+  public List<String> export() throws IOException {
     List<String> all = new ArrayList<>();
     for (Path file : list()) {
-      text(file).ifPresent(all::add);
+      readText(file).ifPresent(all::add);
     }
     return all;
   }
 
-  /** Restores a backup from {@link #exported}, without unknown services and later failures. */
-  public void restore(List<String> exported, SwarmView view, Instant moment) throws IOException {
-    for (KeptOutput kept : exported.stream().flatMap(text -> open(text).stream()).toList()) {
-      if (view.service(kept.service()).isPresent()) {
+  /** Restores a backup from {@link #export}, without unknown services and later failures. */
+  public void restore(List<String> backup, SwarmView view, Instant restoreTime) throws IOException {
+    for (KeptOutput output : backup.stream().flatMap(text -> decrypt(text).stream()).toList()) {
+      if (view.service(output.service()).isPresent()) {
         write(
             new KeptOutput(
-                kept.service(),
-                kept.created(),
-                kept.removedUntil(),
-                kept.entries().stream()
-                    .filter(entry -> entry.failure().time().toEpochMilli() <= moment.toEpochMilli())
+                output.service(),
+                output.created(),
+                output.removedUntil(),
+                output.entries().stream()
+                    .filter(
+                        entry ->
+                            entry.failure().time().toEpochMilli() <= restoreTime.toEpochMilli())
                     .toList()));
       }
     }
@@ -72,8 +74,8 @@ public final class OutputFiles {
     List<ServiceId> services = new ArrayList<>();
     for (Path file : list()) {
       Optional<ServiceId> service =
-          text(file)
-              .flatMap(this::open)
+          readText(file)
+              .flatMap(this::decrypt)
               .map(KeptOutput::service)
               .filter(id -> file(id).equals(file));
       if (service.isPresent()) {
@@ -86,14 +88,14 @@ public final class OutputFiles {
   }
 
   Optional<KeptOutput> read(ServiceId service) throws IOException {
-    return text(file(service)).flatMap(this::open);
+    return readText(file(service)).flatMap(this::decrypt);
   }
 
-  void write(KeptOutput kept) throws IOException {
-    Path file = file(kept.service());
-    byte[] sealed = cipher.seal(json(kept)).base64().getBytes(StandardCharsets.US_ASCII);
+  void write(KeptOutput output) throws IOException {
+    Path file = file(output.service());
+    byte[] sealed = cipher.seal(json(output)).base64().getBytes(StandardCharsets.US_ASCII);
     if (Files.notExists(file)) {
-      Files.createDirectories(folder);
+      Files.createDirectories(directory);
       AtomicFile.replace(file, sealed, AtomicFile.PRIVATE);
       return;
     }
@@ -107,8 +109,8 @@ public final class OutputFiles {
     erase(file(service));
   }
 
-  static String json(KeptOutput kept) throws JsonProcessingException {
-    return StoredJson.MAPPER.writeValueAsString(kept);
+  static String json(KeptOutput output) throws JsonProcessingException {
+    return StoredJson.MAPPER.writeValueAsString(output);
   }
 
   private static void erase(Path file) throws IOException {
@@ -129,15 +131,15 @@ public final class OutputFiles {
   }
 
   private List<Path> list() throws IOException {
-    if (Files.notExists(folder)) {
+    if (Files.notExists(directory)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files.filter(Files::isRegularFile).sorted().toList();
     }
   }
 
-  private static Optional<String> text(Path file) throws IOException {
+  private static Optional<String> readText(Path file) throws IOException {
     try {
       return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
     } catch (NoSuchFileException e) {
@@ -146,13 +148,13 @@ public final class OutputFiles {
   }
 
   /** Decrypts a file. Damaged content counts as missing, since the other managers have copies. */
-  private Optional<KeptOutput> open(String sealed) {
+  private Optional<KeptOutput> decrypt(String sealed) {
     try {
       return Optional.of(
           StoredJson.MAPPER.readValue(cipher.open(new Sealed(sealed)), KeptOutput.class));
     } catch (JsonProcessingException | IllegalStateException | IllegalArgumentException e) {
       // Logs only the exception's type, because its message could quote task output.
-      LOG.warn("ignored a damaged file for {}: {}", folder, e.getClass().getSimpleName());
+      LOG.warn("ignored a damaged file for {}: {}", directory, e.getClass().getSimpleName());
       return Optional.empty();
     }
   }
@@ -161,6 +163,6 @@ public final class OutputFiles {
     if (!service.value().matches("\\w+")) {
       throw new IllegalArgumentException("service: " + service + " (expected: an id)");
     }
-    return folder.resolve(service.value());
+    return directory.resolve(service.value());
   }
 }

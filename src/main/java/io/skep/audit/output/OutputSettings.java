@@ -20,7 +20,7 @@ public record OutputSettings(boolean enabled, Duration age) {
   }
 
   /** Returns why a service's output is not stored; empty if it is. */
-  Optional<String> off(SwarmView view, ServiceId service) {
+  Optional<String> disabledReason(SwarmView view, ServiceId service) {
     if (!view.allows(Feature.LAST_OUTPUT)) {
       return Optional.of("no output is kept until you run 'skep upgrade finish'");
     }

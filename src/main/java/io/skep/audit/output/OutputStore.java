@@ -47,39 +47,40 @@ public final class OutputStore {
 
   /** Merges another manager's output of a service into this replica, and returns the result. */
   public synchronized KeptOutput merge(KeptOutput other) {
-    KeptOutput merged = read(other.service()).map(own -> own.merge(other)).orElse(other);
+    KeptOutput merged = read(other.service()).map(local -> local.merge(other)).orElse(other);
     var _ = write(merged);
     return merged;
   }
 
   /** Returns the encrypted content, for a backup. */
-  public synchronized List<String> exported() {
-    return onDisk(files::exported);
+  public synchronized List<String> export() {
+    return onDisk(files::export);
   }
 
   /** Returns a service's stored output, which may have no entries; empty for an unknown service. */
   synchronized Optional<KeptOutput> read(ServiceId service) {
     Optional<KeptOutput> stored =
         summaries().containsKey(service) ? onDisk(() -> files.read(service)) : Optional.empty();
-    return stored.or(() -> KeptOutput.none(view.get(), service));
+    return stored.or(() -> KeptOutput.emptyFor(view.get(), service));
   }
 
   /** Updates a service's stored output, and returns whether it changed. */
-  synchronized boolean change(ServiceId service, UnaryOperator<KeptOutput> change) {
+  synchronized boolean update(ServiceId service, UnaryOperator<KeptOutput> change) {
     return read(service).map(change).map(this::write).orElse(false);
   }
 
   synchronized Map<ServiceId, Summary> summaries() {
     if (!loaded && !closed) {
       for (ServiceId service : onDisk(files::services)) {
-        onDisk(() -> files.read(service)).ifPresent(kept -> summaries.put(service, summary(kept)));
+        onDisk(() -> files.read(service))
+            .ifPresent(output -> summaries.put(service, summary(output)));
       }
       loaded = true;
     }
     return summaries;
   }
 
-  synchronized void sweep() {
+  synchronized void deleteRemovedServices() {
     for (Map.Entry<ServiceId, Summary> each : Map.copyOf(summaries()).entrySet()) {
       if (!closed && isRemoved(each.getKey(), each.getValue().created())) {
         var _ =
@@ -98,21 +99,21 @@ public final class OutputStore {
     closed = true;
   }
 
-  private boolean write(KeptOutput kept) {
+  private boolean write(KeptOutput output) {
     if (closed) {
       throw new UncheckedIOException(new IOException("this manager stops"));
     }
-    Summary next = summary(kept);
-    boolean nothing = kept.entries().isEmpty() && kept.removedUntil().equals(Instant.EPOCH);
-    if (nothing
-        || next.equals(summaries.get(kept.service()))
-        || isRemoved(kept.service(), kept.created())) {
+    Summary next = summary(output);
+    boolean isEmpty = output.entries().isEmpty() && output.removedUntil().equals(Instant.EPOCH);
+    if (isEmpty
+        || next.equals(summaries.get(output.service()))
+        || isRemoved(output.service(), output.created())) {
       return false;
     }
     return onDisk(
         () -> {
-          files.write(kept);
-          summaries.put(kept.service(), next);
+          files.write(output);
+          summaries.put(output.service(), next);
           return true;
         });
   }
@@ -122,24 +123,24 @@ public final class OutputStore {
    * because a lagging view lacks new services too. Output that explains a failed deployment stays.
    */
   private boolean isRemoved(ServiceId service, long created) {
-    SwarmView now = view.get();
-    return now.index() >= created
-        && now.service(service).isEmpty()
-        && !now.shared().deployments().blames(service);
+    SwarmView current = view.get();
+    return current.index() >= created
+        && current.service(service).isEmpty()
+        && !current.shared().deployments().hasFailureOf(service);
   }
 
-  private static Summary summary(KeptOutput kept) {
-    byte[] digest = Sha256.of(onDisk(() -> OutputFiles.json(kept)));
-    return new Summary(kept.created(), HexFormat.of().formatHex(digest, 0, 16), kept.oldest());
+  private static Summary summary(KeptOutput output) {
+    byte[] digest = Sha256.of(onDisk(() -> OutputFiles.json(output)));
+    return new Summary(output.created(), HexFormat.of().formatHex(digest, 0, 16), output.oldest());
   }
 
-  private interface Access<T> {
+  private interface DiskOperation<T> {
     T run() throws IOException;
   }
 
-  private static <T> T onDisk(Access<T> access) {
+  private static <T> T onDisk(DiskOperation<T> operation) {
     try {
-      return access.run();
+      return operation.run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -26,46 +26,50 @@ import java.util.function.Consumer;
  * output, replicates it to the other managers, expires it, and serves requests. Thread-safe.
  */
 final class OutputTerm implements ViewListener {
-  private static final Duration MAJORITY = Duration.ofSeconds(10);
-  private static final Duration EXPIRY = Duration.ofHours(1);
+  private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
 
   /** How long a reader waits for the output of a task that has just failed. */
-  private static final Duration FETCHING = Duration.ofSeconds(2);
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(2);
 
-  static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final LastOutput.Context context;
   private final OutputStore store;
-  private final OutputCopies copies;
+  private final OutputReplicator replicator;
   private final OutputCollector collector;
-  private final Semaphore tidyUp = new Semaphore(0);
+  private final Semaphore cleanupSignal = new Semaphore(0);
   private volatile boolean ended;
 
-  OutputTerm(LastOutput.Context context, OutputStore store, Consumer<Throwable> failed) {
+  OutputTerm(LastOutput.Context context, OutputStore store, Consumer<Throwable> onFailure) {
     this.context = context;
     this.store = store;
-    this.copies = new OutputCopies(store, context.others());
+    this.replicator = new OutputReplicator(store, context.others());
     this.collector =
         new OutputCollector(
-            store, context.agents(), service -> off(service).isEmpty(), copies::changed, failed);
+            store,
+            context.agents(),
+            service -> disabledReason(service).isEmpty(),
+            replicator::changed,
+            onFailure);
   }
 
-  void begin(Consumer<Throwable> failed) {
-    SwarmView view = context.view().listen(this);
-    findManagers();
+  void start(Consumer<Throwable> onFailure) {
+    SwarmView view = context.view().addListener(this);
+    updateManagers();
     collect(view, view.tasks().keySet());
     Thread.ofVirtual()
         .name("output-expiry")
-        .uncaughtExceptionHandler((thread, why) -> failed.accept(why))
-        .start(this::tidy);
+        .uncaughtExceptionHandler((thread, error) -> onFailure.accept(error))
+        .start(this::cleanupLoop);
   }
 
-  void end() {
+  void stop() {
     ended = true;
-    context.view().unlisten(this);
-    collector.end();
-    copies.end();
-    tidyUp.release();
+    context.view().removeListener(this);
+    collector.stop();
+    replicator.stop();
+    cleanupSignal.release();
   }
 
   boolean hasEnded() {
@@ -83,15 +87,15 @@ final class OutputTerm implements ViewListener {
         }
         case NODE -> {
           NodeId node = new NodeId(event.id());
-          findManagers();
+          updateManagers();
           if (view.node(node).filter(found -> found.value().isReady()).isPresent()) {
             collect(view, view.tasksOn(node));
           }
         }
-        case SWARM -> findManagers();
+        case SWARM -> updateManagers();
         case SERVICE -> {
-          if (off(new ServiceId(event.id())).isPresent()) {
-            tidyUp.release();
+          if (disabledReason(new ServiceId(event.id())).isPresent()) {
+            cleanupSignal.release();
           }
         }
         default -> {}
@@ -99,33 +103,37 @@ final class OutputTerm implements ViewListener {
     }
   }
 
-  LastOutput.Shown show(ServiceId service) {
-    Optional<String> off = off(service);
-    if (off.isPresent()) {
-      return new LastOutput.Shown(off, List.of());
+  LastOutput.ServiceOutput show(ServiceId service) {
+    Optional<String> disabledReason = disabledReason(service);
+    if (disabledReason.isPresent()) {
+      return new LastOutput.ServiceOutput(disabledReason, List.of());
     }
-    requireMajority(copies.awaitLearned(MAJORITY));
+    requireMajority(replicator.awaitMajorityMerged(MAJORITY_TIMEOUT));
     Instant now = context.clock().instant();
-    long deadline = System.nanoTime() + FETCHING.toNanos();
+    long deadline = System.nanoTime() + FETCH_TIMEOUT.toNanos();
     while (collector.isFetching(service, now) && deadline - System.nanoTime() > 0) {
-      LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
-    return new LastOutput.Shown(
-        off, store.read(service).map(it -> it.withoutUntil(expired()).entries()).orElse(List.of()));
+    return new LastOutput.ServiceOutput(
+        disabledReason,
+        store
+            .read(service)
+            .map(it -> it.withoutEntriesUntil(expiryCutoff()).entries())
+            .orElse(List.of()));
   }
 
   LastOutput.Removed remove(ServiceId service) {
     if (!context.view().current().allows(Feature.LAST_OUTPUT)) {
       return new LastOutput.Removed(0, List.of());
     }
-    requireMajority(copies.awaitLearned(MAJORITY));
-    int count = store.read(service).map(kept -> kept.entries().size()).orElse(0);
-    if (store.change(service, kept -> kept.emptied(context.clock().instant()))) {
-      copies.changed(service);
+    requireMajority(replicator.awaitMajorityMerged(MAJORITY_TIMEOUT));
+    int count = store.read(service).map(output -> output.entries().size()).orElse(0);
+    if (store.update(service, output -> output.cleared(context.clock().instant()))) {
+      replicator.changed(service);
     }
-    Optional<List<NodeId>> lacking = copies.awaitSpread(service, MAJORITY);
-    requireMajority(lacking.isPresent());
-    return new LastOutput.Removed(count, lacking.orElse(List.of()));
+    Optional<List<NodeId>> outOfSync = replicator.awaitReplicated(service, MAJORITY_TIMEOUT);
+    requireMajority(outOfSync.isPresent());
+    return new LastOutput.Removed(count, outOfSync.orElse(List.of()));
   }
 
   private static void requireMajority(boolean reached) {
@@ -134,15 +142,15 @@ final class OutputTerm implements ViewListener {
     }
   }
 
-  private Optional<String> off(ServiceId service) {
-    return context.settings().off(context.view().current(), service);
+  private Optional<String> disabledReason(ServiceId service) {
+    return context.settings().disabledReason(context.view().current(), service);
   }
 
-  private Instant expired() {
+  private Instant expiryCutoff() {
     return context.clock().instant().minus(context.settings().age());
   }
 
-  private synchronized void findManagers() {
+  private synchronized void updateManagers() {
     Map<NodeId, String> others = new HashMap<>();
     if (context.view().current().allows(Feature.LAST_OUTPUT)) {
       for (Map.Entry<NodeId, ManagerStatus> each : context.view().managers().entrySet()) {
@@ -152,7 +160,7 @@ final class OutputTerm implements ViewListener {
         }
       }
     }
-    copies.among(others);
+    replicator.setManagers(others);
   }
 
   private void collect(SwarmView view, Collection<TaskId> tasks) {
@@ -161,34 +169,35 @@ final class OutputTerm implements ViewListener {
           .ifPresent(
               task ->
                   Failure.of(view, id, task.value())
-                      .filter(failure -> failure.time().isAfter(expired()))
+                      .filter(failure -> failure.time().isAfter(expiryCutoff()))
                       .ifPresent(failure -> collector.add(task.value().serviceId(), failure)));
     }
   }
 
   /** Until the term ends, removes output that has expired or whose storage was disabled. */
-  private void tidy() {
-    var _ = copies.awaitLearned(MAJORITY);
+  private void cleanupLoop() {
+    var _ = replicator.awaitMajorityMerged(MAJORITY_TIMEOUT);
     try {
       while (!ended) {
         Map.copyOf(store.summaries())
-            .forEach((service, summary) -> summary.oldest().ifPresent(it -> tidy(service, it)));
-        var _ = tidyUp.tryAcquire(EXPIRY.toSeconds(), TimeUnit.SECONDS);
-        tidyUp.drainPermits();
+            .forEach((service, summary) -> summary.oldest().ifPresent(it -> cleanUp(service, it)));
+        var _ = cleanupSignal.tryAcquire(CLEANUP_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        cleanupSignal.drainPermits();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void tidy(ServiceId service, Instant oldest) {
-    Instant expired = expired();
+  private void cleanUp(ServiceId service, Instant oldest) {
+    Instant cutoff = expiryCutoff();
     boolean changed =
-        off(service).isPresent()
-            ? store.change(service, kept -> kept.emptied(context.clock().instant()))
-            : !oldest.isAfter(expired) && store.change(service, kept -> kept.withoutUntil(expired));
+        disabledReason(service).isPresent()
+            ? store.update(service, output -> output.cleared(context.clock().instant()))
+            : !oldest.isAfter(cutoff)
+                && store.update(service, output -> output.withoutEntriesUntil(cutoff));
     if (changed) {
-      copies.changed(service);
+      replicator.changed(service);
     }
   }
 }

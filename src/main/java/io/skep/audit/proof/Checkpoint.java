@@ -9,12 +9,12 @@ import java.util.List;
  * @param size the number of leaves
  */
 public record Checkpoint(String origin, long size, Hash root) {
-  private static final int LINES = 3;
+  private static final int MIN_LINES = 3;
 
   /** Parses a note's text; throws {@link IllegalArgumentException} if it is no checkpoint. */
   public static Checkpoint of(SignedNote note) {
     List<String> lines = note.text().lines().toList();
-    if (lines.size() < LINES || !lines.get(1).matches("0|[1-9]\\d{0,17}")) {
+    if (lines.size() < MIN_LINES || !lines.get(1).matches("0|[1-9]\\d{0,17}")) {
       throw new IllegalArgumentException(
           "not a checkpoint (expected: lines with origin, size and root)");
     }
@@ -22,8 +22,8 @@ public record Checkpoint(String origin, long size, Hash root) {
   }
 
   /** Returns this checkpoint as a note signed with the key. */
-  public String signed(SignerKey key) {
-    return key.note(text());
+  public String sign(SignerKey key) {
+    return key.signedNote(text());
   }
 
   /** Returns the lines that are signed; a note may have extension lines after them. */

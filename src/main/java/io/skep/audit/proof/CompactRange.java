@@ -17,14 +17,14 @@ public final class CompactRange {
   }
 
   @FunctionalInterface
-  public interface Subtrees {
+  public interface SubtreeListener {
     /**
      * Called for each appended leaf, and for each subtree that the leaf completes.
      *
      * @param height 0 for a leaf
      * @param index of the subtree among those of its height, from 0
      */
-    void complete(int height, long index, Hash hash);
+    void onComplete(int height, long index, Hash hash);
   }
 
   public static CompactRange empty() {
@@ -50,16 +50,16 @@ public final class CompactRange {
   }
 
   /** Appends a leaf and reports the subtrees that it completes, from the leaf upwards. */
-  public void append(Hash leaf, Subtrees subtrees) {
+  public void append(Hash leaf, SubtreeListener listener) {
     Hash hash = leaf;
     int height = 0;
     long index = size++;
-    subtrees.complete(height, index, hash);
+    listener.onComplete(height, index, hash);
     while ((index & 1) == 1) {
       hash = Hash.node(peaks.removeLast(), hash);
       height++;
       index >>= 1;
-      subtrees.complete(height, index, hash);
+      listener.onComplete(height, index, hash);
     }
     peaks.add(hash);
   }

@@ -65,38 +65,38 @@ public record EventRecord(
   public static EventRecord parse(byte[] leaf) {
     try (JsonParser in = JSON.createParser(leaf)) {
       require(in.nextToken() == JsonToken.START_OBJECT);
-      require(number(in, "version") == 1);
-      EventRecord read =
+      require(readNumber(in, "version") == 1);
+      EventRecord parsed =
           new EventRecord(
-              number(in, "index"),
-              number(in, "term"),
-              Instant.parse(text(in, "time")),
-              text(in, "entity"),
-              number(in, "number"),
-              Math.toIntExact(number(in, "serializer")),
-              text(in, "manifest"),
-              text(in, "payload"));
+              readNumber(in, "index"),
+              readNumber(in, "term"),
+              Instant.parse(readText(in, "time")),
+              readText(in, "entity"),
+              readNumber(in, "number"),
+              Math.toIntExact(readNumber(in, "serializer")),
+              readText(in, "manifest"),
+              readText(in, "payload"));
       require(in.nextToken() == JsonToken.END_OBJECT);
-      require(DIGEST.matcher(read.payload()).matches());
-      var _ = read.time().toEpochMilli(); // throws if no journal could store this time
-      return read;
+      require(DIGEST.matcher(parsed.payload()).matches());
+      var _ = parsed.time().toEpochMilli(); // throws if no journal could store this time
+      return parsed;
     } catch (IOException | DateTimeException | ArithmeticException e) {
       throw new IllegalArgumentException("not an event of version 1", e);
     }
   }
 
-  private static long number(JsonParser in, String field) throws IOException {
+  private static long readNumber(JsonParser in, String field) throws IOException {
     require(field.equals(in.nextFieldName()) && in.nextToken() == JsonToken.VALUE_NUMBER_INT);
     return in.getLongValue();
   }
 
-  private static String text(JsonParser in, String field) throws IOException {
+  private static String readText(JsonParser in, String field) throws IOException {
     require(field.equals(in.nextFieldName()) && in.nextToken() == JsonToken.VALUE_STRING);
     return in.getText();
   }
 
-  private static void require(boolean expected) {
-    if (!expected) {
+  private static void require(boolean condition) {
+    if (!condition) {
       throw new IllegalArgumentException("not an event of version 1");
     }
   }

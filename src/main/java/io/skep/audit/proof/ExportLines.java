@@ -30,35 +30,35 @@ public final class ExportLines {
   static final String FORMAT = "skep-export/1";
 
   /** The format of an export that begins after an archive. */
-  static final String SHORTENED = "skep-export/2";
+  static final String FORMAT_WITH_ARCHIVE = "skep-export/2";
 
   /** The group name of the kept events, for {@link #gaps}. */
   public static final String KEPT_GROUP = "kept";
 
-  static final String KEPT = "{\"kept\":";
-  static final String EVENT = "{\"event\":";
-  static final String PAYLOAD = ",\"payload\":\"";
-  static final String END = "\"}";
+  static final String KEPT_PREFIX = "{\"kept\":";
+  static final String EVENT_PREFIX = "{\"event\":";
+  static final String PAYLOAD_PREFIX = ",\"payload\":\"";
+  static final String PAYLOAD_SUFFIX = "\"}";
 
-  static final String EMPTIED = ",\"emptied\":true}";
+  static final String EMPTIED_SUFFIX = ",\"emptied\":true}";
 
   /** The first extension line of the checkpoint, in a file that signs its gaps. */
   static final String SIGNS_GAPS = "skep-export\n";
 
   /** Starts the extension line with the key that signed the previous archive file. */
-  static final String SIGNER = "signer ";
+  static final String SIGNER_PREFIX = "signer ";
 
   private ExportLines() {}
 
   /** Returns the signed checkpoint for the first line. */
   public static String checkpoint(SignerKey key, Checkpoint checkpoint, ExportStart start) {
-    return key.note(checkpoint.text() + extension(start));
+    return key.signedNote(checkpoint.text() + extension(start));
   }
 
   static String extension(ExportStart start) {
     return SIGNS_GAPS
         + (start.piece().isEmpty() ? "" : "previous " + start.piece() + "\n")
-        + (start.signer() == null ? "" : SIGNER + start.signer() + "\n");
+        + (start.signer() == null ? "" : SIGNER_PREFIX + start.signer() + "\n");
   }
 
   /**
@@ -70,7 +70,7 @@ public final class ExportLines {
   public static String gaps(SignerKey key, Hash root, String group, BitSet emptied) {
     return emptied.isEmpty()
         ? ""
-        : key.note(
+        : key.signedNote(
             gapsPrefix(root, group)
                 + Base64.getEncoder().encodeToString(emptied.toByteArray())
                 + "\n");
@@ -81,16 +81,16 @@ public final class ExportLines {
     return "skep-emptied-events\n" + root + "\n" + group + "\n";
   }
 
-  public static byte[] head(VerifierKey key, String checkpoint, ExportStart start) {
+  public static byte[] header(VerifierKey key, String checkpoint, ExportStart start) {
     ObjectNode json =
         PlainJson.MAPPER
             .createObjectNode()
-            .put("format", start.after() == 0 ? FORMAT : SHORTENED)
+            .put("format", start.archivedIndex() == 0 ? FORMAT : FORMAT_WITH_ARCHIVE)
             .put("key", key.toString())
             .put("checkpoint", checkpoint);
-    if (start.after() > 0) {
+    if (start.archivedIndex() > 0) {
       ArrayNode peaks =
-          json.put("after", start.after()).put("previous", start.piece()).putArray("peaks");
+          json.put("after", start.archivedIndex()).put("previous", start.piece()).putArray("peaks");
       start.tree().peaks().forEach(peak -> peaks.add(peak.toString()));
     }
     return line(json.toString());
@@ -98,12 +98,12 @@ public final class ExportLines {
 
   /** The line of a kept event; see {@link #event}. */
   public static byte[] kept(byte[] leaf, byte @Nullable [] payload) {
-    return event(KEPT, leaf, payload);
+    return event(KEPT_PREFIX, leaf, payload);
   }
 
   /** The line that signs the Merkle root of the kept events, and their {@link #gaps}. */
-  public static byte[] seal(SignerKey key, long after, Hash root, String gaps) {
-    return seal(key.note(sealText(after, root)), gaps);
+  public static byte[] seal(SignerKey key, long archivedIndex, Hash root, String gaps) {
+    return seal(key.signedNote(sealText(archivedIndex, root)), gaps);
   }
 
   static byte[] seal(String note, String gaps) {
@@ -111,8 +111,8 @@ public final class ExportLines {
   }
 
   /** The second line is not a number, so the text cannot be mistaken for a checkpoint. */
-  static String sealText(long after, Hash root) {
-    return "skep kept events\nafter " + after + "\n" + root + "\n";
+  static String sealText(long archivedIndex, Hash root) {
+    return "skep kept events\nafter " + archivedIndex + "\n" + root + "\n";
   }
 
   /** The line of a tile. {@code gaps} is the result of {@link #gaps}. */
@@ -127,7 +127,7 @@ public final class ExportLines {
 
   /** The line of an event. The payload is null if retention has removed it. */
   public static byte[] event(byte[] leaf, byte @Nullable [] payload) {
-    return event(EVENT, leaf, payload);
+    return event(EVENT_PREFIX, leaf, payload);
   }
 
   private static byte[] event(String start, byte[] leaf, byte @Nullable [] payload) {
@@ -135,8 +135,8 @@ public final class ExportLines {
         start
             + new String(leaf, StandardCharsets.UTF_8)
             + (payload == null
-                ? EMPTIED
-                : PAYLOAD + Base64.getEncoder().encodeToString(payload) + END));
+                ? EMPTIED_SUFFIX
+                : PAYLOAD_PREFIX + Base64.getEncoder().encodeToString(payload) + PAYLOAD_SUFFIX));
   }
 
   private static byte[] line(ObjectNode json, String gaps) {

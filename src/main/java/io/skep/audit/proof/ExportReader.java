@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the lines of an event log export (see {@link ExportLines}), without verifying them. */
 final class ExportReader {
-  private static final int GZIP = 0x1f;
+  private static final int GZIP_ID1 = 0x1f;
 
   /** Bounds the memory for parsing a non-event line. A line of hashes has 11,000 characters. */
-  private static final int LONGEST_OTHER = 1 << 20;
+  private static final int MAX_JSON_LINE_LENGTH = 1 << 20;
 
   /** Decodes as Latin-1, which preserves each byte, so that a line hashes as it is in the file. */
   private final BufferedReader in;
 
   /** Whether the file is plain text. Browsers decompress it, and editors may then re-encode it. */
-  private final boolean unpacked;
+  private final boolean isPlainText;
 
-  private long events;
+  private long lastEventIndex;
 
   sealed interface Line {}
 
@@ -42,7 +42,7 @@ final class ExportReader {
   /** Any other line: the header, a tile of hashes or a signature. */
   record Other(JsonNode json, String text) implements Line {
     /** Whether this line equals the given bytes exactly, with no extra fields. */
-    boolean is(byte[] line) {
+    boolean matches(byte[] line) {
       return Arrays.equals(bytes(text + "\n"), line);
     }
   }
@@ -59,12 +59,12 @@ final class ExportReader {
     if (first >= 0) {
       bytes.unread(first);
     }
-    this.unpacked = first >= 0 && first != GZIP;
+    this.isPlainText = first >= 0 && first != GZIP_ID1;
     try {
       this.in =
           new BufferedReader(
               new LineLimit(
-                  unpacked
+                  isPlainText
                       ? TextFile.reader(bytes)
                       : new InputStreamReader(
                           new GZIPInputStream(bytes, 1 << 16), StandardCharsets.ISO_8859_1)),
@@ -74,7 +74,7 @@ final class ExportReader {
           "not an export of Skep: "
               + (e instanceof EOFException ? "the file is empty or too short" : e.getMessage()));
     }
-    if (unpacked) {
+    if (isPlainText) {
       in.mark(1);
       if (in.read() != '{') {
         throw new ForgedException("not an export of Skep: neither gzip nor lines of JSON");
@@ -86,15 +86,15 @@ final class ExportReader {
   /** Reads the next line. Throws {@link ForgedException} if the file is damaged or truncated. */
   Line next() throws IOException, ForgedException {
     try {
-      String line = unpacked ? savedLine() : in.readLine();
+      String line = isPlainText ? readPlainLine() : in.readLine();
       return line == null ? None.END : parse(line);
     } catch (ZipException | EOFException | LineLimit.ExceededException e) {
       throw new ForgedException(
-          "the file is damaged or cut off after event " + events + ": " + e.getMessage());
+          "the file is damaged or cut off after event " + lastEventIndex + ": " + e.getMessage());
     }
   }
 
-  private @Nullable String savedLine() throws IOException {
+  private @Nullable String readPlainLine() throws IOException {
     String line = in.readLine();
     while (line != null && line.isBlank()) {
       line = in.readLine();
@@ -106,7 +106,7 @@ final class ExportReader {
 
   /** Sets the index after which the file's events start, for error messages. */
   void startAfter(long index) {
-    events = index;
+    lastEventIndex = index;
   }
 
   /** Skips to the next event; null if there are no more. */
@@ -121,15 +121,15 @@ final class ExportReader {
 
   private Line parse(String line) {
     try {
-      if (line.startsWith(ExportLines.EVENT)) {
-        Event event = event(line, ExportLines.EVENT.length());
-        events++;
+      if (line.startsWith(ExportLines.EVENT_PREFIX)) {
+        Event event = parseEvent(line, ExportLines.EVENT_PREFIX.length());
+        lastEventIndex++;
         return event;
       }
-      if (line.startsWith(ExportLines.KEPT)) {
-        return new Kept(event(line, ExportLines.KEPT.length()));
+      if (line.startsWith(ExportLines.KEPT_PREFIX)) {
+        return new Kept(parseEvent(line, ExportLines.KEPT_PREFIX.length()));
       }
-      return line.length() > LONGEST_OTHER
+      return line.length() > MAX_JSON_LINE_LENGTH
           ? None.UNREADABLE
           : new Other(PlainJson.MAPPER.readTree(bytes(line)), line);
     } catch (IOException | IllegalArgumentException e) {
@@ -137,21 +137,21 @@ final class ExportReader {
     }
   }
 
-  private static Event event(String line, int start) {
-    if (line.endsWith(ExportLines.EMPTIED)) {
-      int end = line.length() - ExportLines.EMPTIED.length();
+  private static Event parseEvent(String line, int start) {
+    if (line.endsWith(ExportLines.EMPTIED_SUFFIX)) {
+      int end = line.length() - ExportLines.EMPTIED_SUFFIX.length();
       return new Event(bytes(line.substring(start, end)), null);
     }
-    int leaf = line.lastIndexOf(ExportLines.PAYLOAD);
-    int payload = leaf + ExportLines.PAYLOAD.length();
-    int end = line.length() - ExportLines.END.length();
-    if (leaf < 0 || end < payload || !line.endsWith(ExportLines.END)) {
+    int leaf = line.lastIndexOf(ExportLines.PAYLOAD_PREFIX);
+    int payload = leaf + ExportLines.PAYLOAD_PREFIX.length();
+    int end = line.length() - ExportLines.PAYLOAD_SUFFIX.length();
+    if (leaf < 0 || end < payload || !line.endsWith(ExportLines.PAYLOAD_SUFFIX)) {
       throw new IllegalArgumentException("not an event");
     }
     byte[] content = Base64.getDecoder().decode(bytes(line.substring(payload, end)));
     // Rejects non-canonical base64, because the decoder ignores padding and spare trailing bits.
     byte[] tail = Arrays.copyOfRange(content, content.length / 3 * 3, content.length);
-    if (!line.endsWith(Base64.getEncoder().encodeToString(tail) + ExportLines.END)) {
+    if (!line.endsWith(Base64.getEncoder().encodeToString(tail) + ExportLines.PAYLOAD_SUFFIX)) {
       throw new IllegalArgumentException("not the usual base64");
     }
     return new Event(bytes(line.substring(start, leaf)), content);

@@ -14,7 +14,7 @@ public record ExportStart(CompactRange tree, String piece, @Nullable VerifierKey
   public static final ExportStart FIRST_EVENT = new ExportStart(CompactRange.empty(), "", null);
 
   /** Returns the index of the last event before the export. */
-  public long after() {
+  public long archivedIndex() {
     return tree.size();
   }
 }

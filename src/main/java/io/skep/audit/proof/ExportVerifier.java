@@ -27,22 +27,22 @@ public final class ExportVerifier {
   private final ExportReader in;
   private final SignedNote note;
   private final VerifierKey ownKey;
-  private final Checkpoint signed;
+  private final Checkpoint checkpoint;
   private final ExportStart start;
   private final CompactRange tree;
 
   /** The root hash of each full tile of 256 events in the file. */
-  private final List<Hash> blocks = new ArrayList<>();
+  private final List<Hash> tileRoots = new ArrayList<>();
 
   /** The hashes of the last events, which do not fill a tile. */
-  private Tile rest = new Tile("", List.of(), "");
+  private Tile lastTile = new Tile("", List.of(), "");
 
   /** Whether the file signs which events have no content, as all do from 0.5.0 on. */
   private final boolean signsGaps;
 
   private List<VerifierKey> signers = List.of();
   private Gaps gaps = Gaps.NONE;
-  private long emptied;
+  private long emptiedEvents;
 
   /** The line of a tile, with its signed list of {@linkplain ExportLines#gaps gaps}. */
   private record Tile(String name, List<Hash> hashes, String gaps) {}
@@ -51,24 +51,24 @@ public final class ExportVerifier {
   @FunctionalInterface
   public interface Progress {
     /** Called at least once per 256 events. */
-    void verified(long events, long size);
+    void onProgress(long events, long size);
 
     /** Called for each event that has passed verification. */
-    default void event(EventRecord event, Hash leaf) {}
+    default void onEvent(EventRecord event, Hash leaf) {}
 
     /** Called for each kept event, which only the file's signature proves, not the tree. */
-    default void kept(EventRecord event, Hash leaf) {}
+    default void onKeptEvent(EventRecord event, Hash leaf) {}
   }
 
   /** A checkpoint of the log that was obtained earlier. The name is for error messages. */
-  public record Earlier(String name, Checkpoint checkpoint) {}
+  public record KnownCheckpoint(String name, Checkpoint checkpoint) {}
 
   /**
    * The result of a successful verification.
    *
    * @param signers those of the trusted keys that have signed the file
-   * @param last when the last event was written; null if there are no events
-   * @param emptied how many events have no content
+   * @param lastEventTime when the last event was written; null if there are no events
+   * @param emptiedEvents how many events have no content
    * @param start what the file claims about the events before it, which are not verified
    * @param signsGaps whether the signers have signed which events have no content
    * @param gaps all gaps of the file; see {@link #unsignedGaps}
@@ -76,8 +76,8 @@ public final class ExportVerifier {
   public record Verified(
       Checkpoint checkpoint,
       List<VerifierKey> signers,
-      @Nullable Instant last,
-      long emptied,
+      @Nullable Instant lastEventTime,
+      long emptiedEvents,
       ExportStart start,
       boolean signsGaps,
       Gaps gaps) {
@@ -87,47 +87,47 @@ public final class ExportVerifier {
 
     /** Returns the gaps that must still pass {@link Gaps#requireRecorded}. */
     public Gaps unsignedGaps() {
-      return signsGaps ? gaps.signed() : gaps;
+      return signsGaps ? gaps.withoutGaps() : gaps;
     }
   }
 
   private ExportVerifier(InputStream file) throws IOException, ForgedException {
     this.in = new ExportReader(file);
     if (!(in.next() instanceof Other first)
-        || !Set.of(ExportLines.FORMAT, ExportLines.SHORTENED)
+        || !Set.of(ExportLines.FORMAT, ExportLines.FORMAT_WITH_ARCHIVE)
             .contains(first.json().path("format").asText())) {
       throw new ForgedException("not an export of the format " + ExportLines.FORMAT);
     }
-    JsonNode head = first.json();
+    JsonNode header = first.json();
     try {
-      this.note = SignedNote.parse(head.path("checkpoint").asText());
-      this.signed = Checkpoint.of(note);
-      this.ownKey = VerifierKey.parse(head.path("key").asText());
-      this.start = start(head, signed.size(), previousSigner(note));
-      this.signsGaps = !note.text().equals(signed.text());
-      if (!first.is(ExportLines.head(ownKey, head.path("checkpoint").asText(), start))
-          || (signsGaps && !note.text().equals(signed.text() + ExportLines.extension(start)))) {
+      this.note = SignedNote.parse(header.path("checkpoint").asText());
+      this.checkpoint = Checkpoint.of(note);
+      this.ownKey = VerifierKey.parse(header.path("key").asText());
+      this.start = start(header, checkpoint.size(), previousSigner(note));
+      this.signsGaps = !note.text().equals(checkpoint.text());
+      if (!first.matches(ExportLines.header(ownKey, header.path("checkpoint").asText(), start))
+          || (signsGaps && !note.text().equals(checkpoint.text() + ExportLines.extension(start)))) {
         throw new IllegalArgumentException("it is not what was signed");
       }
     } catch (IllegalArgumentException e) {
       throw new ForgedException("the first line was changed: " + e.getMessage());
     }
     this.tree = start.tree().copy();
-    in.startAfter(start.after());
+    in.startAfter(start.archivedIndex());
   }
 
   private static @Nullable VerifierKey previousSigner(SignedNote note) {
     String last = note.text().lines().toList().getLast();
-    return last.startsWith(ExportLines.SIGNER)
-        ? VerifierKey.parse(last.substring(ExportLines.SIGNER.length()))
+    return last.startsWith(ExportLines.SIGNER_PREFIX)
+        ? VerifierKey.parse(last.substring(ExportLines.SIGNER_PREFIX.length()))
         : null;
   }
 
-  private static ExportStart start(JsonNode head, long size, @Nullable VerifierKey signer) {
-    if (head.path("format").asText().equals(ExportLines.FORMAT)) {
+  private static ExportStart start(JsonNode header, long size, @Nullable VerifierKey signer) {
+    if (header.path("format").asText().equals(ExportLines.FORMAT)) {
       return ExportStart.FIRST_EVENT;
     }
-    long after = head.path("after").asLong();
+    long after = header.path("after").asLong();
     if (after <= 0 || after > size || after % TilePath.WIDTH != 0) {
       throw new IllegalArgumentException(
           "after: "
@@ -139,8 +139,8 @@ public final class ExportVerifier {
               + ")");
     }
     List<Hash> peaks =
-        head.path("peaks").valueStream().map(peak -> Hash.parse(peak.asText())).toList();
-    return new ExportStart(CompactRange.of(after, peaks), head.path("previous").asText(), signer);
+        header.path("peaks").valueStream().map(peak -> Hash.parse(peak.asText())).toList();
+    return new ExportStart(CompactRange.of(after, peaks), header.path("previous").asText(), signer);
   }
 
   /** Reads where an export begins, without verifying anything. */
@@ -159,12 +159,12 @@ public final class ExportVerifier {
    *
    * @param keys the trusted keys. If empty, the file's own key is used, which only proves that the
    *     file is complete and undamaged
-   * @param earlier must be a prefix of the same log; null for none. It is ignored if it ends before
+   * @param known must be a prefix of the same log; null for none. It is ignored if it ends before
    *     the file's {@linkplain Verified#start start}
    * @throws ForgedException with the first problem found
    */
   public static Verified verify(
-      InputStream file, List<VerifierKey> keys, @Nullable Earlier earlier, Progress progress)
+      InputStream file, List<VerifierKey> keys, @Nullable KnownCheckpoint known, Progress progress)
       throws IOException, ForgedException {
     ExportVerifier verifier = new ExportVerifier(file);
     List<VerifierKey> trusted = keys.isEmpty() ? List.of(verifier.ownKey) : keys;
@@ -175,15 +175,15 @@ public final class ExportVerifier {
     if (verifier.note.signedBy(List.of(verifier.ownKey)).isEmpty()) {
       throw new ForgedException("the first line was changed: it names another key");
     }
-    if (verifier.start.after() > 0) {
+    if (verifier.start.archivedIndex() > 0) {
       verifier.verifyKept(progress);
     }
-    Instant last = verifier.verify(earlier == null ? NOTHING : earlier, progress);
+    Instant last = verifier.verify(known == null ? EMPTY_LOG : known, progress);
     return new Verified(
-        verifier.signed,
+        verifier.checkpoint,
         verifier.signers,
         last,
-        verifier.emptied,
+        verifier.emptiedEvents,
         verifier.start,
         verifier.signsGaps,
         verifier.gaps);
@@ -196,22 +196,22 @@ public final class ExportVerifier {
       Line line = in.next();
       for (; line instanceof ExportReader.Kept(Event event); line = in.next()) {
         EventRecord leaf = EventRecord.parse(event.leaf());
-        requireContent(event, leaf);
+        requirePayloadDigest(event, leaf);
         // No archive file can confirm a kept event after the range, so it must not excuse a gap.
-        if (leaf.index() <= start.after() || event.payload() == null) {
+        if (leaf.index() <= start.archivedIndex() || event.payload() == null) {
           gaps = gaps.with(leaf, event.payload(), false);
         }
         group.add(leaf.index(), event.payload() == null);
         kept.append(Hash.leaf(event.leaf()));
-        progress.kept(leaf, Hash.leaf(event.leaf()));
+        progress.onKeptEvent(leaf, Hash.leaf(event.leaf()));
       }
       if (!(line instanceof Other last)) {
         throw new IllegalArgumentException("no seal");
       }
       String text = last.json().path("seal").asText();
       SignedNote seal = SignedNote.parse(text);
-      if (!last.is(ExportLines.seal(text, listedGaps(last)))
-          || !seal.text().equals(ExportLines.sealText(start.after(), kept.root()))
+      if (!last.matches(ExportLines.seal(text, listedGaps(last)))
+          || !seal.text().equals(ExportLines.sealText(start.archivedIndex(), kept.root()))
           || seal.signedBy(signers).isEmpty()) {
         throw new IllegalArgumentException("not signed");
       }
@@ -227,84 +227,86 @@ public final class ExportVerifier {
 
   private void requireSigned(GapGroup group, String listed) throws ForgedException {
     if (signsGaps) {
-      group.requireSigned(listed, signed.root(), signers);
+      group.requireSigned(listed, checkpoint.root(), signers);
     }
   }
 
-  private static void requireContent(Event event, EventRecord leaf) throws ForgedException {
+  private static void requirePayloadDigest(Event event, EventRecord leaf) throws ForgedException {
     byte[] payload = event.payload();
     if (payload != null && !leaf.payload().equals(EventRecord.digest(payload))) {
       throw new ForgedException("event " + leaf.index() + " was changed: its payload is another");
     }
   }
 
-  private static final Earlier NOTHING =
-      new Earlier("an empty log", new Checkpoint("", 0, Hash.EMPTY));
+  private static final KnownCheckpoint EMPTY_LOG =
+      new KnownCheckpoint("an empty log", new Checkpoint("", 0, Hash.EMPTY));
 
-  private @Nullable Instant verify(Earlier earlier, Progress progress)
+  private @Nullable Instant verify(KnownCheckpoint known, Progress progress)
       throws IOException, ForgedException {
-    long size = signed.size();
-    long before = earlier.checkpoint().size();
-    if (before > size) {
+    long size = checkpoint.size();
+    long knownSize = known.checkpoint().size();
+    if (knownSize > size) {
       throw new ForgedException(
-          "the log ends at event %d, but %s has %d".formatted(size, earlier.name(), before));
+          "the log ends at event %d, but %s has %d".formatted(size, known.name(), knownSize));
     }
-    boolean isSound = readTrunk().equals(signed.root());
+    boolean tilesMatchRoot = readLeadingTiles().equals(checkpoint.root());
     Instant last = null;
-    requireContinued(earlier);
+    requirePrefix(known);
     while (tree.size() < size) {
-      Tile tile = expected(isSound);
+      Tile tile = nextTile(tilesMatchRoot);
       GapGroup group = new GapGroup(tile.name());
       for (Hash hash : tile.hashes()) {
         last = verify(hash, group, progress);
-        requireContinued(earlier);
+        requirePrefix(known);
       }
       requireSigned(group, tile.gaps());
-      progress.verified(tree.size(), size);
+      progress.onProgress(tree.size(), size);
     }
     if (in.next() != None.END) {
       throw new ForgedException("something was added after event " + size + ", the last one");
     }
-    if (!tree.root().equals(signed.root())) {
+    if (!tree.root().equals(checkpoint.root())) {
       throw new ForgedException(
           "events %d to %d are not those that were signed; which of them were changed, only another"
-                  .formatted(Math.max(before, start.after()) + 1, size)
+                  .formatted(Math.max(knownSize, start.archivedIndex()) + 1, size)
               + " export can tell");
     }
-    if (!isSound) {
+    if (!tilesMatchRoot) {
       throw new ForgedException("the events are right, but the first tiles were changed");
     }
     return last;
   }
 
-  private void requireContinued(Earlier earlier) throws ForgedException {
-    if (tree.size() == earlier.checkpoint().size()
-        && !tree.root().equals(earlier.checkpoint().root())) {
+  private void requirePrefix(KnownCheckpoint known) throws ForgedException {
+    if (tree.size() == known.checkpoint().size()
+        && !tree.root().equals(known.checkpoint().root())) {
       throw new ForgedException(
           "the history was forked: events 1 to %d are not those of %s"
-              .formatted(tree.size(), earlier.name()));
+              .formatted(tree.size(), known.name()));
     }
   }
 
   /** Reads the tiles before the first event, and returns the Merkle root that they yield. */
-  private Hash readTrunk() throws IOException, ForgedException {
-    long full = signed.size() / TilePath.WIDTH;
-    long first = start.after() / TilePath.WIDTH;
+  private Hash readLeadingTiles() throws IOException, ForgedException {
+    long fullTiles = checkpoint.size() / TilePath.WIDTH;
+    long first = start.archivedIndex() / TilePath.WIDTH;
     CompactRange upper = CompactRange.of(first, start.tree().peaks());
-    for (long block = first; block < full; block = first + blocks.size()) {
-      blocks.addAll(tile(1, TilePath.around(block, full), (int) (block % TilePath.WIDTH)).hashes());
+    for (long block = first; block < fullTiles; block = first + tileRoots.size()) {
+      tileRoots.addAll(
+          readTile(1, TilePath.containing(block, fullTiles), (int) (block % TilePath.WIDTH))
+              .hashes());
     }
-    blocks.forEach(upper::append);
-    int left = (int) (signed.size() % TilePath.WIDTH);
-    if (left > 0) {
-      rest = tile(0, new TilePath(full, left), 0);
+    tileRoots.forEach(upper::append);
+    int partialWidth = (int) (checkpoint.size() % TilePath.WIDTH);
+    if (partialWidth > 0) {
+      lastTile = readTile(0, new TilePath(fullTiles, partialWidth), 0);
     }
-    CompactRange all = CompactRange.of(full * TilePath.WIDTH, upper.peaks());
-    rest.hashes().forEach(all::append);
+    CompactRange all = CompactRange.of(fullTiles * TilePath.WIDTH, upper.peaks());
+    lastTile.hashes().forEach(all::append);
     return all.root();
   }
 
-  private Tile tile(int level, TilePath path, int skipped) throws IOException, ForgedException {
+  private Tile readTile(int level, TilePath path, int skipped) throws IOException, ForgedException {
     String name = level + "/" + path;
     Line line = in.next();
     if (line instanceof Event) {
@@ -315,8 +317,8 @@ public final class ExportVerifier {
         byte[] hashes = Base64.getDecoder().decode(tile.json().path("hashes").asText());
         String listed = level == 0 ? listedGaps(tile) : "";
         if (hashes.length == (path.width() - skipped) * Hash.BYTES
-            && tile.is(ExportLines.tile(level, path, hashes, listed))) {
-          return new Tile(path.toString(), Hash.all(hashes), listed);
+            && tile.matches(ExportLines.tile(level, path, hashes, listed))) {
+          return new Tile(path.toString(), Hash.split(hashes), listed);
         }
       } catch (IllegalArgumentException notBase64) {
         throw new ForgedException("tile " + name + " was changed");
@@ -326,13 +328,13 @@ public final class ExportVerifier {
   }
 
   /** Returns the expected hashes of the next tile of events. */
-  private Tile expected(boolean isSound) throws IOException, ForgedException {
-    int block = (int) ((tree.size() - start.after()) / TilePath.WIDTH);
-    if (block == blocks.size()) {
-      return rest;
+  private Tile nextTile(boolean tilesMatchRoot) throws IOException, ForgedException {
+    int block = (int) ((tree.size() - start.archivedIndex()) / TilePath.WIDTH);
+    if (block == tileRoots.size()) {
+      return lastTile;
     }
-    Tile tile = tile(0, new TilePath(tree.size() / TilePath.WIDTH, TilePath.WIDTH), 0);
-    if (isSound && !Hash.root(tile.hashes()).equals(blocks.get(block))) {
+    Tile tile = readTile(0, new TilePath(tree.size() / TilePath.WIDTH, TilePath.WIDTH), 0);
+    if (tilesMatchRoot && !Hash.root(tile.hashes()).equals(tileRoots.get(block))) {
       throw new ForgedException(
           "the hashes of events %d to %d were changed"
               .formatted(tree.size() + 1, tree.size() + TilePath.WIDTH));
@@ -346,7 +348,7 @@ public final class ExportVerifier {
     long index = tree.size() + 1;
     Line line = in.next();
     if (!(line instanceof Event event) || !Hash.leaf(event.leaf()).equals(expected)) {
-      throw new ForgedException(difference(index, line, expected));
+      throw new ForgedException(describeMismatch(index, line, expected));
     }
     tree.append(expected);
     try {
@@ -354,11 +356,11 @@ public final class ExportVerifier {
       if (leaf.index() != index) {
         throw new ForgedException("event " + index + " was signed as event " + leaf.index());
       }
-      requireContent(event, leaf);
+      requirePayloadDigest(event, leaf);
       gaps = gaps.with(leaf, event.payload(), true);
       group.add(index, event.payload() == null);
-      emptied += event.payload() == null ? 1 : 0;
-      progress.event(leaf, expected);
+      emptiedEvents += event.payload() == null ? 1 : 0;
+      progress.onEvent(leaf, expected);
       return leaf.time();
     } catch (IllegalArgumentException e) {
       throw new ForgedException("event " + index + ": " + e.getMessage());
@@ -366,19 +368,22 @@ public final class ExportVerifier {
   }
 
   /** Describes how an event was tampered with, as far as the following line reveals it. */
-  private String difference(long index, Line found, Hash expected)
+  private String describeMismatch(long index, Line found, Hash expected)
       throws IOException, ForgedException {
     if (found == None.END) {
-      return "events %d to %d were removed".formatted(index, signed.size());
+      return "events %d to %d were removed".formatted(index, checkpoint.size());
     }
-    boolean isNext = in.next() instanceof Event next && Hash.leaf(next.leaf()).equals(expected);
+    boolean expectedComesNext =
+        in.next() instanceof Event next && Hash.leaf(next.leaf()).equals(expected);
     long other = found instanceof Event event ? index(event) : index;
     if (found instanceof Other || other > index) {
-      return isNext
+      return expectedComesNext
           ? "events were reordered: event %d is before event %d".formatted(other, index)
           : "event " + index + " was removed";
     }
-    return isNext ? "an event was added before event " + index : "event " + index + " was changed";
+    return expectedComesNext
+        ? "an event was added before event " + index
+        : "event " + index + " was changed";
   }
 
   private static long index(Event event) {
@@ -397,25 +402,25 @@ public final class ExportVerifier {
       throws IOException, ForgedException {
     ExportVerifier left = new ExportVerifier(one);
     ExportVerifier right = new ExportVerifier(other);
-    long after = Math.max(left.start.after(), right.start.after());
+    long after = Math.max(left.start.archivedIndex(), right.start.archivedIndex());
     left.skipTo(after);
     right.skipTo(after);
     for (long index = after + 1; ; index++) {
-      Event mine = left.in.nextEvent();
-      Event its = right.in.nextEvent();
-      if (mine == null || its == null) {
+      Event leftEvent = left.in.nextEvent();
+      Event rightEvent = right.in.nextEvent();
+      if (leftEvent == null || rightEvent == null) {
         return OptionalLong.empty();
       }
-      boolean haveBoth = mine.payload() != null && its.payload() != null;
-      if (!Arrays.equals(mine.leaf(), its.leaf())
-          || (haveBoth && !Arrays.equals(mine.payload(), its.payload()))) {
+      boolean haveBoth = leftEvent.payload() != null && rightEvent.payload() != null;
+      if (!Arrays.equals(leftEvent.leaf(), rightEvent.leaf())
+          || (haveBoth && !Arrays.equals(leftEvent.payload(), rightEvent.payload()))) {
         return OptionalLong.of(index);
       }
     }
   }
 
   private void skipTo(long index) throws IOException, ForgedException {
-    long read = start.after();
+    long read = start.archivedIndex();
     while (read < index && in.nextEvent() != null) {
       read++;
     }

@@ -12,50 +12,52 @@ import java.util.List;
 final class GapGroup {
   private final String name;
   private final List<Long> indexes = new ArrayList<>();
-  private final BitSet blank = new BitSet();
+  private final BitSet emptied = new BitSet();
 
   GapGroup(String name) {
     this.name = name;
   }
 
-  void add(long index, boolean isBlank) {
-    blank.set(indexes.size(), isBlank);
+  void add(long index, boolean isEmptied) {
+    emptied.set(indexes.size(), isEmptied);
     indexes.add(index);
   }
 
   /** Throws unless the {@linkplain ExportLines#gaps signed list} matches the actual gaps. */
-  void requireSigned(String gaps, Hash root, List<VerifierKey> signers) throws ForgedException {
-    BitSet differing = listed(gaps, root, signers);
-    differing.xor(blank);
+  void requireSigned(String signedList, Hash root, List<VerifierKey> signers)
+      throws ForgedException {
+    BitSet differing = parseSignedList(signedList, root, signers);
+    differing.xor(emptied);
     int first = differing.nextSetBit(0);
     if (first >= indexes.size()) {
-      throw changed();
+      throw listChanged();
     }
     if (first >= 0) {
       throw new ForgedException(
           "event %d was %s after the file was signed"
-              .formatted(indexes.get(first), blank.get(first) ? "blanked" : "filled in"));
+              .formatted(indexes.get(first), emptied.get(first) ? "blanked" : "filled in"));
     }
   }
 
-  private BitSet listed(String gaps, Hash root, List<VerifierKey> signers) throws ForgedException {
-    if (gaps.isEmpty()) {
+  private BitSet parseSignedList(String signedList, Hash root, List<VerifierKey> signers)
+      throws ForgedException {
+    if (signedList.isEmpty()) {
       return new BitSet();
     }
     try {
-      SignedNote note = SignedNote.parse(gaps);
+      SignedNote note = SignedNote.parse(signedList);
       String prefix = ExportLines.gapsPrefix(root, name);
       if (!note.text().startsWith(prefix) || note.signedBy(signers).isEmpty()) {
-        throw changed();
+        throw listChanged();
       }
       return BitSet.valueOf(
           Base64.getDecoder().decode(note.text().substring(prefix.length()).strip()));
     } catch (IllegalArgumentException _) {
-      throw changed();
+      throw listChanged();
     }
   }
 
-  private ForgedException changed() {
+  private ForgedException listChanged() {
     return new ForgedException("the list of events without content was changed (" + name + ")");
   }
 }

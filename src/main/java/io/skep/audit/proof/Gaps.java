@@ -12,48 +12,50 @@ import org.jspecify.annotations.Nullable;
  * distinguishes legitimate removal from tampering.
  *
  * @param events how many events of services, tasks and other objects have no content
- * @param last the highest index of such an event, even if it is outside a file's range
- * @param lastRecord the index of the last retention event that itself has no content
+ * @param lastIndex the highest index of such an event, even if it is outside a file's range
+ * @param lastEmptiedRemoval the index of the last retention event that itself has no content
  * @param refusals how many refused commands have no content; no event records their removal
  * @param removal the newest retention event
  */
-public record Gaps(long events, long last, long lastRecord, long refusals, Removal removal) {
+public record Gaps(
+    long events, long lastIndex, long lastEmptiedRemoval, long refusals, Removal removal) {
   public static final Gaps NONE = new Gaps(0, 0, 0, 0, new Removal(0, 0, 0));
 
-  private static final String RECORDS = EntityKind.HISTORY.persistenceId("swarm");
+  private static final String RETENTION_ENTITY = EntityKind.HISTORY.persistenceId("swarm");
 
   /**
    * A retention event, {@code history-removed}.
    *
-   * @param at its own index
+   * @param index its own index
    * @param horizon the index of the last event that may have lost its content
    * @param events how many events have lost their content since the swarm was created
    */
-  public record Removal(long at, long horizon, long events) {}
+  public record Removal(long index, long horizon, long events) {}
 
   /**
    * Returns these gaps updated with one more event, whose content must already be verified.
    *
-   * @param counts false for an event from outside a file's range, which another file counts
+   * @param isCounted false for an event from outside a file's range, which another file counts
    * @throws ForgedException if the event has no content, but is of a kind that retention never
    *     empties
    */
-  Gaps with(EventRecord event, byte @Nullable [] payload, boolean counts) throws ForgedException {
+  Gaps with(EventRecord event, byte @Nullable [] payload, boolean isCounted)
+      throws ForgedException {
     long index = event.index();
-    int one = counts ? 1 : 0;
-    if (event.entity().equals(RECORDS)) {
+    int increment = isCounted ? 1 : 0;
+    if (event.entity().equals(RETENTION_ENTITY)) {
       return plus(
           payload == null
               ? new Gaps(0, 0, index, 0, NONE.removal)
-              : new Gaps(0, 0, 0, 0, removal(index, payload)));
+              : new Gaps(0, 0, 0, 0, parseRemoval(index, payload)));
     }
     if (payload != null) {
       return this;
     }
     return switch (EntityKind.of(event.entity())) {
       case SERVICE, TASK, SECRET, CONFIG, NETWORK, VOLUME, DEPLOYMENT, DATA, REQUEST ->
-          plus(new Gaps(one, index, 0, 0, NONE.removal));
-      case REFUSAL -> plus(new Gaps(0, 0, 0, one, NONE.removal));
+          plus(new Gaps(increment, index, 0, 0, NONE.removal));
+      case REFUSAL -> plus(new Gaps(0, 0, 0, increment, NONE.removal));
       case SWARM, NODE, SUBSCRIPTION, MOVE, ACCESS, EXEC, HISTORY, TERM ->
           throw new ForgedException(
               "event %d was blanked: the retention never removes the content of %s"
@@ -61,7 +63,7 @@ public record Gaps(long events, long last, long lastRecord, long refusals, Remov
     };
   }
 
-  private static Removal removal(long index, byte[] payload) {
+  private static Removal parseRemoval(long index, byte[] payload) {
     try {
       JsonNode event = new CBORMapper().readTree(payload).path(1);
       return new Removal(index, event.path("index").asLong(), event.path("events").asLong());
@@ -73,33 +75,33 @@ public record Gaps(long events, long last, long lastRecord, long refusals, Remov
   public Gaps plus(Gaps other) {
     return new Gaps(
         events + other.events,
-        Math.max(last, other.last),
-        Math.max(lastRecord, other.lastRecord),
+        Math.max(lastIndex, other.lastIndex),
+        Math.max(lastEmptiedRemoval, other.lastEmptiedRemoval),
         refusals + other.refusals,
-        removal.at() >= other.removal.at() ? removal : other.removal);
+        removal.index() >= other.removal.index() ? removal : other.removal);
   }
 
   /** Keeps only the retention event; for files whose gaps a trusted key has signed. */
-  public Gaps signed() {
+  public Gaps withoutGaps() {
     return new Gaps(0, 0, 0, 0, removal);
   }
 
   /** Throws unless the newest retention event accounts for all gaps other than refusals. */
   public void requireRecorded() throws ForgedException {
-    if (lastRecord > 0 && lastRecord >= removal.at()) {
+    if (lastEmptiedRemoval > 0 && lastEmptiedRemoval >= removal.index()) {
       throw new ForgedException(
           "event "
-              + lastRecord
+              + lastEmptiedRemoval
               + " was blanked: the newest record of the retention keeps its content");
     }
-    if (last > removal.horizon()) {
+    if (lastIndex > removal.horizon()) {
       throw new ForgedException(
-          "event " + last + " was blanked: no record of the retention accounts for it");
+          "event " + lastIndex + " was blanked: no record of the retention accounts for it");
     }
     if (events > removal.events()) {
       throw new ForgedException(
           "events up to %d were blanked: %d have no content, but the retention has removed that of %d"
-              .formatted(last, events, removal.events()));
+              .formatted(lastIndex, events, removal.events()));
     }
   }
 }

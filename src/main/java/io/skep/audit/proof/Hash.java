@@ -15,8 +15,8 @@ public final class Hash {
   /** The root of a tree without leaves. */
   public static final Hash EMPTY = new Hash(Sha256.newDigest().digest());
 
-  private static final byte LEAF = 0;
-  private static final byte NODE = 1;
+  private static final byte LEAF_PREFIX = 0;
+  private static final byte NODE_PREFIX = 1;
 
   private final byte[] bytes;
 
@@ -25,10 +25,10 @@ public final class Hash {
   }
 
   /** Splits concatenated hashes. */
-  public static List<Hash> all(byte[] tile) {
-    List<Hash> all = new ArrayList<>(tile.length / BYTES);
-    for (int at = 0; at < tile.length; at += BYTES) {
-      all.add(new Hash(Arrays.copyOfRange(tile, at, at + BYTES)));
+  public static List<Hash> split(byte[] concatenated) {
+    List<Hash> all = new ArrayList<>(concatenated.length / BYTES);
+    for (int at = 0; at < concatenated.length; at += BYTES) {
+      all.add(new Hash(Arrays.copyOfRange(concatenated, at, at + BYTES)));
     }
     return all;
   }
@@ -52,13 +52,13 @@ public final class Hash {
 
   public static Hash leaf(byte[] entry) {
     MessageDigest digest = Sha256.newDigest();
-    digest.update(LEAF);
+    digest.update(LEAF_PREFIX);
     return new Hash(digest.digest(entry));
   }
 
   public static Hash node(Hash left, Hash right) {
     MessageDigest digest = Sha256.newDigest();
-    digest.update(NODE);
+    digest.update(NODE_PREFIX);
     digest.update(left.bytes);
     return new Hash(digest.digest(right.bytes));
   }

@@ -6,14 +6,14 @@ import java.io.Reader;
 /** A reader that fails on overlong lines, since a small gzip file can hold a line of any length. */
 final class LineLimit extends Reader {
   /** In characters. No journal stores an event above 16 MiB, which base64 makes a third longer. */
-  static final int LONGEST = 24 << 20;
+  static final int MAX_LINE_LENGTH = 24 << 20;
 
   private final Reader in;
-  private long length;
+  private long lineLength;
 
   static final class ExceededException extends IOException {
     private ExceededException() {
-      super("a line is too long (expected: <= " + LONGEST + " characters)");
+      super("a line is too long (expected: <= " + MAX_LINE_LENGTH + " characters)");
     }
   }
 
@@ -22,11 +22,11 @@ final class LineLimit extends Reader {
   }
 
   @Override
-  public int read(char[] into, int from, int most) throws IOException {
-    int read = in.read(into, from, most);
-    for (int at = from; at < from + read; at++) {
-      length = into[at] == '\n' ? 0 : length + 1;
-      if (length > LONGEST) {
+  public int read(char[] buffer, int offset, int maxChars) throws IOException {
+    int read = in.read(buffer, offset, maxChars);
+    for (int at = offset; at < offset + read; at++) {
+      lineLength = buffer[at] == '\n' ? 0 : lineLength + 1;
+      if (lineLength > MAX_LINE_LENGTH) {
         throw new ExceededException();
       }
     }

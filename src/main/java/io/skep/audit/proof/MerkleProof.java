@@ -17,9 +17,9 @@ public final class MerkleProof {
     if (leaf < 0 || leaf >= size) {
       throw new IllegalArgumentException("leaf: " + leaf + " (expected: 0 to " + (size - 1) + ")");
     }
-    MerkleProof made = new MerkleProof(hashes);
-    made.include(leaf, 0, size);
-    return made.proof;
+    MerkleProof builder = new MerkleProof(hashes);
+    builder.addPath(leaf, 0, size);
+    return builder.proof;
   }
 
   /** Proves that the tree of size {@code from} is a prefix of the tree of size {@code to}. */
@@ -27,41 +27,41 @@ public final class MerkleProof {
     if (from < 0 || from > to) {
       throw new IllegalArgumentException("size: " + from + " (expected: 0 to " + to + ")");
     }
-    MerkleProof made = new MerkleProof(hashes);
+    MerkleProof builder = new MerkleProof(hashes);
     if (from > 0) {
-      made.connect(from, 0, to, true);
+      builder.addSubproof(from, 0, to, true);
     }
-    return made.proof;
+    return builder.proof;
   }
 
-  private void include(long leaf, long start, long end) {
+  private void addPath(long leaf, long start, long end) {
     if (end - start == 1) {
       return;
     }
-    long middle = start + half(end - start);
+    long middle = start + splitPoint(end - start);
     if (leaf < middle) {
-      include(leaf, start, middle);
+      addPath(leaf, start, middle);
       proof.add(root(middle, end));
     } else {
-      include(leaf, middle, end);
+      addPath(leaf, middle, end);
       proof.add(root(start, middle));
     }
   }
 
   /** SUBPROOF of the RFC. {@code known} is its flag b: the verifier has this subtree's root. */
-  private void connect(long from, long start, long end, boolean known) {
+  private void addSubproof(long from, long start, long end, boolean known) {
     if (from == end) {
       if (!known) {
         proof.add(root(start, end));
       }
       return;
     }
-    long middle = start + half(end - start);
+    long middle = start + splitPoint(end - start);
     if (from <= middle) {
-      connect(from, start, middle, known);
+      addSubproof(from, start, middle, known);
       proof.add(root(middle, end));
     } else {
-      connect(from, middle, end, false);
+      addSubproof(from, middle, end, false);
       proof.add(root(start, middle));
     }
   }
@@ -72,12 +72,12 @@ public final class MerkleProof {
       int height = Long.numberOfTrailingZeros(size);
       return hashes.hash(height, start >> height);
     }
-    long middle = start + half(size);
+    long middle = start + splitPoint(size);
     return Hash.node(root(start, middle), root(middle, end));
   }
 
   /** The largest power of two that is smaller than the size. */
-  private static long half(long size) {
+  private static long splitPoint(long size) {
     return Long.highestOneBit(size - 1);
   }
 }

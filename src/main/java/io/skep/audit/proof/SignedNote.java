@@ -13,9 +13,9 @@ import java.util.List;
  * @param text ends with a newline
  */
 public record SignedNote(String text, List<Line> signatures) {
-  static final String SIGNED = "\u2014 ";
+  static final String SIGNATURE_PREFIX = "\u2014 ";
 
-  private static final String BETWEEN = "\n\n";
+  private static final String SEPARATOR = "\n\n";
 
   /** A signature line, with the name and the ID of the signer's key. */
   public record Line(String name, int id, byte[] signature) {}
@@ -30,30 +30,32 @@ public record SignedNote(String text, List<Line> signatures) {
    * @throws IllegalArgumentException if it is malformed
    */
   public static SignedNote parse(String note) {
-    int end = note.lastIndexOf(BETWEEN);
+    int end = note.lastIndexOf(SEPARATOR);
     if (end < 0 || !note.endsWith("\n")) {
       throw new IllegalArgumentException(
           "not a signed note (expected: a text, an empty line and signatures)");
     }
     List<Line> lines = new ArrayList<>();
-    note.substring(end + BETWEEN.length()).lines().forEach(line -> lines.add(line(line)));
+    note.substring(end + SEPARATOR.length())
+        .lines()
+        .forEach(line -> lines.add(parseSignature(line)));
     return new SignedNote(note.substring(0, end + 1), lines);
   }
 
-  private static Line line(String text) {
-    String[] words = text.split(" ", -1);
-    if (text.startsWith(SIGNED) && words.length == 3) {
-      byte[] both = Base64.getDecoder().decode(words[2]);
-      if (both.length > Integer.BYTES
-          && Base64.getEncoder().encodeToString(both).equals(words[2])) {
+  private static Line parseSignature(String text) {
+    String[] fields = text.split(" ", -1);
+    if (text.startsWith(SIGNATURE_PREFIX) && fields.length == 3) {
+      byte[] idAndSignature = Base64.getDecoder().decode(fields[2]);
+      if (idAndSignature.length > Integer.BYTES
+          && Base64.getEncoder().encodeToString(idAndSignature).equals(fields[2])) {
         return new Line(
-            words[1],
-            ByteBuffer.wrap(both).getInt(),
-            Arrays.copyOfRange(both, Integer.BYTES, both.length));
+            fields[1],
+            ByteBuffer.wrap(idAndSignature).getInt(),
+            Arrays.copyOfRange(idAndSignature, Integer.BYTES, idAndSignature.length));
       }
     }
     throw new IllegalArgumentException(
-        "signature: " + text + " (expected: '" + SIGNED + "NAME SIGNATURE')");
+        "signature: " + text + " (expected: '" + SIGNATURE_PREFIX + "NAME SIGNATURE')");
   }
 
   /**

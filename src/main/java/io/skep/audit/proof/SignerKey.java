@@ -15,11 +15,11 @@ import java.util.List;
 /** An Ed25519 key pair that signs checkpoints of the event log, as in C2SP {@code signed-note}. */
 public final class SignerKey {
   private final VerifierKey verifier;
-  private final PrivateKey secret;
+  private final PrivateKey privateKey;
 
-  private SignerKey(VerifierKey verifier, PrivateKey secret) {
+  private SignerKey(VerifierKey verifier, PrivateKey privateKey) {
     this.verifier = verifier;
-    this.secret = secret;
+    this.privateKey = privateKey;
   }
 
   public static SignerKey create(String name) {
@@ -50,7 +50,7 @@ public final class SignerKey {
 
   /** Returns two lines: the public key, and the private key as base64 of PKCS #8. */
   public String toText() {
-    return verifier + "\n" + Base64.getEncoder().encodeToString(secret.getEncoded()) + "\n";
+    return verifier + "\n" + Base64.getEncoder().encodeToString(privateKey.getEncoded()) + "\n";
   }
 
   public VerifierKey verifier() {
@@ -58,7 +58,7 @@ public final class SignerKey {
   }
 
   /** Returns the text, which must end with a newline, followed by its signature. */
-  String note(String text) {
+  String signedNote(String text) {
     return text + "\n" + sign(text) + "\n";
   }
 
@@ -66,15 +66,18 @@ public final class SignerKey {
   String sign(String text) {
     try {
       Signature signer = Signature.getInstance("Ed25519");
-      signer.initSign(secret);
+      signer.initSign(privateKey);
       signer.update(text.getBytes(StandardCharsets.UTF_8));
       byte[] signature = signer.sign();
-      byte[] both =
+      byte[] idAndSignature =
           ByteBuffer.allocate(Integer.BYTES + signature.length)
               .putInt(verifier.id())
               .put(signature)
               .array();
-      return SignedNote.SIGNED + verifier.name() + " " + Base64.getEncoder().encodeToString(both);
+      return SignedNote.SIGNATURE_PREFIX
+          + verifier.name()
+          + " "
+          + Base64.getEncoder().encodeToString(idAndSignature);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("Ed25519 cannot sign with " + verifier, e);
     }

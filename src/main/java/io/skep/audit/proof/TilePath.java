@@ -35,12 +35,12 @@ public record TilePath(long index, int width) {
   public static TilePath parse(String path) {
     Matcher parts = PATH.matcher(path);
     if (parts.matches()) {
-      TilePath read =
+      TilePath parsed =
           new TilePath(
               Long.parseLong(parts.group(1).replaceAll("[x/]", "")),
               parts.group(2) == null ? WIDTH : Integer.parseInt(parts.group(2)));
-      if (read.toString().equals(path)) {
-        return read;
+      if (parsed.toString().equals(path)) {
+        return parsed;
       }
     }
     throw new IllegalArgumentException(
@@ -48,9 +48,9 @@ public record TilePath(long index, int width) {
   }
 
   /** Returns the tile that contains a given hash of a level. */
-  public static TilePath around(long hash, long hashes) {
-    long index = hash / WIDTH;
-    return new TilePath(index, (int) Math.min(WIDTH, hashes - index * WIDTH));
+  public static TilePath containing(long hashIndex, long hashesInLevel) {
+    long index = hashIndex / WIDTH;
+    return new TilePath(index, (int) Math.min(WIDTH, hashesInLevel - index * WIDTH));
   }
 
   @Override

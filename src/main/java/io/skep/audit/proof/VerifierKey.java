@@ -21,29 +21,29 @@ import java.util.List;
  * @param key the raw key, without its X.509 header
  */
 public record VerifierKey(String name, Type type, byte[] key) {
-  private static final String ED25519_FRAME = "302a300506032b6570032100";
+  private static final String ED25519_X509_HEADER = "302a300506032b6570032100";
 
   /** The signature type, which determines the algorithm and what is signed. */
   public enum Type {
     /** Signs the text of the note. */
-    ED25519(1, "Ed25519", 32, ED25519_FRAME),
+    ED25519(1, "Ed25519", 32, ED25519_X509_HEADER),
     /** Signs the text and a timestamp, as log witnesses do in C2SP {@code tlog-cosignature}. */
-    COSIGNATURE(4, "Ed25519", 32, ED25519_FRAME),
+    COSIGNATURE(4, "Ed25519", 32, ED25519_X509_HEADER),
     /** Signs the checkpoint, a timestamp and the key's name; also C2SP {@code tlog-cosignature}. */
     ML_DSA_COSIGNATURE(6, "ML-DSA-44", 1312, "30820532300b06096086480165030403110382052100");
 
-    private final byte number;
+    private final byte typeByte;
     private final String algorithm;
     private final int keyBytes;
 
     /** The bytes that precede the key in its X.509 encoding, in hex. */
-    private final String frame;
+    private final String x509Header;
 
-    Type(int number, String algorithm, int keyBytes, String frame) {
-      this.number = (byte) number;
+    Type(int typeByte, String algorithm, int keyBytes, String x509Header) {
+      this.typeByte = (byte) typeByte;
       this.algorithm = algorithm;
       this.keyBytes = keyBytes;
-      this.frame = frame;
+      this.x509Header = x509Header;
     }
   }
 
@@ -75,13 +75,13 @@ public record VerifierKey(String name, Type type, byte[] key) {
   public static VerifierKey parse(String text) {
     String[] parts = text.strip().split("\\+", 3);
     if (parts.length == 3) {
-      byte[] typed = Base64.getDecoder().decode(parts[2]);
+      byte[] typeAndKey = Base64.getDecoder().decode(parts[2]);
       for (Type type : Type.values()) {
-        if (typed.length > 0 && typed[0] == type.number) {
-          VerifierKey read =
-              new VerifierKey(parts[0], type, Arrays.copyOfRange(typed, 1, typed.length));
-          if (HexFormat.of().toHexDigits(read.id()).equals(parts[1])) {
-            return read;
+        if (typeAndKey.length > 0 && typeAndKey[0] == type.typeByte) {
+          VerifierKey parsed =
+              new VerifierKey(parts[0], type, Arrays.copyOfRange(typeAndKey, 1, typeAndKey.length));
+          if (HexFormat.of().toHexDigits(parsed.id()).equals(parts[1])) {
+            return parsed;
           }
         }
       }
@@ -96,7 +96,7 @@ public record VerifierKey(String name, Type type, byte[] key) {
   int id() {
     MessageDigest digest = Sha256.newDigest();
     digest.update((name + "\n").getBytes(StandardCharsets.UTF_8));
-    digest.update(type.number);
+    digest.update(type.typeByte);
     return ByteBuffer.wrap(digest.digest(key)).getInt();
   }
 
@@ -110,17 +110,21 @@ public record VerifierKey(String name, Type type, byte[] key) {
       byte[] signed =
           switch (type) {
             case ED25519 -> text.getBytes(StandardCharsets.UTF_8);
-            case COSIGNATURE -> Cosigned.text(in.getLong(), text);
+            case COSIGNATURE -> CosignatureMessage.forEd25519(in.getLong(), text);
             case ML_DSA_COSIGNATURE ->
-                Cosigned.tree(name, in.getLong(), Checkpoint.of(new SignedNote(text, List.of())));
+                CosignatureMessage.forMlDsa(
+                    name, in.getLong(), Checkpoint.of(new SignedNote(text, List.of())));
           };
-      byte[] frame = HexFormat.of().parseHex(type.frame);
+      byte[] x509Header = HexFormat.of().parseHex(type.x509Header);
       Signature verifier = Signature.getInstance(type.algorithm);
       verifier.initVerify(
           KeyFactory.getInstance(type.algorithm)
               .generatePublic(
                   new X509EncodedKeySpec(
-                      ByteBuffer.allocate(frame.length + key.length).put(frame).put(key).array())));
+                      ByteBuffer.allocate(x509Header.length + key.length)
+                          .put(x509Header)
+                          .put(key)
+                          .array())));
       verifier.update(signed);
       return verifier.verify(Arrays.copyOfRange(signature, in.position(), signature.length));
     } catch (GeneralSecurityException | IllegalArgumentException malformed) {
@@ -140,11 +144,11 @@ public record VerifierKey(String name, Type type, byte[] key) {
 
   @Override
   public String toString() {
-    byte[] typed = ByteBuffer.allocate(1 + key.length).put(type.number).put(key).array();
+    byte[] typeAndKey = ByteBuffer.allocate(1 + key.length).put(type.typeByte).put(key).array();
     return name
         + "+"
         + HexFormat.of().toHexDigits(id())
         + "+"
-        + Base64.getEncoder().encodeToString(typed);
+        + Base64.getEncoder().encodeToString(typeAndKey);
   }
 }

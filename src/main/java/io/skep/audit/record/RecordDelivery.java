@@ -9,16 +9,16 @@ public interface RecordDelivery {
   final class Undelivered extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean held;
+    private final boolean awaitsUpgrade;
 
-    public Undelivered(String why, boolean held) {
-      super(why);
-      this.held = held;
+    public Undelivered(String reason, boolean awaitsUpgrade) {
+      super(reason);
+      this.awaitsUpgrade = awaitsUpgrade;
     }
 
     /** Whether the records only wait for an upgrade to finish, which is not a fault. */
-    public boolean isHeld() {
-      return held;
+    public boolean isAwaitingUpgrade() {
+      return awaitsUpgrade;
     }
   }
 

@@ -29,40 +29,40 @@ import java.util.concurrent.CompletionStage;
  */
 public record RecordIntake(LiveView view, Commands commands, InstantSource clock) {
   /** Actions that stop or pause a container. {@code skep why} looks them up by task. */
-  private static final Set<String> OF_TASK =
+  private static final Set<String> TASK_ACTIONS =
       Set.of("stop", "kill", "remove", "restart", "pause", "unpause");
 
   /**
    * Writes records in order, skipping those that are already in the log.
    *
-   * @param own whether the sending node is the leader itself
+   * @param isLocal whether the sending node is the leader itself
    * @return a stage that fails with {@link Undelivered} if a record was not written
    */
-  public CompletionStage<Void> accept(NodeId node, boolean own, List<RequestRecord> records) {
+  public CompletionStage<Void> accept(NodeId node, boolean isLocal, List<RequestRecord> records) {
     if (!view.current().allows(Feature.REQUEST_RECORDS)) {
-      return CompletableFuture.failedFuture(held());
+      return CompletableFuture.failedFuture(awaitingUpgrade());
     }
     CompletionStage<Void> written = CompletableFuture.completedFuture(null);
     for (RequestRecord record : records) {
-      written = written.thenCompose(before -> write(node, own, record));
+      written = written.thenCompose(before -> write(node, isLocal, record));
     }
     return written;
   }
 
   /** The failure to report while the swarm's data format is too old for request records. */
-  public static Undelivered held() {
+  public static Undelivered awaitingUpgrade() {
     return new Undelivered("they wait for 'skep upgrade finish'", true);
   }
 
-  /** Returns the entity ID shared by the task's {@link #OF_TASK} requests; else empty. */
+  /** Returns the entity ID shared by the task's {@link #TASK_ACTIONS} requests; else empty. */
   public static Optional<String> sharedEntity(String action, String task) {
-    return OF_TASK.contains(action) && !task.isEmpty()
+    return TASK_ACTIONS.contains(action) && !task.isEmpty()
         ? Optional.of(RequestServed.entityOf(task))
         : Optional.empty();
   }
 
-  private CompletionStage<Void> write(NodeId node, boolean own, RequestRecord record) {
-    RequestServed served = checked(node, record.served());
+  private CompletionStage<Void> write(NodeId node, boolean isLocal, RequestRecord record) {
+    RequestServed served = sanitize(node, record.served());
     String request = record.id().replaceAll("[^a-z0-9]", "");
     String entity =
         sharedEntity(served.action(), served.task()).orElse(request + "-" + node.value());
@@ -70,7 +70,7 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
     Meta meta =
         new Meta(
             clock.instant(),
-            !client.isClient() ? Principal.node(node) : own ? client : client.at(node),
+            !client.isClient() ? Principal.node(node) : isLocal ? client : client.viaManager(node),
             Cause.command(request, record.request()),
             isManager(node) ? record.approved() : null);
     List<String> command = record.command();
@@ -78,7 +78,7 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
         command == null
             ? commands.request(entity, served, meta)
             : commands
-                .exec(entity, entered(served, command), meta)
+                .exec(entity, toContainerEntered(served, command), meta)
                 .thenCompose(
                     // If the record is refused, as when it exceeds the entry size limit, write it
                     // without the command, so that it does not block later records.
@@ -98,43 +98,43 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
     return view.current().node(node).filter(it -> it.value().managerStatus() != null).isPresent();
   }
 
-  private static ContainerEntered entered(RequestServed it, List<String> command) {
+  private static ContainerEntered toContainerEntered(RequestServed served, List<String> command) {
     return new ContainerEntered(
-        it.action(),
-        it.name(),
-        it.service(),
+        served.action(),
+        served.name(),
+        served.service(),
         command,
-        it.details(),
-        it.task(),
-        it.node(),
-        it.at(),
-        it.status());
+        served.details(),
+        served.task(),
+        served.node(),
+        served.at(),
+        served.status());
   }
 
   /**
    * Fills in the node, and clears the task and service if the task is malformed or on another node,
    * because the task ID comes from container labels, which anybody can copy.
    */
-  private RequestServed checked(NodeId node, RequestServed it) {
-    boolean wellFormed = it.task().matches("[a-z0-9]{1,64}");
-    Task known =
+  private RequestServed sanitize(NodeId node, RequestServed served) {
+    boolean wellFormed = served.task().matches("[a-z0-9]{1,64}");
+    Task task =
         wellFormed
-            ? view.current().task(new TaskId(it.task())).map(Versioned::value).orElse(null)
+            ? view.current().task(new TaskId(served.task())).map(Versioned::value).orElse(null)
             : null;
     boolean foreign =
-        known == null ? !wellFormed && !it.task().isEmpty() : !node.equals(known.nodeId());
+        task == null ? !wellFormed && !served.task().isEmpty() : !node.equals(task.nodeId());
     return new RequestServed(
-        it.action(),
-        it.kind(),
-        it.name(),
-        it.id(),
-        foreign ? "" : it.task(),
-        foreign ? "" : known == null ? it.service() : OneOff.owner(known.serviceId()).value(),
-        foreign ? "" : known == null ? it.serviceName() : OneOff.ownerName(known.serviceName()),
-        it.details(),
+        served.action(),
+        served.kind(),
+        served.name(),
+        served.id(),
+        foreign ? "" : served.task(),
+        foreign ? "" : task == null ? served.service() : OneOff.owner(task.serviceId()).value(),
+        foreign ? "" : task == null ? served.serviceName() : OneOff.ownerName(task.serviceName()),
+        served.details(),
         node.value(),
-        it.at(),
-        it.status(),
-        it.repeated());
+        served.at(),
+        served.status(),
+        served.repeated());
   }
 }

@@ -23,26 +23,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class RequestLog implements AutoCloseable {
   /** The total size of pending records, enough for about 20,000. */
-  public static final long MOST_BYTES = 8 << 20;
+  public static final long MAX_SPOOL_BYTES = 8 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(RequestLog.class);
-  private static final int BATCH = 50;
-  private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration RETRY_HELD = Duration.ofSeconds(5);
-  private static final Duration STUCK = Duration.ofMinutes(1);
+  private static final int BATCH_SIZE = 50;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Duration UPGRADE_RETRY_DELAY = Duration.ofSeconds(5);
+  private static final Duration STUCK_THRESHOLD = Duration.ofMinutes(1);
 
-  private final Path folder;
-  private final Supplier<Optional<NodeId>> member;
+  private final Path directory;
+  private final Supplier<Optional<NodeId>> memberId;
   private final RecordDelivery delivery;
   private final InstantSource clock;
-  private final long mostBytes;
-  private final Semaphore urged = new Semaphore(0);
+  private final long maxBytes;
+  private final Semaphore retryNow = new Semaphore(0);
 
   private Optional<NodeId> node = Optional.empty();
   private @Nullable Spool spool;
-  private Repeats repeats = new Repeats();
-  private @Nullable Thread courier;
-  private boolean counting;
+  private RepeatAggregator repeats = new RepeatAggregator();
+  private @Nullable Thread sender;
+  private boolean flushScheduled;
   private boolean closed;
   private @Nullable Undelivered failure;
   private Instant failingSince = Instant.MAX;
@@ -51,7 +51,7 @@ public final class RequestLog implements AutoCloseable {
   private long delivered;
 
   /** A running request whose record is on disk, still without its outcome. */
-  public interface Begun {
+  public interface OpenRequest {
     /** Completes the record, or drops it if none is given. */
     void end(Optional<RequestRecord> record);
   }
@@ -59,55 +59,59 @@ public final class RequestLog implements AutoCloseable {
   /**
    * Creates the log of a daemon.
    *
-   * @param folder the data directory of the node's current swarm
-   * @param member returns the node's ID while it is in a swarm, even a locked one
+   * @param directory the data directory of the node's current swarm
+   * @param memberId returns the node's ID while it is in a swarm, even a locked one
    */
   public RequestLog(
-      Path folder,
-      Supplier<Optional<NodeId>> member,
+      Path directory,
+      Supplier<Optional<NodeId>> memberId,
       RecordDelivery delivery,
       InstantSource clock,
-      long mostBytes) {
-    this.folder = folder;
-    this.member = member;
+      long maxBytes) {
+    this.directory = directory;
+    this.memberId = memberId;
     this.delivery = delivery;
     this.clock = clock;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   public boolean isRecording() {
-    return member.get().isPresent();
+    return memberId.get().isPresent();
   }
 
   private Optional<Spool> spool() {
-    Optional<NodeId> now = member.get();
-    if (!now.equals(node)) {
-      if (spool != null && spool.waiting() > 0) {
-        LOG.warn("{} records of requests never reached the swarm that was left", spool.waiting());
+    Optional<NodeId> currentId = memberId.get();
+    if (!currentId.equals(node)) {
+      if (spool != null && spool.pendingCount() > 0) {
+        LOG.warn(
+            "{} records of requests never reached the swarm that was left", spool.pendingCount());
       }
-      node = now;
+      node = currentId;
       spool =
-          now.map(id -> new Spool(folder.resolve("requests-" + id.value() + ".jsonl"), mostBytes))
+          currentId
+              .map(
+                  id -> new Spool(directory.resolve("requests-" + id.value() + ".jsonl"), maxBytes))
               .orElse(null);
-      repeats = new Repeats();
+      repeats = new RepeatAggregator();
       failure = null;
     }
     return Optional.ofNullable(spool);
   }
 
   /** Stores the record of a request before the request is executed. */
-  public synchronized Begun begin(RequestRecord record) {
-    Spool its = closed ? null : spool().orElse(null);
-    if (its == null || !its.begin(record)) {
+  public synchronized OpenRequest begin(RequestRecord record) {
+    Spool current = closed ? null : spool().orElse(null);
+    if (current == null || !current.begin(record)) {
       resume();
       return outcome -> {};
     }
-    return outcome -> end(its, record, outcome);
+    return outcome -> end(current, record, outcome);
   }
 
-  private synchronized void end(Spool its, RequestRecord begun, Optional<RequestRecord> outcome) {
-    if (!closed && spool().filter(its::equals).isPresent()) {
-      outcome.ifPresentOrElse(its::end, () -> its.remove(List.of(begun)));
+  private synchronized void end(
+      Spool current, RequestRecord begun, Optional<RequestRecord> outcome) {
+    if (!closed && spool().filter(current::equals).isPresent()) {
+      outcome.ifPresentOrElse(current::end, () -> current.remove(List.of(begun)));
       resume();
     }
   }
@@ -118,57 +122,58 @@ public final class RequestLog implements AutoCloseable {
   }
 
   /** Like {@link #add}, for polled requests: repeats with the same key share a record. */
-  public synchronized void addFolded(String key, RequestRecord record) {
+  public synchronized void addAggregated(String key, RequestRecord record) {
     if (spool().isEmpty()) {
       return;
     }
-    repeats.due(clock.instant()).forEach(this::add);
-    if (repeats.admits(key, record, clock.instant())) {
+    repeats.closeExpired(clock.instant()).forEach(this::add);
+    if (repeats.admit(key, record, clock.instant())) {
       add(record);
     }
-    countLater();
+    scheduleFlush();
   }
 
-  private void countLater() {
-    if (!counting && !closed && repeats.hasFolded()) {
-      counting = true;
+  private void scheduleFlush() {
+    if (!flushScheduled && !closed && repeats.hasUnrecorded()) {
+      flushScheduled = true;
       CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES, Thread::startVirtualThread)
-          .execute(this::count);
+          .execute(this::flushRepeats);
     }
   }
 
-  private synchronized void count() {
-    counting = false;
-    repeats.due(clock.instant()).forEach(this::add);
-    countLater();
+  private synchronized void flushRepeats() {
+    flushScheduled = false;
+    repeats.closeExpired(clock.instant()).forEach(this::add);
+    scheduleFlush();
   }
 
   /** Starts sending the pending records, such as those from before a restart. */
   public synchronized void resume() {
-    if (courier == null && !closed && waiting() > 0) {
-      courier = Thread.ofVirtual().name("records").start(this::deliver);
+    if (sender == null && !closed && pendingCount() > 0) {
+      sender = Thread.ofVirtual().name("records").start(this::deliver);
     }
   }
 
-  private int waiting() {
-    return spool().map(Spool::waiting).orElse(0);
+  private int pendingCount() {
+    return spool().map(Spool::pendingCount).orElse(0);
   }
 
-  private record Batch(Spool from, List<RequestRecord> records) {}
+  private record Batch(Spool spool, List<RequestRecord> records) {}
 
   private void deliver() {
     try {
-      for (Batch batch = next(); batch != null; batch = next()) {
+      for (Batch batch = nextBatch(); batch != null; batch = nextBatch()) {
         try {
           delivery.send(batch.records());
-          sent(batch);
+          onSent(batch);
         } catch (RuntimeException e) {
           Undelivered why =
               e instanceof Undelivered known ? known : new Undelivered(e.toString(), false);
-          failed(why);
+          onFailure(why);
           var _ =
-              urged.tryAcquire(
-                  (why.isHeld() ? RETRY_HELD : RETRY).toMillis(), TimeUnit.MILLISECONDS);
+              retryNow.tryAcquire(
+                  (why.isAwaitingUpgrade() ? UPGRADE_RETRY_DELAY : RETRY_DELAY).toMillis(),
+                  TimeUnit.MILLISECONDS);
         }
       }
     } catch (InterruptedException e) {
@@ -176,29 +181,29 @@ public final class RequestLog implements AutoCloseable {
     }
   }
 
-  private synchronized @Nullable Batch next() {
-    Spool its = closed ? null : spool().orElse(null);
-    if (its == null || its.waiting() == 0) {
-      courier = null;
+  private synchronized @Nullable Batch nextBatch() {
+    Spool current = closed ? null : spool().orElse(null);
+    if (current == null || current.pendingCount() == 0) {
+      sender = null;
       notifyAll();
       return null;
     }
-    urged.drainPermits();
+    retryNow.drainPermits();
     attemptsBegun++;
-    return new Batch(its, its.next(BATCH));
+    return new Batch(current, current.next(BATCH_SIZE));
   }
 
-  private synchronized void sent(Batch batch) {
-    if (!closed && spool().filter(batch.from()::equals).isPresent()) {
-      batch.from().remove(batch.records());
+  private synchronized void onSent(Batch batch) {
+    if (!closed && spool().filter(batch.spool()::equals).isPresent()) {
+      batch.spool().remove(batch.records());
     }
     delivered += batch.records().size();
     failure = null;
     notifyAll();
   }
 
-  private synchronized void failed(Undelivered why) {
-    if (failure == null || failure.isHeld()) {
+  private synchronized void onFailure(Undelivered why) {
+    if (failure == null || failure.isAwaitingUpgrade()) {
       failingSince = clock.instant();
     }
     LOG.debug("records of requests are not delivered: {}", why.getMessage());
@@ -208,17 +213,17 @@ public final class RequestLog implements AutoCloseable {
   }
 
   /** Waits until the pending records are in the log, a new attempt fails, or time runs out. */
-  public synchronized void awaitDelivery(Duration limit) {
-    long wanted = delivered + waiting();
-    long before = attemptsBegun;
-    long end = System.nanoTime() + limit.toNanos();
+  public synchronized void awaitDelivery(Duration timeout) {
+    long target = delivered + pendingCount();
+    long attemptsBefore = attemptsBegun;
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      while (delivered < wanted
-          && courier != null
-          && lastFailedAttempt <= before
-          && end - System.nanoTime() > 0) {
-        urged.release();
-        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+      while (delivered < target
+          && sender != null
+          && lastFailedAttempt <= attemptsBefore
+          && deadline - System.nanoTime() > 0) {
+        retryNow.release();
+        TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -226,34 +231,36 @@ public final class RequestLog implements AutoCloseable {
   }
 
   /** Returns the problem for {@code skep health}; empty if records are stored and sent. */
-  public synchronized Optional<String> trouble() {
-    Spool its = spool().orElse(null);
-    if (its == null) {
+  public synchronized Optional<String> problem() {
+    Spool current = spool().orElse(null);
+    if (current == null) {
       return Optional.empty();
     }
     boolean stuck =
         failure != null
-            && (its.isFull()
-                || (!failure.isHeld() && !clock.instant().isBefore(failingSince.plus(STUCK))));
+            && (current.isFull()
+                || (!failure.isAwaitingUpgrade()
+                    && !clock.instant().isBefore(failingSince.plus(STUCK_THRESHOLD))));
     if (stuck && failure != null) {
       return Optional.of(
           "%s records of requests to this node are not in the swarm's log yet%s: %s."
               .formatted(
-                  its.waiting(),
-                  its.isFull() ? ", and further requests are only counted" : "",
+                  current.pendingCount(),
+                  current.isFull() ? ", and further requests are only counted" : "",
                   failure.getMessage()));
     }
-    return its.broken()
+    return current
+        .ioError()
         .map(why -> "Records of requests would be lost in a crash, as they are not stored: " + why);
   }
 
   /** Stores the counts of aggregated requests, and stops sending. */
   @Override
   public synchronized void close() {
-    repeats.due(clock.instant().plus(Repeats.PERIOD)).forEach(this::add);
+    repeats.closeExpired(clock.instant().plus(RepeatAggregator.PERIOD)).forEach(this::add);
     closed = true;
-    if (courier != null) {
-      courier.interrupt();
+    if (sender != null) {
+      sender.interrupt();
     }
   }
 }

@@ -26,45 +26,45 @@ public record RequestRecord(
     RequestServed served,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> command,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Approved approved) {
-  private static final int LONGEST_NAME = 300;
-  private static final int LONGEST_LIST = 4_000;
+  private static final int MAX_NAME_CHARS = 300;
+  private static final int MAX_LIST_CHARS = 4_000;
 
   public RequestRecord {
-    request = shortened(request, LONGEST_NAME).replaceAll("\\p{Cc}", "?");
-    command = command == null ? null : cut(command);
+    request = shortened(request, MAX_NAME_CHARS).replaceAll("\\p{Cc}", "?");
+    command = command == null ? null : truncate(command);
     served =
         new RequestServed(
-            shortened(served.action(), LONGEST_NAME),
-            shortened(served.kind(), LONGEST_NAME),
-            shortened(served.name(), LONGEST_NAME),
-            shortened(served.id(), LONGEST_NAME),
-            shortened(served.task(), LONGEST_NAME),
-            shortened(served.service(), LONGEST_NAME),
-            shortened(served.serviceName(), LONGEST_NAME),
-            cut(served.details()),
+            shortened(served.action(), MAX_NAME_CHARS),
+            shortened(served.kind(), MAX_NAME_CHARS),
+            shortened(served.name(), MAX_NAME_CHARS),
+            shortened(served.id(), MAX_NAME_CHARS),
+            shortened(served.task(), MAX_NAME_CHARS),
+            shortened(served.service(), MAX_NAME_CHARS),
+            shortened(served.serviceName(), MAX_NAME_CHARS),
+            truncate(served.details()),
             served.node(),
             served.at(),
             served.status(),
             served.repeated());
   }
 
-  /** Truncates the texts to a total of {@link #LONGEST_LIST} characters. Idempotent. */
-  private static List<String> cut(List<String> texts) {
-    List<String> kept = new ArrayList<>();
-    int room = LONGEST_LIST;
-    for (int i = 0; i < texts.size() && room > 0; i++) {
+  /** Truncates the texts to a total of {@link #MAX_LIST_CHARS} characters. Idempotent. */
+  private static List<String> truncate(List<String> texts) {
+    List<String> result = new ArrayList<>();
+    int remaining = MAX_LIST_CHARS;
+    for (int i = 0; i < texts.size() && remaining > 0; i++) {
       String text = texts.get(i);
-      boolean last = text.length() + 1 >= room;
-      kept.add(shortened(last && i + 1 < texts.size() ? text + " …" : text, room));
-      room -= text.length() + 1;
+      boolean last = text.length() + 1 >= remaining;
+      result.add(shortened(last && i + 1 < texts.size() ? text + " …" : text, remaining));
+      remaining -= text.length() + 1;
     }
-    return List.copyOf(kept);
+    return List.copyOf(result);
   }
 
   /** Returns a copy that stands for {@code count} repeated requests. */
-  RequestRecord times(long count) {
+  RequestRecord withCount(long count) {
     RequestServed it = served;
-    return with(
+    return withServed(
         new RequestServed(
             it.action(),
             it.kind(),
@@ -80,7 +80,7 @@ public record RequestRecord(
             count));
   }
 
-  private RequestRecord with(RequestServed other) {
+  private RequestRecord withServed(RequestServed other) {
     return new RequestRecord(id, principal, request, other, command, approved);
   }
 }

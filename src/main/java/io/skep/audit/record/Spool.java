@@ -38,34 +38,36 @@ final class Spool {
       @Nullable RequestRecord begun, @Nullable RequestRecord ended, @Nullable List<String> gone) {}
 
   private final Path file;
-  private final long mostBytes;
+  private final long maxBytes;
   private final SequencedMap<String, RequestRecord> open = new LinkedHashMap<>();
   private final SequencedMap<String, RequestRecord> ended = new LinkedHashMap<>();
   private final Map<String, Integer> sizes = new HashMap<>();
   private long bytes;
   private long fileBytes;
-  private @Nullable String broken;
+  private @Nullable String ioError;
 
   /** Counts the records dropped while full; updated only until it is handed out to be sent. */
-  private @Nullable RequestRecord loss;
+  private @Nullable RequestRecord lossRecord;
 
   /** Loads the file. Requests that were open when the daemon stopped get no outcome. */
-  Spool(Path file, long mostBytes) {
+  Spool(Path file, long maxBytes) {
     this.file = file;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
     if (Files.exists(file)) {
       try {
-        new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().forEach(this::read);
+        new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+            .lines()
+            .forEach(this::replayLine);
         ended.putAll(open);
         open.clear();
         rewrite();
       } catch (IOException e) {
-        failed(e);
+        onIoError(e);
       }
     }
   }
 
-  private void read(String text) {
+  private void replayLine(String text) {
     try {
       apply(StoredJson.MAPPER.readValue(text, Line.class), text.length());
     } catch (JsonProcessingException torn) {
@@ -76,19 +78,19 @@ final class Spool {
   /** Syncs a record to disk before its request runs; returns false if the spool is full. */
   boolean begin(RequestRecord record) {
     if (isFull()) {
-      loss =
-          loss == null
-              ? lossSince(record)
-              : loss.times(Objects.requireNonNull(loss.served().repeated()) + 1);
-      write(new Line(null, loss, null), false);
+      lossRecord =
+          lossRecord == null
+              ? newLossRecord(record)
+              : lossRecord.withCount(Objects.requireNonNull(lossRecord.served().repeated()) + 1);
+      write(new Line(null, lossRecord, null), false);
       return false;
     }
-    loss = null;
+    lossRecord = null;
     write(new Line(record, null, null), true);
     return true;
   }
 
-  private static RequestRecord lossSince(RequestRecord first) {
+  private static RequestRecord newLossRecord(RequestRecord first) {
     return new RequestRecord(
         first.id(),
         Principal.system("spool"),
@@ -105,10 +107,10 @@ final class Spool {
   }
 
   /** Returns the oldest queued records, without removing them. */
-  List<RequestRecord> next(int most) {
-    List<RequestRecord> next = ended.values().stream().limit(most).toList();
-    if (loss != null && next.contains(loss)) {
-      loss = null;
+  List<RequestRecord> next(int max) {
+    List<RequestRecord> next = ended.values().stream().limit(max).toList();
+    if (lossRecord != null && next.contains(lossRecord)) {
+      lossRecord = null;
     }
     return next;
   }
@@ -117,17 +119,17 @@ final class Spool {
     write(new Line(null, null, records.stream().map(RequestRecord::id).toList()), false);
   }
 
-  int waiting() {
+  int pendingCount() {
     return ended.size();
   }
 
   boolean isFull() {
-    return bytes >= mostBytes;
+    return bytes >= maxBytes;
   }
 
   /** Returns the I/O error that left records out of the file; empty if it has them all. */
-  Optional<String> broken() {
-    return Optional.ofNullable(broken);
+  Optional<String> ioError() {
+    return Optional.ofNullable(ioError);
   }
 
   private void apply(Line line, int size) {
@@ -152,30 +154,30 @@ final class Spool {
     bytes += size - Objects.requireNonNullElse(sizes.put(id, size), 0);
   }
 
-  private void write(Line line, boolean durably) {
-    byte[] text = text(line);
+  private void write(Line line, boolean sync) {
+    byte[] text = encode(line);
     apply(line, text.length);
     try {
-      if (broken != null || sizes.isEmpty() || fileBytes == 0 || fileBytes > 2 * mostBytes) {
+      if (ioError != null || sizes.isEmpty() || fileBytes == 0 || fileBytes > 2 * maxBytes) {
         rewrite();
         return;
       }
       try (FileOutputStream out = new FileOutputStream(file.toFile(), true)) {
         out.write(text);
         fileBytes += text.length;
-        if (durably) {
+        if (sync) {
           out.getFD().sync();
         }
       }
     } catch (IOException e) {
-      failed(e);
+      onIoError(e);
     }
   }
 
   private void rewrite() throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    ended.values().forEach(each -> all.writeBytes(text(new Line(null, each, null))));
-    open.values().forEach(each -> all.writeBytes(text(new Line(each, null, null))));
+    ended.values().forEach(each -> all.writeBytes(encode(new Line(null, each, null))));
+    open.values().forEach(each -> all.writeBytes(encode(new Line(each, null, null))));
     if (all.size() == 0) {
       Files.deleteIfExists(file);
     } else if (Files.isDirectory(Directories.parent(file))) {
@@ -183,17 +185,17 @@ final class Spool {
       AtomicFile.replace(file, all.toByteArray(), AtomicFile.PRIVATE);
     }
     fileBytes = all.size();
-    broken = null;
+    ioError = null;
   }
 
-  private void failed(IOException e) {
-    if (broken == null) {
+  private void onIoError(IOException e) {
+    if (ioError == null) {
       LOG.error("cannot write {}; records of requests are kept in memory: {}", file, e.toString());
     }
-    broken = file + ": " + e;
+    ioError = file + ": " + e;
   }
 
-  private static byte[] text(Line line) {
+  private static byte[] encode(Line line) {
     try {
       return (StoredJson.MAPPER.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
     } catch (JsonProcessingException e) {

@@ -28,15 +28,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayCheck.class);
-  private static final int PAGE = 500;
+  private static final int PAGE_SIZE = 500;
 
   /** The pause after a page of events, as a multiple of the time that the page took. */
-  private static final int PAGE_PAUSE = 4;
+  private static final int PAGE_PAUSE_FACTOR = 4;
 
   /** The pause after a check, as a multiple of its duration. */
-  private static final int PAUSE = 20;
+  private static final int CHECK_PAUSE_FACTOR = 20;
 
-  private static final int SHOWN = 5;
+  private static final int MAX_CHANGES_SHOWN = 5;
 
   private final EventHistory history;
   private final ViewCheckpoints checkpoints;
@@ -76,86 +76,86 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
   }
 
   @Override
-  public void written(long before, SwarmView view) {
+  public void written(long previousIndex, SwarmView view) {
     if (System.nanoTime() - notBefore >= 0
         && !worker.isShutdown()
         && running.compareAndSet(false, true)) {
-      worker.execute(() -> run(before, view));
+      worker.execute(() -> run(previousIndex, view));
     }
   }
 
-  private void run(long before, SwarmView view) {
-    long begun = System.nanoTime();
+  private void run(long previousIndex, SwarmView view) {
+    long startNanos = System.nanoTime();
     try {
-      check(before, view);
+      check(previousIndex, view);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       LOG.warn("the state after event {} could not be checked", view.index(), e);
     } finally {
-      notBefore = System.nanoTime() + PAUSE * (System.nanoTime() - begun);
+      notBefore = System.nanoTime() + CHECK_PAUSE_FACTOR * (System.nanoTime() - startNanos);
       running.set(false);
     }
   }
 
-  private void check(long before, SwarmView view) throws InterruptedException {
-    SwarmView replayed = before == 0 ? SwarmView.empty() : checkpoints.read(before);
-    if (replayed.index() != before) {
+  private void check(long previousIndex, SwarmView view) throws InterruptedException {
+    SwarmView replayed = previousIndex == 0 ? SwarmView.empty() : checkpoints.read(previousIndex);
+    if (replayed.index() != previousIndex) {
       return; // The previous checkpoint has been deleted.
     }
-    long taken = 0;
+    long busyNanos = 0;
     while (replayed.index() < view.index()) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       List<LoggedEvent> page =
-          history.after(replayed.index(), PAGE).stream()
+          history.after(replayed.index(), PAGE_SIZE).stream()
               .filter(event -> event.index() <= view.index())
               .toList();
       if (page.isEmpty()) {
         return; // The events have been removed.
       }
       replayed = replayed.applyAll(page);
-      long spent = System.nanoTime() - begun;
-      taken += spent;
-      Thread.sleep(Duration.ofNanos(spent * PAGE_PAUSE));
+      long spent = System.nanoTime() - startNanos;
+      busyNanos += spent;
+      Thread.sleep(Duration.ofNanos(spent * PAGE_PAUSE_FACTOR));
     }
     if (replayed.horizon().isAhead()) {
       return; // History retention has removed some of the events.
     }
     boolean same = replayed.equals(view);
-    Optional<ViewDigest> theirs = same ? leader.apply(view.index()) : Optional.empty();
-    Optional<String> found =
+    Optional<ViewDigest> leaderDigest = same ? leader.apply(view.index()) : Optional.empty();
+    Optional<String> difference =
         same
-            ? theirs.flatMap(digest -> fromLeader(view, digest))
-            : Optional.of(differs(before, replayed, view));
-    found.ifPresent(LOG::error);
+            ? leaderDigest.flatMap(digest -> compareWithLeader(view, digest))
+            : Optional.of(handleMismatch(previousIndex, replayed, view));
+    difference.ifPresent(LOG::error);
     Status last = status;
     status =
         new Status(
             last.checks() + 1,
-            last.compared() + (theirs.isPresent() ? 1 : 0),
-            last.events() + view.index() - before,
-            last.taken().plusNanos(taken),
-            last.difference().or(() -> found));
+            last.compared() + (leaderDigest.isPresent() ? 1 : 0),
+            last.events() + view.index() - previousIndex,
+            last.taken().plusNanos(busyNanos),
+            last.difference().or(() -> difference));
   }
 
   /** Deletes the checkpoints that contain the mismatch, and returns its description. */
-  private String differs(long before, SwarmView replayed, SwarmView view) {
-    checkpoints.forgetAfter(before);
-    String parts = parts(ViewDigest.of(replayed), ViewDigest.of(view));
+  private String handleMismatch(long previousIndex, SwarmView replayed, SwarmView view) {
+    checkpoints.discardAfter(previousIndex);
+    String parts = differingParts(ViewDigest.of(replayed), ViewDigest.of(view));
     String changes =
         ViewDiff.of(replayed, view).stream()
-            .limit(SHOWN)
-            .map(change -> "; " + change.kind() + " " + change.name() + ": " + change.words())
+            .limit(MAX_CHANGES_SHOWN)
+            .map(change -> "; " + change.kind() + " " + change.name() + ": " + change.summary())
             .collect(Collectors.joining());
     return """
     Events %d to %d give another state than this manager has (%s%s): restart its daemon, and \
     report this.\
     """
-        .formatted(before + 1, view.index(), parts, changes);
+        .formatted(previousIndex + 1, view.index(), parts, changes);
   }
 
-  private static Optional<String> fromLeader(SwarmView view, ViewDigest leader) {
-    String parts = parts(ViewDigest.of(view), leader);
+  private static Optional<String> compareWithLeader(SwarmView view, ViewDigest leader) {
+    String parts = differingParts(ViewDigest.of(view), leader);
     return parts.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -166,7 +166,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
                 .formatted(view.index(), parts, view.index()));
   }
 
-  private static String parts(ViewDigest one, ViewDigest other) {
+  private static String differingParts(ViewDigest one, ViewDigest other) {
     return String.join(", ", one.differences(other));
   }
 

@@ -57,25 +57,25 @@ import org.slf4j.LoggerFactory;
  */
 public final class HistoryArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryArchiver.class);
-  private static final int PAGE = 1_000;
-  private static final int REMOVED_TOGETHER = 2_000;
-  private static final Duration HASHED = Duration.ofMinutes(1);
+  private static final int PAGE_SIZE = 1_000;
+  private static final int REMOVAL_BATCH_SIZE = 2_000;
+  private static final Duration HASHING_TIMEOUT = Duration.ofMinutes(1);
 
   private final SwarmJournal journal;
   private final EventLog log;
   private final LiveView view;
   private final EventHistory history;
   private final RetentionSettings settings;
-  private final Local local;
+  private final LocalContext local;
   private final BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder;
   private final InstantSource clock;
-  private final Pace pace;
+  private final Throttle throttle;
 
   /** How many archived events are still in the log. */
-  private long kept;
+  private long retainedCount;
 
   /** The last piece written and verified, so that a retry reuses it instead of adding one. */
-  private @Nullable Piece written;
+  private @Nullable Piece lastWritten;
 
   /**
    * The archiver's dependencies on this manager.
@@ -84,16 +84,16 @@ public final class HistoryArchiver {
    * @param dataDir the data directory, which must not contain the archive
    * @param hasTrail whether the audit trail reads the log, like a subscriber at an unknown position
    */
-  public record Local(CompletionStage<EventTree> tree, Path dataDir, boolean hasTrail) {}
+  public record LocalContext(CompletionStage<EventTree> tree, Path dataDir, boolean hasTrail) {}
 
   public HistoryArchiver(
       SwarmJournal journal,
       LiveView view,
       RetentionSettings settings,
-      Local local,
+      LocalContext local,
       BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder,
       InstantSource clock,
-      Pace pace) {
+      Throttle throttle) {
     this.journal = journal;
     this.log = journal.log();
     this.view = view;
@@ -102,38 +102,42 @@ public final class HistoryArchiver {
     this.local = local;
     this.recorder = recorder;
     this.clock = clock;
-    this.pace = pace;
+    this.throttle = throttle;
   }
 
   /** Removes the events recorded as archived, except those that {@link KeptEvents} retains. */
-  public void finish() {
+  public void finishRemoval() {
     long index = view.current().horizon().archived();
     if (index == 0) {
       return;
     }
-    ArchiveRecord record = ArchiveRecord.in(log, index);
+    ArchiveRecord record = ArchiveRecord.read(log, index);
     KeptEvents rule =
         new KeptEvents(
-            record.state().view(), clock.instant(), settings.keyMemory(), KeptEvents.LATEST);
+            record.state().view(),
+            clock.instant(),
+            settings.idempotencyTtl(),
+            KeptEvents.RECENT_PER_OBJECT);
     LogStart start = new LogStart(index, record.archived().time().toEpochMilli());
-    if (log.archived() < index) {
-      journal.remove(start, List.of()).toCompletableFuture().join();
+    if (log.lastArchivedIndex() < index) {
+      journal.removeArchived(start, List.of()).toCompletableFuture().join();
     }
-    inParts(log.kept(), part -> part.forEach(rule::add));
-    Set<Long> staying = rule.indexes();
-    inParts(
-        log.kept().map(StoredEvent::index).filter(each -> !staying.contains(each)),
-        part -> journal.remove(start, part).toCompletableFuture().join());
-    kept = staying.size();
+    inBatches(log.retainedEvents(), part -> part.forEach(rule::add));
+    Set<Long> retained = rule.indexes();
+    inBatches(
+        log.retainedEvents().map(StoredEvent::index).filter(each -> !retained.contains(each)),
+        part -> journal.removeArchived(start, part).toCompletableFuture().join());
+    retainedCount = retained.size();
   }
 
-  private <T> void inParts(Stream<T> all, Consumer<List<T>> work) {
-    long begun = System.nanoTime();
-    for (Iterator<List<T>> parts = all.gather(Gatherers.windowFixed(REMOVED_TOGETHER)).iterator();
-        parts.hasNext();
-        begun = System.nanoTime()) {
-      work.accept(parts.next());
-      pace.rest(begun);
+  private <T> void inBatches(Stream<T> all, Consumer<List<T>> work) {
+    long startNanos = System.nanoTime();
+    for (Iterator<List<T>> batches =
+            all.gather(Gatherers.windowFixed(REMOVAL_BATCH_SIZE)).iterator();
+        batches.hasNext();
+        startNanos = System.nanoTime()) {
+      work.accept(batches.next());
+      throttle.pause(startNanos);
     }
   }
 
@@ -142,31 +146,32 @@ public final class HistoryArchiver {
    *
    * @throws IOException if this manager cannot use the archive, even if no piece is due
    */
-  public boolean advance(ArchiveWriter archive) throws IOException {
-    SwarmView now = view.current();
-    long from = log.archived();
-    Optional<ArchiveRecord> before =
-        from == 0 ? Optional.empty() : Optional.of(ArchiveRecord.in(log, from));
-    String owner = owner(now);
-    requireOutside(archive.directory());
-    archive.claim(owner, before.filter(it -> it.archived().owner().equals(owner)).isPresent());
-    Piece piece = written;
-    long last = piece != null && piece.first() == from + 1 ? piece.last() : due(now, from);
+  public boolean archiveNextPiece(ArchiveWriter archive) throws IOException {
+    SwarmView current = view.current();
+    long from = log.lastArchivedIndex();
+    Optional<ArchiveRecord> previous =
+        from == 0 ? Optional.empty() : Optional.of(ArchiveRecord.read(log, from));
+    String owner = owner(current);
+    requireOutsideDataDir(archive.directory());
+    archive.claim(owner, previous.filter(it -> it.archived().owner().equals(owner)).isPresent());
+    Piece piece = lastWritten;
+    long last = piece != null && piece.first() == from + 1 ? piece.last() : dueIndex(current, from);
     if (last <= from) {
       return false;
     }
-    SignedTree tree = signed().at(last);
+    SignedTree tree = signedTree().at(last);
     Instant time = log.get(last).orElseThrow().writtenAt();
-    List<StateRecorded> parts = ArchiveRecord.parts(state(tree, last, before));
+    List<StateRecorded> parts = ArchiveRecord.parts(verifiedState(tree, last, previous));
     piece = Piece.of(from + 1, last, time, tree.root());
-    if (!piece.equals(written) || !Files.exists(archive.directory().resolve(piece.name()))) {
+    if (!piece.equals(lastWritten) || !Files.exists(archive.directory().resolve(piece.name()))) {
       write(archive, piece, tree);
-      written = piece;
+      lastWritten = piece;
     }
     parts.forEach(this::record);
     record(
-        new HistoryArchived(last, time, piece.name(), owner, parts.size(), tree.key().toString()));
-    finish();
+        new HistoryArchived(
+            last, time, piece.name(), owner, parts.size(), tree.verifierKey().toString()));
+    finishRemoval();
     LOG.info("moved {} to the archive in {}", piece, archive.directory());
     return true;
   }
@@ -175,12 +180,13 @@ public final class HistoryArchiver {
    * Returns the archive's owner ID. A swarm restored as a separate copy gets its own ID, so that it
    * cannot write into the original's archive.
    */
-  private static String owner(SwarmView now) {
-    Versioned<Cluster> cluster = Objects.requireNonNull(now.cluster());
-    return cluster.value().id() + (now.separatedAfter() == 0 ? "" : "-" + now.separatedAfter());
+  private static String owner(SwarmView current) {
+    Versioned<Cluster> cluster = Objects.requireNonNull(current.cluster());
+    return cluster.value().id()
+        + (current.separatedAfter() == 0 ? "" : "-" + current.separatedAfter());
   }
 
-  private void requireOutside(Path directory) throws IOException {
+  private void requireOutsideDataDir(Path directory) throws IOException {
     if (Files.exists(directory)
         && directory.toRealPath().startsWith(local.dataDir().toRealPath())) {
       throw new IOException(
@@ -188,24 +194,29 @@ public final class HistoryArchiver {
     }
   }
 
-  private long due(SwarmView now, long from) {
+  private long dueIndex(SwarmView current, long from) {
     Instant time = clock.instant();
-    long objects = (long) now.tasks().size() + now.services().size() + now.nodes().size();
+    long objects =
+        (long) current.tasks().size() + current.services().size() + current.nodes().size();
     NextPiece next =
         new NextPiece(
-            from, now.index(), Math.max(kept, objects), now.horizon().index(), allowed(now, time));
+            from,
+            current.index(),
+            Math.max(retainedCount, objects),
+            current.horizon().index(),
+            lastAllowedIndex(current, time));
     return Math.max(
         settings
             .liveBytes()
-            .map(limit -> next.bySize(journal.bytes().orElse(0), limit))
+            .map(limit -> next.endBySize(journal.bytes().orElse(0), limit))
             .orElse(from),
         settings
             .age()
             .map(
                 age ->
-                    next.byAge(
-                        lastUntil(time.minus(age), now),
-                        lastUntil(time.minus(age).minus(age.dividedBy(10)), now) > from))
+                    next.endByAge(
+                        lastIndexAt(time.minus(age), current),
+                        lastIndexAt(time.minus(age).minus(age.dividedBy(10)), current) > from))
             .orElse(from));
   }
 
@@ -213,26 +224,26 @@ public final class HistoryArchiver {
    * Returns the last index that may be archived. Events wait until all subscribers have read them,
    * but no longer than idempotency keys are remembered.
    */
-  private long allowed(SwarmView now, Instant time) {
-    long read =
+  private long lastAllowedIndex(SwarmView current, Instant time) {
+    long lastRead =
         local.hasTrail()
             ? 0
-            : now.shared().subscriptions().values().stream()
+            : current.shared().subscriptions().values().stream()
                 .mapToLong(each -> each.value().progress().cursor())
                 .min()
-                .orElse(now.index());
-    return read == now.index()
-        ? read
-        : Math.max(read, lastUntil(time.minus(settings.keyMemory()), now));
+                .orElse(current.index());
+    return lastRead == current.index()
+        ? lastRead
+        : Math.max(lastRead, lastIndexAt(time.minus(settings.idempotencyTtl()), current));
   }
 
-  private long lastUntil(Instant time, SwarmView now) {
-    return EventTimes.lastUntil(after -> history.after(after, 1), now.index(), time);
+  private long lastIndexAt(Instant time, SwarmView current) {
+    return EventTimes.lastIndexAt(after -> history.after(after, 1), current.index(), time);
   }
 
-  private SignedTree signed() {
+  private SignedTree signedTree() {
     try {
-      return local.tree().toCompletableFuture().join().signed(HASHED);
+      return local.tree().toCompletableFuture().join().awaitSigned(HASHING_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CancellationException("this manager is stopping");
@@ -240,23 +251,24 @@ public final class HistoryArchiver {
   }
 
   /** Returns the state at event {@code last}, checked to survive a serialization round trip. */
-  private ArchivedState state(SignedTree tree, long last, Optional<ArchiveRecord> before)
+  private ArchivedState verifiedState(SignedTree tree, long last, Optional<ArchiveRecord> previous)
       throws IOException {
-    SwarmView then = view.at(last, after -> pace.rested(() -> history.after(after, PAGE)));
-    if (then.index() != last || then.horizon().isAhead()) {
+    SwarmView pastView =
+        view.at(last, after -> throttle.runThenPause(() -> history.after(after, PAGE_SIZE)));
+    if (pastView.index() != last || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + last + " is not known yet");
     }
     Set<String> destroyed =
-        new LinkedHashSet<>(before.map(it -> it.state().destroyedKeys()).orElse(List.of()));
+        new LinkedHashSet<>(previous.map(it -> it.state().destroyedKeys()).orElse(List.of()));
     history.forEach(
-        log.archived(),
+        log.lastArchivedIndex(),
         last,
-        event -> DestroyedKeys.concerns(event.persistenceId()),
-        event -> DestroyedKeys.after(event).forEach(destroyed::add));
+        event -> DestroyedKeys.canDestroyKey(event.persistenceId()),
+        event -> DestroyedKeys.ownersAfter(event).forEach(destroyed::add));
     ArchivedState state =
         new ArchivedState(
-            then, Base64.getEncoder().encodeToString(tree.edge()), List.copyOf(destroyed));
-    if (!ViewFormat.unpacked(new ByteArrayInputStream(ViewFormat.packed(state))).equals(state)) {
+            pastView, Base64.getEncoder().encodeToString(tree.rightEdge()), List.copyOf(destroyed));
+    if (!ViewFormat.fromGzip(new ByteArrayInputStream(ViewFormat.toGzip(state))).equals(state)) {
       throw new IOException(
           "the state after event " + last + " would not be read as it is; report this");
     }
@@ -265,18 +277,18 @@ public final class HistoryArchiver {
 
   private void write(ArchiveWriter archive, Piece piece, SignedTree tree) throws IOException {
     Export export = tree.export();
-    AtomicLong begun = new AtomicLong();
+    AtomicLong startNanos = new AtomicLong();
     archive.write(
         piece,
         () -> {
-          Optional<byte[]> next = pace.rested(export::next);
-          begun.set(System.nanoTime());
+          Optional<byte[]> next = throttle.runThenPause(export::next);
+          startNanos.set(System.nanoTime());
           return next;
         },
         tree.root(),
         (_, _) -> {
-          pace.rest(begun.get());
-          begun.set(System.nanoTime());
+          throttle.pause(startNanos.get());
+          startNanos.set(System.nanoTime());
         });
   }
 

@@ -37,27 +37,27 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Advances the horizon, the event from which the history is complete. Earlier events are emptied
- * (lose their content) if their object no longer exists, or if they are {@linkplain ReplacedUpdates
- * superseded job runs and scalings}.
+ * (lose their content) if their object no longer exists, or if they are {@linkplain
+ * SupersededUpdates superseded job runs and scalings}.
  *
  * <p>Records the new horizon first, and then empties the events. After a crash in between, the next
  * leader continues. Blocks, and is used by one thread of the leader.
  */
 public final class HistoryRetention {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
-  private static final String HORIZONS = EntityKind.HISTORY.persistenceId(HistoryRemoved.ID);
-  private static final int PAGE = 1_000;
+  private static final String HORIZON_ENTITY = EntityKind.HISTORY.persistenceId(HistoryRemoved.ID);
+  private static final int PAGE_SIZE = 1_000;
 
   /** How many events the horizon may advance in one step, which limits memory use. */
-  private static final int LONGEST_STEP = 50_000;
+  private static final int MAX_STEP_EVENTS = 50_000;
 
   /** The horizon does not advance by fewer events, unless they are 10% over the maximum age. */
-  private static final int WORTH_A_HORIZON = 10_000;
+  private static final int MIN_STEP_EVENTS = 10_000;
 
-  private static final int TOGETHER = 100;
+  private static final int MAX_CONCURRENT_WRITES = 100;
 
   /** In units of about ten bytes. The horizon's event must fit into a Raft entry. */
-  private static final long MOST_NUMBERS = 200_000;
+  private static final long MAX_DERIVED_STATE_SIZE = 200_000;
 
   private final SwarmJournal journal;
   private final EventLog log;
@@ -66,10 +66,10 @@ public final class HistoryRetention {
   private final RetentionSettings settings;
   private final BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder;
   private final InstantSource clock;
-  private final Pace pace;
+  private final Throttle throttle;
 
   /** The index up to which a search found nothing to remove; may be past the horizon. */
-  private long searched;
+  private long searchedIndex;
 
   public HistoryRetention(
       SwarmJournal journal,
@@ -77,7 +77,7 @@ public final class HistoryRetention {
       RetentionSettings settings,
       BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder,
       InstantSource clock,
-      Pace pace) {
+      Throttle throttle) {
     this.journal = journal;
     this.log = journal.log();
     this.view = view;
@@ -85,43 +85,43 @@ public final class HistoryRetention {
     this.settings = settings;
     this.recorder = recorder;
     this.clock = clock;
-    this.pace = pace;
+    this.throttle = throttle;
   }
 
   /** Completes the removal that a previous leader recorded but may not have finished. */
-  void finish() {
-    List<StoredEvent> horizons = log.readEntity(HORIZONS);
+  void finishRemoval() {
+    List<StoredEvent> horizons = log.readEntity(HORIZON_ENTITY);
     if (!horizons.isEmpty()
         && LoggedEvents.of(horizons.getLast()).recorded().event() instanceof HistoryRemoved last
-        && last.index() > log.archived()) {
-      finish(removable(last.from(), at(last.index())), last);
+        && last.index() > log.lastArchivedIndex()) {
+      finishRemoval(findRemovable(last.from(), viewAt(last.index())), last);
     }
   }
 
   /** Empties the removable events, and the events that recorded earlier horizons. */
-  private void finish(Removable removable, HistoryRemoved removed) {
-    empty(removable.gone(), removed.index());
-    removable.replaced().forEach(this::emptyEach);
-    long newest = log.readEntity(HORIZONS).getLast().index();
-    journal.empty(HORIZONS, newest - 1).toCompletableFuture().join();
+  private void finishRemoval(Removable removable, HistoryRemoved removed) {
+    emptyObjects(removable.gone(), removed.index());
+    removable.replaced().forEach(this::emptyEvents);
+    long newest = log.readEntity(HORIZON_ENTITY).getLast().index();
+    journal.removePayloads(HORIZON_ENTITY, newest - 1).toCompletableFuture().join();
   }
 
   /** Advances the horizon if due. Returns whether to call again immediately. */
   public boolean advance() {
     Horizon horizon = view.current().horizon();
-    long from = Math.max(horizon.index(), searched);
-    long next = Math.min(due(from), from + LONGEST_STEP);
+    long from = Math.max(horizon.index(), searchedIndex);
+    long next = Math.min(dueIndex(from), from + MAX_STEP_EVENTS);
     if (next <= from) {
       return false;
     }
-    SwarmView then = at(next);
-    Removable removable = removable(from, then);
+    SwarmView pastView = viewAt(next);
+    Removable removable = findRemovable(from, pastView);
     if (removable.gone().isEmpty() && removable.replaced().isEmpty()) {
-      searched = next;
+      searchedIndex = next;
       return true;
     }
-    DerivedState derived = DerivedStates.of(then);
-    if (derived.size() > MOST_NUMBERS) {
+    DerivedState derived = DerivedStates.extract(pastView);
+    if (derived.estimatedSize() > MAX_DERIVED_STATE_SIZE) {
       LOG.warn("the history is kept: the state at event {} is too large to be recorded", next);
       return false;
     }
@@ -129,7 +129,7 @@ public final class HistoryRetention {
     Instant time = log.get(next).map(StoredEvent::writtenAt).orElseThrow();
     HistoryRemoved removed = new HistoryRemoved(next, time, from, events, derived);
     record(recorder, removed, clock.instant());
-    finish(removable, removed);
+    finishRemoval(removable, removed);
     LOG.info(
         "the history is complete from event {} of {} on; {} earlier ones have no content",
         next,
@@ -139,38 +139,41 @@ public final class HistoryRetention {
   }
 
   /** Returns the index of the last event beyond the age or size limit; 0 for none. */
-  private long due(long from) {
+  private long dueIndex(long from) {
     Instant now = clock.instant();
     long last = view.current().index();
-    Optional<Duration> age = settings.age().map(this::atLeastKeyMemory);
-    long old = age.map(limit -> lastUntil(now.minus(limit), last)).orElse(0L);
-    boolean late =
+    Optional<Duration> age = settings.age().map(this::atLeastIdempotencyTtl);
+    long lastExpired = age.map(limit -> lastIndexAt(now.minus(limit), last)).orElse(0L);
+    boolean overdue =
         age.isPresent()
-            && old > from
-            && lastUntil(now.minus(age.get()).minus(age.get().dividedBy(10)), last) > from;
-    if (late || old - from >= WORTH_A_HORIZON) {
-      return old;
+            && lastExpired > from
+            && lastIndexAt(now.minus(age.get()).minus(age.get().dividedBy(10)), last) > from;
+    if (overdue || lastExpired - from >= MIN_STEP_EVENTS) {
+      return lastExpired;
     }
-    boolean large =
+    boolean tooLarge =
         settings.bytes().isPresent() && journal.flushedBytes().orElse(0) > settings.bytes().get();
-    long tenth = from + Math.max(WORTH_A_HORIZON, (last - from) / 10);
-    return large ? Math.min(tenth, lastUntil(now.minus(settings.keyMemory()), last)) : 0;
+    long tenthOfLog = from + Math.max(MIN_STEP_EVENTS, (last - from) / 10);
+    return tooLarge
+        ? Math.min(tenthOfLog, lastIndexAt(now.minus(settings.idempotencyTtl()), last))
+        : 0;
   }
 
-  private Duration atLeastKeyMemory(Duration age) {
-    return age.compareTo(settings.keyMemory()) < 0 ? settings.keyMemory() : age;
+  private Duration atLeastIdempotencyTtl(Duration age) {
+    return age.compareTo(settings.idempotencyTtl()) < 0 ? settings.idempotencyTtl() : age;
   }
 
-  private long lastUntil(Instant time, long last) {
-    return EventTimes.lastUntil(after -> history.after(after, 1), last, time);
+  private long lastIndexAt(Instant time, long last) {
+    return EventTimes.lastIndexAt(after -> history.after(after, 1), last, time);
   }
 
-  private SwarmView at(long index) {
-    SwarmView then = view.at(index, after -> pace.rested(() -> history.after(after, PAGE)));
-    if (then.index() != index || then.horizon().isAhead()) {
+  private SwarmView viewAt(long index) {
+    SwarmView pastView =
+        view.at(index, after -> throttle.runThenPause(() -> history.after(after, PAGE_SIZE)));
+    if (pastView.index() != index || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + index + " is not known yet");
     }
-    return then;
+    return pastView;
   }
 
   /**
@@ -182,34 +185,35 @@ public final class HistoryRetention {
   private record Removable(Set<String> gone, Map<String, List<Long>> replaced) {}
 
   /** Finds the removable events after index {@code from}, up to the index of the view. */
-  private Removable removable(long from, SwarmView then) {
-    ReplacedUpdates replaced = new ReplacedUpdates(log);
+  private Removable findRemovable(long from, SwarmView pastView) {
+    SupersededUpdates replaced = new SupersededUpdates(log);
     Set<String> gone = new LinkedHashSet<>();
-    long read = from;
-    while (read < then.index()) {
-      long begun = System.nanoTime();
-      List<StoredEvent> page = log.read(read, (int) Math.min(PAGE, then.index() - read));
+    long position = from;
+    while (position < pastView.index()) {
+      long startNanos = System.nanoTime();
+      List<StoredEvent> page =
+          log.read(position, (int) Math.min(PAGE_SIZE, pastView.index() - position));
       for (StoredEvent event : page) {
         String id = event.persistenceId();
-        boolean ofService = EntityKind.of(id) == EntityKind.SERVICE;
-        if (!then.isGone(id)) {
-          if (ofService) {
+        boolean isService = EntityKind.of(id) == EntityKind.SERVICE;
+        if (!pastView.isGone(id)) {
+          if (isService) {
             replaced.add(event);
           }
-        } else if (ofService || !event.isEmptied()) {
+        } else if (isService || !event.isEmptied()) {
           gone.add(id); // A service is emptied in several writes, so it may be only partly emptied.
         }
       }
-      pace.rest(begun);
-      read = page.getLast().index();
+      throttle.pause(startNanos);
+      position = page.getLast().index();
     }
-    return new Removable(gone, replaced.found());
+    return new Removable(gone, replaced.indexesByService());
   }
 
   private long count(Removable removable, long until) {
     long events = removable.replaced().values().stream().mapToLong(List::size).sum();
     for (String id : removable.gone()) {
-      events += pace.rested(() -> losing(id, until));
+      events += throttle.runThenPause(() -> countEmptiable(id, until));
     }
     return events;
   }
@@ -218,7 +222,7 @@ public final class HistoryRetention {
    * Counts the object's events that still have content. Returns 0 if any is after {@code until}, as
    * for a request whose idempotency key was reused after the horizon.
    */
-  private long losing(String persistenceId, long until) {
+  private long countEmptiable(String persistenceId, long until) {
     var indexes =
         log.streamEntity(persistenceId)
             .filter(event -> !event.isEmptied())
@@ -230,37 +234,37 @@ public final class HistoryRetention {
   /** Writes a retention event, and returns once the view has applied it. */
   static void record(
       BiFunction<HistoryEvent, Meta, CompletionStage<CommandResult>> recorder,
-      HistoryEvent removed,
+      HistoryEvent event,
       Instant now) {
     Meta meta =
         new Meta(
             now,
             Principal.system("retention"),
-            Cause.command("retention-" + removed.index(), "retention"));
-    CommandResult result = recorder.apply(removed, meta).toCompletableFuture().join();
+            Cause.command("retention-" + event.index(), "retention"));
+    CommandResult result = recorder.apply(event, meta).toCompletableFuture().join();
     if (!(result instanceof CommandResult.Done)) {
       throw new CancellationException("the horizon could not be recorded: " + result);
     }
   }
 
-  private void emptyEach(String service, List<Long> indexes) {
-    for (List<Long> part : indexes.stream().gather(Gatherers.windowFixed(PAGE)).toList()) {
-      long begun = System.nanoTime();
-      journal.emptyEach(service, part).toCompletableFuture().join();
-      pace.rest(begun);
+  private void emptyEvents(String service, List<Long> indexes) {
+    for (List<Long> batch : indexes.stream().gather(Gatherers.windowFixed(PAGE_SIZE)).toList()) {
+      long startNanos = System.nanoTime();
+      journal.removePayloadsAt(service, batch).toCompletableFuture().join();
+      throttle.pause(startNanos);
     }
   }
 
-  private void empty(Set<String> gone, long until) {
+  private void emptyObjects(Set<String> gone, long until) {
     List<String> all = List.copyOf(gone);
-    for (int i = 0; i < all.size(); i += TOGETHER) {
-      List<String> part = all.subList(i, Math.min(all.size(), i + TOGETHER));
-      pace.rested(
+    for (int i = 0; i < all.size(); i += MAX_CONCURRENT_WRITES) {
+      List<String> batch = all.subList(i, Math.min(all.size(), i + MAX_CONCURRENT_WRITES));
+      throttle.runThenPause(
           () -> {
             List<CompletableFuture<?>> written = new ArrayList<>();
-            for (String id : part) {
-              if (losing(id, until) > 0) {
-                written.add(journal.empty(id, until).toCompletableFuture());
+            for (String id : batch) {
+              if (countEmptiable(id, until) > 0) {
+                written.add(journal.removePayloads(id, until).toCompletableFuture());
               }
             }
             return CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)).join();

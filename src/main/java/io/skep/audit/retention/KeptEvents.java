@@ -22,15 +22,15 @@ import java.util.Set;
  * its age.
  */
 public final class KeptEvents {
-  public static final int LATEST = 100;
+  public static final int RECENT_PER_OBJECT = 100;
 
   /** How long an entity may stay in memory, and so must not lose its sequence number. */
-  private static final Duration IN_MEMORY = Duration.ofMinutes(10);
+  private static final Duration ENTITY_CACHE_TIME = Duration.ofMinutes(10);
 
   private final SwarmView view;
   private final Instant now;
-  private final Duration keyMemory;
-  private final int latest;
+  private final Duration idempotencyTtl;
+  private final int recentPerObject;
   private final Set<Long> kept = new HashSet<>();
   private final Map<String, Deque<Long>> recent = new HashMap<>();
 
@@ -40,14 +40,14 @@ public final class KeptEvents {
   /**
    * Creates a selection for the events up to the view's index.
    *
-   * @param keyMemory how long requests with an idempotency key are remembered
-   * @param latest how many of an object's latest events stay, besides its first
+   * @param idempotencyTtl how long requests with an idempotency key are remembered
+   * @param recentPerObject how many of an object's latest events stay, besides its first
    */
-  public KeptEvents(SwarmView view, Instant now, Duration keyMemory, int latest) {
+  public KeptEvents(SwarmView view, Instant now, Duration idempotencyTtl, int recentPerObject) {
     this.view = view;
     this.now = now;
-    this.keyMemory = keyMemory;
-    this.latest = latest;
+    this.idempotencyTtl = idempotencyTtl;
+    this.recentPerObject = recentPerObject;
   }
 
   /** Considers the next event, without reading its content. */
@@ -57,16 +57,16 @@ public final class KeptEvents {
     if (!isNeeded(kind, event)) {
       return;
     }
-    boolean isReplayed =
+    boolean needsAllEvents =
         kind == EntityKind.TASK || kind == EntityKind.DEPLOYMENT || kind == EntityKind.MOVE;
-    if (isReplayed || event.sequenceNr() == 1) {
+    if (needsAllEvents || event.sequenceNr() == 1) {
       kept.add(event.index());
       return;
     }
-    Deque<Long> its = recent.computeIfAbsent(entity, _ -> new ArrayDeque<>());
-    its.addLast(event.index());
-    if (its.size() > latest) {
-      its.removeFirst();
+    Deque<Long> indexes = recent.computeIfAbsent(entity, _ -> new ArrayDeque<>());
+    indexes.addLast(event.index());
+    if (indexes.size() > recentPerObject) {
+      indexes.removeFirst();
     }
     if (kind == EntityKind.NODE) {
       lastOfType.put(entity + " " + event.type(), event.index());
@@ -84,14 +84,14 @@ public final class KeptEvents {
       case SERVICE, TASK, SECRET, CONFIG, NETWORK, VOLUME, DEPLOYMENT ->
           !view.isGone(event.persistenceId());
       case REQUEST ->
-          isWithin(event, IN_MEMORY)
-              || (!event.type().equals("request-served") && isWithin(event, keyMemory));
-      case EXEC -> isWithin(event, IN_MEMORY);
+          isYoungerThan(event, ENTITY_CACHE_TIME)
+              || (!event.type().equals("request-served") && isYoungerThan(event, idempotencyTtl));
+      case EXEC -> isYoungerThan(event, ENTITY_CACHE_TIME);
       case DATA, REFUSAL -> false;
     };
   }
 
-  private boolean isWithin(StoredEvent event, Duration age) {
+  private boolean isYoungerThan(StoredEvent event, Duration age) {
     return event.writtenAt().plus(age).isAfter(now);
   }
 

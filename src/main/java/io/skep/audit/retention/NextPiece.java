@@ -7,50 +7,55 @@ import io.skep.audit.proof.TilePath;
  *
  * @param from the index of the last archived event
  * @param last the index of the last event in the log
- * @param objects the overhead that each piece repeats: the number of retained events or of objects
+ * @param overhead the overhead that each piece repeats: the number of retained events or of objects
  *     in the swarm, whichever is larger
- * @param exact the first index at which the state can still be restored, if content was removed
- * @param allowed the index of the last event that no subscriber still needs
+ * @param firstRestorable the first index at which the state can still be restored, if content was
+ *     removed
+ * @param lastAllowed the index of the last event that no subscriber still needs
  */
-record NextPiece(long from, long last, long objects, long exact, long allowed) {
+record NextPiece(long from, long last, long overhead, long firstRestorable, long lastAllowed) {
   /** A piece of this many events takes a few seconds to read. */
-  private static final long USUAL = 250_000;
+  private static final long TARGET_EVENTS = 250_000;
 
-  private static final int TILE = TilePath.WIDTH;
+  private static final int TILE_WIDTH = TilePath.WIDTH;
 
   /** The fraction of the size limit in use after a piece, so that the next is not due yet. */
-  private static final double FILLED = 0.9;
+  private static final double TARGET_FILL = 0.9;
 
   /** Returns the piece's last index under a size limit; {@link #from} if none is due. */
-  long bySize(long bytes, long limit) {
-    long excess = (long) ((last - from) * (1 - FILLED * limit / Math.max(1, bytes)));
-    return bytes > limit ? end(Math.max(from + excess, least())) : from;
+  long endBySize(long bytes, long limit) {
+    long excess = (long) ((last - from) * (1 - TARGET_FILL * limit / Math.max(1, bytes)));
+    return bytes > limit ? alignEnd(Math.max(from + excess, minEnd())) : from;
   }
 
   /**
    * Returns the piece's last index under an age limit; {@link #from} if none is due.
    *
-   * @param old the index of the last event that is too old
-   * @param late whether an event is far over the age limit
+   * @param lastExpired the index of the last event that is too old
+   * @param overdue whether an event is far over the age limit
    */
-  long byAge(long old, boolean late) {
-    return late || old - from >= USUAL ? end(old) : from;
+  long endByAge(long lastExpired, boolean overdue) {
+    return overdue || lastExpired - from >= TARGET_EVENTS ? alignEnd(lastExpired) : from;
   }
 
   /** The smallest end index that gives a piece twice as many new events as its overhead. */
-  private long least() {
-    return Math.ceilDiv(Math.max(exact, from + Math.max(TILE, 2 * objects)), TILE) * TILE;
+  private long minEnd() {
+    return Math.ceilDiv(
+            Math.max(firstRestorable, from + Math.max(TILE_WIDTH, 2 * overhead)), TILE_WIDTH)
+        * TILE_WIDTH;
   }
 
   /**
    * Limits the end index and rounds it down to a tile (a fixed-size block) of the Merkle tree,
    * leaving at least one tile in the log. Returns {@link #from} if the piece would be too small.
    */
-  private long end(long wanted) {
+  private long alignEnd(long desiredEnd) {
     long end =
-        Math.min(Math.min(wanted, Math.max(least(), from + USUAL)), Math.min(allowed, last - TILE))
-            / TILE
-            * TILE;
-    return end < least() ? from : end;
+        Math.min(
+                Math.min(desiredEnd, Math.max(minEnd(), from + TARGET_EVENTS)),
+                Math.min(lastAllowed, last - TILE_WIDTH))
+            / TILE_WIDTH
+            * TILE_WIDTH;
+    return end < minEnd() ? from : end;
   }
 }

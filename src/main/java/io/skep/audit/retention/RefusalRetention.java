@@ -18,72 +18,73 @@ import java.util.concurrent.CompletableFuture;
  * thread.
  */
 final class RefusalRetention {
-  private static final int PAGE = 1_000;
-  private static final int TOGETHER = 100;
-  private static final String REFUSAL = EntityKind.REFUSAL.persistenceId("");
+  private static final int PAGE_SIZE = 1_000;
+  private static final int MAX_CONCURRENT_WRITES = 100;
+  private static final String REFUSAL_PREFIX = EntityKind.REFUSAL.persistenceId("");
 
   private final SwarmJournal journal;
   private final EventLog log;
   private final RetentionSettings settings;
   private final InstantSource clock;
-  private final Pace pace;
+  private final Throttle throttle;
 
   /** The indexes of the refusals that still have their content, oldest first. */
-  private final Deque<Long> kept = new ArrayDeque<>();
+  private final Deque<Long> retained = new ArrayDeque<>();
 
-  private long read;
+  private long lastReadIndex;
 
   RefusalRetention(
-      SwarmJournal journal, RetentionSettings settings, InstantSource clock, Pace pace) {
+      SwarmJournal journal, RetentionSettings settings, InstantSource clock, Throttle throttle) {
     this.journal = journal;
     this.log = journal.log();
     this.settings = settings;
     this.clock = clock;
-    this.pace = pace;
+    this.throttle = throttle;
   }
 
   /** Reads the new events (all, on the first call) and empties the excess refusals. */
   void trim() {
-    for (List<StoredEvent> page = next(); !page.isEmpty(); page = next()) {
+    for (List<StoredEvent> page = nextPage(); !page.isEmpty(); page = nextPage()) {
       for (StoredEvent event : page) {
-        if (event.persistenceId().startsWith(REFUSAL) && !event.isEmptied()) {
-          kept.add(event.index());
+        if (event.persistenceId().startsWith(REFUSAL_PREFIX) && !event.isEmptied()) {
+          retained.add(event.index());
         }
       }
-      read = page.getLast().index();
+      lastReadIndex = page.getLast().index();
       removeDue();
     }
     removeDue();
   }
 
-  private List<StoredEvent> next() {
-    long begun = System.nanoTime();
-    List<StoredEvent> page = log.read(read, PAGE);
-    pace.rest(begun);
+  private List<StoredEvent> nextPage() {
+    long startNanos = System.nanoTime();
+    List<StoredEvent> page = log.read(lastReadIndex, PAGE_SIZE);
+    throttle.pause(startNanos);
     return page;
   }
 
   private void removeDue() {
-    Instant oldest = settings.refusedAge().map(clock.instant()::minus).orElse(Instant.MIN);
-    while (isDue(oldest)) {
-      long begun = System.nanoTime();
+    Instant cutoff = settings.refusedAge().map(clock.instant()::minus).orElse(Instant.MIN);
+    while (isDue(cutoff)) {
+      long startNanos = System.nanoTime();
       List<CompletableFuture<?>> written = new ArrayList<>();
-      while (written.size() < TOGETHER && isDue(oldest)) {
-        long index = kept.remove();
+      while (written.size() < MAX_CONCURRENT_WRITES && isDue(cutoff)) {
+        long index = retained.remove();
         log.get(index)
-            .map(event -> journal.empty(event.persistenceId(), index).toCompletableFuture())
+            .map(
+                event -> journal.removePayloads(event.persistenceId(), index).toCompletableFuture())
             .ifPresent(written::add);
       }
       CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)).join();
-      pace.rest(begun);
+      throttle.pause(startNanos);
     }
   }
 
-  private boolean isDue(Instant oldest) {
-    return kept.size() > settings.refusedCount()
-        || (!kept.isEmpty()
-            && log.get(kept.element())
-                .map(event -> event.writtenAt().isBefore(oldest))
+  private boolean isDue(Instant cutoff) {
+    return retained.size() > settings.refusedCount()
+        || (!retained.isEmpty()
+            && log.get(retained.element())
+                .map(event -> event.writtenAt().isBefore(cutoff))
                 .orElse(true)); // A missing event has moved to the archive.
   }
 }

@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
 /** Archives or removes old events on the leader, working at most a fifth of the time. */
 public final class Retention {
   private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
-  private static final int REST = 4;
-  private static final String WAITS = "no history is archived or removed: ";
+  private static final int PAUSE_FACTOR = 4;
+  private static final String BLOCKED_PREFIX = "no history is archived or removed: ";
 
   /** How often to list a complete archive between writes, because buckets charge for it. */
-  private static final Duration LISTING = Duration.ofMinutes(5);
+  private static final Duration LISTING_INTERVAL = Duration.ofMinutes(5);
 
   private final LiveView view;
-  private final BooleanSupplier ended;
+  private final BooleanSupplier cancelled;
   private final HistoryRetention history;
   private final HistoryArchiver archiver;
   private final RefusalRetention refusals;
@@ -45,15 +45,15 @@ public final class Retention {
   private final boolean canArchive;
 
   /** Whether the work left by a previous leader or an interrupted round is done. */
-  private volatile boolean finished;
+  private volatile boolean caughtUp;
 
-  private volatile Optional<String> logged = Optional.empty();
+  private volatile Optional<String> lastLoggedProblem = Optional.empty();
   private volatile long nextListing = System.nanoTime();
 
   /**
    * Creates the retention for one term of leadership.
    *
-   * @param ended whether the work must stop. Pending writes are not awaited, because the next
+   * @param cancelled whether the work must stop. Pending writes are not awaited, because the next
    *     leader finishes them.
    */
   public Retention(
@@ -61,28 +61,28 @@ public final class Retention {
       LiveView view,
       Commands commands,
       RetentionSettings settings,
-      HistoryArchiver.Local local,
+      HistoryArchiver.LocalContext local,
       InstantSource clock,
-      BooleanSupplier ended) {
+      BooleanSupplier cancelled) {
     this.view = view;
-    this.ended = ended;
+    this.cancelled = cancelled;
     this.history =
-        new HistoryRetention(journal, view, settings, commands::history, clock, this::rest);
+        new HistoryRetention(journal, view, settings, commands::history, clock, this::pause);
     this.archiver =
-        new HistoryArchiver(journal, view, settings, local, commands::history, clock, this::rest);
+        new HistoryArchiver(journal, view, settings, local, commands::history, clock, this::pause);
     this.settings = settings;
     this.canArchive = journal.canArchive();
-    this.refusals = new RefusalRetention(journal, settings, clock, this::rest);
+    this.refusals = new RefusalRetention(journal, settings, clock, this::pause);
   }
 
   /** Archives or removes all that is due; blocks. Returns the problem that stopped it. */
-  public Optional<String> round() {
-    Optional<String> obstacle = attempt();
-    if (!obstacle.equals(logged)) {
-      logged = obstacle;
-      obstacle.ifPresent(LOG::warn);
+  public Optional<String> runRound() {
+    Optional<String> problem = attempt();
+    if (!problem.equals(lastLoggedProblem)) {
+      lastLoggedProblem = problem;
+      problem.ifPresent(LOG::warn);
     }
-    return obstacle;
+    return problem;
   }
 
   private Optional<String> attempt() {
@@ -90,17 +90,17 @@ public final class Retention {
       return Optional.empty();
     }
     try {
-      if (!finished) {
-        archiver.finish();
-        history.finish();
-        finished = true;
+      if (!caughtUp) {
+        archiver.finishRemoval();
+        history.finishRemoval();
+        caughtUp = true;
       }
       refusals.trim();
       return settings.archive().isPresent() ? archive(settings.archive().get()) : remove();
     } catch (IOException | UncheckedIOException | TreeUnavailableException e) {
-      return Optional.of(WAITS + reason(e));
+      return Optional.of(BLOCKED_PREFIX + describe(e));
     } catch (CancellationException | CompletionException | JournalUnavailableException e) {
-      finished = false;
+      caughtUp = false;
       LOG.debug("the retention was interrupted and will continue", e);
       return Optional.of("interrupted, and will continue: " + e.getMessage());
     }
@@ -109,34 +109,34 @@ public final class Retention {
   private Optional<String> archive(ArchiveWriter archive) throws IOException {
     if (!canArchive) {
       return Optional.of(
-          WAITS
+          BLOCKED_PREFIX
               + "the events are in Cassandra (expected: no skep.retention.archive, or the built-in journal)");
     }
     if (!view.current().allows(Feature.ARCHIVE)) {
-      return Optional.of(WAITS + Feature.ARCHIVE.refusal().message());
+      return Optional.of(BLOCKED_PREFIX + Feature.ARCHIVE.refusal().message());
     }
-    while (archiver.advance(archive)) {
+    while (archiver.archiveNextPiece(archive)) {
       nextListing = System.nanoTime();
-      rest(System.nanoTime());
+      pause(System.nanoTime());
     }
-    return System.nanoTime() - nextListing < 0 ? Optional.empty() : missing(archive.directory());
+    return System.nanoTime() - nextListing < 0 ? Optional.empty() : findGap(archive.directory());
   }
 
   /**
    * Describes a missing or empty piece (file) of the archive. Such a gap is reported but does not
    * stop archiving, because the managers' disks would fill up.
    */
-  private Optional<String> missing(Path directory) throws IOException {
-    Archive archive = Archive.at(directory, List.of());
+  private Optional<String> findGap(Path directory) throws IOException {
+    Archive archive = Archive.open(directory, List.of());
     Optional<Piece> empty = archive.firstEmpty();
     if (empty.isPresent()) {
       return Optional.of(
           "%s in %s has 0 bytes (expected: put a copy back; if there is none, move it and the earlier pieces to another directory)"
               .formatted(empty.get(), directory));
     }
-    Optional<String> gap = archive.gap(view.current().horizon().archived());
+    Optional<String> gap = archive.firstGap(view.current().horizon().archived());
     if (gap.isEmpty()) {
-      nextListing = System.nanoTime() + LISTING.toNanos();
+      nextListing = System.nanoTime() + LISTING_INTERVAL.toNanos();
     }
     return gap.map(
         events ->
@@ -149,38 +149,38 @@ public final class Retention {
    * because the other managers would archive those events.
    */
   private Optional<String> remove() {
-    if (view.current().horizon().archived() > 0 && !settings.endsArchive()) {
+    if (view.current().horizon().archived() > 0 && !settings.archiveOff()) {
       return Optional.of(
-          WAITS
+          BLOCKED_PREFIX
               + "this manager has no skep.retention.archive (expected: the same as on the others, or off to end the archive)");
     }
     while (history.advance()) {
-      rest(System.nanoTime());
+      pause(System.nanoTime());
     }
     return Optional.empty();
   }
 
-  private String reason(Exception e) {
+  private String describe(Exception e) {
     Throwable cause =
         e instanceof UncheckedIOException ? Objects.requireNonNullElse(e.getCause(), e) : e;
-    String words =
+    String message =
         cause instanceof AccessDeniedException
             ? cause.getMessage() + ": Permission denied"
             : String.valueOf(cause.getMessage());
     // Strip the temporary file name, which would make each attempt look like a new problem.
-    words = words.replaceAll("/[^/ ]*\\.age\\.[0-9a-f-]{36}\\.new", "");
-    if (words.equals("No space left on device")) {
-      return settings.archive().map(archive -> archive.directory() + ": ").orElse("") + words;
+    message = message.replaceAll("/[^/ ]*\\.age\\.[0-9a-f-]{36}\\.new", "");
+    if (message.equals("No space left on device")) {
+      return settings.archive().map(archive -> archive.directory() + ": ").orElse("") + message;
     }
-    return words.contains("Read-only file system")
-        ? words + " (expected: a writable mount that is in ReadWritePaths= of skep.service)"
-        : words;
+    return message.contains("Read-only file system")
+        ? message + " (expected: a writable mount that is in ReadWritePaths= of skep.service)"
+        : message;
   }
 
-  private void rest(long begun) {
-    long until = System.nanoTime() + REST * (System.nanoTime() - begun);
+  private void pause(long startNanos) {
+    long until = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - startNanos);
     do {
-      if (ended.getAsBoolean()) {
+      if (cancelled.getAsBoolean()) {
         throw new CancellationException("this manager does not lead");
       }
       LockSupport.parkNanos(Math.min(until - System.nanoTime(), TimeUnit.SECONDS.toNanos(1)));

@@ -13,36 +13,36 @@ import java.util.Optional;
  * @param bytes the log size above which the oldest events lose their content; empty for no limit
  * @param refusedAge like {@code age}, for refused commands
  * @param refusedCount how many refused commands keep their content
- * @param keyMemory how long idempotency keys are remembered; no younger event is removed
+ * @param idempotencyTtl how long idempotency keys are remembered; no younger event is removed
  * @param archive where old events go instead of losing their content; empty for no archive
- * @param endsArchive whether the archive is explicitly {@code off}, not just unset
+ * @param archiveOff whether the archive is explicitly {@code off}, not just unset
  */
 public record RetentionSettings(
     Optional<Duration> age,
     Optional<Long> bytes,
     Optional<Duration> refusedAge,
     int refusedCount,
-    Duration keyMemory,
+    Duration idempotencyTtl,
     Optional<ArchiveWriter> archive,
-    boolean endsArchive) {
+    boolean archiveOff) {
   private static final String OFF = "off";
 
   /** The log size limit if only an archive is configured; nearly a million events. */
-  private static final long USUAL_BYTES = 256 << 20;
+  private static final long DEFAULT_LIVE_BYTES = 256 << 20;
 
   public RetentionSettings(
       Optional<Duration> age,
       Optional<Long> bytes,
       Optional<Duration> refusedAge,
       int refusedCount,
-      Duration keyMemory) {
-    this(age, bytes, refusedAge, refusedCount, keyMemory, Optional.empty(), false);
+      Duration idempotencyTtl) {
+    this(age, bytes, refusedAge, refusedCount, idempotencyTtl, Optional.empty(), false);
   }
 
   /** Returns the size above which events move to the archive; empty if they never do by size. */
   public Optional<Long> liveBytes() {
     return archive.flatMap(
-        _ -> bytes.isPresent() || age.isPresent() ? bytes : Optional.of(USUAL_BYTES));
+        _ -> bytes.isPresent() || age.isPresent() ? bytes : Optional.of(DEFAULT_LIVE_BYTES));
   }
 
   public static RetentionSettings of(Config skep) {

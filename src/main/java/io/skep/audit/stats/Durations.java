@@ -5,39 +5,40 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects durations for their median and maximum. Beyond {@link #MOST} values, the median is that
- * of an evenly spaced sample, because a task that fails every few seconds adds 100,000 a week.
+ * Collects durations for their median and maximum. Beyond {@link #MAX_SAMPLES} values, the median
+ * is that of an evenly spaced sample, because a task that fails every few seconds adds 100,000 a
+ * week.
  */
 final class Durations {
-  static final int MOST = 1024;
+  static final int MAX_SAMPLES = 1024;
 
   private long[] millis = new long[4];
-  private int kept;
+  private int sampleCount;
   private long count;
-  private long every = 1;
-  private long longest;
+  private long stride = 1;
+  private long maxMillis;
 
-  void add(long duration) {
-    longest = Math.max(longest, duration);
-    if (count++ % every != 0) {
+  void add(long durationMillis) {
+    maxMillis = Math.max(maxMillis, durationMillis);
+    if (count++ % stride != 0) {
       return;
     }
-    if (kept == MOST) {
-      thin();
+    if (sampleCount == MAX_SAMPLES) {
+      downsample();
     }
-    if (kept == millis.length) {
-      millis = Arrays.copyOf(millis, 2 * kept);
+    if (sampleCount == millis.length) {
+      millis = Arrays.copyOf(millis, 2 * sampleCount);
     }
-    millis[kept++] = duration;
+    millis[sampleCount++] = durationMillis;
   }
 
   /** Drops every other sample, and doubles the sampling stride. */
-  private void thin() {
-    kept /= 2;
-    for (int i = 0; i < kept; i++) {
+  private void downsample() {
+    sampleCount /= 2;
+    for (int i = 0; i < sampleCount; i++) {
       millis[i] = millis[2 * i];
     }
-    every *= 2;
+    stride *= 2;
   }
 
   long count() {
@@ -45,15 +46,15 @@ final class Durations {
   }
 
   @Nullable Duration median() {
-    if (kept == 0) {
+    if (sampleCount == 0) {
       return null;
     }
-    long[] sorted = Arrays.copyOf(millis, kept);
+    long[] sorted = Arrays.copyOf(millis, sampleCount);
     Arrays.sort(sorted);
-    return Duration.ofMillis((sorted[(kept - 1) / 2] + sorted[kept / 2]) / 2);
+    return Duration.ofMillis((sorted[(sampleCount - 1) / 2] + sorted[sampleCount / 2]) / 2);
   }
 
-  @Nullable Duration longest() {
-    return count == 0 ? null : Duration.ofMillis(longest);
+  @Nullable Duration max() {
+    return count == 0 ? null : Duration.ofMillis(maxMillis);
   }
 }

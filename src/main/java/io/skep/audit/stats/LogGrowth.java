@@ -23,37 +23,42 @@ import java.util.random.RandomGenerator;
  * How fast the event log has grown in the last hour. Estimated from a sample of the log itself, so
  * that it is known right after a start.
  *
- * @param measured the time span that the figures cover
- * @param writer the service whose own events and task events take the most space
+ * @param window the time span that the figures cover
+ * @param topWriter the service whose own events and task events take the most space
  */
 public record LogGrowth(
-    Duration measured, double eventsPerSecond, double bytesPerSecond, Optional<Writer> writer) {
+    Duration window, double eventsPerSecond, double bytesPerSecond, Optional<Writer> topWriter) {
   public static final LogGrowth NONE = new LogGrowth(Duration.ZERO, 0, 0, Optional.empty());
 
-  private static final Duration LONGEST = Duration.ofHours(1);
-  private static final Duration SHORTEST = Duration.ofMinutes(1);
-  private static final int SAMPLES = 500;
+  private static final Duration MAX_WINDOW = Duration.ofHours(1);
+  private static final Duration MIN_WINDOW = Duration.ofMinutes(1);
+  private static final int MAX_SAMPLES = 500;
 
   /** The bytes stored per event besides its payload, its type and the name of its entity. */
-  private static final int OVERHEAD = 150;
+  private static final int OVERHEAD_BYTES = 150;
 
   /** A service and its share of the growth, from 0 to 1. */
   public record Writer(String service, double share) {}
 
-  /** Estimates the growth; reads up to {@link #SAMPLES} events from disk. */
+  /** Estimates the growth; reads up to {@link #MAX_SAMPLES} events from disk. */
   public static LogGrowth of(EventLog log, Instant now) {
     long last = log.lastIndex();
     EventHistory history = new EventHistory(log);
-    long old = EventTimes.lastUntil(after -> history.after(after, 1), last, now.minus(LONGEST));
-    long from = Math.max(old, log.archived());
+    long lastBeforeWindow =
+        EventTimes.lastIndexAt(after -> history.after(after, 1), last, now.minus(MAX_WINDOW));
+    long from = Math.max(lastBeforeWindow, log.lastArchivedIndex());
     Optional<StoredEvent> first = log.get(from + 1);
     if (from >= last || first.isEmpty()) {
       return NONE;
     }
-    Duration span = old > log.archived() ? LONGEST : Duration.between(first.get().writtenAt(), now);
-    Duration measured = Collections.min(List.of(LONGEST, Collections.max(List.of(span, SHORTEST))));
+    Duration span =
+        lastBeforeWindow > log.lastArchivedIndex()
+            ? MAX_WINDOW
+            : Duration.between(first.get().writtenAt(), now);
+    Duration window =
+        Collections.min(List.of(MAX_WINDOW, Collections.max(List.of(span, MIN_WINDOW))));
     long count = last - from;
-    int samples = (int) Math.min(count, SAMPLES);
+    int samples = (int) Math.min(count, MAX_SAMPLES);
     Map<String, Long> byService = new HashMap<>();
     // Sample at random, because even steps could coincide with the period of a restart loop.
     RandomGenerator random = new SplittableRandom(last);
@@ -65,28 +70,28 @@ public record LogGrowth(
       if (event != null) {
         long size = size(event);
         bytes += size;
-        service(log, event).ifPresent(name -> byService.merge(name, size, Long::sum));
+        serviceName(log, event).ifPresent(name -> byService.merge(name, size, Long::sum));
       }
     }
-    double all = Math.max(1, bytes);
-    double events = count / (measured.toMillis() / 1e3);
+    double totalBytes = Math.max(1, bytes);
+    double events = count / (window.toMillis() / 1e3);
     return new LogGrowth(
-        measured,
+        window,
         events,
         events * bytes / samples,
         byService.entrySet().stream()
             .max(Map.Entry.comparingByValue())
-            .map(most -> new Writer(most.getKey(), most.getValue() / all)));
+            .map(top -> new Writer(top.getKey(), top.getValue() / totalBytes)));
   }
 
   private static long size(StoredEvent event) {
-    return (long) OVERHEAD
+    return (long) OVERHEAD_BYTES
         + (event.isEmptied() ? 0 : event.bytes().length)
         + event.manifest().length()
         + event.persistenceId().length();
   }
 
-  private static Optional<String> service(EventLog log, StoredEvent event) {
+  private static Optional<String> serviceName(EventLog log, StoredEvent event) {
     EntityKind kind = EntityKind.of(event.persistenceId());
     if (kind != EntityKind.TASK && kind != EntityKind.SERVICE) {
       return Optional.empty();

@@ -27,21 +27,21 @@ import java.util.function.Predicate;
  */
 public record Period(Instant start, Instant end) {
   private static final Duration WEEK = Duration.ofDays(7);
-  private static final Duration APART = Duration.ofMinutes(1);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   /** Returns the weeks that cover {@code since} to {@code until}, cut off at {@code now}. */
   public static Period of(Instant since, Instant until, Instant now) {
-    Instant end = monday(until).plus(WEEK);
-    return new Period(monday(since), end.isAfter(now) ? now : end);
+    Instant end = startOfWeek(until).plus(WEEK);
+    return new Period(startOfWeek(since), end.isAfter(now) ? now : end);
   }
 
   /** Returns the part after the horizon, where the history is complete; may be empty. */
   public Period after(Horizon horizon) {
-    Instant kept = horizon.time().isAfter(end) ? end : horizon.time();
-    return kept.isAfter(start) ? new Period(kept, end) : this;
+    Instant completeFrom = horizon.time().isAfter(end) ? end : horizon.time();
+    return completeFrom.isAfter(start) ? new Period(completeFrom, end) : this;
   }
 
-  static Instant monday(Instant time) {
+  static Instant startOfWeek(Instant time) {
     return LocalDate.ofInstant(time, ZoneOffset.UTC)
         .with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY))
         .atStartOfDay(ZoneOffset.UTC)
@@ -62,18 +62,23 @@ public record Period(Instant start, Instant end) {
       Predicate<ServiceSpec> visible) {
     long last = view.current().index();
     long first =
-        Math.max(view.current().horizon().index(), lastUntil(history, last, start.minus(APART)));
-    SwarmView before = history.before(view, first + 1);
+        Math.max(
+            view.current().horizon().index(),
+            lastIndexAt(history, last, start.minus(MAX_CLOCK_SKEW)));
+    SwarmView before = history.viewBefore(view, first + 1);
     ServiceStatistics statistics =
-        new ServiceStatistics(before, this, unknown(history), service, visible);
+        new ServiceStatistics(before, this, restoreGaps(history), service, visible);
     history.forEach(
-        first, lastUntil(history, last, end.plus(APART)), statistics::concerns, statistics::next);
-    return statistics.end();
+        first,
+        lastIndexAt(history, last, end.plus(MAX_CLOCK_SKEW)),
+        statistics::isRelevant,
+        statistics::apply);
+    return statistics.finish();
   }
 
   /** Returns the gaps from the last event of a backup to its restore, which no event covers. */
-  private static List<Period> unknown(EventHistory history) {
-    return Restores.in(history)
+  private static List<Period> restoreGaps(EventHistory history) {
+    return Restores.firstEvents(history)
         .flatMap(
             restore ->
                 history.get(restore.index() - 1).map(last -> between(last, restore)).stream())
@@ -84,7 +89,7 @@ public record Period(Instant start, Instant end) {
     return new Period(first.recorded().meta().time(), last.recorded().meta().time());
   }
 
-  private static long lastUntil(EventHistory history, long last, Instant time) {
-    return EventTimes.lastUntil(after -> history.after(after, 1), last, time);
+  private static long lastIndexAt(EventHistory history, long last, Instant time) {
+    return EventTimes.lastIndexAt(after -> history.after(after, 1), last, time);
   }
 }

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * nobody stopped.
  */
 public final class ServiceStatistics {
-  private final Weeks weeks;
-  private final Optional<String> asked;
+  private final WeeklyTallies weeks;
+  private final Optional<String> serviceFilter;
   private final Predicate<ServiceSpec> visible;
   private final Map<String, TrackedService> services = new HashMap<>();
   private final Map<String, TrackedTask> tasks = new HashMap<>();
@@ -48,53 +48,53 @@ public final class ServiceStatistics {
    * Begins a period.
    *
    * @param before the view at the period's start, or somewhat earlier
-   * @param unknown time ranges that the log does not cover, which do not count
+   * @param gaps time ranges that the log does not cover, which do not count
    * @param service the name or ID of the only service to include; empty for all
    * @param visible a service counts only while its spec passes this test of the client's access
    */
   public ServiceStatistics(
       SwarmView before,
       Period period,
-      List<Period> unknown,
+      List<Period> gaps,
       Optional<String> service,
       Predicate<ServiceSpec> visible) {
     this.visible = visible;
-    this.weeks = new Weeks(period, unknown);
-    this.asked = service;
-    before.nodes().forEach((id, node) -> nodes.put(id, tracked(node.value())));
-    before.services().forEach((id, known) -> begin(id, known.value()));
+    this.weeks = new WeeklyTallies(period, gaps);
+    this.serviceFilter = service;
+    before.nodes().forEach((id, node) -> nodes.put(id, toTrackedNode(node.value())));
+    before.services().forEach((id, tracked) -> track(id, tracked.value()));
     before.tasks().entrySet().stream()
         .sorted(Comparator.comparingLong(task -> task.getValue().createdIndex()))
-        .forEach(task -> begin(task.getKey(), task.getValue()));
+        .forEach(task -> track(task.getKey(), task.getValue()));
     // Tasks that are already missing count as a failure from before the period.
-    services.values().forEach(known -> known.settle(weeks.start() - 1, true));
+    services.values().forEach(tracked -> tracked.onCountsChanged(weeks.start() - 1, true));
   }
 
-  private static TrackedNode tracked(Node node) {
+  private static TrackedNode toTrackedNode(Node node) {
     return new TrackedNode(node.isDown(), node.isDrained());
   }
 
-  private void begin(ServiceId id, Service service) {
-    if (isAsked(id.value(), service.spec())) {
-      TrackedService known = new TrackedService(service.spec(), weeks, visible);
-      known.updated(service.updateStatus(), weeks.start() - 1);
-      services.put(id.value(), known);
+  private void track(ServiceId id, Service service) {
+    if (isIncluded(id.value(), service.spec())) {
+      TrackedService tracked = new TrackedService(service.spec(), weeks, visible);
+      tracked.onUpdateStatus(service.updateStatus(), weeks.start() - 1);
+      services.put(id.value(), tracked);
     }
   }
 
-  private void begin(TaskId id, Versioned<Task> task) {
+  private void track(TaskId id, Versioned<Task> task) {
     TrackedService service = services.get(task.value().serviceId().value());
     if (service != null) {
       add(id.value(), TrackedTask.of(service, task.value()));
     }
   }
 
-  private boolean isAsked(String id, ServiceSpec spec) {
-    return asked.filter(name -> !name.equals(id) && !name.equals(spec.name())).isEmpty();
+  private boolean isIncluded(String id, ServiceSpec spec) {
+    return serviceFilter.filter(name -> !name.equals(id) && !name.equals(spec.name())).isEmpty();
   }
 
   /** Whether the event may affect the statistics. Others need not be read from the log. */
-  public boolean concerns(StoredEvent event) {
+  public boolean isRelevant(StoredEvent event) {
     return switch (EntityKind.of(event.persistenceId())) {
       case NODE -> true;
       case SERVICE -> event.sequenceNr() == 1 || services.containsKey(idOf(event));
@@ -122,23 +122,23 @@ public final class ServiceStatistics {
     return event.persistenceId().substring(event.persistenceId().indexOf('|') + 1);
   }
 
-  public void next(LoggedEvent logged) {
+  public void apply(LoggedEvent logged) {
     long time = logged.recorded().meta().time().toEpochMilli();
     switch (logged.recorded().event()) {
-      case NodeEvent event -> node(new NodeId(logged.id()), event, time);
-      case ServiceEvent event -> service(logged.id(), event, time);
-      case TaskEvent event -> task(logged.id(), event, time);
+      case NodeEvent event -> onNodeEvent(new NodeId(logged.id()), event, time);
+      case ServiceEvent event -> onServiceEvent(logged.id(), event, time);
+      case TaskEvent event -> onTaskEvent(logged.id(), event, time);
       default -> {}
     }
   }
 
   /** Ends the period, and returns the results by service and week. */
-  public List<ServiceWeek> end() {
-    services.values().forEach(TrackedService::end);
-    return weeks.done();
+  public List<ServiceWeek> finish() {
+    services.values().forEach(TrackedService::finish);
+    return weeks.results();
   }
 
-  private void node(NodeId id, NodeEvent event, long time) {
+  private void onNodeEvent(NodeId id, NodeEvent event, long time) {
     TrackedNode before = nodes.get(id);
     TrackedNode after =
         switch (event) {
@@ -170,15 +170,15 @@ public final class ServiceStatistics {
         if (lost && task.desired.isWanted()) {
           failing.add(task.service);
         }
-        count(task);
+        recount(task);
         changed.add(task.service);
       }
     }
-    changed.forEach(service -> service.settle(time, failing.contains(service)));
+    changed.forEach(service -> service.onCountsChanged(time, failing.contains(service)));
   }
 
-  private void service(String id, ServiceEvent event, long time) {
-    if (event instanceof ServiceEvent.ServiceCreated created && isAsked(id, created.spec())) {
+  private void onServiceEvent(String id, ServiceEvent event, long time) {
+    if (event instanceof ServiceEvent.ServiceCreated created && isIncluded(id, created.spec())) {
       services.put(id, new TrackedService(created.spec(), weeks, visible));
     }
     TrackedService service = services.get(id);
@@ -190,24 +190,26 @@ public final class ServiceStatistics {
       case ServiceEvent.ServiceUpdated noted
           when noted.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE -> {}
       case ServiceEvent.ServiceUpdated updated -> {
-        service.specify(updated.spec());
-        service.updated(null, time);
+        service.setSpec(updated.spec());
+        service.onUpdateStatus(null, time);
       }
       case ServiceEvent.ServiceRolledBack back -> {
-        service.specify(back.spec());
-        service.updated(back.status(), time);
+        service.setSpec(back.spec());
+        service.onUpdateStatus(back.status(), time);
       }
-      case ServiceEvent.CanariesPromoted promoted -> service.updated(promoted.status(), time);
-      case ServiceEvent.UpdateStatusChanged changed -> service.updated(changed.status(), time);
+      case ServiceEvent.CanariesPromoted promoted ->
+          service.onUpdateStatus(promoted.status(), time);
+      case ServiceEvent.UpdateStatusChanged changed ->
+          service.onUpdateStatus(changed.status(), time);
       case ServiceEvent.ServiceRemoved removed -> {
-        service.remove();
+        service.markRemoved();
         services.remove(id);
       }
     }
-    service.settle(time, false);
+    service.onCountsChanged(time, false);
   }
 
-  private void task(String id, TaskEvent event, long time) {
+  private void onTaskEvent(String id, TaskEvent event, long time) {
     if (event instanceof TaskEvent.TaskCreated created) {
       create(id, created, time);
       return;
@@ -226,21 +228,21 @@ public final class ServiceStatistics {
       case TaskEvent.TaskStatusChanged changed -> {
         task.observe(changed.status());
         failure = task.desired.isWanted() && task.hasFailed();
-        if (task.isPeriodicRun()) {
+        if (task.hasCompletedPeriodicRun()) {
           // A completed run counts as recovery, because periodic tasks may never all run at once.
-          task.service.recover(time);
+          task.service.markRecovered(time);
         }
       }
       case TaskEvent.TaskDesired desired -> task.desired = desired.desired();
       case TaskEvent.TaskRemoved removed -> {
         tasks.remove(id);
-        task.service.forget(task);
-        task.service.settle(time, false);
+        task.service.removeTask(task);
+        task.service.onCountsChanged(time, false);
         return;
       }
     }
-    count(task);
-    task.service.settle(time, failure);
+    recount(task);
+    task.service.onCountsChanged(time, failure);
   }
 
   private void create(String id, TaskEvent.TaskCreated created, long time) {
@@ -249,10 +251,10 @@ public final class ServiceStatistics {
       return;
     }
     if (created.replaces() != null && isRestart(tasks.get(created.replaces().value()))) {
-      service.restarted(time);
+      service.countRestart(time);
     }
     add(id, TrackedTask.of(service, created));
-    service.settle(time, false);
+    service.onCountsChanged(time, false);
   }
 
   /** Whether the replaced task failed or lost its node; true if it is null (removed since). */
@@ -268,12 +270,12 @@ public final class ServiceStatistics {
 
   private void add(String id, TrackedTask task) {
     tasks.put(id, task);
-    task.service.add(task);
-    count(task);
+    task.service.addTask(task);
+    recount(task);
   }
 
-  private void count(TrackedTask task) {
+  private void recount(TrackedTask task) {
     TrackedNode node = task.node == null ? null : nodes.get(task.node);
-    task.service.count(task, task.counted(node));
+    task.service.setCounts(task, task.computeCounts(node));
   }
 }

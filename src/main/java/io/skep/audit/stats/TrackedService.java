@@ -16,8 +16,8 @@ final class TrackedService {
   private record Slot(long number, @Nullable NodeId node) {}
 
   private final String name;
-  private final Weeks weeks;
-  private final Map<Slot, TrackedTask> newest = new HashMap<>();
+  private final WeeklyTallies weeks;
+  private final Map<Slot, TrackedTask> newestBySlot = new HashMap<>();
   private ServiceSpec spec;
   private final Predicate<ServiceSpec> visible;
   private boolean isHidden;
@@ -28,11 +28,11 @@ final class TrackedService {
   private long finished;
   private long expected;
 
-  private Level level = Level.NONE;
-  private long since;
+  private TaskCounts taskCounts = TaskCounts.NONE;
+  private long lastChangeMillis;
   private @Nullable Long failingSince;
 
-  TrackedService(ServiceSpec spec, Weeks weeks, Predicate<ServiceSpec> visible) {
+  TrackedService(ServiceSpec spec, WeeklyTallies weeks, Predicate<ServiceSpec> visible) {
     this.visible = visible;
     this.isHidden = !visible.test(spec);
     this.name = String.valueOf(spec.name());
@@ -40,46 +40,46 @@ final class TrackedService {
     this.weeks = weeks;
   }
 
-  void specify(ServiceSpec spec) {
+  void setSpec(ServiceSpec spec) {
     this.spec = spec;
     isHidden = !visible.test(spec);
   }
 
-  void remove() {
+  void markRemoved() {
     removed = true;
   }
 
   /** Adds a task, which becomes the newest of its slot. */
-  void add(TrackedTask task) {
-    TrackedTask before = newest.put(slot(task), task);
-    if (before != null) {
-      before.newest = false;
-      count(before, new TrackedTask.Counts(before.counts.running(), false, false));
+  void addTask(TrackedTask task) {
+    TrackedTask previous = newestBySlot.put(slot(task), task);
+    if (previous != null) {
+      previous.newest = false;
+      setCounts(previous, new TrackedTask.Counts(previous.counts.running(), false, false));
     }
   }
 
-  void forget(TrackedTask task) {
-    newest.remove(slot(task), task);
-    count(task, TrackedTask.Counts.NOTHING);
+  void removeTask(TrackedTask task) {
+    newestBySlot.remove(slot(task), task);
+    setCounts(task, TrackedTask.Counts.NONE);
   }
 
   private Slot slot(TrackedTask task) {
     return new Slot(task.slot, spec.isGlobal() ? task.node : null);
   }
 
-  void count(TrackedTask task, TrackedTask.Counts now) {
-    running += one(now.running()) - one(task.counts.running());
-    finished += one(now.finished()) - one(task.counts.finished());
-    expected += one(now.expected()) - one(task.counts.expected());
-    task.counts = now;
+  void setCounts(TrackedTask task, TrackedTask.Counts counts) {
+    running += toInt(counts.running()) - toInt(task.counts.running());
+    finished += toInt(counts.finished()) - toInt(task.counts.finished());
+    expected += toInt(counts.expected()) - toInt(task.counts.expected());
+    task.counts = counts;
   }
 
-  private static int one(boolean counts) {
+  private static int toInt(boolean counts) {
     return counts ? 1 : 0;
   }
 
-  private long wanted() {
-    if (removed || isHidden || spec.runsToCompletion() || StoppedLabel.isOn(spec)) {
+  private long desiredTasks() {
+    if (removed || isHidden || spec.runsToCompletion() || StoppedLabel.isStopped(spec)) {
       return 0;
     }
     if (spec.isGlobal()) {
@@ -95,48 +95,48 @@ final class TrackedService {
    * @param time when the counts changed, in epoch milliseconds
    * @param failure whether a failure changed them
    */
-  void settle(long time, boolean failure) {
-    Level next = new Level(wanted(), running);
-    if (!next.equals(level)) {
-      weeks.spend(name, level, since, time);
-      level = next;
-      since = time;
+  void onCountsChanged(long time, boolean failure) {
+    TaskCounts next = new TaskCounts(desiredTasks(), running);
+    if (!next.equals(taskCounts)) {
+      weeks.addTime(name, taskCounts, lastChangeMillis, time);
+      taskCounts = next;
+      lastChangeMillis = time;
     }
-    if (!level.isComplete()) {
+    if (!taskCounts.isComplete()) {
       failingSince = failingSince == null && failure ? Long.valueOf(time) : failingSince;
     } else {
-      recover(time);
+      markRecovered(time);
     }
   }
 
   /** Records the recovery time if the service was failing. */
-  void recover(long time) {
-    if (failingSince != null && level.isWanted()) {
-      weeks.at(name, failingSince).recoveries.add(Math.max(0, time - failingSince));
+  void markRecovered(long time) {
+    if (failingSince != null && taskCounts.shouldRun()) {
+      weeks.tallyAt(name, failingSince).recoveries.add(Math.max(0, time - failingSince));
     }
     failingSince = null;
   }
 
   /** Adds the time up to the end of the period. */
-  void end() {
-    weeks.spend(name, level, since, weeks.end());
+  void finish() {
+    weeks.addTime(name, taskCounts, lastChangeMillis, weeks.end());
     if (failingSince != null) {
-      weeks.at(name, failingSince).failingSince = Instant.ofEpochMilli(failingSince);
+      weeks.tallyAt(name, failingSince).failingSince = Instant.ofEpochMilli(failingSince);
     }
   }
 
-  void restarted(long time) {
-    weeks.at(name, time).restarts += one(!isHidden);
+  void countRestart(long time) {
+    weeks.tallyAt(name, time).restarts += toInt(!isHidden);
   }
 
   /** Counts an update when it completes or fails; not if another update replaces it. */
-  void updated(@Nullable UpdateStatus status, long time) {
+  void onUpdateStatus(@Nullable UpdateStatus status, long time) {
     String state = status == null ? null : status.state();
     boolean failed = UpdateState.PAUSED.is(state) || UpdateState.ROLLBACK_STARTED.is(state);
     if (updating && !isHidden && (failed || UpdateState.COMPLETED.is(state))) {
-      WeekTally tally = weeks.at(name, time);
+      WeekTally tally = weeks.tallyAt(name, time);
       tally.updates++;
-      tally.failedUpdates += one(failed);
+      tally.failedUpdates += toInt(failed);
     }
     updating = UpdateState.UPDATING.is(state);
   }

@@ -19,21 +19,21 @@ final class TrackedTask {
    * @param expected it counts as a desired task if the service is global
    */
   record Counts(boolean running, boolean finished, boolean expected) {
-    static final Counts NOTHING = new Counts(false, false, false);
+    static final Counts NONE = new Counts(false, false, false);
   }
 
   final TrackedService service;
   final long slot;
   @Nullable NodeId node;
   TaskState desired;
-  private boolean runs;
+  private boolean isRunning;
   private TaskOutcome outcome = TaskOutcome.NOT_ENDED;
 
   /** Whether there is no newer task in the slot. */
   boolean newest = true;
 
   /** How the service currently counts this task. */
-  Counts counts = Counts.NOTHING;
+  Counts counts = Counts.NONE;
 
   private final boolean mayFinish;
   private final boolean isPeriodic;
@@ -59,12 +59,12 @@ final class TrackedTask {
     return tracked;
   }
 
-  boolean isPeriodicRun() {
+  boolean hasCompletedPeriodicRun() {
     return isPeriodic && outcome == TaskOutcome.COMPLETED;
   }
 
   void observe(TaskStatus status) {
-    runs = status.state() == TaskState.RUNNING;
+    isRunning = status.state() == TaskState.RUNNING;
     outcome = TaskOutcome.of(status);
   }
 
@@ -80,20 +80,20 @@ final class TrackedTask {
   /**
    * Computes how the task counts.
    *
-   * @param where the task's node; null if it has none or the node was removed
+   * @param trackedNode the task's node; null if it has none or the node was removed
    */
-  Counts counted(@Nullable TrackedNode where) {
-    boolean reached = where != null && !where.isDown();
+  Counts computeCounts(@Nullable TrackedNode trackedNode) {
+    boolean nodeUp = trackedNode != null && !trackedNode.isDown();
     boolean finished =
         newest && outcome == TaskOutcome.COMPLETED && mayFinish && desired != TaskState.REMOVE;
     boolean lost = desired == TaskState.SHUTDOWN && hasFailed();
     return new Counts(
-        desired.isWanted() && runs && reached,
+        desired.isWanted() && isRunning && nodeUp,
         finished,
         newest
             && !finished
-            && where != null
-            && reached
-            && (desired.isWanted() || (lost && !where.isDrained())));
+            && trackedNode != null
+            && nodeUp
+            && (desired.isWanted() || (lost && !trackedNode.isDrained())));
   }
 }

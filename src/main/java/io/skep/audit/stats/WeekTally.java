@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The sums that become a {@link ServiceWeek}; times in milliseconds. */
 final class WeekTally {
-  long wanted;
-  long available;
-  long complete;
+  long desiredMillis;
+  long availableMillis;
+  long completeMillis;
   long restarts;
   long updates;
   long failedUpdates;
@@ -17,23 +17,23 @@ final class WeekTally {
   @Nullable Instant failingSince;
 
   boolean isEmpty() {
-    return wanted <= 0 && restarts == 0 && updates == 0;
+    return desiredMillis <= 0 && restarts == 0 && updates == 0;
   }
 
   /** Clamps the times, because clock skew between managers can make a sum slightly negative. */
-  ServiceWeek of(String service, LocalDate monday) {
+  ServiceWeek toServiceWeek(String service, LocalDate monday) {
     return new ServiceWeek(
         service,
         monday,
-        Duration.ofMillis(Math.max(0, wanted)),
-        Duration.ofMillis(Math.clamp(available, 0, Math.max(0, wanted))),
-        Duration.ofMillis(Math.clamp(complete, 0, Math.max(0, wanted))),
+        Duration.ofMillis(Math.max(0, desiredMillis)),
+        Duration.ofMillis(Math.clamp(availableMillis, 0, Math.max(0, desiredMillis))),
+        Duration.ofMillis(Math.clamp(completeMillis, 0, Math.max(0, desiredMillis))),
         restarts,
         updates,
         failedUpdates,
         recoveries.count(),
         recoveries.median(),
-        recoveries.longest(),
+        recoveries.max(),
         failingSince);
   }
 }

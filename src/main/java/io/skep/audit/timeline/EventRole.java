@@ -56,13 +56,13 @@ public enum EventRole {
       case DeploymentEvent.StepFinished step -> failureIf(step.problem() != null);
       case DataEvent.SecondWritersSeen it -> it.containers().isEmpty() ? OUTCOME : FAILURE;
       case DeploymentEvent.DeploymentEnded _ -> OUTCOME;
-      case ServiceEvent.ServiceRolledBack _ -> failureIf(!isStep(logged));
+      case ServiceEvent.ServiceRolledBack _ -> failureIf(!isDeploymentStep(logged));
       case ServiceEvent.UpdateStatusChanged(UpdateStatus status) ->
           failureIf(
               UpdateState.PAUSED.is(status.state())
                   || UpdateState.ROLLBACK_PAUSED.is(status.state()));
       case TaskEvent.TaskStatusChanged(TaskStatus status) ->
-          failureIf(fails(before, logged, status));
+          failureIf(isTaskFailure(before, logged, status));
       case NodeEvent.NodeConditionsChanged it -> it.conditions().isEmpty() ? OUTCOME : FAILURE;
       case NodeEvent.NodeStatusChanged(NodeStatus status) when NodeState.READY.is(status.state()) ->
           before.node(new NodeId(logged.id())).filter(it -> it.value().isDown()).isPresent()
@@ -79,7 +79,7 @@ public enum EventRole {
    * it changes. Signing in is not an action.
    */
   static boolean isAction(LoggedEvent logged) {
-    return EventFilter.isIn(EventFilter.Part.COMMANDS, logged)
+    return EventFilter.isInCategory(EventFilter.Category.COMMANDS, logged)
         && !logged.recorded().meta().principal().isTask()
         && logged.kind() != EntityKind.TASK
         && switch (logged.recorded().event()) {
@@ -89,7 +89,7 @@ public enum EventRole {
               !served.kind().startsWith("dashboard")
                   && !served.kind().equals("build-session")
                   && !isPartOfBuild(served);
-          default -> !isStep(logged);
+          default -> !isDeploymentStep(logged);
         };
   }
 
@@ -101,18 +101,18 @@ public enum EventRole {
             .anyMatch(text -> BuildTag.isTemporary(text.substring(text.lastIndexOf(' ') + 1)));
   }
 
-  private static boolean isStep(LoggedEvent logged) {
+  private static boolean isDeploymentStep(LoggedEvent logged) {
     return DeploymentCause.of(logged.recorded().meta().cause()).isPresent();
   }
 
-  private static boolean fails(SwarmView before, LoggedEvent logged, TaskStatus status) {
+  private static boolean isTaskFailure(SwarmView before, LoggedEvent logged, TaskStatus status) {
     return switch (TaskOutcome.of(status)) {
       case CRASHED, REJECTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST -> true;
       case EVICTED, NODE_LOST, STOPPED -> false;
       case NOT_ENDED ->
-          status.err() != null && after(before, logged).filter(Task::lacksNode).isPresent();
+          status.err() != null && taskAfter(before, logged).filter(Task::lacksNode).isPresent();
       case COMPLETED ->
-          after(before, logged)
+          taskAfter(before, logged)
               .filter(Task::isWanted)
               .flatMap(
                   task ->
@@ -121,7 +121,7 @@ public enum EventRole {
     };
   }
 
-  private static Optional<Task> after(SwarmView before, LoggedEvent logged) {
+  private static Optional<Task> taskAfter(SwarmView before, LoggedEvent logged) {
     return before.apply(logged).task(new TaskId(logged.id())).map(Versioned::value);
   }
 

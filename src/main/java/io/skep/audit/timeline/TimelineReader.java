@@ -1,7 +1,7 @@
 package io.skep.audit.timeline;
 
-import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventSummary;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.StoredEvents;
 import io.skep.journal.Pages;
@@ -20,16 +20,19 @@ import java.util.function.BiFunction;
  * Reads a timeline from the event log, newest page first, as one client may see it.
  *
  * @param views returns the view after the event at an index, given an earlier view
- * @param sight filters and redacts events for the client
+ * @param visibility filters and redacts events for the client
  * @param floor the index of the last event to skip, because history is incomplete up to there
  */
 public record TimelineReader(
-    StoredEvents log, BiFunction<Long, SwarmView, SwarmView> views, EventSight sight, long floor) {
-  private static final int HIGHLIGHTS_READ = 5_000;
-  private static final int ALL_READ = 500;
-  private static final int ACTIONS_READ = 500_000;
-  private static final int MOST_ACTIONS = 50;
-  private static final int LONGEST_TEXT = 500;
+    StoredEvents log,
+    BiFunction<Long, SwarmView, SwarmView> views,
+    EventVisibility visibility,
+    long floor) {
+  private static final int HIGHLIGHT_SCAN_EVENTS = 5_000;
+  private static final int PAGE_SIZE = 500;
+  private static final int ACTION_SCAN_EVENTS = 500_000;
+  private static final int MAX_ACTIONS = 50;
+  private static final int MAX_TEXT_CHARS = 500;
 
   /**
    * An event described for people.
@@ -60,13 +63,13 @@ public record TimelineReader(
 
   /** Returns the latest events up to an index; routine ones are listed or only counted. */
   public Page latest(long until, boolean withRoutine) {
-    long after = start(until, withRoutine ? ALL_READ : HIGHLIGHTS_READ);
+    long after = scanStart(until, withRoutine ? PAGE_SIZE : HIGHLIGHT_SCAN_EVENTS);
     SwarmView view = views.apply(after, SwarmView.empty());
     List<Entry> entries = new ArrayList<>();
     int routine = 0;
     for (Iterator<LoggedEvent> events = between(after, until); events.hasNext(); ) {
       LoggedEvent event = events.next();
-      if (sight.sees(event)) {
+      if (visibility.canSee(event)) {
         if (withRoutine || EventRole.of(view, event) != EventRole.ROUTINE) {
           entries.add(entry(view, event, routine));
           routine = 0;
@@ -81,49 +84,49 @@ public record TimelineReader(
 
   /** Returns the latest user actions. Can scan far back because it skips task events. */
   public Page actions(long until) {
-    long after = start(until, ACTIONS_READ);
+    long after = scanStart(until, ACTION_SCAN_EVENTS);
     List<Long> found =
         log.backFrom(until, after + 1)
             .filter(stored -> EntityKind.of(stored.persistenceId()) != EntityKind.TASK)
             .map(LoggedEvents::of)
-            .filter(event -> EventRole.isAction(event) && sight.sees(event))
+            .filter(event -> EventRole.isAction(event) && visibility.canSee(event))
             .map(LoggedEvent::index)
-            .limit(MOST_ACTIONS)
+            .limit(MAX_ACTIONS)
             .toList();
     List<Entry> entries = new ArrayList<>();
     SwarmView view = SwarmView.empty();
     for (long index : found.reversed()) {
       view = views.apply(index - 1, view);
-      entries.add(entry(view, LoggedEvents.of(log.stored(index - 1, 1).getFirst()), 0));
+      entries.add(entry(view, LoggedEvents.of(log.readAfter(index - 1, 1).getFirst()), 0));
     }
     return new Page(
-        found.size() < MOST_ACTIONS ? after : found.getLast() - 1, entries.reversed(), 0);
+        found.size() < MAX_ACTIONS ? after : found.getLast() - 1, entries.reversed(), 0);
   }
 
-  private long start(long until, int most) {
-    return Math.max(floor, until - most);
+  private long scanStart(long until, int maxEvents) {
+    return Math.max(floor, until - maxEvents);
   }
 
   private Iterator<LoggedEvent> between(long after, long until) {
     return Pages.stream(
-            () -> log.stored(after, ALL_READ), last -> log.stored(last.index(), ALL_READ))
+            () -> log.readAfter(after, PAGE_SIZE), last -> log.readAfter(last.index(), PAGE_SIZE))
         .takeWhile(stored -> stored.index() <= until)
         .map(LoggedEvents::of)
         .iterator();
   }
 
-  private Entry entry(SwarmView before, LoggedEvent whole, int routine) {
-    LoggedEvent event = sight.shown(whole);
-    EventSummary told = EventSummary.of(sight.before(before, event), event);
-    String subject = PlainText.shortened(told.subject(), LONGEST_TEXT);
-    String what = PlainText.shortened(told.what(), LONGEST_TEXT);
+  private Entry entry(SwarmView before, LoggedEvent unredacted, int routine) {
+    LoggedEvent event = visibility.redact(unredacted);
+    EventSummary summary = EventSummary.of(visibility.baselineFor(before, event), event);
+    String subject = PlainText.shortened(summary.subject(), MAX_TEXT_CHARS);
+    String what = PlainText.shortened(summary.actionAndDetail(), MAX_TEXT_CHARS);
     String owner =
         event.kind() == EntityKind.TASK
             ? before
                 .task(new TaskId(event.id()))
                 .map(it -> it.value().serviceName())
                 .orElse(subject)
-            : told.by() + " " + subject;
+            : summary.actor() + " " + subject;
     // Strip IDs, because a task's error may contain its own ID or its container's.
     String series = owner + " " + what.replaceAll("[0-9a-z]{25,}", "");
     return new Entry(
@@ -131,7 +134,7 @@ public record TimelineReader(
         event.recorded().meta().time(),
         event.kind(),
         EventRole.of(before, event),
-        told.by(),
+        summary.actor(),
         subject,
         what,
         series,

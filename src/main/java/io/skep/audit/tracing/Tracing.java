@@ -36,15 +36,15 @@ import java.util.concurrent.TimeUnit;
  * to know about tracing. A trace does not continue under another leader.
  */
 public final class Tracing implements ViewListener, AutoCloseable {
-  private static final int REMEMBERED = 100_000;
+  private static final int MAX_RECENT_SPANS = 100_000;
 
   /** A later effect, such as a task that ends after days, starts a new trace. */
-  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration MAX_PARENT_AGE = Duration.ofHours(1);
 
-  private record Ended(SpanContext span, Instant time) {}
+  private record EndedSpan(SpanContext span, Instant time) {}
 
   /** Recent spans, keyed by cause, and each object's latest span, keyed by persistence ID. */
-  private final SequencedMap<String, Ended> recent = new LinkedHashMap<>();
+  private final SequencedMap<String, EndedSpan> recent = new LinkedHashMap<>();
 
   private final SdkTracerProvider provider;
   private final Tracer tracer;
@@ -77,16 +77,16 @@ public final class Tracing implements ViewListener, AutoCloseable {
   public synchronized void changed(SwarmView view, List<LoggedEvent> events) {
     Instant committed = Instant.now();
     events.forEach(event -> trace(view, event, committed));
-    while (recent.size() > REMEMBERED) {
+    while (recent.size() > MAX_RECENT_SPANS) {
       recent.pollFirstEntry();
     }
   }
 
   private void trace(SwarmView view, LoggedEvent event, Instant end) {
     Meta meta = event.recorded().meta();
-    Optional<Ended> parent =
+    Optional<EndedSpan> parent =
         Optional.ofNullable(recent.get(meta.cause().value()))
-            .filter(cause -> end.isBefore(cause.time().plus(LONGEST)));
+            .filter(cause -> end.isBefore(cause.time().plus(MAX_PARENT_AGE)));
     Instant start =
         parent
             .map(
@@ -115,10 +115,10 @@ public final class Tracing implements ViewListener, AutoCloseable {
           .filter(_ -> !changed.status().isWaiting())
           .ifPresent(error -> span.setStatus(StatusCode.ERROR, error));
       TaskId id = new TaskId(event.id());
-      view.task(id).ifPresent(task -> nameContainer(span, id, task.value()));
+      view.task(id).ifPresent(task -> addContainerAttributes(span, id, task.value()));
     }
     span.end(end);
-    Ended ended = new Ended(span.getSpanContext(), end);
+    EndedSpan ended = new EndedSpan(span.getSpanContext(), end);
     recent.put(Cause.event(event.index()).value(), ended);
     recent.putLast(event.persistenceId(), ended);
     if (meta.cause().requestId().isPresent()) {
@@ -131,7 +131,7 @@ public final class Tracing implements ViewListener, AutoCloseable {
     provider.shutdown().join(1, TimeUnit.SECONDS);
   }
 
-  private static void nameContainer(Span span, TaskId id, Task task) {
+  private static void addContainerAttributes(Span span, TaskId id, Task task) {
     Optional.ofNullable(task.status().containerStatus())
         .map(ContainerStatus::containerId)
         .filter(container -> !container.isEmpty())

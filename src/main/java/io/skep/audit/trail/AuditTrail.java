@@ -30,21 +30,22 @@ public final class AuditTrail {
   /**
    * Starts writing; called when this node becomes the leader.
    *
-   * @param waits receives the reason why writing is blocked; empty when writing resumes
-   * @param failed receives the failure that stopped the writer
+   * @param onBlocked receives the reason why writing is blocked; empty when writing resumes
+   * @param onFailure receives the failure that stopped the writer
    */
-  public synchronized void lead(Consumer<Optional<String>> waits, Consumer<Throwable> failed) {
+  public synchronized void start(
+      Consumer<Optional<String>> onBlocked, Consumer<Throwable> onFailure) {
     if (writer == null) {
       writer =
           Thread.ofVirtual()
               .name("audit-trail")
-              .uncaughtExceptionHandler((thread, failure) -> failed.accept(failure))
-              .start(new TrailWriter(config, log, view, clock, waits));
+              .uncaughtExceptionHandler((thread, failure) -> onFailure.accept(failure))
+              .start(new TrailWriter(config, log, view, clock, onBlocked));
     }
   }
 
   /** Stops writing; called when this node is no longer the leader. */
-  public synchronized void follow() {
+  public synchronized void stop() {
     if (writer != null) {
       writer.interrupt();
       writer = null;

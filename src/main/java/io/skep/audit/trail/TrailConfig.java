@@ -16,37 +16,39 @@ import java.util.Optional;
  */
 public record TrailConfig(CassandraConfig cassandra, Optional<Duration> ttl, boolean wideTables) {
   /** The highest TTL that Cassandra accepts. */
-  static final Duration LONGEST = Duration.ofDays(20 * 365);
+  static final Duration MAX_TTL = Duration.ofDays(20 * 365);
 
   public TrailConfig {
-    if (ttl.filter(age -> age.toSeconds() < 1 || age.compareTo(LONGEST) > 0).isPresent()) {
+    if (ttl.filter(age -> age.toSeconds() < 1 || age.compareTo(MAX_TTL) > 0).isPresent()) {
       throw new IllegalArgumentException(
-          "ttl: %s (expected: off, or 1s to %dd)".formatted(ttl.get(), LONGEST.toDays()));
+          "ttl: %s (expected: off, or 1s to %dd)".formatted(ttl.get(), MAX_TTL.toDays()));
     }
   }
 
   /** Reads the settings from the complete configuration; empty if the trail is off. */
-  public static Optional<TrailConfig> of(Config all) {
-    Config own = all.getConfig("skep.trail");
-    if (!own.getBoolean("enabled")) {
+  public static Optional<TrailConfig> of(Config config) {
+    Config trail = config.getConfig("skep.trail");
+    if (!trail.getBoolean("enabled")) {
       return Optional.empty();
     }
     try {
       return Optional.of(
           new TrailConfig(
-              CassandraConfig.of(all).patient().in(own.getString("keyspace")),
-              ttl(own),
-              own.getBoolean("wide-tables")));
+              CassandraConfig.of(config)
+                  .withLongTimeout()
+                  .withKeyspace(trail.getString("keyspace")),
+              ttl(trail),
+              trail.getBoolean("wide-tables")));
     } catch (IllegalArgumentException e) {
       throw new ConfigException.BadValue(
-          all.getValue("skep.trail").origin(), "skep.trail", e.getMessage(), e);
+          config.getValue("skep.trail").origin(), "skep.trail", e.getMessage(), e);
     }
   }
 
-  private static Optional<Duration> ttl(Config own) {
-    String text = own.getString("ttl");
+  private static Optional<Duration> ttl(Config trail) {
+    String text = trail.getString("ttl");
     return text.equals("off") || text.equals("false")
         ? Optional.empty()
-        : Optional.of(own.getDuration("ttl"));
+        : Optional.of(trail.getDuration("ttl"));
   }
 }

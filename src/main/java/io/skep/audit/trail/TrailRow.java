@@ -27,21 +27,21 @@ record TrailRow(
     String summary,
     String event) {
   /** Matches the ID of the non-leader manager that a client was connected to. */
-  private static final String MANAGER = "@[0-9a-z]{25}$";
+  private static final String MANAGER_SUFFIX = "@[0-9a-z]{25}$";
 
   /** Cassandra rejects a row of several megabytes, which would block the trail permanently. */
-  private static final int LONGEST_EVENT = 1_000_000;
+  private static final int MAX_EVENT_CHARS = 1_000_000;
 
-  private static final int LONGEST_SUMMARY = 100_000;
+  private static final int MAX_SUMMARY_CHARS = 100_000;
 
   /** Cassandra does not index longer texts. */
-  private static final int LONGEST_NAME = 1_000;
+  private static final int MAX_NAME_CHARS = 1_000;
 
   /** Truncates values that are too long for Cassandra; the event log has them in full. */
   TrailRow {
-    name = shortened(name, LONGEST_NAME);
-    summary = shortened(summary, LONGEST_SUMMARY);
-    if (event.length() > LONGEST_EVENT) {
+    name = truncate(name, MAX_NAME_CHARS);
+    summary = truncate(summary, MAX_SUMMARY_CHARS);
+    if (event.length() > MAX_EVENT_CHARS) {
       event = "{\"omittedCharacters\":" + event.length() + "}";
     }
   }
@@ -62,19 +62,19 @@ record TrailRow(
         EventJson.of(logged).toString());
   }
 
-  private static String shortened(String text, int most) {
-    if (text.length() <= most) {
+  private static String truncate(String text, int maxChars) {
+    if (text.length() <= maxChars) {
       return text;
     }
     // Half of a surrogate pair cannot be encoded.
-    int end = Character.isHighSurrogate(text.charAt(most - 4)) ? most - 4 : most - 3;
+    int end = Character.isHighSurrogate(text.charAt(maxChars - 4)) ? maxChars - 4 : maxChars - 3;
     return text.substring(0, end) + "...";
   }
 
   /** Returns the same text for a client, whichever manager it is connected to. */
   private static String principal(Principal principal) {
     String text = principal.toString();
-    return principal.isClient() ? text.replaceFirst(MANAGER, "") : text;
+    return principal.isClient() ? text.replaceFirst(MANAGER_SUFFIX, "") : text;
   }
 
   /**
@@ -85,6 +85,6 @@ record TrailRow(
     boolean hasKind =
         logged.kind() == EntityKind.REFUSAL || subject.startsWith(logged.kind() + " ");
     String name = hasKind ? subject.substring(subject.indexOf(' ') + 1) : subject;
-    return name.replace(" (" + DisplayNames.brief(logged.id()) + ")", "");
+    return name.replace(" (" + DisplayNames.shortId(logged.id()) + ")", "");
   }
 }

@@ -13,14 +13,14 @@ import org.slf4j.LoggerFactory;
 final class TrailSchema {
   private static final Logger LOG = LoggerFactory.getLogger(TrailSchema.class);
   private static final String SCRIPT = "/io/skep/audit/trail/trail.cql";
-  private static final Pattern WIDE = Pattern.compile("\\.audit_(by_\\w+|progress) \\(");
+  private static final Pattern WIDE_TABLE = Pattern.compile("\\.audit_(by_\\w+|progress) \\(");
 
   private TrailSchema() {}
 
   static List<String> statements(TrailConfig config) {
     String keyspace = config.cassandra().keyspace();
     return CassandraSessions.statements(config.cassandra(), SCRIPT).stream()
-        .filter(statement -> config.wideTables() || !WIDE.matcher(statement).find())
+        .filter(statement -> config.wideTables() || !WIDE_TABLE.matcher(statement).find())
         .map(statement -> statement.replace(" ON skep_trail.", " ON " + keyspace + "."))
         .toList();
   }

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 /** A group of the audit trail's Cassandra tables that share one progress row. */
 final class TrailTables {
   /** The events per partition of {@code audit_log}, which keeps it below 100,000 values. */
-  static final long PART = 5_000;
+  static final long EVENTS_PER_PARTITION = 5_000;
 
-  private static final String TRAIL = "swarm";
+  private static final String PROGRESS_KEY = "swarm";
   private static final DateTimeFormatter MONTH =
       DateTimeFormatter.ofPattern("uuuu-MM").withZone(ZoneOffset.UTC);
   private static final List<String> COLUMNS =
@@ -43,7 +43,7 @@ final class TrailTables {
   /** The insert for one table, and a function that binds that table's extra columns. */
   private record Insert(
       PreparedStatement statement,
-      BiFunction<BoundStatementBuilder, TrailRow, BoundStatementBuilder> own) {}
+      BiFunction<BoundStatementBuilder, TrailRow, BoundStatementBuilder> bindExtraColumns) {}
 
   private final CqlSession session;
   private final String progressTable;
@@ -66,8 +66,10 @@ final class TrailTables {
         session,
         keyspace + ".audit_log_progress",
         new Insert(
-            insert(session, keyspace + ".audit_log", "part", "day", "month"),
-            (bound, row) -> month(day(bound, row), row).setLong("part", row.index() / PART)));
+            prepareInsert(session, keyspace + ".audit_log", "part", "day", "month"),
+            (bound, row) ->
+                bindMonth(bindDay(bound, row), row)
+                    .setLong("part", row.index() / EVENTS_PER_PARTITION)));
   }
 
   /** The tables partitioned by object, by principal and month, and by day. */
@@ -75,33 +77,37 @@ final class TrailTables {
     return new TrailTables(
         session,
         keyspace + ".audit_progress",
-        new Insert(insert(session, keyspace + ".audit_by_object"), (bound, row) -> bound),
-        new Insert(insert(session, keyspace + ".audit_by_principal", "month"), TrailTables::month),
-        new Insert(insert(session, keyspace + ".audit_by_day", "day"), TrailTables::day));
+        new Insert(prepareInsert(session, keyspace + ".audit_by_object"), (bound, row) -> bound),
+        new Insert(
+            prepareInsert(session, keyspace + ".audit_by_principal", "month"),
+            TrailTables::bindMonth),
+        new Insert(
+            prepareInsert(session, keyspace + ".audit_by_day", "day"), TrailTables::bindDay));
   }
 
-  private static BoundStatementBuilder month(BoundStatementBuilder bound, TrailRow row) {
+  private static BoundStatementBuilder bindMonth(BoundStatementBuilder bound, TrailRow row) {
     return bound.setString("month", MONTH.format(row.time()));
   }
 
-  private static BoundStatementBuilder day(BoundStatementBuilder bound, TrailRow row) {
+  private static BoundStatementBuilder bindDay(BoundStatementBuilder bound, TrailRow row) {
     return bound.setLocalDate("day", LocalDate.ofInstant(row.time(), ZoneOffset.UTC));
   }
 
-  private static PreparedStatement insert(CqlSession session, String table, String... own) {
-    List<String> columns = Stream.concat(Stream.of(own), COLUMNS.stream()).toList();
+  private static PreparedStatement prepareInsert(
+      CqlSession session, String table, String... extraColumns) {
+    List<String> columns = Stream.concat(Stream.of(extraColumns), COLUMNS.stream()).toList();
     return session.prepare(
         "INSERT INTO %s (%s) VALUES (:%s) USING TTL :ttl"
             .formatted(table, String.join(", ", columns), String.join(", :", columns)));
   }
 
   /** Returns how far the trail was written; empty if nothing was. */
-  Optional<Progress> progress() {
+  Optional<Progress> readProgress() {
     Row row =
         session
             .execute(
                 "SELECT log_index, written_at FROM %s WHERE trail = '%s'"
-                    .formatted(progressTable, TRAIL))
+                    .formatted(progressTable, PROGRESS_KEY))
             .one();
     Instant writtenAt = row == null ? null : row.getInstant("written_at");
     return row == null || writtenAt == null
@@ -109,19 +115,21 @@ final class TrailTables {
         : Optional.of(new Progress(row.getLong("log_index"), writtenAt));
   }
 
-  CompletionStage<AsyncResultSet> store(Progress reached) {
-    return session.executeAsync(progress.bind(TRAIL, reached.index(), reached.writtenAt()));
+  CompletionStage<AsyncResultSet> storeProgress(Progress reached) {
+    return session.executeAsync(progress.bind(PROGRESS_KEY, reached.index(), reached.writtenAt()));
   }
 
   /** Writes a row to all tables; idempotent. An empty TTL means the table's default. */
-  Stream<CompletionStage<AsyncResultSet>> write(TrailRow row, OptionalInt ttl) {
+  Stream<CompletionStage<AsyncResultSet>> write(TrailRow row, OptionalInt ttlSeconds) {
     return inserts.stream()
-        .map(insert -> insert.own().apply(bind(insert.statement(), row, ttl), row))
+        .map(
+            insert ->
+                insert.bindExtraColumns().apply(bind(insert.statement(), row, ttlSeconds), row))
         .map(statement -> session.executeAsync(statement.build()));
   }
 
   private static BoundStatementBuilder bind(
-      PreparedStatement statement, TrailRow row, OptionalInt ttl) {
+      PreparedStatement statement, TrailRow row, OptionalInt ttlSeconds) {
     BoundStatementBuilder bound =
         statement
             .boundStatementBuilder()
@@ -135,6 +143,6 @@ final class TrailTables {
             .setString("type", row.type())
             .setString("summary", row.summary())
             .setString("event", row.event());
-    return ttl.isPresent() ? bound.setInt("ttl", ttl.getAsInt()) : bound;
+    return ttlSeconds.isPresent() ? bound.setInt("ttl", ttlSeconds.getAsInt()) : bound;
   }
 }

@@ -35,60 +35,60 @@ import org.slf4j.LoggerFactory;
  */
 final class TrailWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(TrailWriter.class);
-  private static final int PAGE = 64;
+  private static final int PAGE_SIZE = 64;
 
-  private static final long FIRST_PAUSE_MILLIS = 1_000;
-  private static final int MOST_DOUBLINGS = 6;
+  private static final long INITIAL_BACKOFF_MILLIS = 1_000;
+  private static final int MAX_BACKOFF_DOUBLINGS = 6;
 
   private final TrailConfig config;
   private final EventLog log;
   private final EventHistory history;
   private final LiveView live;
   private final InstantSource clock;
-  private final Consumer<Optional<String>> waits;
-  private Lifetimes lifetimes;
+  private final Consumer<Optional<String>> onBlocked;
+  private RowTtl rowTtl;
   private String lastFailure = "";
   private int failures;
   private boolean writing;
 
   /** Tables, and the index of the last event that they had when this writer connected. */
-  private record Target(TrailTables tables, long after) {}
+  private record Target(TrailTables tables, long lastIndex) {}
 
   TrailWriter(
       TrailConfig config,
       EventLog log,
       LiveView live,
       InstantSource clock,
-      Consumer<Optional<String>> waits) {
-    this.waits = waits;
+      Consumer<Optional<String>> onBlocked) {
+    this.onBlocked = onBlocked;
     this.config = config;
     this.log = log;
     this.history = new EventHistory(log);
     this.live = live;
     this.clock = clock;
-    this.lifetimes = Lifetimes.of(config.ttl());
+    this.rowTtl = RowTtl.of(config.ttl());
   }
 
   @Override
   public void run() {
     try {
-      while (isToBeContinued()) {
-        Thread.sleep(FIRST_PAUSE_MILLIS << Math.min(failures - 1, MOST_DOUBLINGS));
+      while (writeUntilFailure()) {
+        Thread.sleep(INITIAL_BACKOFF_MILLIS << Math.min(failures - 1, MAX_BACKOFF_DOUBLINGS));
       }
-    } catch (InterruptedException | CancellationException ended) {
+    } catch (InterruptedException | CancellationException interrupted) {
       LOG.debug("this manager no longer writes the audit trail");
     }
   }
 
   /** Connects, and writes until something fails. Returns whether a retry may succeed. */
-  private boolean isToBeContinued() throws InterruptedException {
+  private boolean writeUntilFailure() throws InterruptedException {
     try (CqlSession session = connect()) {
       if (config.cassandra().createSchema()) {
         TrailSchema.create(session, config);
       }
       List<Target> targets = new ArrayList<>();
       for (TrailTables tables : tables(session)) {
-        Optional<Progress> before = tables.progress();
+        Optional<Progress> before = tables.readProgress();
         if (before.isPresent() && !isOfThisLog(before.get())) {
           String why =
               "keyspace "
@@ -96,13 +96,13 @@ final class TrailWriter implements Runnable {
                   + " has that of another swarm (expected: one of its own: another name in"
                   + " skep.trail.keyspace, or the old keyspace dropped)";
           LOG.error("the audit trail is not written: {}", why);
-          waits.accept(Optional.of("the trail is not written: " + why));
+          onBlocked.accept(Optional.of("the trail is not written: " + why));
           return false;
         }
         targets.add(new Target(tables, before.map(Progress::index).orElse(0L)));
       }
-      waits.accept(Optional.empty());
-      follow(targets);
+      onBlocked.accept(Optional.empty());
+      tailLog(targets);
     } catch (IOException
         | DriverException
         | ExecutionException
@@ -110,7 +110,7 @@ final class TrailWriter implements Runnable {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      failed(failure);
+      onFailure(failure);
     }
     return true;
   }
@@ -137,9 +137,9 @@ final class TrailWriter implements Runnable {
     CompletionStage<CqlSession> opened = CassandraSessions.open(config.cassandra());
     try {
       return await(opened);
-    } catch (InterruptedException ended) {
+    } catch (InterruptedException interrupted) {
       var _ = opened.thenAccept(CqlSession::closeAsync);
-      throw ended;
+      throw interrupted;
     }
   }
 
@@ -151,35 +151,35 @@ final class TrailWriter implements Runnable {
     return progress.index() > live.current().separatedAfter()
         && log.get(progress.index())
             .map(event -> event.writtenAt().equals(progress.writtenAt()))
-            .orElse(progress.index() <= log.archived());
+            .orElse(progress.index() <= log.lastArchivedIndex());
   }
 
-  private void follow(List<Target> targets) throws InterruptedException, ExecutionException {
-    long after = targets.stream().mapToLong(Target::after).min().orElseThrow();
-    RequestOfEvent requests = new RequestOfEvent(history);
-    SwarmView view = history.before(live, after + 1);
+  private void tailLog(List<Target> targets) throws InterruptedException, ExecutionException {
+    long after = targets.stream().mapToLong(Target::lastIndex).min().orElseThrow();
+    RequestFinder requests = new RequestFinder(history);
+    SwarmView view = history.viewBefore(live, after + 1);
     while (true) {
-      await(live.reached(view.index() + 1));
+      await(live.whenReached(view.index() + 1));
       if (Thread.interrupted()) { // Waiting for a completed future ignores an interrupt.
         throw new InterruptedException();
       }
-      long begun = System.nanoTime();
-      List<LoggedEvent> page = history.after(view.index(), PAGE);
+      long startNanos = System.nanoTime();
+      List<LoggedEvent> page = history.after(view.index(), PAGE_SIZE);
       view = write(targets, requests, view, page);
-      succeeded(view.index());
+      onSuccess(view.index());
       SwarmView newest = live.current();
       if (newest.index() == view.index()) {
         view = newest; // Share the live view, so that only one copy is in memory.
-      } else if (page.size() == PAGE) {
+      } else if (page.size() == PAGE_SIZE) {
         // Leaves at least half of the time to the leader's other work.
-        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begun);
+        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - startNanos);
       }
     }
   }
 
   /** Writes a page of events and returns the view after the last one. */
   private SwarmView write(
-      List<Target> targets, RequestOfEvent requests, SwarmView before, List<LoggedEvent> page)
+      List<Target> targets, RequestFinder requests, SwarmView before, List<LoggedEvent> page)
       throws InterruptedException, ExecutionException {
     List<CompletableFuture<?>> written = new ArrayList<>();
     SwarmView view = before;
@@ -187,10 +187,10 @@ final class TrailWriter implements Runnable {
       String request = requests.find(event);
       Instant time = event.recorded().meta().time();
       Instant now = clock.instant();
-      if (!lifetimes.isOver(time, now) && !(event.recorded().event() instanceof EmptiedEvent)) {
+      if (!rowTtl.isExpired(time, now) && !(event.recorded().event() instanceof EmptiedEvent)) {
         TrailRow row = TrailRow.of(view, event, request);
-        OptionalInt ttl = lifetimes.seconds(time, now);
-        lacking(targets, event.index()).stream()
+        OptionalInt ttl = rowTtl.seconds(time, now);
+        tablesWithout(targets, event.index()).stream()
             .flatMap(tables -> tables.write(row, ttl))
             .map(CompletionStage::toCompletableFuture)
             .forEach(written::add);
@@ -200,37 +200,39 @@ final class TrailWriter implements Runnable {
     await(CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)));
     StoredEvent last = log.get(view.index()).orElse(null); // null if it is in the archive
     if (last != null && last.index() > live.current().separatedAfter()) {
-      for (TrailTables tables : lacking(targets, last.index())) {
-        await(tables.store(new Progress(last.index(), last.writtenAt())));
+      for (TrailTables tables : tablesWithout(targets, last.index())) {
+        await(tables.storeProgress(new Progress(last.index(), last.writtenAt())));
       }
     }
     return view;
   }
 
-  private static List<TrailTables> lacking(List<Target> targets, long index) {
-    return targets.stream().filter(each -> each.after() < index).map(Target::tables).toList();
+  private static List<TrailTables> tablesWithout(List<Target> targets, long index) {
+    return targets.stream().filter(each -> each.lastIndex() < index).map(Target::tables).toList();
   }
 
-  private void failed(Exception failure) {
+  private void onFailure(Exception failure) {
     writing = false;
     failures++;
     String reason = CassandraSessions.reason(failure);
-    waits.accept(Optional.of(config.cassandra().place() + ": " + reason));
-    if (Lifetimes.isBeyondHorizon(reason) && lifetimes.horizon().equals(Instant.MAX)) {
-      lifetimes = new Lifetimes(config.ttl(), Lifetimes.DEFAULT_HORIZON);
+    onBlocked.accept(Optional.of(config.cassandra().description() + ": " + reason));
+    if (RowTtl.isExpiryTooLate(reason) && rowTtl.maxExpiry().equals(Instant.MAX)) {
+      rowTtl = new RowTtl(config.ttl(), RowTtl.DEFAULT_MAX_EXPIRY);
       LOG.warn(
           "{} cannot expire rows after January 2038, so the audit trail keeps such rows without"
               + " a limit (expected: a shorter skep.trail.ttl, or storage_compatibility_mode: NONE"
               + " in cassandra.yaml)",
-          config.cassandra().place());
+          config.cassandra().description());
     } else if (!reason.equals(lastFailure)) {
       lastFailure = reason;
       LOG.warn(
-          "the audit trail in {} is not written for now: {}", config.cassandra().place(), reason);
+          "the audit trail in {} is not written for now: {}",
+          config.cassandra().description(),
+          reason);
     }
   }
 
-  private void succeeded(long index) {
+  private void onSuccess(long index) {
     if (!writing) {
       writing = true;
       failures = 0;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks and rewrites the references of services to networks, secrets and configs. */
 public final class References {
   /** Maps the ID of a referenced object to the ID to use instead. */
-  public interface Replacement {
+  public interface IdMapper {
     String of(EntityKind kind, String id, String name);
   }
 
@@ -31,8 +31,8 @@ public final class References {
   public static boolean allExist(SwarmView view, ServiceSpec spec) {
     References references = new References();
     return references
-        .replaced(spec, (kind, id, _) -> isGone(view, kind, id) ? "" : id)
-        .equals(references.replaced(spec, (_, id, _) -> id));
+        .mapIds(spec, (kind, id, _) -> isGone(view, kind, id) ? "" : id)
+        .equals(references.mapIds(spec, (_, id, _) -> id));
   }
 
   public static boolean isGone(SwarmView view, EntityKind kind, String id) {
@@ -42,12 +42,12 @@ public final class References {
   }
 
   /** Stores the specs that the objects referenced by the service had at that time. */
-  void remember(ServiceSpec service, Specs then) {
+  void remember(ServiceSpec service, Specs specsAtTheTime) {
     var _ =
-        replaced(
+        mapIds(
             service,
             (kind, id, name) -> {
-              then.of(kind, id).ifPresent(held -> specs.put(id, held.spec()));
+              specsAtTheTime.find(kind, id).ifPresent(entry -> specs.put(id, entry.spec()));
               return id;
             });
   }
@@ -62,21 +62,19 @@ public final class References {
     return Specs.name(specs.get(id)).orElse(id);
   }
 
-  public ServiceSpec replaced(ServiceSpec service, Replacement replacement) {
-    BinaryOperator<String> secrets = (id, name) -> replacement.of(EntityKind.SECRET, id, name);
-    BinaryOperator<String> configs = (id, name) -> replacement.of(EntityKind.CONFIG, id, name);
-    UnaryOperator<String> networks = id -> replacement.of(EntityKind.NETWORK, id, name(id));
+  public ServiceSpec mapIds(ServiceSpec service, IdMapper mapper) {
+    BinaryOperator<String> secrets = (id, name) -> mapper.of(EntityKind.SECRET, id, name);
+    BinaryOperator<String> configs = (id, name) -> mapper.of(EntityKind.CONFIG, id, name);
+    UnaryOperator<String> networks = id -> mapper.of(EntityKind.NETWORK, id, name(id));
     ServiceSpec spec =
-        service
-            .withPayloadIds(secrets, configs)
-            .withNetworks(replaced(service.networks(), networks));
+        service.withPayloadIds(secrets, configs).withNetworks(mapIds(service.networks(), networks));
     TaskSpec task = spec.taskTemplate();
     return task == null
         ? spec
-        : spec.withTaskTemplate(task.withNetworks(replaced(task.networks(), networks)));
+        : spec.withTaskTemplate(task.withNetworks(mapIds(task.networks(), networks)));
   }
 
-  private static @Nullable List<NetworkAttachment> replaced(
+  private static @Nullable List<NetworkAttachment> mapIds(
       @Nullable List<NetworkAttachment> all, UnaryOperator<String> networks) {
     return all == null
         ? null
@@ -91,27 +89,28 @@ public final class References {
   }
 
   /** Returns the command line that re-creates a secret or config, except for its content. */
-  static String creation(EntityKind kind, String name, @Nullable Record spec, Masking masking) {
-    List<String> words = new ArrayList<>(List.of("docker", kind.toString(), "create"));
+  static String createCommand(
+      EntityKind kind, String name, @Nullable Record spec, Masking masking) {
+    List<String> arguments = new ArrayList<>(List.of("docker", kind.toString(), "create"));
     boolean needsFile = true;
     if (spec instanceof PayloadSpec payload) {
       Specs.labels(payload)
           .forEach(
               (key, value) ->
-                  words.addAll(List.of("--label", key + "=" + masking.value(key, value))));
-      addDriver(words, "--template-driver", payload.templating());
-      addDriver(words, "--driver", payload.driver());
-      needsFile = !words.contains("--driver");
+                  arguments.addAll(List.of("--label", key + "=" + masking.maskValue(key, value))));
+      addDriver(arguments, "--template-driver", payload.templating());
+      addDriver(arguments, "--driver", payload.driver());
+      needsFile = !arguments.contains("--driver");
     }
-    words.add(name);
-    return words.stream().map(References::quoted).collect(Collectors.joining(" "))
+    arguments.add(name);
+    return arguments.stream().map(References::quoted).collect(Collectors.joining(" "))
         + (needsFile ? " FILE" : "");
   }
 
-  private static void addDriver(List<String> words, String option, @Nullable LogDriver driver) {
+  private static void addDriver(List<String> arguments, String option, @Nullable LogDriver driver) {
     String name = driver == null ? null : driver.name();
     if (name != null && !name.isEmpty()) {
-      words.addAll(List.of(option, name));
+      arguments.addAll(List.of(option, name));
     }
   }
 

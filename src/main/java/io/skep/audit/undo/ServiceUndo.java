@@ -14,28 +14,29 @@ import java.util.stream.Stream;
  */
 public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
   /** Reverts the change from {@code old} to {@code changed} in the current spec. */
-  public static ServiceUndo of(ServiceSpec present, ServiceSpec old, ServiceSpec changed) {
+  public static ServiceUndo of(ServiceSpec current, ServiceSpec old, ServiceSpec changed) {
     // A spec without replicas left their number to the autoscaler.
-    ServiceSpec made =
-        Autoscaling.isAsked(changed) && AutomatedSpecs.named(changed) == null
+    ServiceSpec effective =
+        Autoscaling.isRequested(changed) && AutomatedSpecs.explicitReplicas(changed) == null
             ? changed.withMode(old.mode())
             : changed;
-    Change change = new Change(old, Change.settled(made)).after(present);
+    SpecChange change = new SpecChange(old, SpecChange.normalized(effective)).rebasedOnto(current);
     Record before = Objects.requireNonNull(change.old());
     SpecMerge merge = new SpecMerge();
-    Record merged = merge.without(present, before, change.changed());
+    Record merged = merge.revert(current, before, change.changed());
     // Reuse an existing spec, because one that is equal only as JSON would replace the tasks.
     Record exact =
-        Stream.of(present, old, before)
+        Stream.of(current, old, before)
             .filter(each -> Specs.same(each, merged))
             .findFirst()
             .orElse(merged);
-    return new ServiceUndo((ServiceSpec) Change.settled(exact), merge.conflicts());
+    return new ServiceUndo((ServiceSpec) SpecChange.normalized(exact), merge.conflicts());
   }
 
   /** Whether only scaling or automation has changed the service since the earlier spec. */
-  public static boolean isUntouched(ServiceSpec present, ServiceSpec then) {
+  public static boolean isUntouched(ServiceSpec current, ServiceSpec earlier) {
     return Specs.same(
-        present, new Change(null, then.withMode(present.mode())).after(present).changed());
+        current,
+        new SpecChange(null, earlier.withMode(current.mode())).rebasedOnto(current).changed());
   }
 }

@@ -26,34 +26,35 @@ final class SpecMerge {
    * Reverts the change from {@code old} to {@code changed} in the current spec. A field that has
    * changed again since keeps its current value, and is added to {@link #conflicts}.
    */
-  Record without(Record now, Record old, Record changed) {
-    JsonNode merged = without("", SpecJson.tree(now), SpecJson.tree(old), SpecJson.tree(changed));
-    return SpecJson.read(merged, now.getClass());
+  Record revert(Record current, Record old, Record changed) {
+    JsonNode merged =
+        revert("", SpecJson.tree(current), SpecJson.tree(old), SpecJson.tree(changed));
+    return SpecJson.read(merged, current.getClass());
   }
 
-  private JsonNode without(String path, JsonNode now, JsonNode old, JsonNode changed) {
-    if (old.equals(changed) || now.equals(old)) {
-      return now;
+  private JsonNode revert(String path, JsonNode current, JsonNode old, JsonNode changed) {
+    if (old.equals(changed) || current.equals(old)) {
+      return current;
     }
-    if (now.equals(changed)) {
+    if (current.equals(changed)) {
       return old;
     }
-    if (path.endsWith("/ContainerSpec/Env") && !now.isObject()) {
+    if (path.endsWith("/ContainerSpec/Env") && !current.isObject()) {
       ArrayNode variables = JsonNodeFactory.instance.arrayNode();
-      without(path, byName(now), byName(old), byName(changed)).forEach(variables::add);
+      revert(path, byName(current), byName(old), byName(changed)).forEach(variables::add);
       return variables;
     }
-    if (!now.isObject() || !old.isObject() || !changed.isObject()) {
+    if (!current.isObject() || !old.isObject() || !changed.isObject()) {
       conflicts.add(path);
-      return now;
+      return current;
     }
-    ObjectNode merged = now.deepCopy();
+    ObjectNode merged = current.deepCopy();
     Set<String> names = new TreeSet<>();
     old.fieldNames().forEachRemaining(names::add);
     changed.fieldNames().forEachRemaining(names::add);
     for (String name : names) {
       JsonNode part =
-          without(path + "/" + name, now.path(name), old.path(name), changed.path(name));
+          revert(path + "/" + name, current.path(name), old.path(name), changed.path(name));
       if (part.isMissingNode()) {
         merged.remove(name);
       } else {

@@ -27,18 +27,18 @@ import org.jspecify.annotations.Nullable;
 /** Looks up the specs of the objects in a view of the swarm, whatever their kind. */
 record Specs(SwarmView view) {
   /** The spec of an object, and the version that an update must name. */
-  record Held(Record spec, long version) {}
+  record VersionedSpec(Record spec, long version) {}
 
   /** Returns an object's spec; empty if the object is not in the view or has no spec. */
-  Optional<Held> of(EntityKind kind, String id) {
+  Optional<VersionedSpec> find(EntityKind kind, String id) {
     return switch (kind) {
-      case SWARM -> held(view.cluster(), cluster -> cluster.spec());
-      case NODE -> held(view.nodes().get(new NodeId(id)), node -> node.spec());
-      case SERVICE -> held(view.services().get(new ServiceId(id)), service -> service.spec());
-      case SECRET -> held(view.shared().secrets().get(new SecretId(id)), SealedPayload::spec);
-      case CONFIG -> held(view.shared().configs().get(new ConfigId(id)), SealedPayload::spec);
+      case SWARM -> versioned(view.cluster(), cluster -> cluster.spec());
+      case NODE -> versioned(view.nodes().get(new NodeId(id)), node -> node.spec());
+      case SERVICE -> versioned(view.services().get(new ServiceId(id)), service -> service.spec());
+      case SECRET -> versioned(view.shared().secrets().get(new SecretId(id)), SealedPayload::spec);
+      case CONFIG -> versioned(view.shared().configs().get(new ConfigId(id)), SealedPayload::spec);
       case NETWORK ->
-          held(view.shared().networks().get(new NetworkId(id)), network -> network.spec());
+          versioned(view.shared().networks().get(new NetworkId(id)), network -> network.spec());
       case TASK,
           VOLUME,
           SUBSCRIPTION,
@@ -55,16 +55,17 @@ record Specs(SwarmView view) {
     };
   }
 
-  private static <T> Optional<Held> held(@Nullable Versioned<T> entry, Function<T, Record> specOf) {
+  private static <T> Optional<VersionedSpec> versioned(
+      @Nullable Versioned<T> entry, Function<T, Record> specOf) {
     return Optional.ofNullable(entry)
-        .map(each -> new Held(specOf.apply(each.value()), each.index()));
+        .map(each -> new VersionedSpec(specOf.apply(each.value()), each.index()));
   }
 
   @Nullable Record spec(EntityKind kind, String id) {
-    return of(kind, id).map(Held::spec).orElse(null);
+    return find(kind, id).map(VersionedSpec::spec).orElse(null);
   }
 
-  Optional<String> idOf(EntityKind kind, String name) {
+  Optional<String> idByName(EntityKind kind, String name) {
     return kind == EntityKind.SERVICE
         ? view.serviceNamed(name).map(ServiceId::value)
         : Optional.ofNullable(view.shared().names().get(new ObjectName(kind, name)));

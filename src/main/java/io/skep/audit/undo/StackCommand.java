@@ -16,28 +16,28 @@ import java.util.Map;
  */
 public record StackCommand(List<StackRequest> requests) {
   /** Allows for the client's registry lookup before each service within one command. */
-  public static final Duration PAUSE = Duration.ofSeconds(30);
+  public static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
   /** Separates the stack's name from the first request's ID in {@link #id}. */
-  public static final char AT = '@';
+  public static final char ID_SEPARATOR = '@';
 
   public StackCommand {
     requests = List.copyOf(requests);
   }
 
   /** Groups requests, given in log order, into commands, ordered by their last request. */
-  public static List<StackCommand> among(List<StackRequest> requests) {
+  public static List<StackCommand> group(List<StackRequest> requests) {
     List<StackCommand> commands = new ArrayList<>();
     Map<List<String>, List<StackRequest>> open = new LinkedHashMap<>();
     for (StackRequest next : requests) {
-      List<StackRequest> run =
+      List<StackRequest> series =
           open.computeIfAbsent(List.of(next.stack(), next.principal()), key -> new ArrayList<>());
-      run.add(next);
-      List<StackRequest> ended = run.subList(0, startOfLast(run));
+      series.add(next);
+      List<StackRequest> ended = series.subList(0, startOfLastCommand(series));
       commands.add(new StackCommand(ended));
       ended.clear();
     }
-    open.values().forEach(run -> commands.add(new StackCommand(run)));
+    open.values().forEach(series -> commands.add(new StackCommand(series)));
     return commands.stream()
         .filter(each -> each.requests.stream().anyMatch(it -> it.kind() == EntityKind.SERVICE))
         .sorted(Comparator.comparingLong(each -> each.requests.getLast().index()))
@@ -48,30 +48,30 @@ public record StackCommand(List<StackRequest> requests) {
    * Returns the position at which the last request's command starts. If that request cannot follow
    * an earlier one, a new command started between the two, most likely after the longest pause.
    */
-  private static int startOfLast(List<StackRequest> run) {
-    int last = run.size() - 1;
-    if (last == 0 || pauseBefore(run, last).compareTo(PAUSE) > 0) {
+  private static int startOfLastCommand(List<StackRequest> series) {
+    int last = series.size() - 1;
+    if (last == 0 || pauseBefore(series, last).compareTo(MAX_PAUSE) > 0) {
       return last;
     }
     int start = last;
     for (int i = last; i > 0; i--) {
-      if (pauseBefore(run, i).compareTo(pauseBefore(run, start)) > 0) {
+      if (pauseBefore(series, i).compareTo(pauseBefore(series, start)) > 0) {
         start = i;
       }
-      if (!run.get(i - 1).mayPrecede(run.get(last))) {
+      if (!series.get(i - 1).mayPrecede(series.get(last))) {
         return start;
       }
     }
     return 0;
   }
 
-  private static Duration pauseBefore(List<StackRequest> run, int position) {
-    return Duration.between(run.get(position - 1).time(), run.get(position).time());
+  private static Duration pauseBefore(List<StackRequest> series, int position) {
+    return Duration.between(series.get(position - 1).time(), series.get(position).time());
   }
 
   /** Returns an id such as {@code shop@mxwlj62p-13}. */
   public String id() {
-    return stack() + AT + requests.getFirst().id();
+    return stack() + ID_SEPARATOR + requests.getFirst().id();
   }
 
   public String stack() {

@@ -49,8 +49,8 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
       long version,
       List<Difference> differences) {
     /** Describes an update's changes for users; empty for other actions. */
-    public String changed() {
-      return action == Action.UPDATE ? Difference.words(differences) : "";
+    public String describeChanges() {
+      return action == Action.UPDATE ? Difference.summary(differences) : "";
     }
   }
 
@@ -59,33 +59,33 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
    * change the application, and changing the spec would not revert them.
    *
    * @param events the events to revert, newest first
-   * @param before returns the view before the event at an index
+   * @param viewBefore returns the view before the event at an index
    * @param readable the part of the current view that the client may read
    */
   public static UndoPlan of(
       Stream<LoggedEvent> events,
-      LongFunction<SwarmView> before,
-      SwarmView now,
+      LongFunction<SwarmView> viewBefore,
+      SwarmView current,
       SwarmView readable,
       Masking masking) {
-    UndoPlanner planner = new UndoPlanner(new Specs(now), new Specs(readable), masking);
-    VolumeUndo volumes = new VolumeUndo(now, readable);
+    UndoPlanner planner = new UndoPlanner(new Specs(current), new Specs(readable), masking);
+    VolumeUndo volumes = new VolumeUndo(current, readable);
     events
-        .filter(event -> !isOperation(event))
+        .filter(event -> !isRoutineAutomation(event))
         .forEachOrdered(
             event -> {
-              SwarmView earlier = before.apply(event.index());
+              SwarmView earlier = viewBefore.apply(event.index());
               SwarmView later = earlier.apply(event);
               if (event.kind() == EntityKind.VOLUME) {
-                volumes.takeBack(event, earlier, later);
+                volumes.revert(event, earlier, later);
               } else {
-                planner.takeBack(event, new Specs(earlier), new Specs(later));
+                planner.revert(event, new Specs(earlier), new Specs(later));
               }
             });
-    return volumes.addedTo(planner.plan());
+    return volumes.addTo(planner.plan());
   }
 
-  private static boolean isOperation(LoggedEvent event) {
+  private static boolean isRoutineAutomation(LoggedEvent event) {
     return event.recorded().event() instanceof ServiceUpdated updated
         && updated.automatic() != null
         && !updated.changesApplication();

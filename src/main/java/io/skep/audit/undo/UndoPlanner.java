@@ -34,7 +34,7 @@ final class UndoPlanner {
     }
   }
 
-  private final Specs now;
+  private final Specs current;
   private final Specs readable;
   private final Masking masking;
   private final References references = new References();
@@ -42,13 +42,13 @@ final class UndoPlanner {
   private final Map<String, Target> targets = new LinkedHashMap<>();
   private final List<String> conflicts = new ArrayList<>();
 
-  UndoPlanner(Specs now, Specs readable, Masking masking) {
-    this.now = now;
+  UndoPlanner(Specs current, Specs readable, Masking masking) {
+    this.current = current;
     this.readable = readable;
     this.masking = masking;
   }
 
-  void takeBack(LoggedEvent event, Specs earlier, Specs later) {
+  void revert(LoggedEvent event, Specs earlier, Specs later) {
     EntityKind kind = event.kind();
     String id = event.id();
     Record old = earlier.spec(kind, id);
@@ -56,70 +56,75 @@ final class UndoPlanner {
     if (Specs.same(old, changed)) {
       return;
     }
-    Target known = targets.get(event.persistenceId());
+    Target planned = targets.get(event.persistenceId());
     String name = Specs.name(changed == null ? old : changed).orElse(id);
-    if (now.of(kind, id).isPresent() && readable.of(kind, id).isEmpty()) {
+    if (current.find(kind, id).isPresent() && readable.find(kind, id).isEmpty()) {
       conflicts.add(kind + " " + name + " was changed since, and you may not read it");
       return;
     }
     if (old instanceof ServiceSpec service) {
       references.remember(service, earlier);
     }
-    Target present = new Target(kind, id, name, known == null ? now.spec(kind, id) : known.spec());
-    (changed == null ? beforeRemoval(present, old) : before(new Change(old, changed), present))
+    Target target =
+        new Target(kind, id, name, planned == null ? current.spec(kind, id) : planned.spec());
+    (changed == null
+            ? revertRemoval(target, old)
+            : revertChange(new SpecChange(old, changed), target))
         .ifPresent(
-            target -> {
+            reverted -> {
               targets.remove(
                   // Re-insert, so that objects are ordered by their oldest event.
                   event.persistenceId());
-              targets.put(event.persistenceId(), target);
+              targets.put(event.persistenceId(), reverted);
             });
   }
 
-  private Optional<Target> beforeRemoval(Target object, @Nullable Record old) {
+  private Optional<Target> revertRemoval(Target object, @Nullable Record old) {
     if (object.kind() == EntityKind.NODE) {
       return conflict(object + " was removed; only the node itself can join again");
     }
     return Optional.of(object.with(old));
   }
 
-  private Optional<Target> before(Change made, Target object) {
-    Record present = object.spec();
-    if (present == null) {
-      return made.old() == null ? Optional.empty() : conflict(object + " was removed since");
+  private Optional<Target> revertChange(SpecChange original, Target object) {
+    Record currentSpec = object.spec();
+    if (currentSpec == null) {
+      return original.old() == null ? Optional.empty() : conflict(object + " was removed since");
     }
-    Change change = made.after(present);
+    SpecChange change = original.rebasedOnto(currentSpec);
     Record old = change.old();
     if (old == null) {
-      return Specs.same(present, change.changed())
+      return Specs.same(currentSpec, change.changed())
           ? Optional.of(object.with(null))
           : conflict(
               object
                   + " was changed since: "
-                  + Difference.words(between(change.changed(), present)));
+                  + Difference.summary(differences(change.changed(), currentSpec)));
     }
     SpecMerge merge = new SpecMerge();
-    Record merged = merge.without(present, old, change.changed());
+    Record merged = merge.revert(currentSpec, old, change.changed());
     merge.conflicts().forEach(path -> conflicts.add(object + " has another " + path + " since"));
     return Optional.of(object.with(merged));
   }
 
-  private Optional<Target> conflict(String words) {
-    conflicts.add(words);
+  private Optional<Target> conflict(String message) {
+    conflicts.add(message);
     return Optional.empty();
   }
 
-  private List<Difference> between(Record from, Record to) {
+  private List<Difference> differences(Record from, Record to) {
     UnaryOperator<String> networks =
-        id -> Specs.name(now.spec(EntityKind.NETWORK, id)).orElseGet(() -> references.name(id));
+        id -> Specs.name(current.spec(EntityKind.NETWORK, id)).orElseGet(() -> references.name(id));
     return new Differences(networks, masking).between(from, to);
   }
 
   UndoPlan plan() {
     // Do not remove a secret or config that replaced a removed one, as its content is needed.
     for (Target target : List.copyOf(targets.values())) {
-      if (target.spec() instanceof PayloadSpec && now.of(target.kind(), target.id()).isEmpty()) {
-        now.idOf(target.kind(), target.name())
+      if (target.spec() instanceof PayloadSpec
+          && current.find(target.kind(), target.id()).isEmpty()) {
+        current
+            .idByName(target.kind(), target.name())
             .ifPresent(id -> targets.remove(target.kind().persistenceId(id)));
       }
     }
@@ -132,7 +137,7 @@ final class UndoPlanner {
             .ifPresent(warning -> notes.add("service " + step.name() + ": " + warning));
       }
     }
-    return new UndoPlan(asOneCommand(steps), conflicts, notes);
+    return new UndoPlan(inStackOrder(steps), conflicts, notes);
   }
 
   /**
@@ -140,7 +145,7 @@ final class UndoPlanner {
    * command. Keeps the order if a network is replaced, because the new one may need the name or
    * subnet of the old one, and must wait for its removal.
    */
-  private static List<Step> asOneCommand(List<Step> steps) {
+  private static List<Step> inStackOrder(List<Step> steps) {
     boolean replacesNetwork =
         steps.stream()
                 .filter(step -> step.kind() == EntityKind.NETWORK)
@@ -158,27 +163,31 @@ final class UndoPlanner {
   }
 
   private Optional<Step> step(Target target) {
-    Specs.Held present = now.of(target.kind(), target.id()).orElse(null);
-    Record wanted = target.spec();
-    if (wanted == null) {
-      return present == null ? Optional.empty() : step(Action.REMOVE, target, 0, List.of());
+    Specs.VersionedSpec existing = current.find(target.kind(), target.id()).orElse(null);
+    Record desired = target.spec();
+    if (desired == null) {
+      return existing == null ? Optional.empty() : step(Action.REMOVE, target, 0, List.of());
     }
-    if (present == null) {
-      return creation(target, Change.settled(wanted));
+    if (existing == null) {
+      return createStep(target, SpecChange.normalized(desired));
     }
-    if (Specs.same(present.spec(), wanted)) {
+    if (Specs.same(existing.spec(), desired)) {
       return Optional.empty();
     }
-    Record spec = renewed(Change.settled(wanted), target);
-    return Specs.same(present.spec(), spec)
+    Record spec = withCurrentIds(SpecChange.normalized(desired), target);
+    return Specs.same(existing.spec(), spec)
         ? Optional.empty()
-        : step(Action.UPDATE, target.with(spec), present.version(), between(present.spec(), spec));
+        : step(
+            Action.UPDATE,
+            target.with(spec),
+            existing.version(),
+            differences(existing.spec(), spec));
   }
 
-  private Optional<Step> creation(Target target, Record spec) {
-    Optional<String> namesake = namesake(target.kind(), target.name());
-    if (namesake.isPresent()) {
-      if (readable.of(target.kind(), namesake.get()).isPresent()) {
+  private Optional<Step> createStep(Target target, Record spec) {
+    Optional<String> existingId = idWithName(target.kind(), target.name());
+    if (existingId.isPresent()) {
+      if (readable.find(target.kind(), existingId.get()).isPresent()) {
         notes.add(target + " exists again, and stays as it is");
       } else {
         conflicts.add(target + " was removed, and another one has its name since");
@@ -190,18 +199,19 @@ final class UndoPlanner {
       conflicts.add(
           target
               + " was removed, and its content destroyed; create it again: "
-              + References.creation(target.kind(), target.name(), spec, masking));
+              + References.createCommand(target.kind(), target.name(), spec, masking));
       return Optional.empty();
     }
     // The rebalance label refers to revisions of the old service.
     Record fresh =
         spec instanceof ServiceSpec service ? service.withoutLabel(RebalanceLabel.LABEL) : spec;
-    return step(Action.CREATE, target.with(renewed(fresh, target)), 0, List.of());
+    return step(Action.CREATE, target.with(withCurrentIds(fresh, target)), 0, List.of());
   }
 
   /** Returns the ID of the current object with this name, unless the plan removes it. */
-  private Optional<String> namesake(EntityKind kind, String name) {
-    return now.idOf(kind, name)
+  private Optional<String> idWithName(EntityKind kind, String name) {
+    return current
+        .idByName(kind, name)
         .filter(
             id -> {
               Target planned = targets.get(kind.persistenceId(id));
@@ -226,18 +236,18 @@ final class UndoPlanner {
    * Points a service's references at the networks, secrets and configs that currently have the same
    * names, because a re-created object gets a new ID.
    */
-  private Record renewed(Record spec, Target target) {
+  private Record withCurrentIds(Record spec, Target target) {
     return spec instanceof ServiceSpec service
-        ? references.replaced(service, (kind, id, name) -> renewed(kind, id, name, target))
+        ? references.mapIds(service, (kind, id, name) -> currentId(kind, id, name, target))
         : spec;
   }
 
-  private String renewed(EntityKind kind, String id, String name, Target service) {
+  private String currentId(EntityKind kind, String id, String name, Target service) {
     boolean isNetwork = kind == EntityKind.NETWORK;
-    if (now.of(kind, id).isPresent() || (isNetwork && references.spec(id) == null)) {
+    if (current.find(kind, id).isPresent() || (isNetwork && references.spec(id) == null)) {
       return id;
     }
-    Optional<String> found = namesake(kind, name);
+    Optional<String> found = idWithName(kind, name);
     // An object that the plan should restore has its own step or conflict.
     if (found.isEmpty() && !targets.containsKey(kind.persistenceId(id))) {
       conflicts.add(
@@ -249,7 +259,7 @@ final class UndoPlanner {
                   isNetwork
                       ? "undo its removal too"
                       : "create it again: "
-                          + References.creation(kind, name, references.spec(id), masking)));
+                          + References.createCommand(kind, name, references.spec(id), masking)));
     }
     return found.orElse(id);
   }

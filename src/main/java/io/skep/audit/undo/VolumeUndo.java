@@ -31,24 +31,24 @@ final class VolumeUndo {
   private final List<UndoPlan.Step> steps = new ArrayList<>();
   private final List<String> conflicts = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
-  private final SwarmView now;
+  private final SwarmView view;
   private final SwarmView readable;
 
-  VolumeUndo(SwarmView now, SwarmView readable) {
-    this.now = now;
+  VolumeUndo(SwarmView view, SwarmView readable) {
+    this.view = view;
     this.readable = readable;
   }
 
   /** Adds an event of a volume; must be called with the newest event first. */
-  void takeBack(LoggedEvent event, SwarmView earlier, SwarmView later) {
+  void revert(LoggedEvent event, SwarmView earlier, SwarmView later) {
     VolumeId id = new VolumeId(event.id());
     spans.merge(
         id,
-        new Span(present(earlier, id), present(later, id)),
+        new Span(existingVolume(earlier, id), existingVolume(later, id)),
         (newer, older) -> new Span(older.old(), newer.changed()));
   }
 
-  private static @Nullable Volume present(SwarmView view, VolumeId id) {
+  private static @Nullable Volume existingVolume(SwarmView view, VolumeId id) {
     return view.shared()
         .volumes()
         .get(id)
@@ -57,7 +57,7 @@ final class VolumeUndo {
   }
 
   /** Returns the other objects' plan, extended by the steps and messages for volumes. */
-  UndoPlan addedTo(UndoPlan others) {
+  UndoPlan addTo(UndoPlan others) {
     conflicts.addAll(others.conflicts());
     notes.addAll(others.notes());
     spans.forEach(this::plan);
@@ -70,23 +70,23 @@ final class VolumeUndo {
     Volume old = span.old();
     Volume changed = span.changed();
     if (old == null) {
-      Optional.ofNullable(present(now, id))
+      Optional.ofNullable(existingVolume(view, id))
           .ifPresent(
               volume ->
                   notes.add(
                       "volume %1$s stays, as an undo deletes no data; 'docker volume rm %1$s' does"
                           .formatted(volume.name())));
     } else if (changed == null) {
-      removed(old);
+      planRemoved(old);
     } else if (!old.availability().equals(changed.availability())) {
-      updated(id, old, changed);
+      planUpdated(id, old, changed);
     } else if (old.suspended()) {
       notes.add("volume " + old.name() + " was resumed, which cannot be undone");
     }
   }
 
-  private void removed(Volume old) {
-    if (now.shared().volumes().named(old.name()).map(id -> present(now, id)).isPresent()) {
+  private void planRemoved(Volume old) {
+    if (view.shared().volumes().named(old.name()).map(id -> existingVolume(view, id)).isPresent()) {
       notes.add("volume " + old.name() + " exists again, and stays as it is");
     } else {
       conflicts.add(
@@ -96,18 +96,18 @@ final class VolumeUndo {
     }
   }
 
-  private void updated(VolumeId id, Volume old, Volume changed) {
+  private void planUpdated(VolumeId id, Volume old, Volume changed) {
     String subject = "volume " + old.name();
-    Volume present = present(now, id);
-    if (present == null) {
+    Volume current = existingVolume(view, id);
+    if (current == null) {
       conflicts.add(subject + " was removed since");
-    } else if (present(readable, id) == null) {
+    } else if (existingVolume(readable, id) == null) {
       conflicts.add(subject + " was changed since, and you may not read it");
-    } else if (present.availability().equals(old.availability())) {
+    } else if (current.availability().equals(old.availability())) {
       notes.add(subject + " has the availability " + old.availability() + " again");
-    } else if (!present.availability().equals(changed.availability())) {
+    } else if (!current.availability().equals(changed.availability())) {
       conflicts.add(subject + " has another availability since");
-    } else if (present.suspended()) {
+    } else if (current.suspended()) {
       // Any update would resume the suspended volume.
       conflicts.add(new VolumeRejection.Suspended(old.name()).message());
     } else {
@@ -118,20 +118,20 @@ final class VolumeUndo {
               id.value(),
               old.name(),
               old.spec().clusterVolumeSpec(),
-              requireNonNull(now.shared().volumes().all().get(id)).index(),
-              List.of(Difference.of("availability", present.availability(), old.availability()))));
+              requireNonNull(view.shared().volumes().all().get(id)).index(),
+              List.of(Difference.of("availability", current.availability(), old.availability()))));
     }
   }
 
   /** Adds a conflict if a step restores a mount of a missing volume, which blocks tasks. */
   private void requireVolumes(UndoPlan.Step step) {
     if (step.spec() instanceof ServiceSpec spec) {
-      List<ClusterMount> present =
-          now.service(new ServiceId(step.id()))
+      List<ClusterMount> currentMounts =
+          view.service(new ServiceId(step.id()))
               .map(it -> ClusterMount.of(it.value().spec().taskTemplate()))
               .orElse(List.of());
       for (ClusterMount mount : ClusterMount.of(spec.taskTemplate())) {
-        if (!present.contains(mount) && now.shared().volumes().selectedBy(mount).isEmpty()) {
+        if (!currentMounts.contains(mount) && view.shared().volumes().selectedBy(mount).isEmpty()) {
           conflicts.add(
               "service %s needs the cluster volume %s, which is gone"
                   .formatted(step.name(), mount.source()));

@@ -14,12 +14,12 @@ import java.time.format.DateTimeParseException;
  * @param reason what happened, for users
  */
 record Attempt(int status, Duration retryAfter, String reason) {
-  private static final int GONE = 410;
-  private static final long FIRST_PAUSE_MILLIS = 1_000;
-  private static final long LONGEST_PAUSE_MILLIS = 300_000;
+  private static final int HTTP_GONE = 410;
+  private static final long INITIAL_BACKOFF_MILLIS = 1_000;
+  private static final long MAX_BACKOFF_MILLIS = 300_000;
 
-  static Attempt answered(int status, String retryAfter, Instant now) {
-    return new Attempt(status, pause(retryAfter, now), "the endpoint answered " + status);
+  static Attempt ofResponse(int status, String retryAfter, Instant now) {
+    return new Attempt(status, parseRetryAfter(retryAfter, now), "the endpoint answered " + status);
   }
 
   static Attempt failed(String reason) {
@@ -32,10 +32,10 @@ record Attempt(int status, Duration retryAfter, String reason) {
 
   /** Whether the endpoint wants no more events. */
   boolean isGone() {
-    return status == GONE;
+    return status == HTTP_GONE;
   }
 
-  private static Duration pause(String header, Instant now) {
+  private static Duration parseRetryAfter(String header, Instant now) {
     if (header.matches("\\d{1,9}")) {
       return Duration.ofSeconds(Long.parseLong(header));
     }
@@ -52,12 +52,12 @@ record Attempt(int status, Duration retryAfter, String reason) {
    * at least the endpoint's Retry-After, and at most the time left for retries.
    *
    * @param failures how many attempts failed before this one
-   * @param chance from 0 to 1; shortens the delay by up to half, so that senders spread out
+   * @param jitter from 0 to 1; shortens the delay by up to half, so that senders spread out
    */
-  Duration pause(int failures, Duration left, double chance) {
-    long doubled = Math.min(FIRST_PAUSE_MILLIS << Math.min(failures, 16), LONGEST_PAUSE_MILLIS);
-    Duration own = Duration.ofMillis((long) (doubled * (1 - chance / 2)));
-    Duration wanted = own.compareTo(retryAfter) > 0 ? own : retryAfter;
-    return wanted.compareTo(left) > 0 ? left : wanted;
+  Duration retryDelay(int failures, Duration timeLeft, double jitter) {
+    long doubled = Math.min(INITIAL_BACKOFF_MILLIS << Math.min(failures, 16), MAX_BACKOFF_MILLIS);
+    Duration backoff = Duration.ofMillis((long) (doubled * (1 - jitter / 2)));
+    Duration delay = backoff.compareTo(retryAfter) > 0 ? backoff : retryAfter;
+    return delay.compareTo(timeLeft) > 0 ? timeLeft : delay;
   }
 }

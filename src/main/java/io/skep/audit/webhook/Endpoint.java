@@ -14,10 +14,10 @@ import java.time.InstantSource;
 /** Sends signed messages to a webhook, as described by Standard Webhooks 1.0. */
 final class Endpoint {
   /** Covers a whole attempt; the standard recommends 15 to 30 seconds. */
-  private static final Duration ANSWER = Duration.ofSeconds(20);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
   /** Holds the HTTP client of all endpoints, so that it is created on first use. */
-  private static final class Client {
+  private static final class ClientHolder {
     static final HttpClient SHARED = WebCalls.builder().build();
   }
 
@@ -36,7 +36,7 @@ final class Endpoint {
     Instant now = clock.instant();
     HttpRequest request =
         HttpRequest.newBuilder(url)
-            .header("Content-Type", CloudEvents.EVENT + "; charset=utf-8")
+            .header("Content-Type", CloudEvents.EVENT_MEDIA_TYPE + "; charset=utf-8")
             .header("User-Agent", "Skep")
             .header("webhook-id", id)
             .header("webhook-timestamp", Long.toString(now.getEpochSecond()))
@@ -45,9 +45,13 @@ final class Endpoint {
             .build();
     try {
       HttpResponse<Void> response =
-          WebCalls.send(Client.SHARED, request, HttpResponse.BodyHandlers.discarding(), ANSWER);
+          WebCalls.send(
+              ClientHolder.SHARED,
+              request,
+              HttpResponse.BodyHandlers.discarding(),
+              REQUEST_TIMEOUT);
       String retryAfter = response.headers().firstValue("Retry-After").orElse("");
-      return Attempt.answered(response.statusCode(), retryAfter, now);
+      return Attempt.ofResponse(response.statusCode(), retryAfter, now);
     } catch (IOException failed) {
       return Attempt.failed(String.valueOf(failed.getMessage()));
     }

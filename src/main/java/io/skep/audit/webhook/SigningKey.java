@@ -10,8 +10,8 @@ import javax.crypto.spec.SecretKeySpec;
 /** The secret with which webhook messages are signed, as in Standard Webhooks 1.0. */
 public final class SigningKey {
   private static final String PREFIX = "whsec_";
-  private static final int LEAST_BYTES = 24;
-  private static final int MOST_BYTES = 64;
+  private static final int MIN_KEY_BYTES = 24;
+  private static final int MAX_KEY_BYTES = 64;
   private static final String HMAC = "HmacSHA256";
 
   private final byte[] bytes;
@@ -20,8 +20,8 @@ public final class SigningKey {
     this.bytes = bytes;
   }
 
-  public static SigningKey create(SecureRandom random) {
-    byte[] bytes = new byte[LEAST_BYTES];
+  public static SigningKey generate(SecureRandom random) {
+    byte[] bytes = new byte[MIN_KEY_BYTES];
     random.nextBytes(bytes);
     return new SigningKey(bytes);
   }
@@ -29,10 +29,10 @@ public final class SigningKey {
   /** Parses {@code whsec_} followed by base64, or throws IllegalArgumentException. */
   public static SigningKey parse(String text) {
     byte[] bytes = text.startsWith(PREFIX) ? decoded(text.substring(PREFIX.length())) : new byte[0];
-    if (bytes.length < LEAST_BYTES || bytes.length > MOST_BYTES) {
+    if (bytes.length < MIN_KEY_BYTES || bytes.length > MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
           "secret: (expected: %s, followed by %d to %d bytes in base64)"
-              .formatted(PREFIX, LEAST_BYTES, MOST_BYTES));
+              .formatted(PREFIX, MIN_KEY_BYTES, MAX_KEY_BYTES));
     }
     return new SigningKey(bytes);
   }
@@ -50,11 +50,11 @@ public final class SigningKey {
   }
 
   /** Returns the {@code webhook-signature} header. The ID must not contain a period. */
-  String sign(String id, long seconds, byte[] body) {
+  String sign(String messageId, long sentEpochSeconds, byte[] body) {
     try {
       Mac mac = Mac.getInstance(HMAC);
       mac.init(new SecretKeySpec(bytes, HMAC));
-      mac.update((id + "." + seconds + ".").getBytes(StandardCharsets.UTF_8));
+      mac.update((messageId + "." + sentEpochSeconds + ".").getBytes(StandardCharsets.UTF_8));
       return "v1," + Base64.getEncoder().encodeToString(mac.doFinal(body));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("HmacSHA256 is not available in this JDK", e);

@@ -38,7 +38,7 @@ public final class Webhooks {
       LiveView view,
       EventHistory history,
       Commands commands,
-      Decrypter opener,
+      Decrypter decrypter,
       InstantSource clock,
       IdSource ids) {
     Meta meta() {
@@ -50,34 +50,34 @@ public final class Webhooks {
   }
 
   private final Context context;
-  private final Consumer<Throwable> failed;
-  private final ViewListener listener = this::changed;
-  private final Map<SubscriptionId, Delivery> running = new HashMap<>();
-  private boolean leads;
+  private final Consumer<Throwable> onFailure;
+  private final ViewListener listener = this::onEvents;
+  private final Map<SubscriptionId, WebhookSender> running = new HashMap<>();
+  private boolean isLeader;
 
   /** Creates a stopped instance. A sender that fails calls {@code failed}, and restarts. */
-  public Webhooks(Context context, Consumer<Throwable> failed) {
-    this.failed = failed;
+  public Webhooks(Context context, Consumer<Throwable> onFailure) {
+    this.onFailure = onFailure;
     this.context = context;
   }
 
   /** Starts sending; called when this node becomes the leader. */
-  public synchronized void lead() {
-    leads = true;
-    SwarmView view = context.view().listen(listener);
-    view.shared().subscriptions().keySet().forEach(id -> align(id, view));
+  public synchronized void start() {
+    isLeader = true;
+    SwarmView view = context.view().addListener(listener);
+    view.shared().subscriptions().keySet().forEach(id -> reconcile(id, view));
   }
 
   /** Stops sending; called when this node is no longer the leader. */
-  public synchronized void follow() {
-    leads = false;
-    context.view().unlisten(listener);
-    running.values().forEach(Delivery::end);
+  public synchronized void stop() {
+    isLeader = false;
+    context.view().removeListener(listener);
+    running.values().forEach(WebhookSender::stop);
     running.clear();
   }
 
   /** Persists all subscribers' cursors before a shutdown; blocks up to the timeout. */
-  public static void store(Context context, Duration limit) {
+  public static void flushCursors(Context context, Duration timeout) {
     Meta meta = context.meta();
     CompletableFuture<?>[] all =
         context.view().current().shared().subscriptions().keySet().stream()
@@ -85,34 +85,34 @@ public final class Webhooks {
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(all)
-        .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
-  private void changed(SwarmView view, List<LoggedEvent> events) {
+  private void onEvents(SwarmView view, List<LoggedEvent> events) {
     events.stream()
-        .filter(Webhooks::isConcerned)
+        .filter(Webhooks::changesSubscription)
         .map(event -> new SubscriptionId(event.id()))
         .distinct()
-        .forEach(id -> align(id, view));
+        .forEach(id -> reconcile(id, view));
   }
 
-  private static boolean isConcerned(LoggedEvent event) {
+  private static boolean changesSubscription(LoggedEvent event) {
     Object body = event.recorded().event();
     return body instanceof SubscriptionEvent && !(body instanceof EventsAcknowledged);
   }
 
   /** Starts or stops a subscription's sender, or notifies it of a change. */
-  private synchronized void align(SubscriptionId id, SwarmView view) {
+  private synchronized void reconcile(SubscriptionId id, SwarmView view) {
     Versioned<Subscription> entry = view.shared().subscriptions().get(id);
-    Delivery delivery = running.get(id);
-    if (entry == null && delivery != null) {
+    WebhookSender sender = running.get(id);
+    if (entry == null && sender != null) {
       running.remove(id);
-      delivery.end();
-    } else if (delivery != null) {
-      delivery.wake();
-    } else if (entry != null && entry.value().spec().webhook() != null && leads) {
-      Delivery next = new Delivery(id, context, failed);
+      sender.stop();
+    } else if (sender != null) {
+      sender.wake();
+    } else if (entry != null && entry.value().spec().webhook() != null && isLeader) {
+      WebhookSender next = new WebhookSender(id, context, onFailure);
       running.put(id, next);
       next.start();
     }

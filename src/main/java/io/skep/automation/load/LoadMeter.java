@@ -1,7 +1,7 @@
 package io.skep.automation.load;
 
 import io.skep.automation.Load;
-import io.skep.automation.LoadQuestion;
+import io.skep.automation.LoadRequest;
 import io.skep.automation.runtime.LoadSource;
 import io.skep.model.TaskId;
 import java.io.IOException;
@@ -35,9 +35,9 @@ public final class LoadMeter implements LoadSource {
   }
 
   @Override
-  public Load measure(LoadQuestion question) throws IOException, InterruptedException {
-    double query = question.query().isEmpty() ? 0 : prometheus.value(question.query());
-    List<TaskUsage> usages = usages(question.sample());
+  public Load measure(LoadRequest request) throws IOException, InterruptedException {
+    double query = request.query().isEmpty() ? 0 : prometheus.value(request.query());
+    List<TaskUsage> usages = usages(request.sample());
     return new Load(
         usages.stream().mapToDouble(TaskUsage::cpu).average().orElse(0),
         usages.stream().mapToDouble(TaskUsage::memory).average().orElse(0),

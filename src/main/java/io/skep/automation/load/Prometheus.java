@@ -15,7 +15,7 @@ import java.time.Duration;
 
 /** Evaluates PromQL queries on the server at the URL, which is empty if none is configured. */
 record Prometheus(String url) {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
   /** Returns the one number that the query yields, as a scalar or a single series. Blocks. */
   double value(String query) throws IOException {
@@ -26,23 +26,24 @@ record Prometheus(String url) {
       String path = "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8);
       URI uri = URI.create(url.replaceFirst("/$", "") + path);
       return number(
-          WebCalls.once(WebCalls.builder(), HttpRequest.newBuilder(uri).build(), PATIENCE));
+          WebCalls.sendOnce(
+              WebCalls.builder(), HttpRequest.newBuilder(uri).build(), QUERY_TIMEOUT));
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException("Prometheus has no answer to " + query + ": " + e.getMessage(), e);
     }
   }
 
   private static double number(HttpResponse<byte[]> response) throws IOException {
-    JsonNode answer;
+    JsonNode body;
     try {
-      answer = PlainJson.MAPPER.readTree(response.body());
+      body = PlainJson.MAPPER.readTree(response.body());
     } catch (JacksonException e) {
       throw new IOException("status " + response.statusCode() + " without JSON", e);
     }
-    if (answer.hasNonNull("error")) {
-      throw new IOException(answer.path("error").asText());
+    if (body.hasNonNull("error")) {
+      throw new IOException(body.path("error").asText());
     }
-    JsonNode result = answer.at("/data/result");
+    JsonNode result = body.at("/data/result");
     JsonNode value = result.size() == 1 ? result.at("/0/value/1") : result.path(1);
     double number = value.asDouble(Double.NaN);
     if (!Double.isFinite(number)) {

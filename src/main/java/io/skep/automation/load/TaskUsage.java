@@ -15,14 +15,14 @@ import java.time.format.DateTimeParseException;
  * @param memory in MiB, without the inactive page cache
  */
 record TaskUsage(double cpu, double memory) {
-  private static final String USED = "/cpu_usage/total_usage";
+  private static final String TOTAL_USAGE = "/cpu_usage/total_usage";
 
   /** Parses Docker's statistics. Throws for a stopped container, whose statistics are empty. */
   static TaskUsage of(byte[] statistics) throws IOException {
     try {
       JsonNode stats = PlainJson.MAPPER.readTree(statistics);
-      double before = stats.at("/precpu_stats" + USED).asDouble();
-      double used = stats.at("/cpu_stats" + USED).asDouble() - before;
+      double before = stats.at("/precpu_stats" + TOTAL_USAGE).asDouble();
+      double used = stats.at("/cpu_stats" + TOTAL_USAGE).asDouble() - before;
       if (before == 0 || used < 0) {
         throw new IOException("its engine has none");
       }

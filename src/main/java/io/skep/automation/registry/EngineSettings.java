@@ -77,14 +77,15 @@ record EngineSettings(
 
   /** Whether the registry may use plain HTTP or any certificate. May query DNS. */
   boolean isInsecure(URI registry) {
-    Boolean named = secure.get(registry.getRawAuthority());
-    if (named != null) {
-      return !named;
+    Boolean configured = secure.get(registry.getRawAuthority());
+    if (configured != null) {
+      return !configured;
     }
     try {
       return Stream.of(InetAddress.getAllByName(registry.getHost()))
-          .anyMatch(address -> insecureRanges.stream().anyMatch(it -> Hosts.isIn(address, it)));
-    } catch (UnknownHostException onlyForTheProxy) {
+          .anyMatch(
+              address -> insecureRanges.stream().anyMatch(it -> Hosts.isInRange(address, it)));
+    } catch (UnknownHostException unresolved) {
       return false;
     }
   }

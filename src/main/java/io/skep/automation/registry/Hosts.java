@@ -14,14 +14,14 @@ final class Hosts {
   }
 
   /** Whether {@code range} is this address, or a subnet in CIDR notation that contains it. */
-  static boolean isIn(InetAddress address, String range) {
+  static boolean isInRange(InetAddress address, String range) {
     String[] parts = range.split("/", 2);
-    byte[] own = address.getAddress();
+    byte[] bytes = address.getAddress();
     byte[] start = AddressText.parse(parts[0]).map(InetAddress::getAddress).orElse(new byte[0]);
-    if (start.length != own.length || (parts.length == 2 && !parts[1].matches("\\d{1,3}"))) {
+    if (start.length != bytes.length || (parts.length == 2 && !parts[1].matches("\\d{1,3}"))) {
       return false;
     }
-    int free = parts.length == 1 ? 0 : own.length * Byte.SIZE - Integer.parseInt(parts[1]);
-    return new BigInteger(1, own).xor(new BigInteger(1, start)).bitLength() <= free;
+    int hostBits = parts.length == 1 ? 0 : bytes.length * Byte.SIZE - Integer.parseInt(parts[1]);
+    return new BigInteger(1, bytes).xor(new BigInteger(1, start)).bitLength() <= hostBits;
   }
 }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.automation.DigestAnswer;
+import io.skep.automation.DigestResponse;
 import io.skep.model.json.PlainJson;
 import io.skep.protocol.login.Login;
 import java.io.IOException;
@@ -41,13 +41,13 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
   }
 
   /** Blocks. Throws {@link IOException} if no response says anything about the tag. */
-  DigestAnswer ask() throws IOException, InterruptedException {
+  DigestResponse send() throws IOException, InterruptedException {
     try {
       URI manifest = URI.create(base + "/v2/" + image.repository() + "/manifests/" + image.tag());
       List<HttpResponse<byte[]>> responses = http.send(head(manifest));
       return responses.getLast().statusCode() == 401
-          ? authenticated(responses.getLast())
-          : answer(responses);
+          ? retryWithAuth(responses.getLast())
+          : interpret(responses);
     } catch (IllegalArgumentException e) {
       // Omit the cause, because its message may quote a token.
       throw new IOException("it names an address or a token that cannot be used");
@@ -58,59 +58,60 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
     return HttpRequest.newBuilder(manifest).HEAD().header("Accept", ACCEPT);
   }
 
-  private DigestAnswer authenticated(HttpResponse<byte[]> refusal)
+  private DigestResponse retryWithAuth(HttpResponse<byte[]> refusal)
       throws IOException, InterruptedException {
-    Login shown = isAtRegistry(refusal) ? credentials : Login.NONE;
+    Login login = isAtRegistry(refusal) ? credentials : Login.NONE;
     List<Challenge> challenges = Challenge.of(refusal.headers().allValues("WWW-Authenticate"));
-    Optional<Challenge> bearer = offered(challenges, "bearer");
+    Optional<Challenge> bearer = findChallenge(challenges, "bearer");
     Optional<String> authorization;
-    if (!shown.registryToken().isEmpty()) {
-      authorization = Optional.of("Bearer " + shown.registryToken());
+    if (!login.registryToken().isEmpty()) {
+      authorization = Optional.of("Bearer " + login.registryToken());
     } else if (bearer.isPresent()) {
-      HttpResponse<byte[]> granted = http.send(tokenRequest(bearer.get(), shown)).getLast();
-      if (granted.statusCode() != 200) {
+      HttpResponse<byte[]> tokenResponse = http.send(tokenRequest(bearer.get(), login)).getLast();
+      if (tokenResponse.statusCode() != 200) {
         // OAuth refuses an identity token with 400.
-        int status = granted.statusCode();
+        int status = tokenResponse.statusCode();
         return status == 400 || status == 401 || status == 403
             ? denied(refusal)
-            : failure(granted, "its token service");
+            : failure(tokenResponse, "its token service");
       }
-      authorization = Optional.of("Bearer " + token(granted));
-    } else if (offered(challenges, "basic").isPresent()) {
-      authorization = shown.basic();
+      authorization = Optional.of("Bearer " + token(tokenResponse));
+    } else if (findChallenge(challenges, "basic").isPresent()) {
+      authorization = login.basicAuthHeader();
     } else {
       throw new IOException("it offers neither token nor basic authentication");
     }
     return authorization.isEmpty()
         ? denied(refusal)
-        : answer(http.send(head(refusal.uri()).header("Authorization", authorization.get())));
+        : interpret(http.send(head(refusal.uri()).header("Authorization", authorization.get())));
   }
 
-  private static Optional<Challenge> offered(List<Challenge> challenges, String scheme) {
+  private static Optional<Challenge> findChallenge(List<Challenge> challenges, String scheme) {
     return challenges.stream().filter(each -> each.scheme().equals(scheme)).findFirst();
   }
 
-  private HttpRequest.Builder tokenRequest(Challenge challenge, Login shown) {
+  private HttpRequest.Builder tokenRequest(Challenge challenge, Login login) {
     String scope = challenge.parameter("scope");
     String service = challenge.parameter("service");
     String form =
         field("scope", scope.isEmpty() ? "repository:" + image.repository() + ":pull" : scope)
             + (service.isEmpty() ? "" : "&" + field("service", service));
     String realm = challenge.parameter("realm");
-    if (!shown.identityToken().isEmpty()) {
+    if (!login.identityToken().isEmpty()) {
       return HttpRequest.newBuilder(URI.create(realm))
           .header("Content-Type", "application/x-www-form-urlencoded")
           .POST(
               HttpRequest.BodyPublishers.ofString(
                   form
                       + "&grant_type=refresh_token&client_id=docker&"
-                      + field("refresh_token", shown.identityToken())));
+                      + field("refresh_token", login.identityToken())));
     }
-    String account = shown.basic().isEmpty() ? "" : "&" + field("account", shown.username());
+    String account =
+        login.basicAuthHeader().isEmpty() ? "" : "&" + field("account", login.username());
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
             URI.create(realm + (realm.contains("?") ? "&" : "?") + form + account));
-    shown.basic().ifPresent(basic -> request.header("Authorization", basic));
+    login.basicAuthHeader().ifPresent(basic -> request.header("Authorization", basic));
     return request;
   }
 
@@ -118,9 +119,9 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
     return name + "=" + URLEncoder.encode(value, UTF_8);
   }
 
-  private static String token(HttpResponse<byte[]> granted) throws IOException {
+  private static String token(HttpResponse<byte[]> tokenResponse) throws IOException {
     try {
-      JsonNode body = PlainJson.MAPPER.readTree(granted.body());
+      JsonNode body = PlainJson.MAPPER.readTree(tokenResponse.body());
       String access = body.path("access_token").asText("");
       String token = access.isEmpty() ? body.path("token").asText("") : access;
       if (token.isEmpty()) {
@@ -133,7 +134,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
     }
   }
 
-  private DigestAnswer answer(List<HttpResponse<byte[]>> responses) throws IOException {
+  private DigestResponse interpret(List<HttpResponse<byte[]>> responses) throws IOException {
     HttpResponse<byte[]> last = responses.getLast();
     return switch (last.statusCode()) {
       // A registry that redirects to its storage names the digest in the redirect.
@@ -142,10 +143,10 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
               .flatMap(each -> each.headers().firstValue("Docker-Content-Digest").stream())
               .filter(ManifestHead::isDigest)
               .findFirst()
-              .map(DigestAnswer.Found::new)
+              .map(DigestResponse.Found::new)
               .orElseThrow(() -> new IOException("the answer has no Docker-Content-Digest"));
       case 401, 403 -> denied(last);
-      case 404 -> new DigestAnswer.Failed("the registry does not have this tag");
+      case 404 -> new DigestResponse.Failed("the registry does not have this tag");
       default -> failure(last, "the registry");
     };
   }
@@ -154,28 +155,29 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
     return Redirects.isSameOrigin(base, response.uri());
   }
 
-  private DigestAnswer denied(HttpResponse<?> refusal) throws IOException {
+  private DigestResponse denied(HttpResponse<?> refusal) throws IOException {
     if (!isAtRegistry(refusal)) {
       throw new IOException("it redirects to " + refusal.uri().getHost() + ", which refuses it");
     }
-    return new DigestAnswer.Refused(
+    return new DigestResponse.Refused(
         (credentials.isEmpty()
                 ? "the registry does not have it, or wants credentials"
                 : "the registry refuses the stored credentials, which may have expired")
             + "; run docker login and docker service update --with-registry-auth");
   }
 
-  private static DigestAnswer failure(HttpResponse<?> response, String who) throws IOException {
+  private static DigestResponse failure(HttpResponse<?> response, String server)
+      throws IOException {
     int status = response.statusCode();
     Duration wait = retryAfter(response.headers());
     if (status == 429 || (status == 503 && wait.isPositive())) {
-      return new DigestAnswer.Throttled(
-          who + " wants fewer requests (status " + status + ")", wait);
+      return new DigestResponse.Throttled(
+          server + " wants fewer requests (status " + status + ")", wait);
     }
     if (status >= 500 && status != 501) {
-      return new DigestAnswer.Failed(who + " fails with status " + status);
+      return new DigestResponse.Failed(server + " fails with status " + status);
     }
-    throw new IOException(who + " answers with status " + status);
+    throw new IOException(server + " answers with status " + status);
   }
 
   /** Parses seconds or a date; a date is compared with the registry's own clock if possible. */

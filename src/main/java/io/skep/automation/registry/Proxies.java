@@ -59,7 +59,7 @@ final class Proxies extends ProxySelector {
     String host = target.getHost().toLowerCase(Locale.ROOT);
     return name.equals("*")
         || AddressText.parse(host)
-            .map(address -> Hosts.isIn(address, name))
+            .map(address -> Hosts.isInRange(address, name))
             .orElseGet(
                 () -> host.equals(name) || host.endsWith(name.startsWith(".") ? name : "." + name));
   }

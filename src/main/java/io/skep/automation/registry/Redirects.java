@@ -17,38 +17,38 @@ import java.util.Set;
  * and never over plain HTTP unless the registry is configured as insecure.
  */
 record Redirects(HttpClient http, boolean insecure) {
-  private static final Set<Integer> STATUSES = Set.of(301, 302, 303, 307, 308);
-  private static final int MOST = 5;
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
+  private static final int MAX_REDIRECTS = 5;
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
   /** Returns all responses in order; the last one is not a redirect. */
   List<HttpResponse<byte[]>> send(HttpRequest.Builder builder)
       throws IOException, InterruptedException {
     HttpRequest request = builder.header("User-Agent", "skep").build();
     List<HttpResponse<byte[]>> responses = new ArrayList<>();
-    while (responses.size() <= MOST) {
+    while (responses.size() <= MAX_REDIRECTS) {
       if (!insecure && !"https".equalsIgnoreCase(request.uri().getScheme())) {
         throw new IOException("it leads to plain HTTP at " + request.uri().getHost());
       }
-      HttpResponse<byte[]> response = WebCalls.send(http, request, PATIENCE);
+      HttpResponse<byte[]> response = WebCalls.send(http, request, REQUEST_TIMEOUT);
       responses.add(response);
       Optional<String> location = response.headers().firstValue("Location");
-      if (!STATUSES.contains(response.statusCode()) || location.isEmpty()) {
+      if (!REDIRECT_STATUSES.contains(response.statusCode()) || location.isEmpty()) {
         return responses;
       }
       request = redirected(request, location.get());
     }
-    throw new IOException("it redirects more than " + MOST + " times");
+    throw new IOException("it redirects more than " + MAX_REDIRECTS + " times");
   }
 
   private static HttpRequest redirected(HttpRequest request, String location) throws IOException {
     URI next = request.uri().resolve(location);
-    boolean stays = isSameOrigin(request.uri(), next);
-    if (!stays && request.method().equals("POST")) {
+    boolean sameOrigin = isSameOrigin(request.uri(), next);
+    if (!sameOrigin && request.method().equals("POST")) {
       throw new IOException("it redirects the identity token to " + next.getHost());
     }
     return HttpRequest.newBuilder(
-            request, (name, value) -> stays || !name.equalsIgnoreCase("Authorization"))
+            request, (name, value) -> sameOrigin || !name.equalsIgnoreCase("Authorization"))
         .uri(next)
         .build();
   }
@@ -61,7 +61,7 @@ record Redirects(HttpClient http, boolean insecure) {
 
   /** Returns the URI's port, or the scheme's default port. */
   static int port(URI uri) {
-    int usual = "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80;
-    return uri.getPort() < 0 ? usual : uri.getPort();
+    int defaultPort = "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80;
+    return uri.getPort() < 0 ? defaultPort : uri.getPort();
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.automation.registry;
 
-import io.skep.automation.DigestAnswer;
-import io.skep.automation.DigestQuestion;
+import io.skep.automation.DigestRequest;
+import io.skep.automation.DigestResponse;
 import io.skep.automation.runtime.DigestSource;
 import io.skep.model.image.PullFailure;
 import io.skep.protocol.login.Login;
@@ -24,21 +24,21 @@ import org.slf4j.LoggerFactory;
 public final class Registries implements DigestSource {
   private static final Logger LOG = LoggerFactory.getLogger(Registries.class);
   private static final URI DOCKER_HUB = URI.create("https://registry-1.docker.io");
-  private static final Path CERTIFICATES = Path.of("/etc/docker/certs.d");
+  private static final Path CERTS_DIRECTORY = Path.of("/etc/docker/certs.d");
 
   /** The engine's settings are cached, because it starts several processes for {@code /info}. */
-  private static final Duration SETTINGS_LAST = Duration.ofMinutes(1);
+  private static final Duration SETTINGS_TTL = Duration.ofMinutes(1);
 
   private final RegistryEngine engine;
   private final NodeLogins logins;
   private final RegistryTls tls;
   private final URI hub;
-  private final ReentrantLock reading = new ReentrantLock();
+  private final ReentrantLock settingsLock = new ReentrantLock();
   private EngineSettings settings = EngineSettings.DEFAULT;
-  private long settingsEnd = System.nanoTime();
+  private long settingsExpiryNanos = System.nanoTime();
 
   public Registries(RegistryEngine engine, NodeLogins logins) {
-    this(engine, logins, CERTIFICATES, DOCKER_HUB);
+    this(engine, logins, CERTS_DIRECTORY, DOCKER_HUB);
   }
 
   Registries(RegistryEngine engine, NodeLogins logins, Path certificates, URI hub) {
@@ -49,100 +49,105 @@ public final class Registries implements DigestSource {
   }
 
   @Override
-  public DigestAnswer digest(DigestQuestion question) throws InterruptedException {
-    String image = question.image();
-    NodeLogins.Tried<DigestAnswer> tried =
-        logins.trying(
+  public DigestResponse digest(DigestRequest request) throws InterruptedException {
+    String image = request.image();
+    NodeLogins.Outcome<DigestResponse> tried =
+        logins.tryLogins(
             image,
-            question.credentials(),
+            request.credentials(),
             login ->
-                question.viaEngine()
-                    ? fetch(image, login)
+                request.viaEngine()
+                    ? fetchViaEngine(image, login)
                     : head(ImageTag.of(image), Login.of(login)),
-            DigestAnswer.Refused.class::isInstance);
-    return tried.result() instanceof DigestAnswer.Refused(String reason)
-        ? new DigestAnswer.Refused(reason + tried.remark())
+            DigestResponse.Refused.class::isInstance);
+    return tried.result() instanceof DigestResponse.Refused(String reason)
+        ? new DigestResponse.Refused(reason + tried.refusalHint())
         : tried.result();
   }
 
-  private DigestAnswer head(ImageTag image, Login credentials) throws InterruptedException {
-    EngineSettings known = settings();
+  private DigestResponse head(ImageTag image, Login credentials) throws InterruptedException {
+    EngineSettings engineSettings = settings();
     if (!image.registry().isEmpty()) {
-      return atFirstThatWorks(known, image, credentials);
+      return tryEachUrl(engineSettings, image, credentials);
     }
-    for (URI mirror : known.mirrors()) {
+    for (URI mirror : engineSettings.mirrors()) {
       // Send no credentials to a mirror, because they are for Docker Hub only.
-      if (head(known, mirror, image, Login.NONE) instanceof DigestAnswer.Found found) {
+      if (head(engineSettings, mirror, image, Login.NONE) instanceof DigestResponse.Found found) {
         return found;
       }
     }
-    return head(known, hub, image, credentials);
+    return head(engineSettings, hub, image, credentials);
   }
 
   /** Tries each of the registry's URLs, because an insecure one may use HTTP or HTTPS. */
-  private DigestAnswer atFirstThatWorks(EngineSettings known, ImageTag image, Login credentials)
+  private DigestResponse tryEachUrl(
+      EngineSettings engineSettings, ImageTag image, Login credentials)
       throws InterruptedException {
     StringJoiner reasons =
         new StringJoiner("; ").setEmptyValue(image.registry() + " is no valid host for a URL");
-    for (URI base : known.addresses(image.registry())) {
-      DigestAnswer answer = head(known, base, image, credentials);
-      if (!(answer instanceof DigestAnswer.NeedsEngine(String reason))) {
-        return answer;
+    for (URI base : engineSettings.addresses(image.registry())) {
+      DigestResponse response = head(engineSettings, base, image, credentials);
+      if (!(response instanceof DigestResponse.NeedsEngine(String reason))) {
+        return response;
       }
       reasons.add(reason);
     }
-    return new DigestAnswer.NeedsEngine(reasons.toString());
+    return new DigestResponse.NeedsEngine(reasons.toString());
   }
 
-  private DigestAnswer head(EngineSettings known, URI base, ImageTag image, Login credentials)
+  private DigestResponse head(
+      EngineSettings engineSettings, URI base, ImageTag image, Login credentials)
       throws InterruptedException {
-    boolean insecure = known.isInsecure(base);
+    boolean insecure = engineSettings.isInsecure(base);
     try {
       HttpClient http =
-          WebCalls.builder().proxy(known.proxies()).sslContext(tls.context(base, insecure)).build();
+          WebCalls.builder()
+              .proxy(engineSettings.proxies())
+              .sslContext(tls.context(base, insecure))
+              .build();
       try {
-        return new ManifestHead(new Redirects(http, insecure), base, image, credentials).ask();
+        return new ManifestHead(new Redirects(http, insecure), base, image, credentials).send();
       } finally {
         http.shutdownNow();
       }
     } catch (IOException e) {
       LOG.debug("HEAD at {} failed", base, e);
-      return new DigestAnswer.NeedsEngine("HEAD at " + base + " failed: " + e.getMessage());
+      return new DigestResponse.NeedsEngine("HEAD at " + base + " failed: " + e.getMessage());
     }
   }
 
-  private DigestAnswer fetch(String image, String login) throws InterruptedException {
+  private DigestResponse fetchViaEngine(String image, String login) throws InterruptedException {
     try {
       String digest = engine.fetchDigest(image, login);
       return ManifestHead.isDigest(digest)
-          ? new DigestAnswer.Found(digest)
-          : new DigestAnswer.Failed("its answer is no digest");
+          ? new DigestResponse.Found(digest)
+          : new DigestResponse.Failed("its answer is no digest");
     } catch (IOException e) {
-      String words = String.valueOf(e.getMessage());
-      if (words.contains("toomanyrequests") || words.contains("Too Many Requests")) {
-        return new DigestAnswer.Throttled(words, Duration.ZERO);
+      String message = String.valueOf(e.getMessage());
+      if (message.contains("toomanyrequests") || message.contains("Too Many Requests")) {
+        return new DigestResponse.Throttled(message, Duration.ZERO);
       }
-      return PullFailure.ofAnswer(words).mayBeLogin()
-          ? new DigestAnswer.Refused(words)
-          : new DigestAnswer.Failed(words);
+      return PullFailure.ofEngineError(message).mayBeLogin()
+          ? new DigestResponse.Refused(message)
+          : new DigestResponse.Failed(message);
     }
   }
 
   /** Returns the engine's settings; the last known ones while the engine does not respond. */
   private EngineSettings settings() throws InterruptedException {
-    reading.lockInterruptibly();
+    settingsLock.lockInterruptibly();
     try {
-      if (System.nanoTime() - settingsEnd >= 0) {
+      if (System.nanoTime() - settingsExpiryNanos >= 0) {
         try {
           settings = EngineSettings.of(engine.info());
         } catch (IOException e) {
           LOG.debug("the engine does not tell its settings for registries", e);
         }
-        settingsEnd = System.nanoTime() + SETTINGS_LAST.toNanos();
+        settingsExpiryNanos = System.nanoTime() + SETTINGS_TTL.toNanos();
       }
       return settings;
     } finally {
-      reading.unlock();
+      settingsLock.unlock();
     }
   }
 }

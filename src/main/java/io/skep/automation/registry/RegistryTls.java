@@ -2,9 +2,9 @@ package io.skep.automation.registry;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.skep.ca.AnyCertificate;
 import io.skep.ca.Pem;
 import io.skep.ca.PkiException;
+import io.skep.ca.TrustAllServers;
 import io.skep.protocol.web.HostAuthorities;
 import io.skep.protocol.web.HostTrust;
 import java.io.IOException;
@@ -34,22 +34,26 @@ import javax.net.ssl.X509TrustManager;
 record RegistryTls(Path directory) {
   /** Returns the context for a registry; for an insecure one it accepts any certificate. */
   SSLContext context(URI registry, boolean insecure) throws IOException {
-    Path own = directory.resolve(registry.getRawAuthority());
+    Path certsDir = directory.resolve(registry.getRawAuthority());
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          keys(own).getKeyManagers(),
-          insecure ? new TrustManager[] {new AnyCertificate()} : trusting(authorities(own)),
+          keys(certsDir).getKeyManagers(),
+          insecure
+              ? new TrustManager[] {new TrustAllServers()}
+              : trustManagers(authorities(certsDir)),
           null);
       return context;
     } catch (GeneralSecurityException | PkiException e) {
-      throw new IOException("the certificates in " + own + " are unusable: " + e.getMessage(), e);
+      throw new IOException(
+          "the certificates in " + certsDir + " are unusable: " + e.getMessage(), e);
     }
   }
 
-  private static KeyManagerFactory keys(Path own) throws IOException, GeneralSecurityException {
-    KeyStore store = HostTrust.store(List.of());
-    for (Path chain : files(own, ".cert")) {
+  private static KeyManagerFactory keys(Path certsDir)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = HostTrust.trustStore(List.of());
+    for (Path chain : files(certsDir, ".cert")) {
       Path key = Path.of(chain.toString().replaceFirst("cert$", "key"));
       store.setKeyEntry(
           "client" + store.size(),
@@ -62,42 +66,42 @@ record RegistryTls(Path directory) {
     return keys;
   }
 
-  private static List<Certificate> authorities(Path own)
+  private static List<Certificate> authorities(Path certsDir)
       throws IOException, GeneralSecurityException {
-    List<Certificate> authorities = new ArrayList<>(ofSystem());
-    for (Path file : files(own, ".crt")) {
+    List<Certificate> authorities = new ArrayList<>(systemAuthorities());
+    for (Path file : files(certsDir, ".crt")) {
       authorities.addAll(Pem.certificates(Files.readString(file, ISO_8859_1)));
     }
     return authorities;
   }
 
   /** Returns the host's CA certificates, or the JDK's if the host has none. */
-  private static List<? extends Certificate> ofSystem()
+  private static List<? extends Certificate> systemAuthorities()
       throws IOException, GeneralSecurityException {
     HostAuthorities host = HostAuthorities.find(System.getenv()).orElse(null);
     if (host != null) {
       return host.read();
     }
-    TrustManagerFactory usual =
+    TrustManagerFactory jdkDefault =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    usual.init((KeyStore) null);
-    return List.of(((X509TrustManager) usual.getTrustManagers()[0]).getAcceptedIssuers());
+    jdkDefault.init((KeyStore) null);
+    return List.of(((X509TrustManager) jdkDefault.getTrustManagers()[0]).getAcceptedIssuers());
   }
 
-  private static TrustManager[] trusting(List<Certificate> authorities)
+  private static TrustManager[] trustManagers(List<Certificate> authorities)
       throws IOException, GeneralSecurityException {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(HostTrust.store(authorities));
+    trust.init(HostTrust.trustStore(authorities));
     return trust.getTrustManagers();
   }
 
-  private static List<Path> files(Path folder, String ending) throws IOException {
-    if (!Files.isDirectory(folder)) {
+  private static List<Path> files(Path dir, String suffix) throws IOException {
+    if (!Files.isDirectory(dir)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+    try (Stream<Path> files = Files.list(dir)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.automation.runtime;
 
+import io.skep.automation.AutomationProblem;
 import io.skep.automation.Autoscaler;
-import io.skep.automation.Trouble;
 import io.skep.command.Commands;
 import io.skep.model.IdSource;
 import io.skep.model.limit.Limits;
@@ -20,7 +20,7 @@ public final class AutoscalerActor {
    * Returns the behavior, which takes no messages from other actors.
    *
    * @param interval the time between two measurements of a service
-   * @param troubles receives all unresolved problems whenever they change; must not block
+   * @param problemListener receives all unresolved problems whenever they change; must not block
    */
   public static Behavior<LoopActor.Message> create(
       LiveView view,
@@ -30,9 +30,9 @@ public final class AutoscalerActor {
       Limits limits,
       Duration interval,
       LoadSource loads,
-      Consumer<List<Trouble>> troubles) {
+      Consumer<List<AutomationProblem>> problemListener) {
     return LoopActor.create(
-        new LoopActor.Surroundings(view, commands, clock, ids, troubles),
+        new LoopActor.Dependencies(view, commands, clock, ids, problemListener),
         () -> new Autoscaler(limits, interval),
         loads::measure);
   }

@@ -1,7 +1,7 @@
 package io.skep.automation.runtime;
 
+import io.skep.automation.AutomationProblem;
 import io.skep.automation.ImageTracker;
-import io.skep.automation.Trouble;
 import io.skep.command.Commands;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
@@ -19,7 +19,7 @@ public final class ImageTrackerActor {
    * Returns the behavior, which takes no messages from other actors.
    *
    * @param secrets decrypts the registry credentials of services
-   * @param troubles receives all unresolved problems whenever they change; must not block
+   * @param problemListener receives all unresolved problems whenever they change; must not block
    */
   public static Behavior<LoopActor.Message> create(
       LiveView view,
@@ -28,9 +28,9 @@ public final class ImageTrackerActor {
       IdSource ids,
       Decrypter secrets,
       DigestSource digests,
-      Consumer<List<Trouble>> troubles) {
+      Consumer<List<AutomationProblem>> problemListener) {
     return LoopActor.create(
-        new LoopActor.Surroundings(view, commands, clock, ids, troubles),
+        new LoopActor.Dependencies(view, commands, clock, ids, problemListener),
         () -> new ImageTracker(secrets),
         digests::digest);
   }

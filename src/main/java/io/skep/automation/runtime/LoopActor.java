@@ -1,8 +1,8 @@
 package io.skep.automation.runtime;
 
+import io.skep.automation.AutomationProblem;
 import io.skep.automation.ControlLoop;
 import io.skep.automation.Step;
-import io.skep.automation.Trouble;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.refusal.CommandRefused;
@@ -43,16 +43,16 @@ public final class LoopActor<Q, A> {
 
   /** Performs a request to an external system; blocks. */
   interface Source<Q, A> {
-    A answer(Q question) throws IOException, InterruptedException;
+    A call(Q request) throws IOException, InterruptedException;
   }
 
   /** The actor's dependencies. The listener gets all problems on each change; it must not block. */
-  record Surroundings(
+  record Dependencies(
       LiveView view,
       Commands commands,
       InstantSource clock,
       IdSource ids,
-      Consumer<List<Trouble>> troubles) {}
+      Consumer<List<AutomationProblem>> problemListener) {}
 
   /** The actor's messages, all of which it sends to itself. */
   public sealed interface Message {}
@@ -62,65 +62,64 @@ public final class LoopActor<Q, A> {
   private record Wake() implements Message {}
 
   /** Work to run on the actor. Names its target instance, because it may arrive after a restart. */
-  private record Returned(LoopActor<?, ?> to, Runnable handling) implements Message {}
+  private record Callback(LoopActor<?, ?> target, Runnable action) implements Message {}
 
   private final ActorRef<Message> self;
   private final TimerScheduler<Message> timers;
-  private final Surroundings around;
+  private final Dependencies deps;
   private final ControlLoop<Q, A> loop;
   private final Source<Q, A> source;
-  private final ViewListener listener = this::changed;
-  private final Map<Q, Thread> asking = new HashMap<>();
+  private final ViewListener listener = this::onViewChanged;
+  private final Map<Q, Thread> requestThreads = new HashMap<>();
   private boolean ticking;
-  private List<Trouble> shown = List.of();
+  private List<AutomationProblem> publishedProblems = List.of();
 
   private LoopActor(
       ActorRef<Message> self,
       TimerScheduler<Message> timers,
-      Surroundings around,
+      Dependencies deps,
       ControlLoop<Q, A> loop,
       Source<Q, A> source) {
     this.self = self;
     this.timers = timers;
-    this.around = around;
+    this.deps = deps;
     this.loop = loop;
     this.source = source;
   }
 
   /** Returns the behavior, which creates a new loop at each start. */
   static <Q, A> Behavior<Message> create(
-      Surroundings around, Supplier<ControlLoop<Q, A>> loops, Source<Q, A> source) {
+      Dependencies deps, Supplier<ControlLoop<Q, A>> loops, Source<Q, A> source) {
     return Behaviors.<Message>setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new LoopActor<>(context.getSelf(), timers, around, loops.get(), source)
-                        .start()));
+                    new LoopActor<>(context.getSelf(), timers, deps, loops.get(), source).start()));
   }
 
   private Behavior<Message> start() {
-    around.view().listen(listener);
+    deps.view().addListener(listener);
     self.tell(new Wake());
     return Behaviors.receive(Message.class)
         .onAnyMessage(this::receive)
-        .onSignal(PostStop.class, signal -> end())
-        .onSignal(PreRestart.class, signal -> end())
+        .onSignal(PostStop.class, signal -> stop())
+        .onSignal(PreRestart.class, signal -> stop())
         .build();
   }
 
-  private Behavior<Message> end() {
-    around.view().unlisten(listener);
-    asking.values().forEach(Thread::interrupt);
-    around.troubles().accept(List.of());
+  private Behavior<Message> stop() {
+    deps.view().removeListener(listener);
+    requestThreads.values().forEach(Thread::interrupt);
+    deps.problemListener().accept(List.of());
     return Behaviors.same();
   }
 
   /** Runs on the thread that feeds the view. */
-  private void changed(SwarmView view, List<LoggedEvent> events) {
+  private void onViewChanged(SwarmView view, List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       if (event.kind() == EntityKind.SERVICE
           && view.service(new ServiceId(event.id()))
-              .filter(service -> loop.concerns(service.value().spec()))
+              .filter(service -> loop.appliesTo(service.value().spec()))
               .isPresent()) {
         self.tell(new Wake());
         return;
@@ -136,103 +135,103 @@ public final class LoopActor<Q, A> {
           tick(Duration.ZERO);
         }
       }
-      case Returned returned -> {
-        if (returned.to().equals(this)) {
-          returned.handling().run();
+      case Callback returned -> {
+        if (returned.target().equals(this)) {
+          returned.action().run();
         }
       }
     }
     return Behaviors.same();
   }
 
-  private void tick(Duration passed) {
-    List<Step<Q>> steps = loop.tick(view(), passed, around.clock().instant());
+  private void tick(Duration elapsed) {
+    List<Step<Q>> steps = loop.tick(view(), elapsed, deps.clock().instant());
     ticking = !loop.isIdle();
     if (ticking) {
       timers.startSingleTimer(new Tick(), ControlLoop.TICK);
     }
-    take(steps);
+    execute(steps);
   }
 
-  private void take(List<Step<Q>> steps) {
+  private void execute(List<Step<Q>> steps) {
     for (Step<Q> step : steps) {
       switch (step) {
-        case Step.Ask<Q>(Q question) ->
-            asking.put(question, Thread.ofVirtual().name(loop.name()).start(() -> ask(question)));
-        case Step.Cancel<Q>(Q question) -> {
-          Thread thread = asking.remove(question);
+        case Step.Request<Q>(Q request) ->
+            requestThreads.put(
+                request, Thread.ofVirtual().name(loop.name()).start(() -> runRequest(request)));
+        case Step.Cancel<Q>(Q request) -> {
+          Thread thread = requestThreads.remove(request);
           if (thread != null) {
             thread.interrupt();
           }
         }
         case Step.Change<Q> change -> send(change);
-        case Step.Report<Q>(Trouble trouble) -> report(trouble);
+        case Step.Report<Q>(AutomationProblem problem) -> report(problem);
       }
     }
-    List<Trouble> troubles = loop.troubles();
-    if (!troubles.equals(shown)) {
-      shown = troubles;
-      around.troubles().accept(troubles);
+    List<AutomationProblem> problems = loop.problems();
+    if (!problems.equals(publishedProblems)) {
+      publishedProblems = problems;
+      deps.problemListener().accept(problems);
     }
   }
 
   /** Runs on the request's own thread. */
-  private void ask(Q question) {
+  private void runRequest(Q request) {
     try {
-      A answer = source.answer(question);
-      answered(question, () -> loop.observed(view(), question, answer));
+      A response = source.call(request);
+      completeRequest(request, () -> loop.onResponse(view(), request, response));
     } catch (IOException e) {
-      answered(question, () -> loop.failed(view(), question, String.valueOf(e.getMessage())));
+      completeRequest(
+          request, () -> loop.onFailure(view(), request, String.valueOf(e.getMessage())));
     } catch (InterruptedException cancelled) {
-      LOG.debug("{} has given up {}", loop.name(), question);
+      LOG.debug("{} has given up {}", loop.name(), request);
     } catch (RuntimeException e) {
       // An unexpected response for one service must not restart the loop for all services.
-      LOG.error("{} failed at {}", loop.name(), question, e);
-      answered(
-          question, () -> loop.failed(view(), question, "internal error; see the daemon's log"));
+      LOG.error("{} failed at {}", loop.name(), request, e);
+      completeRequest(
+          request, () -> loop.onFailure(view(), request, "internal error; see the daemon's log"));
     }
   }
 
-  private void answered(Q question, Supplier<List<Step<Q>>> steps) {
+  private void completeRequest(Q request, Supplier<List<Step<Q>>> steps) {
     onActor(
         () -> {
-          asking.remove(question);
-          take(steps.get());
+          requestThreads.remove(request);
+          execute(steps.get());
         });
   }
 
   private void send(Step.Change<Q> change) {
     var _ =
-        around
-            .commands()
-            .service(change.id(), change.command(), meta(around.ids().next(), change.reason()))
+        deps.commands()
+            .service(change.id(), change.command(), meta(deps.ids().next(), change.reason()))
             .exceptionally(failure -> new CommandResult.Unavailable(failure.toString()))
-            .thenAccept(result -> onActor(() -> take(loop.executed(view(), change, result))));
+            .thenAccept(result -> onActor(() -> execute(loop.onExecuted(view(), change, result))));
   }
 
-  private void report(Trouble trouble) {
-    LOG.warn("{} of service {}: {}", loop.name(), trouble.service(), trouble.text());
-    String id = around.ids().next();
+  private void report(AutomationProblem problem) {
+    LOG.warn("{} of service {}: {}", loop.name(), problem.serviceName(), problem.text());
+    String id = deps.ids().next();
     var _ =
-        around
-            .commands()
+        deps.commands()
             .refusal(
                 id,
                 new CommandRefused(
-                    EntityKind.SERVICE.toString(), trouble.service(), trouble.text()),
+                    EntityKind.SERVICE.toString(), problem.serviceName(), problem.text()),
                 meta(id, "the service's labels"));
   }
 
-  private void onActor(Runnable handling) {
-    self.tell(new Returned(this, handling));
+  private void onActor(Runnable action) {
+    self.tell(new Callback(this, action));
   }
 
   private SwarmView view() {
-    return around.view().current();
+    return deps.view().current();
   }
 
   private Meta meta(String id, String reason) {
     return new Meta(
-        around.clock().instant(), Principal.system(loop.name()), Cause.command(id, reason));
+        deps.clock().instant(), Principal.system(loop.name()), Cause.command(id, reason));
   }
 }

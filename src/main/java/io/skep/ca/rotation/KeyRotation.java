@@ -2,7 +2,7 @@ package io.skep.ca.rotation;
 
 import io.skep.ca.JoinToken;
 import io.skep.ca.UnlockKey;
-import io.skep.ca.rotation.RootRotationRequest.Means;
+import io.skep.ca.rotation.RootRotationRequest.Context;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
 import io.skep.model.Sealed;
@@ -15,21 +15,23 @@ import java.util.Objects;
 public record KeyRotation(boolean workerToken, boolean managerToken, boolean unlockKey) {
   /**
    * Returns the command for a swarm update, with the new tokens and keys that the update needs.
-   * Blocks and throws like {@link RootRotationRequest#wanted}.
+   * Blocks and throws like {@link RootRotationRequest#requestedChange}.
    */
-  public UpdateSwarm command(SwarmSpec sent, Cluster cluster, Means means, Instant now) {
-    boolean needsKey = sent.locksManagers() && (unlockKey || cluster.unlockKey() == null);
+  public UpdateSwarm command(
+      SwarmSpec requestedSpec, Cluster cluster, Context context, Instant now) {
+    boolean needsKey = requestedSpec.locksManagers() && (unlockKey || cluster.unlockKey() == null);
     return new UpdateSwarm(
-        SwarmSpecs.updated(sent),
+        SwarmSpecs.normalizeUpdate(requestedSpec),
         cluster.revision(),
-        workerToken ? token(cluster, means) : null,
-        managerToken ? token(cluster, means) : null,
-        needsKey ? means.seal().apply(UnlockKey.create(means.random()).text()) : null,
-        RootRotationRequest.wanted(sent.caConfig(), cluster, means, now).orElse(null));
+        workerToken ? newToken(cluster, context) : null,
+        managerToken ? newToken(cluster, context) : null,
+        needsKey ? context.seal().apply(UnlockKey.create(context.random()).text()) : null,
+        RootRotationRequest.requestedChange(requestedSpec.caConfig(), cluster, context, now)
+            .orElse(null));
   }
 
-  private static Sealed token(Cluster cluster, Means means) {
+  private static Sealed newToken(Cluster cluster, Context context) {
     String root = Objects.requireNonNullElse(cluster.tlsInfo().trustRoot(), "");
-    return means.seal().apply(JoinToken.create(root, means.random()));
+    return context.seal().apply(JoinToken.create(root, context.random()));
   }
 }

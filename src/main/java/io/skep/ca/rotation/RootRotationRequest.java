@@ -29,25 +29,25 @@ import org.slf4j.LoggerFactory;
  */
 public final class RootRotationRequest {
   private static final Logger LOG = LoggerFactory.getLogger(RootRotationRequest.class);
-  private static final CaConfig NOTHING = new CaConfig(0, null, null, null, 0);
+  private static final CaConfig EMPTY_CONFIG = new CaConfig(0, null, null, null, 0);
 
-  private final CaConfig asked;
+  private final CaConfig requested;
   private final Cluster cluster;
   private final String root;
-  private final Means means;
+  private final Context context;
 
   /** The cipher functions, external CAs and randomness needed to create and check roots. */
-  public record Means(
+  public record Context(
       Function<String, Sealed> seal,
       Function<Sealed, String> open,
       ExternalAuthorities external,
       SecureRandom random) {}
 
-  private RootRotationRequest(CaConfig asked, Cluster cluster, Means means) {
-    this.asked = asked;
+  private RootRotationRequest(CaConfig requested, Cluster cluster, Context context) {
+    this.requested = requested;
     this.cluster = cluster;
     this.root = Objects.requireNonNull(cluster.tlsInfo().trustRoot(), "a swarm has a root");
-    this.means = means;
+    this.context = context;
   }
 
   /**
@@ -56,22 +56,23 @@ public final class RootRotationRequest {
    * @throws PkiException if the request is refused
    * @throws SignerUnavailable if the external CA does not sign the next root
    */
-  static Optional<RootChange> wanted(
-      @Nullable CaConfig asked, Cluster cluster, Means means, Instant now) {
+  static Optional<RootChange> requestedChange(
+      @Nullable CaConfig requested, Cluster cluster, Context context, Instant now) {
     return Optional.ofNullable(
-        new RootRotationRequest(asked == null ? NOTHING : asked, cluster, means).change(now));
+        new RootRotationRequest(requested == null ? EMPTY_CONFIG : requested, cluster, context)
+            .change(now));
   }
 
   private @Nullable RootChange change(Instant now) {
-    String certificate = blankAsNull(asked.signingCaCert());
-    String key = blankAsNull(asked.signingCaKey());
+    String certificate = blankAsNull(requested.signingCaCert());
+    String key = blankAsNull(requested.signingCaKey());
     if (cluster.caKey() == null) {
       if (certificate != null && key != null && RootCa.isSame(certificate, root)) {
-        return new RootChange.Keep(means.seal().apply(RootCa.of(certificate, key, now).key()));
+        return new RootChange.Keep(context.seal().apply(RootCa.of(certificate, key, now).key()));
       }
-      requireSigner(root, "current");
+      requireExternalCa(root, "current");
     }
-    return certificate == null ? unnamed(now) : named(certificate, key, now);
+    return certificate == null ? withoutCertificate(now) : withCertificate(certificate, key, now);
   }
 
   private static @Nullable String blankAsNull(@Nullable String text) {
@@ -79,27 +80,27 @@ public final class RootRotationRequest {
   }
 
   /** Handles a request without a certificate: creates a new root if a rotation is forced. */
-  private @Nullable RootChange unnamed(Instant now) {
-    CaConfig last = cluster.spec().caConfig();
-    if (asked.forceRotate() > (last == null ? 0 : last.forceRotate())) {
-      RootCa made = RootCa.create(now, means.random());
-      return goOver(made.tlsInfo(), made.certificate(), made.key());
+  private @Nullable RootChange withoutCertificate(Instant now) {
+    CaConfig previous = cluster.spec().caConfig();
+    if (requested.forceRotate() > (previous == null ? 0 : previous.forceRotate())) {
+      RootCa created = RootCa.create(now, context.random());
+      return rotateTo(created.tlsInfo(), created.certificate(), created.key());
     }
-    RootRotation under = cluster.rotation();
-    if (under != null && under.caKey() == null) {
-      requireSigner(String.valueOf(under.tlsInfo().trustRoot()), "next");
+    RootRotation ongoing = cluster.rotation();
+    if (ongoing != null && ongoing.caKey() == null) {
+      requireExternalCa(String.valueOf(ongoing.tlsInfo().trustRoot()), "next");
     }
     return null;
   }
 
-  private RootChange named(String certificate, @Nullable String key, Instant now) {
-    TlsInfo info = RootCa.checked(certificate, now);
+  private RootChange withCertificate(String certificate, @Nullable String key, Instant now) {
+    TlsInfo info = RootCa.validate(certificate, now);
     String pem = String.valueOf(info.trustRoot());
-    String usable = key == null ? null : RootCa.of(certificate, key, now).key();
-    if (usable == null) {
-      requireSigner(pem, "desired");
+    String validKey = key == null ? null : RootCa.of(certificate, key, now).key();
+    if (validKey == null) {
+      requireExternalCa(pem, "desired");
     }
-    Sealed sealed = usable == null ? null : means.seal().apply(usable);
+    Sealed sealed = validKey == null ? null : context.seal().apply(validKey);
     if (RootCa.isSame(pem, root)) {
       return new RootChange.Keep(sealed);
     }
@@ -107,16 +108,16 @@ public final class RootRotationRequest {
         && info.certIssuerPublicKey().equals(cluster.tlsInfo().certIssuerPublicKey())) {
       throw new PkiException("Cannot update to a cert with an identical key");
     }
-    RootRotation under = cluster.rotation();
-    if (under != null && RootCa.isSame(pem, String.valueOf(under.tlsInfo().trustRoot()))) {
-      return new RootChange.GoOver(under.with(sealed));
+    RootRotation ongoing = cluster.rotation();
+    if (ongoing != null && RootCa.isSame(pem, String.valueOf(ongoing.tlsInfo().trustRoot()))) {
+      return new RootChange.GoOver(ongoing.withCaKey(sealed));
     }
-    return goOver(info, pem, usable);
+    return rotateTo(info, pem, validKey);
   }
 
-  private void requireSigner(String wanted, String which) {
-    List<String> urls = ExternalAuthorities.urls(asked, wanted, root);
-    if (urls.isEmpty() || !means.external().at(urls, wanted).isReachable()) {
+  private void requireExternalCa(String rootPem, String which) {
+    List<String> urls = ExternalAuthorities.urls(requested, rootPem, root);
+    if (urls.isEmpty() || !context.external().clientFor(urls, rootPem).isReachable()) {
       throw new PkiException(
           "there must be at least one valid, reachable external CA corresponding to the "
               + which
@@ -125,27 +126,28 @@ public final class RootRotationRequest {
   }
 
   /** Returns the change that rotates to a new root, with new join tokens. */
-  private RootChange goOver(TlsInfo info, String certificate, @Nullable String key) {
+  private RootChange rotateTo(TlsInfo info, String certificate, @Nullable String key) {
     return new RootChange.GoOver(
         new RootRotation(
             info,
-            key == null ? null : means.seal().apply(key),
+            key == null ? null : context.seal().apply(key),
             crossSigned(certificate, key),
-            means.seal().apply(JoinToken.create(certificate, means.random())),
-            means.seal().apply(JoinToken.create(certificate, means.random()))));
+            context.seal().apply(JoinToken.create(certificate, context.random())),
+            context.seal().apply(JoinToken.create(certificate, context.random()))));
   }
 
   private String crossSigned(String certificate, @Nullable String key) {
-    Sealed old = cluster.caKey();
-    if (old != null) {
-      return RootCa.crossSigned(certificate, root, means.open().apply(old), means.random());
+    Sealed currentKey = cluster.caKey();
+    if (currentKey != null) {
+      return RootCa.crossSign(
+          certificate, root, context.open().apply(currentKey), context.random());
     }
     if (key == null) {
       throw new PkiException(
           "rotating from one external CA to a different external CA is not supported");
     }
     ExternalAuthority signer =
-        means.external().at(ExternalAuthorities.urls(asked, root, root), root);
+        context.external().clientFor(ExternalAuthorities.urls(requested, root, root), root);
     try {
       return signer.crossSign(certificate, key);
     } catch (SignerUnavailable | PkiException e) {

@@ -60,7 +60,7 @@ public final class AccessCommand {
     if (!consent.allows("turn access control on for good, and deny what no role allows")) {
       return;
     }
-    change(
+    postAndPrint(
         options,
         "/enable",
         Map.of(),
@@ -77,11 +77,11 @@ public final class AccessCommand {
           out.println("Access control is " + (policy.path("enabled").asBoolean() ? "on." : "off."));
           out.println(
               "A second person is needed for: the label io.skep.approval=required "
-                  + words(policy.path("protection")));
+                  + joinWithSpaces(policy.path("protection")));
           for (Table table :
               List.of(
-                  pairs(policy.path("roles"), "ROLE", "RULES"),
-                  pairs(policy.path("grants"), "SUBJECT", "ROLES"),
+                  tableOfLists(policy.path("roles"), "ROLE", "RULES"),
+                  tableOfLists(policy.path("grants"), "SUBJECT", "ROLES"),
                   Table.of(policy.path("credentials"), "id", "subject", "type", "expires"))) {
             out.println();
             table.print(out);
@@ -95,7 +95,8 @@ public final class AccessCommand {
     options.print(
         spec,
         self,
-        out -> out.println(self.path("subject").asText() + ": " + words(self.path("rules"))));
+        out ->
+            out.println(self.path("subject").asText() + ": " + joinWithSpaces(self.path("rules"))));
   }
 
   @Command(description = "Create a role or replace its rules. Without rules, remove the role.")
@@ -114,7 +115,7 @@ public final class AccessCommand {
         rules == null ? "remove the role " + role : "set the rules of " + role + " to " + rules)) {
       return;
     }
-    change(options, "/roles", Map.of("role", role, "rules", orNone(rules)), role);
+    postAndPrint(options, "/roles", Map.of("role", role, "rules", orEmpty(rules)), role);
   }
 
   @Command(description = "Replace the roles of a user or group. Without roles, revoke them all.")
@@ -136,19 +137,19 @@ public final class AccessCommand {
         "replace all roles of " + subject + " with " + (roles == null ? "none" : roles))) {
       return;
     }
-    change(options, "/grants", Map.of("subject", subject, "roles", orNone(roles)), subject);
+    postAndPrint(options, "/grants", Map.of("subject", subject, "roles", orEmpty(roles)), subject);
   }
 
   @Command(
       description =
           "Create an access token for SKEP_TOKEN or 'Authorization: Bearer'. It is shown"
               + " only once.")
-  void token(@Mixin ApiClientOptions options, @Mixin Holder holder) {
+  void token(@Mixin ApiClientOptions options, @Mixin CredentialOptions credential) {
     JsonNode issued =
         post(
             options,
             "/credentials",
-            Map.of("subject", holder.name, "ttlSeconds", holder.seconds()));
+            Map.of("subject", credential.name, "ttlSeconds", credential.ttlSeconds()));
     options.print(spec, issued, out -> out.println(issued.path("token").asText()));
   }
 
@@ -158,20 +159,20 @@ public final class AccessCommand {
               + " private key in the directory is reused.")
   void certificate(
       @Mixin ApiClientOptions options,
-      @Mixin Holder holder,
+      @Mixin CredentialOptions credential,
       @Option(
               names = {"-o", "--out"},
               required = true,
               paramLabel = "DIR",
               description = "the directory for ca.pem, cert.pem and key.pem")
-          Path folder) {
+          Path directory) {
     try {
       // The signing request is saved, because an approval covers only an identical request.
-      Path request = folder.resolve("request.pem");
-      if (Files.notExists(folder.resolve("key.pem"))) {
-        CertificateRequest fresh = CertificateRequest.create(new SecureRandom());
-        save(request, fresh.request());
-        save(folder.resolve("key.pem"), fresh.key());
+      Path request = directory.resolve("request.pem");
+      if (Files.notExists(directory.resolve("key.pem"))) {
+        CertificateRequest generated = CertificateRequest.create(new SecureRandom());
+        save(request, generated.request());
+        save(directory.resolve("key.pem"), generated.key());
       }
       JsonNode issued =
           post(
@@ -179,19 +180,19 @@ public final class AccessCommand {
               "/credentials",
               Map.of(
                   "subject",
-                  holder.name,
+                  credential.name,
                   "ttlSeconds",
-                  holder.seconds(),
+                  credential.ttlSeconds(),
                   "request",
                   TextFile.readAscii(request)));
-      save(folder.resolve("ca.pem"), issued.path("ca").asText());
-      save(folder.resolve("cert.pem"), issued.path("certificate").asText());
+      save(directory.resolve("ca.pem"), issued.path("ca").asText());
+      save(directory.resolve("cert.pem"), issued.path("certificate").asText());
       options.print(
           spec,
           issued,
           out ->
               out.println(
-                  "export DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=" + folder.toAbsolutePath()));
+                  "export DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=" + directory.toAbsolutePath()));
     } catch (IOException e) {
       throw new CommandFailed("--out: " + e);
     }
@@ -226,7 +227,8 @@ public final class AccessCommand {
         out -> {
           out.println("The CA is replaced. Give all remote clients the new one: skep access ca");
           if (!rotated.path("revoked").isEmpty()) {
-            out.println("These users need new certificates: " + words(rotated.path("revoked")));
+            out.println(
+                "These users need new certificates: " + joinWithSpaces(rotated.path("revoked")));
           }
         });
   }
@@ -267,7 +269,8 @@ public final class AccessCommand {
         "replace all rules for approvals with " + (rules == null ? "none" : rules))) {
       return;
     }
-    change(options, "/protection", Map.of("rules", orNone(rules)), "Protected: " + orNone(rules));
+    postAndPrint(
+        options, "/protection", Map.of("rules", orEmpty(rules)), "Protected: " + orEmpty(rules));
   }
 
   @Command(description = "List the requests that wait for a second person, or to be repeated.")
@@ -310,7 +313,8 @@ public final class AccessCommand {
     if (!consent.allows("reject the request " + id)) {
       return;
     }
-    change(options, "/approvals/" + UrlText.encode(id) + "/reject", Map.of("reason", reason), id);
+    postAndPrint(
+        options, "/approvals/" + UrlText.encode(id) + "/reject", Map.of("reason", reason), id);
   }
 
   @Command(description = "Withdraw your request, or an approval that has not been used yet.")
@@ -326,7 +330,7 @@ public final class AccessCommand {
   }
 
   /** The options that name the user of a new credential and its lifetime. */
-  static final class Holder {
+  static final class CredentialOptions {
     @Parameters(paramLabel = "NAME", description = "the user to whom the credential is issued")
     String name = "";
 
@@ -337,7 +341,7 @@ public final class AccessCommand {
         description = "how long the credential is valid (default: 90d)")
     String ttl = "";
 
-    long seconds() {
+    long ttlSeconds() {
       return Lifetime.of("ttl", ttl).toSeconds();
     }
   }
@@ -347,17 +351,17 @@ public final class AccessCommand {
     AtomicFile.replaceForUser(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static List<String> orNone(@Nullable List<String> given) {
-    return given == null ? List.of() : given;
+  private static List<String> orEmpty(@Nullable List<String> values) {
+    return values == null ? List.of() : values;
   }
 
-  private static String words(JsonNode list) {
+  private static String joinWithSpaces(JsonNode list) {
     return list.valueStream().map(JsonNode::asText).collect(Collectors.joining(" "));
   }
 
-  private static Table pairs(JsonNode lists, String... titles) {
+  private static Table tableOfLists(JsonNode lists, String... titles) {
     Table table = new Table(titles);
-    lists.forEachEntry((name, list) -> table.add(name, words(list)));
+    lists.forEachEntry((name, list) -> table.add(name, joinWithSpaces(list)));
     return table;
   }
 
@@ -374,7 +378,8 @@ public final class AccessCommand {
     }
   }
 
-  private void change(ApiClientOptions options, String path, Map<String, ?> body, String done) {
-    options.print(spec, post(options, path, body), out -> out.println(done));
+  private void postAndPrint(
+      ApiClientOptions options, String path, Map<String, ?> body, String successMessage) {
+    options.print(spec, post(options, path, body), out -> out.println(successMessage));
   }
 }

@@ -19,7 +19,7 @@ final class ApprovalText {
               + (each.has("endedBy") ? " by " + each.path("endedBy").asText() : ""),
           each.path("approver").asText(""),
           each.path("expires").asText().replaceFirst("\\.\\d+Z$", "Z"),
-          request(each));
+          requestSummary(each));
       changes(each).forEach(change -> table.add("", "", "", "", "", "  " + change));
       if (each.has("reason")) {
         table.add("", "", "", "", "", "  reason: " + each.path("reason").asText());
@@ -29,12 +29,12 @@ final class ApprovalText {
   }
 
   static void printApproved(JsonNode approval, PrintWriter out) {
-    out.println(approval.path("subject").asText() + " may now: " + request(approval));
+    out.println(approval.path("subject").asText() + " may now: " + requestSummary(approval));
     changes(approval).forEach(change -> out.println("  " + change));
   }
 
   /** Returns the one-line summary of the request, without the list of changes at its end. */
-  private static String request(JsonNode approval) {
+  private static String requestSummary(JsonNode approval) {
     String line = approval.path("request").asText();
     String changes = String.join(", ", changes(approval));
     return line.endsWith(changes)

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
       "To switch back, run 'docker context use default'."
     })
 public final class ContextCommand implements Callable<Integer> {
-  private static final String NAME = "skep";
+  private static final String CONTEXT_NAME = "skep";
 
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -51,24 +51,28 @@ public final class ContextCommand implements Callable<Integer> {
             "host: " + host + " is a Docker Engine (expected: Skep's socket; see --host)");
       }
     }
-    String joined = user == null ? "" : admit(user, Path.of(host.getPath()));
-    boolean exists = context("ls", "--quiet").lines().anyMatch(NAME::equals);
-    context(exists ? "update" : "create", NAME, "--docker", "host=" + host);
+    String groupMessage = user == null ? "" : addToSocketGroup(user, Path.of(host.getPath()));
+    boolean exists = dockerContext("ls", "--quiet").lines().anyMatch(CONTEXT_NAME::equals);
+    dockerContext(exists ? "update" : "create", CONTEXT_NAME, "--docker", "host=" + host);
     // Test before switching: a confined docker command, such as the snap's, cannot use the socket.
-    docker("--context", NAME, "version");
-    context("use", NAME);
+    docker("--context", CONTEXT_NAME, "version");
+    dockerContext("use", CONTEXT_NAME);
     options.print(
         spec,
-        PlainJson.MAPPER.createObjectNode().put("context", NAME).put("host", host.toString()),
+        PlainJson.MAPPER
+            .createObjectNode()
+            .put("context", CONTEXT_NAME)
+            .put("host", host.toString()),
         out ->
-            out.append(joined)
+            out.append(groupMessage)
                 .println(
                     "docker now uses " + host + ", unless DOCKER_HOST or DOCKER_CONTEXT is set"));
     return 0;
   }
 
   /** Adds a user to the socket's group, and returns the message to print; empty for root. */
-  private static String admit(String user, Path socket) throws IOException, InterruptedException {
+  private static String addToSocketGroup(String user, Path socket)
+      throws IOException, InterruptedException {
     if (!System.getProperty("user.name").equals("root")) {
       throw new CommandFailed("--user: " + user + " (needs root; try it with sudo)");
     }
@@ -85,7 +89,7 @@ public final class ContextCommand implements Callable<Integer> {
   }
 
   /** Runs {@code docker context}, because Docker owns the format of the context files. */
-  private String context(String... arguments) throws InterruptedException {
+  private String dockerContext(String... arguments) throws InterruptedException {
     return docker(Stream.concat(Stream.of("context"), Stream.of(arguments)).toArray(String[]::new));
   }
 
@@ -102,11 +106,11 @@ public final class ContextCommand implements Callable<Integer> {
   private static String run(ProcessBuilder program) throws InterruptedException {
     try {
       Process process = program.redirectErrorStream(true).start();
-      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.waitFor() != 0) {
-        throw new CommandFailed(String.join(" ", program.command()) + ": " + said.strip());
+        throw new CommandFailed(String.join(" ", program.command()) + ": " + output.strip());
       }
-      return said;
+      return output;
     } catch (IOException e) {
       throw new CommandFailed("cannot run " + program.command().getFirst() + ": " + e.getMessage());
     }

@@ -44,12 +44,12 @@ final class ArchiveOptions {
     }
     List<String> keys;
     try {
-      keys = AgeKeys.secret(keyFile);
+      keys = AgeKeys.secretKeys(keyFile);
     } catch (IOException e) {
       throw new CommandFailed("--key-file: " + reason(e));
     }
     try {
-      return Optional.of(Archive.at(directory, keys));
+      return Optional.of(Archive.open(directory, keys));
     } catch (IOException e) {
       throw new CommandFailed("--archive: " + reason(e));
     }
@@ -62,26 +62,26 @@ final class ArchiveOptions {
   }
 
   /** Returns the pieces in order, and warns of overlapping ones. Throws if there are none. */
-  static List<Piece> chain(Archive archive, PrintWriter err) {
-    List<Piece> chain = archive.chain();
-    if (chain.isEmpty()) {
+  static List<Piece> orderedPieces(Archive archive, PrintWriter err) {
+    List<Piece> pieces = archive.chain();
+    if (pieces.isEmpty()) {
       throw new CommandFailed(
           "--archive: "
               + archive
               + " has no pieces (expected: files that a swarm has archived there; see 'skep retention')");
     }
-    List<Piece> aside = archive.aside();
-    if (!aside.isEmpty()) {
+    List<Piece> skipped = archive.overlappingPieces();
+    if (!skipped.isEmpty()) {
       err.printf(
           "The archive has pieces that overlap, as after a restore or a failover. The branch with the newest event is read,"
               + " without %d of them, up to %s. To read that branch, name this piece in --archive.%n",
-          aside.size(), aside.getLast().name());
+          skipped.size(), skipped.getLast().name());
       err.flush();
     }
-    return chain;
+    return pieces;
   }
 
-  static CommandFailed after(Piece last, String moment) {
+  static CommandFailed afterArchiveError(Piece last, String moment) {
     return new CommandFailed(
         "%s is after the archive (expected: up to event %d of %s; the swarm has the rest)"
             .formatted(moment, last.last(), last.time()));
@@ -93,20 +93,20 @@ final class ArchiveOptions {
 
   /** Whether the event with this index and time is before the moment. */
   static boolean isBefore(long index, Instant time, String moment) {
-    return index(moment)
+    return eventIndex(moment)
         .map(other -> index < other)
         .orElseGet(() -> time.isBefore(Instant.parse(moment)));
   }
 
   /** Returns the event index that a moment names; empty if the moment is a time. */
-  static Optional<Long> index(String moment) {
+  static Optional<Long> eventIndex(String moment) {
     return Optional.of(moment.replaceFirst("^event:", ""))
         .filter(text -> text.matches("[0-9]{1,19}"))
         .map(Long::valueOf);
   }
 
   /** Describes the events missing between index {@code last} and the next piece; empty if none. */
-  static Optional<String> gap(long last, Piece next) {
+  static Optional<String> describeGap(long last, Piece next) {
     return Optional.of("no piece has the events " + (last + 1) + " to " + (next.first() - 1))
         .filter(_ -> last + 1 < next.first());
   }

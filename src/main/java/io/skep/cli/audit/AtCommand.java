@@ -54,10 +54,10 @@ public final class AtCommand implements Callable<Integer> {
     if (archive == null) {
       return run(apiClientOptions.endpoint(), moment, Map.of(PastMoment.VARIABLE, moment));
     }
-    Piece piece = pieceOf(archive, moment);
+    Piece piece = pieceContaining(archive, moment);
     try (ArchiveServer server = ArchiveServer.load()) {
       ArchiveServer.Served served = server.serve(archive, piece, moment);
-      if (served.index() < piece.first() && ArchiveOptions.index(moment).isEmpty()) {
+      if (served.index() < piece.first() && ArchiveOptions.eventIndex(moment).isEmpty()) {
         requireNoGap(archive, piece);
       }
       // That moment is this server's current state, so every read command works without SKEP_AS_OF.
@@ -66,27 +66,27 @@ public final class AtCommand implements Callable<Integer> {
   }
 
   /** Returns the archive file (piece) that covers the given event index or time. */
-  private Piece pieceOf(Archive archive, String moment) {
-    List<Piece> chain = ArchiveOptions.chain(archive, spec.commandLine().getErr());
+  private Piece pieceContaining(Archive archive, String moment) {
+    List<Piece> pieces = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
     Piece piece =
-        chain.stream()
+        pieces.stream()
             .filter(each -> !ArchiveOptions.endsBefore(each, moment))
             .findFirst()
-            .orElseThrow(() -> ArchiveOptions.after(chain.getLast(), moment));
-    if (ArchiveOptions.index(moment).filter(index -> index < piece.first()).isPresent()) {
+            .orElseThrow(() -> ArchiveOptions.afterArchiveError(pieces.getLast(), moment));
+    if (ArchiveOptions.eventIndex(moment).filter(index -> index < piece.first()).isPresent()) {
       requireNoGap(archive, piece);
     }
     return piece;
   }
 
   private static void requireNoGap(Archive archive, Piece piece) {
-    long before =
+    long previousIndex =
         archive.chain().stream()
             .mapToLong(Piece::last)
             .filter(last -> last < piece.first())
             .max()
             .orElse(0);
-    Optional<String> gap = ArchiveOptions.gap(before, piece);
+    Optional<String> gap = ArchiveOptions.describeGap(previousIndex, piece);
     if (gap.isPresent()) {
       throw new CommandFailed(gap.get());
     }
@@ -96,9 +96,9 @@ public final class AtCommand implements Callable<Integer> {
       throws InterruptedException {
     try (DockerEnvironment docker =
         new DockerEnvironment(endpoint, Map.of(PastMoment.HEADER, moment))) {
-      List<String> words =
+      List<String> arguments =
           command.getFirst().equals("--") ? command.subList(1, command.size()) : command;
-      ProcessBuilder process = new ProcessBuilder(words).inheritIO();
+      ProcessBuilder process = new ProcessBuilder(arguments).inheritIO();
       docker.applyTo(process);
       process.environment().remove(PastMoment.VARIABLE);
       process.environment().putAll(variables);

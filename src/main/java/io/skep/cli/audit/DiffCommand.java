@@ -24,12 +24,12 @@ import picocli.CommandLine.Spec;
     description =
         "Show how nodes, services, tasks and other objects differ between two points in time.")
 public final class DiffCommand implements Callable<Integer> {
-  private static final String WHEN = "the first point in time: " + PastMoment.FORMS;
+  private static final String FROM_HELP = "the first point in time: " + PastMoment.FORMS;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
 
-  @Option(names = "--from", paramLabel = "WHEN", required = true, description = WHEN)
+  @Option(names = "--from", paramLabel = "WHEN", required = true, description = FROM_HELP)
   String from = "";
 
   @Option(
@@ -53,18 +53,18 @@ public final class DiffCommand implements Callable<Integer> {
     try (ApiClient apiClient = apiClientOptions.connect()) {
       StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
       path.append(UrlText.encode(PastMoment.from(from, clock)));
-      LogCommand.append(path, "to", to == null ? null : PastMoment.of(to, clock));
-      LogCommand.append(path, "service", service);
-      LogCommand.append(path, "node", node);
-      JsonNode answer = apiClient.get(reveal.in(path.toString()));
+      LogCommand.appendParameter(path, "to", to == null ? null : PastMoment.of(to, clock));
+      LogCommand.appendParameter(path, "service", service);
+      LogCommand.appendParameter(path, "node", node);
+      JsonNode response = apiClient.get(reveal.applyTo(path.toString()));
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
-      } else if (answer.path("changes").isEmpty()) {
+        out.println(response.toPrettyString());
+      } else if (response.path("changes").isEmpty()) {
         out.println("no difference");
       } else {
         Table table = new Table("WHAT", "NAME", "HOW", "DIFFERENCE");
-        for (JsonNode change : answer.path("changes")) {
+        for (JsonNode change : response.path("changes")) {
           table.add(
               change.path("kind").asText(),
               change.path("name").asText(),

@@ -17,25 +17,25 @@ final class DomainLines {
   private DomainLines() {}
 
   /** Prints each domain with its certificate's status. Prints nothing under {@code skep at}. */
-  static void afterWhy(PrintWriter out, ApiClient api, JsonNode story) {
-    Matcher subject = SUBJECT.matcher(story.path("subject").asText());
+  static void print(PrintWriter out, ApiClient api, JsonNode explanation) {
+    Matcher subject = SUBJECT.matcher(explanation.path("subject").asText());
     if (!subject.matches() || !System.getenv().getOrDefault(PastMoment.VARIABLE, "").isEmpty()) {
       return;
     }
     String kind = subject.group(1).equals("service") ? "service" : "stack";
-    JsonNode answer;
+    JsonNode response;
     try {
-      answer = api.get("/skep/v1/domains?" + kind + "=" + UrlText.encode(subject.group(2)));
+      response = api.get("/skep/v1/domains?" + kind + "=" + UrlText.encode(subject.group(2)));
     } catch (CommandFailed _) {
       return; // The manager runs an older release, or has no leader.
     }
-    for (JsonNode site : answer.path("domains")) {
+    for (JsonNode site : response.path("domains")) {
       out.printf(
           "  https://%s  %s%n",
           site.path("domain").asText(), site.at("/certificate/summary").asText());
     }
-    String proxy = answer.path("proxy").asText();
-    List<String> states = answer.path("domains").findValuesAsText("state");
+    String proxy = response.path("proxy").asText();
+    List<String> states = response.path("domains").findValuesAsText("state");
     if (proxy.isEmpty()) {
       return;
     }

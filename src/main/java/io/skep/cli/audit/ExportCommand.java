@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
           + " but not the content of secrets."
     })
 public final class ExportCommand implements Callable<Integer> {
-  private static final int ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
@@ -78,7 +78,7 @@ public final class ExportCommand implements Callable<Integer> {
               + " is a backup, which an export must not replace (expected: another name)");
     }
     if (compose) {
-      return compose();
+      return exportCompose();
     }
     if (file == null || !stack.isEmpty() || allowStale) {
       throw new CommandFailed(
@@ -89,7 +89,7 @@ public final class ExportCommand implements Callable<Integer> {
       BackupMounts mounts = BackupMounts.ofUser();
       Path directory = Directories.parent(file.toAbsolutePath());
       mounts.requireMounted(directory);
-      VerifyCommand.print(spec, apiClientOptions.json, saveAheadOfArchive(file), 0);
+      VerifyCommand.print(spec, apiClientOptions.json, saveWithRetries(file), 0);
       mounts.remember(directory, spec.commandLine().getErr());
       return 0;
     } catch (ConnectionClosedException e) {
@@ -101,22 +101,22 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private static boolean isBackup(Path file) {
-    byte[] mark = "age-encryption.org/".getBytes(StandardCharsets.US_ASCII);
+    byte[] ageHeader = "age-encryption.org/".getBytes(StandardCharsets.US_ASCII);
     if (!Files.isRegularFile(file)) {
       return false;
     }
     try (InputStream in = Files.newInputStream(file)) {
-      return Arrays.equals(in.readNBytes(mark.length), mark);
+      return Arrays.equals(in.readNBytes(ageHeader.length), ageHeader);
     } catch (IOException unreadable) {
       return false;
     }
   }
 
-  private int compose() {
+  private int exportCompose() {
     try (ApiClient api = apiClientOptions.connect()) {
-      Set<String> stale = new LinkedHashSet<>();
+      Set<String> staleReasons = new LinkedHashSet<>();
       if (allowStale) {
-        api.allowStale(stale::add);
+        api.allowStale(staleReasons::add);
       }
       ComposeFile services = ComposeExport.read(api, stack, file);
       if (file == null) {
@@ -125,7 +125,7 @@ public final class ExportCommand implements Callable<Integer> {
       } else {
         ComposeExport.save(services, file);
       }
-      stale.forEach(
+      staleReasons.forEach(
           why -> spec.commandLine().getErr().println("warning: this may be outdated: " + why));
       services.notes().forEach(spec.commandLine().getErr()::println);
       return 0;
@@ -135,40 +135,40 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** Retries an export that is cut off, as happens when its events move to the archive. */
-  private Verified saveAheadOfArchive(Path place) throws IOException {
+  private Verified saveWithRetries(Path target) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return save(place);
+        return save(target);
       } catch (ConnectionClosedException e) {
-        if (attempt == ATTEMPTS) {
+        if (attempt == MAX_ATTEMPTS) {
           throw e;
         }
       }
     }
   }
 
-  private Verified save(Path place) throws IOException {
-    try (AtomicFile next = AtomicFile.openForUser(place);
+  private Verified save(Path target) throws IOException {
+    try (AtomicFile output = AtomicFile.openForUser(target);
         ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.open("/skep/v1/export");
-        InputStream in = new Copying(response.getBody(), next.out());
+        InputStream in = new TeeInputStream(response.getBody(), output.out());
         ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
       Verified verified =
           ExportVerifier.verify(
-              in, List.of(), null, (events, all) -> progress.events("saved", events, all));
+              in, List.of(), null, (events, all) -> progress.showEvents("saved", events, all));
       in.transferTo(OutputStream.nullOutputStream());
       verified.unsignedGaps().requireRecorded();
-      next.commit();
+      output.commit();
       return verified;
     } catch (ForgedException e) {
       throw new CommandFailed("nothing was saved in " + file + ": " + e.getMessage());
     }
   }
 
-  private static final class Copying extends FilterInputStream {
+  private static final class TeeInputStream extends FilterInputStream {
     private final OutputStream copy;
 
-    Copying(InputStream in, OutputStream copy) {
+    TeeInputStream(InputStream in, OutputStream copy) {
       super(in);
       this.copy = copy;
     }

@@ -40,12 +40,12 @@ public final class HistoryCommand implements Callable<Integer> {
       String path = "/skep/v1/history/" + UrlText.encode(kind) + "/" + UrlText.encode(name);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        apiClient.print(reveal.in(path), out);
+        apiClient.print(reveal.applyTo(path), out);
       } else {
-        apiClient.forEach(reveal.in(path), event -> out.println(EventLine.of(event)));
+        apiClient.forEach(reveal.applyTo(path), event -> out.println(EventLine.of(event)));
       }
       out.flush();
-      apiClient.noteNamesakes(name, spec.commandLine().getErr());
+      apiClient.printSameNameHint(name, spec.commandLine().getErr());
       return 0;
     }
   }

@@ -43,11 +43,11 @@ import picocli.CommandLine.Spec;
 public final class LogCommand implements Callable<Integer> {
 
   /** How long {@code --follow} keeps trying to reach a daemon that is unavailable. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final Duration RETRY = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  private static final int LONGEST_TAIL = 10_000;
+  private static final int MAX_TAIL = 10_000;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
@@ -111,8 +111,7 @@ public final class LogCommand implements Callable<Integer> {
   @Option(
       names = {"-n", "--tail"},
       paramLabel = "N",
-      description =
-          "only the last N of the chosen events, at most " + LONGEST_TAIL + " (default: all)")
+      description = "only the last N of the chosen events, at most " + MAX_TAIL + " (default: all)")
   String tail = "all";
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -120,28 +119,28 @@ public final class LogCommand implements Callable<Integer> {
   private final Clock clock = Clock.system(ZoneId.systemDefault());
 
   /** Fixed at the start, so that "10m ago" means the same time after a reconnect. */
-  private final Clock begun = Clock.fixed(clock.instant(), clock.getZone());
+  private final Clock startClock = Clock.fixed(clock.instant(), clock.getZone());
 
-  private boolean anythingRead;
-  private boolean anythingMatched;
+  private boolean hasConnected;
+  private boolean hasMatch;
 
   /** The last lines read while searching for the {@code --tail} events; null otherwise. */
-  private @Nullable Deque<String> held;
+  private @Nullable Deque<String> tailBuffer;
 
   @Override
   public Integer call() {
     boolean isAll = tail.equals("all");
-    if (!isAll && !(tail.matches("\\d{1,9}") && Integer.parseInt(tail) <= LONGEST_TAIL)) {
+    if (!isAll && !(tail.matches("\\d{1,9}") && Integer.parseInt(tail) <= MAX_TAIL)) {
       throw new CommandFailed(
-          "--tail: " + tail + " (expected: all, or a number from 0 to " + LONGEST_TAIL + ")");
+          "--tail: " + tail + " (expected: all, or a number from 0 to " + MAX_TAIL + ")");
     }
-    held = isAll ? null : new ArrayDeque<>();
-    boolean isWholeLog = after == 0 && since == null && until == null && !tail.equals("0");
+    tailBuffer = isAll ? null : new ArrayDeque<>();
+    boolean isFullLog = after == 0 && since == null && until == null && !tail.equals("0");
     int exit = archiveOptions.open().map(this::readArchive).orElseGet(this::readSwarm);
     String name = service == null ? object : service;
-    if (isWholeLog && !anythingMatched && name != null && !apiClientOptions.json) {
+    if (isFullLog && !hasMatch && name != null && !apiClientOptions.json) {
       var _ =
-          isFine(
+          checkNoProblem(
               Optional.of(
                   "no event of "
                       + name
@@ -156,35 +155,41 @@ public final class LogCommand implements Callable<Integer> {
       throw new CommandFailed(
           "--follow: an archive gets no new events (expected: one of the two options)");
     }
-    Optional<String> first = Optional.ofNullable(since).map(text -> PastMoment.since(text, begun));
-    Optional<String> last = Optional.ofNullable(until).map(text -> PastMoment.until(text, begun));
-    List<Piece> chain = ArchiveOptions.chain(archive, spec.commandLine().getErr());
-    if (first.filter(moment -> ArchiveOptions.endsBefore(chain.getLast(), moment)).isPresent()) {
-      throw ArchiveOptions.after(chain.getLast(), "--since " + since);
+    Optional<String> sinceMoment =
+        Optional.ofNullable(since).map(text -> PastMoment.since(text, startClock));
+    Optional<String> untilMoment =
+        Optional.ofNullable(until).map(text -> PastMoment.until(text, startClock));
+    List<Piece> pieces = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
+    if (sinceMoment
+        .filter(moment -> ArchiveOptions.endsBefore(pieces.getLast(), moment))
+        .isPresent()) {
+      throw ArchiveOptions.afterArchiveError(pieces.getLast(), "--since " + since);
     }
-    boolean isWhole = true;
-    long before = 0;
+    boolean isComplete = true;
+    long previousIndex = 0;
     try (ArchiveServer server = ArchiveServer.load()) {
-      for (Piece piece : chain) {
+      for (Piece piece : pieces) {
         if (piece.last() > after
-            && first.filter(moment -> ArchiveOptions.endsBefore(piece, moment)).isEmpty()) {
+            && sinceMoment.filter(moment -> ArchiveOptions.endsBefore(piece, moment)).isEmpty()) {
           boolean wantsEarlier =
               after + 1 < piece.first()
-                  && first
-                      .flatMap(ArchiveOptions::index)
+                  && sinceMoment
+                      .flatMap(ArchiveOptions::eventIndex)
                       .filter(index -> index >= piece.first())
                       .isEmpty();
-          isWhole &= isFine(ArchiveOptions.gap(before, piece).filter(_ -> wantsEarlier));
-          isWhole &= isFine(readPiece(server, archive, piece));
+          isComplete &=
+              checkNoProblem(
+                  ArchiveOptions.describeGap(previousIndex, piece).filter(_ -> wantsEarlier));
+          isComplete &= checkNoProblem(readPiece(server, archive, piece));
         }
-        if (last.filter(moment -> !ArchiveOptions.endsBefore(piece, moment)).isPresent()) {
+        if (untilMoment.filter(moment -> !ArchiveOptions.endsBefore(piece, moment)).isPresent()) {
           break;
         }
-        before = piece.last();
+        previousIndex = piece.last();
       }
     }
-    printHeld();
-    return isWhole ? 0 : 1;
+    flushTail();
+    return isComplete ? 0 : 1;
   }
 
   private Optional<String> readPiece(ArchiveServer server, Archive archive, Piece piece) {
@@ -202,37 +207,37 @@ public final class LogCommand implements Callable<Integer> {
   }
 
   /** Prints the problem, if there is one, and returns true if there is none. */
-  private boolean isFine(Optional<String> problem) {
+  private boolean checkNoProblem(Optional<String> problem) {
     problem.ifPresent(
-        words -> spec.commandLine().getErr().println("skep: " + PlainText.line(words)));
+        message -> spec.commandLine().getErr().println("skep: " + PlainText.line(message)));
     spec.commandLine().getErr().flush();
     return problem.isEmpty();
   }
 
   private int readSwarm() {
-    Instant lastHeard = clock.instant();
+    Instant lastSuccess = clock.instant();
     try (ApiClient apiClient = apiClientOptions.stream()) {
-      request = request == null ? null : parts(apiClient, request);
-      long first = held == null ? after : readTail(apiClient, held);
+      request = request == null ? null : expandRequestId(apiClient, request);
+      long first = tailBuffer == null ? after : readTail(apiClient, tailBuffer);
       ArchiveEnd.of(apiClient)
-          .filter(end -> isAskedFor(end, first))
-          .ifPresent(end -> end.note(spec.commandLine().getErr()));
-      if (printHeld() && !follow) {
+          .filter(end -> includesArchivedEvents(end, first))
+          .ifPresent(end -> end.warnIncomplete(spec.commandLine().getErr()));
+      if (flushTail() && !follow) {
         return 0;
       }
       do {
         try {
           read(apiClient);
-          lastHeard = clock.instant();
+          lastSuccess = clock.instant();
         } catch (CommandFailed e) {
-          boolean gone = e.status() == 0 || e.status() == 503;
-          boolean hopeless = lastHeard.plus(PATIENCE).isBefore(clock.instant());
-          if (!follow || !anythingRead || !gone || hopeless) {
+          boolean isUnavailable = e.status() == 0 || e.status() == 503;
+          boolean timedOut = lastSuccess.plus(RECONNECT_TIMEOUT).isBefore(clock.instant());
+          if (!follow || !hasConnected || !isUnavailable || timedOut) {
             throw e;
           }
         }
         if (follow) {
-          LockSupport.parkNanos(RETRY.toNanos());
+          LockSupport.parkNanos(RETRY_DELAY.toNanos());
         }
       } while (follow);
     }
@@ -241,16 +246,16 @@ public final class LogCommand implements Callable<Integer> {
 
   /** Reads ever longer suffixes of the log until one has enough matches; returns its start. */
   private long readTail(ApiClient apiClient, Deque<String> lines) {
-    long least = after;
-    int wanted = Integer.parseInt(tail);
+    long minIndex = after;
+    int tailSize = Integer.parseInt(tail);
     // With --since or --request, the daemon finds the start itself, so one read is enough.
     long last = since == null && request == null ? lastIndex(apiClient) : 0;
-    for (long length = wanted + 1L; ; length *= 16) {
-      long first = Math.max(least, last - length);
+    for (long length = tailSize + 1L; ; length *= 16) {
+      long first = Math.max(minIndex, last - length);
       after = first;
       lines.clear();
       read(apiClient);
-      if (lines.size() == wanted || first == least) {
+      if (lines.size() == tailSize || first == minIndex) {
         return first;
       }
     }
@@ -266,23 +271,24 @@ public final class LogCommand implements Callable<Integer> {
   }
 
   /** Prints the buffered tail, and returns whether {@code --tail} was given. */
-  private boolean printHeld() {
-    if (held == null) {
+  private boolean flushTail() {
+    if (tailBuffer == null) {
       return false;
     }
-    held.forEach(spec.commandLine().getOut()::println);
-    held = null;
+    tailBuffer.forEach(spec.commandLine().getOut()::println);
+    tailBuffer = null;
     return true;
   }
 
-  private boolean isAskedFor(ArchiveEnd end, long first) {
+  private boolean includesArchivedEvents(ArchiveEnd end, long first) {
     return first < end.index()
         && (since == null
-            || !ArchiveOptions.isBefore(end.index(), end.time(), PastMoment.since(since, begun)));
+            || !ArchiveOptions.isBefore(
+                end.index(), end.time(), PastMoment.since(since, startClock)));
   }
 
   /** Expands the ID of a stack command (with "@") to its request IDs; keeps other IDs. */
-  private static String parts(ApiClient apiClient, String id) {
+  private static String expandRequestId(ApiClient apiClient, String id) {
     return id.indexOf('@') < 0
         ? id
         : apiClient
@@ -297,26 +303,26 @@ public final class LogCommand implements Callable<Integer> {
    * Reads until the stream ends, and advances {@code after} so that the next call resumes there.
    */
   private void read(ApiClient apiClient) {
-    try (Response response = apiClient.open(reveal.in(path()))) {
-      anythingRead = true;
+    try (Response response = apiClient.open(reveal.applyTo(path()))) {
+      hasConnected = true;
       var _ = ServerSentEvents.read(response.getBody(), this::print);
     } catch (IOException e) {
-      if (!follow || held != null) {
+      if (!follow || tailBuffer != null) {
         throw new CommandFailed("the log broke off after index " + after + ": " + e.getMessage());
       }
     }
   }
 
   private void print(String id, String data) {
-    anythingMatched = true;
+    hasMatch = true;
     try {
       String line = apiClientOptions.json ? data : EventLine.of(PlainJson.MAPPER.readTree(data));
-      if (held == null) {
+      if (tailBuffer == null) {
         spec.commandLine().getOut().println(line);
       } else {
-        held.add(line);
-        if (held.size() > Integer.parseInt(tail)) {
-          held.remove();
+        tailBuffer.add(line);
+        if (tailBuffer.size() > Integer.parseInt(tail)) {
+          tailBuffer.remove();
         }
       }
       if (!id.isEmpty()) {
@@ -329,20 +335,20 @@ public final class LogCommand implements Callable<Integer> {
 
   private String path() {
     StringBuilder path = new StringBuilder("/skep/v1/events?after=").append(after);
-    append(path, "follow", follow && held == null ? "true" : null);
-    append(path, "told", apiClientOptions.json ? null : "true");
-    append(path, "service", service);
-    append(path, "object", object);
-    append(path, "principal", principal);
-    append(path, "since", since == null ? null : PastMoment.since(since, begun));
-    append(path, "until", until == null ? null : PastMoment.until(until, begun));
-    append(path, "request", request);
-    append(path, "commands", commands ? "true" : null);
-    append(path, "refused", refused ? "true" : null);
+    appendParameter(path, "follow", follow && tailBuffer == null ? "true" : null);
+    appendParameter(path, "told", apiClientOptions.json ? null : "true");
+    appendParameter(path, "service", service);
+    appendParameter(path, "object", object);
+    appendParameter(path, "principal", principal);
+    appendParameter(path, "since", since == null ? null : PastMoment.since(since, startClock));
+    appendParameter(path, "until", until == null ? null : PastMoment.until(until, startClock));
+    appendParameter(path, "request", request);
+    appendParameter(path, "commands", commands ? "true" : null);
+    appendParameter(path, "refused", refused ? "true" : null);
     return path.toString();
   }
 
-  static void append(StringBuilder path, String name, @Nullable String value) {
+  static void appendParameter(StringBuilder path, String name, @Nullable String value) {
     if (value != null) {
       path.append('&').append(name).append('=');
       path.append(UrlText.encode(value));

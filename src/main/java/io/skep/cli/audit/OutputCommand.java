@@ -48,33 +48,33 @@ public final class OutputCommand implements Callable<Integer> {
     }
     try (ApiClient apiClient = apiClientOptions.connect()) {
       PrintWriter out = spec.commandLine().getOut();
-      JsonNode answer =
+      JsonNode response =
           remove
               ? apiClient.call(Request.Method.DELETE, OutputLines.path(UrlText.encode(id)), "")
-              : kept(apiClient);
+              : fetchOutput(apiClient);
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
+        out.println(response.toPrettyString());
       } else if (remove) {
-        printRemoval(out, answer);
+        printRemoval(out, response);
       } else {
-        print(out, answer);
+        print(out, response);
       }
       out.flush();
       return 0;
     }
   }
 
-  private JsonNode kept(ApiClient apiClient) {
+  private JsonNode fetchOutput(ApiClient apiClient) {
     boolean isTaskName = id.indexOf('.') > 0; // Service names contain no dots.
     String service = isTaskName ? id.substring(0, id.indexOf('.')) : id;
     try {
-      JsonNode kept = apiClient.get(OutputLines.path(UrlText.encode(service)));
-      return isTaskName ? only(kept, this::isNamed) : kept;
+      JsonNode output = apiClient.get(OutputLines.path(UrlText.encode(service)));
+      return isTaskName ? filterTasks(output, this::matchesArgument) : output;
     } catch (CommandFailed e) {
       if (isTaskName || e.status() != NOT_FOUND) {
         throw e;
       }
-      return ofTask(apiClient);
+      return fetchTaskOutput(apiClient);
     }
   }
 
@@ -82,26 +82,28 @@ public final class OutputCommand implements Callable<Integer> {
    * Whether the argument names this task. Its form is {@code SERVICE.POSITION[.TASK_ID]}, where the
    * position is a slot number, or for a task without a slot a node ID, a hostname or 0.
    */
-  private boolean isNamed(JsonNode task) {
-    String[] own = task.path("name").asText().split("\\.", 3);
-    String asked = id.substring(id.indexOf('.') + 1).replaceFirst(" \\((\\w+)\\)$", ".$1");
-    boolean hasSlot = own[1].matches("\\d+");
-    return (hasSlot ? Stream.of(own[1]) : Stream.of(own[1], "0", task.path("hostname").asText()))
+  private boolean matchesArgument(JsonNode task) {
+    String[] nameParts = task.path("name").asText().split("\\.", 3);
+    String suffix = id.substring(id.indexOf('.') + 1).replaceFirst(" \\((\\w+)\\)$", ".$1");
+    boolean hasSlot = nameParts[1].matches("\\d+");
+    return (hasSlot
+            ? Stream.of(nameParts[1])
+            : Stream.of(nameParts[1], "0", task.path("hostname").asText()))
         .anyMatch(
-            place ->
-                asked.equals(place)
-                    || (asked.startsWith(place + ".")
+            position ->
+                suffix.equals(position)
+                    || (suffix.startsWith(position + ".")
                         && task.path("task")
                             .asText()
                             .startsWith(
-                                asked.substring(place.length() + 1).replaceFirst("@.*", ""))));
+                                suffix.substring(position.length() + 1).replaceFirst("@.*", ""))));
   }
 
   /** Fetches the output for an argument that is not a service, by resolving it with "why". */
-  private JsonNode ofTask(ApiClient apiClient) {
-    JsonNode story;
+  private JsonNode fetchTaskOutput(ApiClient apiClient) {
+    JsonNode explanation;
     try {
-      story = apiClient.get("/skep/v1/why/any/" + UrlText.encode(id) + "?told=true");
+      explanation = apiClient.get("/skep/v1/why/any/" + UrlText.encode(id) + "?told=true");
     } catch (CommandFailed e) {
       throw e.status() == NOT_FOUND
           ? new CommandFailed(
@@ -109,37 +111,37 @@ public final class OutputCommand implements Callable<Integer> {
               NOT_FOUND)
           : e;
     }
-    if (!story.has("service")) {
+    if (!explanation.has("service")) {
       throw new CommandFailed("no service or task is called " + id, NOT_FOUND);
     }
-    if (story.path("output").asText().equals("removed")) {
+    if (explanation.path("output").asText().equals("removed")) {
       throw new CommandFailed(id + ": the service is removed, and its output with it");
     }
-    return only(
-        apiClient.get(OutputLines.path(story.path("service").asText(UrlText.encode(id)))),
-        task -> task.path("task").equals(story.path("tasks").path(0)));
+    return filterTasks(
+        apiClient.get(OutputLines.path(explanation.path("service").asText(UrlText.encode(id)))),
+        task -> task.path("task").equals(explanation.path("tasks").path(0)));
   }
 
-  private static JsonNode only(JsonNode kept, Predicate<JsonNode> wanted) {
-    List<JsonNode> tasks = kept.path("tasks").valueStream().filter(wanted).toList();
-    ((ObjectNode) kept).putArray("tasks").addAll(tasks);
-    return kept;
+  private static JsonNode filterTasks(JsonNode output, Predicate<JsonNode> filter) {
+    List<JsonNode> tasks = output.path("tasks").valueStream().filter(filter).toList();
+    ((ObjectNode) output).putArray("tasks").addAll(tasks);
+    return output;
   }
 
-  private void print(PrintWriter out, JsonNode kept) {
-    List<JsonNode> tasks = kept.path("tasks").valueStream().toList();
+  private void print(PrintWriter out, JsonNode output) {
+    List<JsonNode> tasks = output.path("tasks").valueStream().toList();
     if (tasks.isEmpty()) {
-      out.println(id + ": " + kept.path("off").asText("no output of a failed task is kept"));
+      out.println(id + ": " + output.path("off").asText("no output of a failed task is kept"));
     }
     for (JsonNode task : tasks.reversed()) {
       var _ = TaskLines.print(out, "", task, Integer.MAX_VALUE);
     }
   }
 
-  private static void printRemoval(PrintWriter out, JsonNode answer) {
-    int tasks = answer.path("removed").asInt();
+  private static void printRemoval(PrintWriter out, JsonNode response) {
+    int tasks = response.path("removed").asInt();
     out.println("Removed the output of " + tasks + (tasks == 1 ? " task." : " tasks."));
-    for (JsonNode manager : answer.path("pending")) {
+    for (JsonNode manager : response.path("pending")) {
       out.println(
           "Manager " + manager.asText() + " does not answer; it removes its copy when it is back.");
     }

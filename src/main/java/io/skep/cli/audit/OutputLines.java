@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 
 /** Prints the part of {@code skep why} that shows the last output of a failed task. */
 final class OutputLines {
-  private static final int IN_WHY = 10;
-  private static final int OF_EARLIER = 3;
-  private static final String NO_RIGHT = "needs the right logs:service";
+  private static final int MAX_LINES = 10;
+  private static final int MAX_LINES_OF_EARLIER_FAILURE = 3;
+  private static final String PERMISSION_NEEDED = "needs the right logs:service";
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
 
@@ -29,52 +29,56 @@ final class OutputLines {
    * latest failure. Does not throw if the output cannot be fetched, because the explanation is
    * useful without it.
    */
-  static void afterWhy(PrintWriter out, ApiClient apiClient, JsonNode story) {
-    boolean ofDeployment = story.has("deployment");
-    if (!story.has("service") && !ofDeployment) {
+  static void print(PrintWriter out, ApiClient apiClient, JsonNode explanation) {
+    boolean isDeployment = explanation.has("deployment");
+    if (!explanation.has("service") && !isDeployment) {
       return;
     }
     boolean failed =
-        (story.path("state").asText() + story.path("reason"))
+        (explanation.path("state").asText() + explanation.path("reason"))
             .matches("(?s)failed.*|.*(non-zero exit|out of memory|health check).*");
-    String access = story.path("output").asText("readable");
+    String access = explanation.path("output").asText("readable");
     if (!access.equals("readable")) { // A denied request would be recorded in the event log.
       if (failed && access.equals("denied")) {
-        out.println("  Last output: " + NO_RIGHT);
+        out.println("  Last output: " + PERMISSION_NEEDED);
       }
       return;
     }
-    JsonNode kept;
+    JsonNode output;
     try {
-      kept =
+      output =
           apiClient.get(
-              ofDeployment
-                  ? "/skep/v1/deployments/" + story.path("deployment").asText() + "/output"
-                  : path(story.path("service").asText()));
+              isDeployment
+                  ? "/skep/v1/deployments/" + explanation.path("deployment").asText() + "/output"
+                  : path(explanation.path("service").asText()));
     } catch (CommandFailed e) {
       if (failed && e.status() != NOT_FOUND) {
-        out.println("  Last output: " + (e.status() == FORBIDDEN ? NO_RIGHT : e.getMessage()));
+        out.println(
+            "  Last output: " + (e.status() == FORBIDDEN ? PERMISSION_NEEDED : e.getMessage()));
       }
       return;
     }
-    Optional<JsonNode> task = concerned(story, kept.path("tasks"));
+    Optional<JsonNode> task = relevantTask(explanation, output.path("tasks"));
     if (task.isPresent()) {
-      boolean isEarlier = isEarlier(story, task.get(), failed);
+      boolean isEarlier = isEarlierFailure(explanation, task.get(), failed);
       if (isEarlier) {
         out.println("  An earlier failure, which may be unrelated:");
       }
-      boolean all = TaskLines.print(out, "  ", task.get(), isEarlier ? OF_EARLIER : IN_WHY);
-      if (!ofDeployment && (!all || kept.path("tasks").size() > 1)) {
-        out.println("  More: skep output " + kept.path("name").asText());
+      boolean printedAll =
+          TaskLines.print(
+              out, "  ", task.get(), isEarlier ? MAX_LINES_OF_EARLIER_FAILURE : MAX_LINES);
+      if (!isDeployment && (!printedAll || output.path("tasks").size() > 1)) {
+        out.println("  More: skep output " + output.path("name").asText());
       }
     } else if (failed) {
-      out.println("  Last output: " + kept.path("off").asText("none is kept of this task"));
+      out.println("  Last output: " + output.path("off").asText("none is kept of this task"));
     }
   }
 
-  private static Optional<JsonNode> concerned(JsonNode story, JsonNode tasks) {
-    if (story.has("deployment")) {
-      List<Instant> times = story.path("because").valueStream().map(OutputLines::time).toList();
+  private static Optional<JsonNode> relevantTask(JsonNode explanation, JsonNode tasks) {
+    if (explanation.has("deployment")) {
+      List<Instant> times =
+          explanation.path("because").valueStream().map(OutputLines::time).toList();
       return tasks
           .valueStream()
           .filter(
@@ -82,30 +86,30 @@ final class OutputLines {
                   !time(task).isBefore(times.getLast()) && !time(task).isAfter(times.getFirst()))
           .findFirst();
     }
-    boolean ofService = story.path("subject").asText().matches("(service|stack) .*");
-    boolean hasFailed = !ofService && story.path("state").asText().equals("failed");
+    boolean isService = explanation.path("subject").asText().matches("(service|stack) .*");
+    boolean hasFailed = !isService && explanation.path("state").asText().equals("failed");
     return Stream.concat(
-            Stream.of(story.at("/health/task")).filter(JsonNode::isTextual),
-            story.path("tasks").valueStream())
+            Stream.of(explanation.at("/health/task")).filter(JsonNode::isTextual),
+            explanation.path("tasks").valueStream())
         .limit(hasFailed ? 1 : Long.MAX_VALUE)
         .flatMap(id -> tasks.valueStream().filter(task -> task.path("task").equals(id)))
         .findFirst()
-        .or(() -> tasks.valueStream().filter(_ -> ofService).findFirst());
+        .or(() -> tasks.valueStream().filter(_ -> isService).findFirst());
   }
 
   /** Whether the task's failure is unrelated to the reported problem, and so may mislead. */
-  private static boolean isEarlier(JsonNode story, JsonNode task, boolean failed) {
-    String reason = story.path("reason").asText();
-    boolean hasEndedAlike =
+  private static boolean isEarlierFailure(JsonNode explanation, JsonNode task, boolean failed) {
+    String reason = explanation.path("reason").asText();
+    boolean hasSameCause =
         (failed && reason.contains(task.path("error").asText()))
             || reason.contains("exited with code");
-    return story.at("/health/state").isTextual()
-        && !story.has("deployment")
-        && !story.at("/health/task").equals(task.path("task"))
-        && !hasEndedAlike;
+    return explanation.at("/health/state").isTextual()
+        && !explanation.has("deployment")
+        && !explanation.at("/health/task").equals(task.path("task"))
+        && !hasSameCause;
   }
 
-  private static Instant time(JsonNode of) {
-    return Instant.parse(of.path("time").asText());
+  private static Instant time(JsonNode entry) {
+    return Instant.parse(entry.path("time").asText());
   }
 }

@@ -25,23 +25,23 @@ public final class RetentionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      JsonNode horizon = apiClient.get("/skep/v1/retention");
+      JsonNode retention = apiClient.get("/skep/v1/retention");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(horizon.toPrettyString());
-      } else if (horizon.path("index").asLong() == 0) {
+        out.println(retention.toPrettyString());
+      } else if (retention.path("index").asLong() == 0) {
         out.println("The history is complete.");
       } else {
         out.printf(
             "The history is complete from event %d of %s on.%n",
-            horizon.path("index").asLong(), horizon.path("time").asText());
-        long archived = horizon.path("archived").asLong();
+            retention.path("index").asLong(), retention.path("time").asText());
+        long archived = retention.path("archived").asLong();
         if (archived > 0) {
           out.printf("Events 1 to %d are in the archive.%n", archived);
         }
-        if (archived == 0 || horizon.path("removed").asLong() > 0) {
+        if (archived == 0 || retention.path("removed").asLong() > 0) {
           out.printf(
-              "%d earlier events have lost their content.%n", horizon.path("removed").asLong());
+              "%d earlier events have lost their content.%n", retention.path("removed").asLong());
         }
       }
       out.flush();

@@ -5,8 +5,8 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.PastMoment;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.TimeText;
 import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.time.Clock;
@@ -73,26 +73,28 @@ public final class StatsCommand implements Callable<Integer> {
   public Integer call() {
     // No read timeout, because the manager may have to read years of events.
     try (ApiClient apiClient = apiClientOptions.stream()) {
-      JsonNode answer = apiClient.get(path());
+      JsonNode response = apiClient.get(path());
       PrintWriter out = spec.commandLine().getOut();
-      String horizon = answer.path("horizon").asText();
-      if (!apiClientOptions.json && !horizon.isEmpty()) {
+      String historyStart = response.path("horizon").asText();
+      if (!apiClientOptions.json && !historyStart.isEmpty()) {
         PrintWriter err = spec.commandLine().getErr();
         err.printf(
             "The retention has %s the history before %s.%n",
-            ArchiveEnd.of(apiClient).isPresent() ? "archived" : "removed", Moment.whole(horizon));
+            ArchiveEnd.of(apiClient).isPresent() ? "archived" : "removed",
+            TimeText.dateTime(historyStart));
         err.flush();
       }
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
-      } else if (answer.path("weeks").isEmpty()) {
-        boolean isLost = !horizon.isEmpty() && answer.path("from").equals(answer.path("to"));
-        out.println(isLost ? "nothing is known of that time" : "no service ran then");
+        out.println(response.toPrettyString());
+      } else if (response.path("weeks").isEmpty()) {
+        boolean isBeforeHistory =
+            !historyStart.isEmpty() && response.path("from").equals(response.path("to"));
+        out.println(isBeforeHistory ? "nothing is known of that time" : "no service ran then");
       } else {
         Table table =
             new Table(
                 "SERVICE", "WEEK", "AVAILABLE", "COMPLETE", "RESTARTS", "UPDATES", "RECOVERY");
-        answer.path("weeks").forEach(week -> add(table, week));
+        response.path("weeks").forEach(week -> addRow(table, week));
         table.print(out);
       }
       out.flush();
@@ -114,7 +116,7 @@ public final class StatsCommand implements Callable<Integer> {
     return "/skep/v1/stats" + (query.isEmpty() ? "" : "?") + String.join("&", query);
   }
 
-  private static void add(Table table, JsonNode week) {
+  private static void addRow(Table table, JsonNode week) {
     long failed = week.path("failedUpdates").asLong();
     table.add(
         week.path("service").asText(),
@@ -127,38 +129,38 @@ public final class StatsCommand implements Callable<Integer> {
   }
 
   /** Formats a fraction as a percentage, rounded down so that 100 % means no downtime at all. */
-  static String percent(JsonNode share) {
-    return share.isMissingNode()
+  static String percent(JsonNode fraction) {
+    return fraction.isMissingNode()
         ? "-"
-        : String.format(Locale.ROOT, "%.3f %%", Math.floor(share.asDouble() * 100_000) / 1000);
+        : String.format(Locale.ROOT, "%.3f %%", Math.floor(fraction.asDouble() * 100_000) / 1000);
   }
 
   private static String recovery(JsonNode week) {
-    List<String> words = new ArrayList<>();
+    List<String> parts = new ArrayList<>();
     if (week.path("recoveries").asLong() > 0) {
-      words.add(duration(week.path("medianRecoverySeconds").asDouble()));
+      parts.add(duration(week.path("medianRecoverySeconds").asDouble()));
     }
     if (week.path("recoveries").asLong() > 1) {
-      words.add("at most " + duration(week.path("longestRecoverySeconds").asDouble()));
+      parts.add("at most " + duration(week.path("longestRecoverySeconds").asDouble()));
     }
     if (week.has("failingSince")) {
       String time = week.path("failingSince").asText();
-      words.add("failing since " + Moment.brief(time, Instant.now(), ZoneId.systemDefault()));
+      parts.add("failing since " + TimeText.brief(time, Instant.now(), ZoneId.systemDefault()));
     }
-    return words.isEmpty() ? "-" : String.join(", ", words);
+    return parts.isEmpty() ? "-" : String.join(", ", parts);
   }
 
   /** Formats a duration in its two largest units: {@code 4.2s}, {@code 3m10s}, {@code 2d5h}. */
   static String duration(double seconds) {
-    Duration whole = Duration.ofSeconds(Math.round(seconds));
-    if (whole.toMinutes() == 0) {
+    Duration rounded = Duration.ofSeconds(Math.round(seconds));
+    if (rounded.toMinutes() == 0) {
       return String.format(Locale.ROOT, "%.1fs", seconds);
     }
-    if (whole.toHours() == 0) {
-      return whole.toMinutes() + "m" + whole.toSecondsPart() + "s";
+    if (rounded.toHours() == 0) {
+      return rounded.toMinutes() + "m" + rounded.toSecondsPart() + "s";
     }
-    return whole.toDays() == 0
-        ? whole.toHours() + "h" + whole.toMinutesPart() + "m"
-        : whole.toDays() + "d" + whole.toHoursPart() + "h";
+    return rounded.toDays() == 0
+        ? rounded.toHours() + "h" + rounded.toMinutesPart() + "m"
+        : rounded.toDays() + "d" + rounded.toHoursPart() + "h";
   }
 }

@@ -7,8 +7,8 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.ServerSentEvents;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
+import io.skep.cli.output.TimeText;
 import io.skep.model.UrlText;
 import io.skep.model.input.DurationText;
 import io.skep.model.input.When;
@@ -45,11 +45,11 @@ import picocli.CommandLine.Spec;
       "By default, the point in time is the last failure of a task or node in the past day."
     })
 public final class TimelineCommand implements Callable<Integer> {
-  private static final Duration DAY = Duration.ofDays(1);
-  private static final String EVENT = "event:";
+  private static final Duration FAILURE_SEARCH_WINDOW = Duration.ofDays(1);
+  private static final String EVENT_PREFIX = "event:";
 
   /** Limits indentation, because a crash-looping task makes a chain of thousands of causes. */
-  private static final int DEEPEST = 10;
+  private static final int MAX_INDENT_DEPTH = 10;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
@@ -89,8 +89,8 @@ public final class TimelineCommand implements Callable<Integer> {
       List<JsonNode> events = new ArrayList<>();
       read(
           apiClient,
-          moment.first().minus(length("before", before)),
-          moment.last().plus(length("after", after)),
+          moment.first().minus(parseDuration("before", before)),
+          moment.last().plus(parseDuration("after", after)),
           events::add);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
@@ -106,7 +106,7 @@ public final class TimelineCommand implements Callable<Integer> {
   }
 
   /** Parses the duration of an option. A number without a unit is in seconds. */
-  private static Duration length(String option, String text) {
+  private static Duration parseDuration(String option, String text) {
     if (text.matches("-?[0-9]{1,10}")) {
       return Duration.ofSeconds(Long.parseLong(text));
     }
@@ -118,9 +118,9 @@ public final class TimelineCommand implements Callable<Integer> {
   }
 
   private When.Time time(ApiClient apiClient, String text) throws IOException {
-    return switch (PastMoment.read(text, clock)) {
+    return switch (PastMoment.parse(text, clock)) {
       case When.Time time -> time;
-      case When.Event(long index) -> When.Time.exactly(LoggedTimes.of(apiClient, index));
+      case When.Event(long index) -> When.Time.exactly(EventTimeLookup.of(apiClient, index));
     };
   }
 
@@ -129,7 +129,7 @@ public final class TimelineCommand implements Callable<Integer> {
     AtomicReference<String> last = new AtomicReference<>("");
     read(
         apiClient,
-        now.minus(DAY),
+        now.minus(FAILURE_SEARCH_WINDOW),
         now,
         event -> {
           if (isFailure(event.at("/told/what").asText())) {
@@ -143,8 +143,8 @@ public final class TimelineCommand implements Callable<Integer> {
   }
 
   /** Whether an event's summary reports a change to a failure state, such as failed or down. */
-  public static boolean isFailure(String what) {
-    return what.matches("\\w+ -> (failed|rejected|orphaned|down|(rollback_)?paused)\\b.*");
+  public static boolean isFailure(String summary) {
+    return summary.matches("\\w+ -> (failed|rejected|orphaned|down|(rollback_)?paused)\\b.*");
   }
 
   /** Reads the events in a time range. {@code told=true} adds a readable summary to each. */
@@ -157,7 +157,7 @@ public final class TimelineCommand implements Callable<Integer> {
     if (service != null) {
       path.append("&service=").append(UrlText.encode(service));
     }
-    try (Response response = apiClient.open(reveal.in(path.toString()))) {
+    try (Response response = apiClient.open(reveal.applyTo(path.toString()))) {
       ServerSentEvents.read(
           response.getBody(), (id, data) -> each.accept(ServerSentEvents.json(data)));
     }
@@ -165,43 +165,46 @@ public final class TimelineCommand implements Callable<Integer> {
 
   /** Formats the events as a tree. Events whose cause is not in the list are the roots. */
   public static List<String> lines(List<JsonNode> events) {
-    Map<Long, JsonNode> known = new TreeMap<>();
-    events.forEach(event -> known.put(event.path("index").asLong(), event));
+    Map<Long, JsonNode> byIndex = new TreeMap<>();
+    events.forEach(event -> byIndex.put(event.path("index").asLong(), event));
     Map<Long, List<Long>> effects = new TreeMap<>();
-    Set<Long> first = new TreeSet<>();
-    known.forEach(
+    Set<Long> roots = new TreeSet<>();
+    byIndex.forEach(
         (index, event) -> {
           String cause = event.path("cause").asText();
-          long by = cause.startsWith(EVENT) ? Long.parseLong(cause.substring(EVENT.length())) : 0;
-          if (known.containsKey(by)) {
-            effects.computeIfAbsent(by, missing -> new ArrayList<>()).add(index);
+          long causeIndex =
+              cause.startsWith(EVENT_PREFIX)
+                  ? Long.parseLong(cause.substring(EVENT_PREFIX.length()))
+                  : 0;
+          if (byIndex.containsKey(causeIndex)) {
+            effects.computeIfAbsent(causeIndex, missing -> new ArrayList<>()).add(index);
           } else {
-            first.add(index);
+            roots.add(index);
           }
         });
     List<String> lines = new ArrayList<>();
     // Iterative, because the chain of a crash-looping task would overflow the stack.
-    Deque<Place> next = new ArrayDeque<>();
-    first.forEach(index -> next.add(new Place(index, 0)));
-    while (!next.isEmpty()) {
-      Place place = next.removeFirst();
-      lines.add(line(Objects.requireNonNull(known.get(place.index())), place));
+    Deque<TreeNode> pending = new ArrayDeque<>();
+    roots.forEach(index -> pending.add(new TreeNode(index, 0)));
+    while (!pending.isEmpty()) {
+      TreeNode node = pending.removeFirst();
+      lines.add(line(Objects.requireNonNull(byIndex.get(node.index())), node));
       effects
-          .getOrDefault(place.index(), List.of())
+          .getOrDefault(node.index(), List.of())
           .reversed()
-          .forEach(effect -> next.addFirst(new Place(effect, place.depth() + 1)));
+          .forEach(effect -> pending.addFirst(new TreeNode(effect, node.depth() + 1)));
     }
     return lines;
   }
 
-  private record Place(long index, int depth) {}
+  private record TreeNode(long index, int depth) {}
 
-  private static String line(JsonNode event, Place place) {
+  private static String line(JsonNode event, TreeNode node) {
     return "%7d  %s  %s%s  %s"
         .formatted(
-            place.index(),
-            Moment.whole(event.path("time").asText()),
-            "  ".repeat(Math.min(place.depth(), DEEPEST)),
+            node.index(),
+            TimeText.dateTime(event.path("time").asText()),
+            "  ".repeat(Math.min(node.depth(), MAX_INDENT_DEPTH)),
             event.at("/told/subject").asText(),
             event.at("/told/what").asText())
         .stripTrailing();

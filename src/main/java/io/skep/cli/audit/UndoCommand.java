@@ -10,12 +10,12 @@ import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.deploy.RollbackOption;
 import io.skep.cli.deploy.RolloutOptions;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.TimeText;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
@@ -64,7 +64,7 @@ public final class UndoCommand implements Callable<Integer> {
   List<String> stacks = List.of();
 
   @Option(names = "--no-fold", description = "list each request for a stack on a line of its own")
-  boolean unfolded;
+  boolean noFold;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -88,16 +88,16 @@ public final class UndoCommand implements Callable<Integer> {
             + (after == 0 ? "" : "&after=" + after);
     UndoList list =
         new UndoList(
-            unfolded ? MissingNode.getInstance() : stackCommands(apiClient, since),
+            noFold ? MissingNode.getInstance() : stackCommands(apiClient, since),
             UndoList.deployments(apiClient));
-    try (Response response = apiClient.open(reveal.in(path))) {
+    try (Response response = apiClient.open(reveal.applyTo(path))) {
       ServerSentEvents.read(
           response.getBody(), (id, data) -> list.add(ServerSentEvents.json(data)));
     }
     apiClientOptions.print(
         spec,
         list.json(),
-        Table.of(list.brief(), "request", "time", "by", "what", "change")::print);
+        Table.of(list.truncated(), "request", "time", "by", "what", "change")::print);
     return 0;
   }
 
@@ -113,12 +113,12 @@ public final class UndoCommand implements Callable<Integer> {
   }
 
   private int undo(ApiClient apiClient, PrintWriter out) throws IOException {
-    String wanted =
+    String query =
         Stream.concat(
                 requests.stream().map(id -> "request=" + UrlText.encode(id)),
                 stacks.stream().map(name -> "stack=" + UrlText.encode(name)))
             .collect(Collectors.joining("&"));
-    JsonNode plan = apiClient.get(reveal.in("/skep/v1/undo?" + wanted));
+    JsonNode plan = apiClient.get(reveal.applyTo("/skep/v1/undo?" + query));
     if (plan.at("/steps/0/kind").asText().equals("deployment")) {
       return rollout.run(
           spec,
@@ -137,10 +137,10 @@ public final class UndoCommand implements Callable<Integer> {
             "To undo %s, the stack %s of %s:%n",
             command.path("id").asText(),
             command.path("action").asText(),
-            Moment.whole(command.path("time").asText()));
+            TimeText.dateTime(command.path("time").asText()));
       }
       plan.path("notes").forEach(note -> out.println(note.asText()));
-      plan.path("steps").forEach(step -> out.println(words(step)));
+      plan.path("steps").forEach(step -> out.println(describe(step)));
     }
     if (!plan.path("conflicts").isEmpty()) {
       if (!apiClientOptions.json) {
@@ -153,14 +153,14 @@ public final class UndoCommand implements Callable<Integer> {
       out.println(
           "nothing to do: it has been undone already, or it was a run, a scaling or a rebalance,"
               + " which cannot be undone");
-    } else if (consent.isGiven("Undo?", InScript.PREVIEWS)) {
-      run(apiClient, plan.path("steps"));
+    } else if (consent.isGiven("Undo?", ScriptBehavior.PREVIEWS)) {
+      runSteps(apiClient, plan.path("steps"));
       out.println("done");
     }
     return 0;
   }
 
-  private static String words(JsonNode step) {
+  private static String describe(JsonNode step) {
     String changed = step.path("changed").asText();
     return "%s %s %s%s"
         .formatted(
@@ -171,23 +171,23 @@ public final class UndoCommand implements Callable<Integer> {
   }
 
   /** Sends each step's request. A re-created object gets a new ID, which later steps then use. */
-  private static void run(ApiClient apiClient, JsonNode steps) throws IOException {
-    Map<String, String> renewed = new HashMap<>();
+  private static void runSteps(ApiClient apiClient, JsonNode steps) throws IOException {
+    Map<String, String> newIds = new HashMap<>();
     for (JsonNode step : steps) {
       String body = step.path("body").toString();
-      for (Map.Entry<String, String> id : renewed.entrySet()) {
+      for (Map.Entry<String, String> id : newIds.entrySet()) {
         body = body.replace(id.getKey(), id.getValue());
       }
       Request.Method method = Request.Method.valueOf(step.path("method").asText());
       try (Response response = apiClient.send(method, step.path("path").asText(), body)) {
         if (step.path("action").asText().equals("create")) {
-          JsonNode made = PlainJson.MAPPER.readTree(response.getBody());
-          String id = made.path("ID").asText(made.path("Id").asText());
-          renewed.put(step.path("id").asText(), id);
+          JsonNode created = PlainJson.MAPPER.readTree(response.getBody());
+          String id = created.path("ID").asText(created.path("Id").asText());
+          newIds.put(step.path("id").asText(), id);
         }
       } catch (CommandFailed e) {
         throw new CommandFailed(
-            words(step)
+            describe(step)
                 + ": "
                 + e.getMessage()
                 + (step.equals(steps.get(0)) ? "" : "; the steps before are done"));

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.output.Moment;
+import io.skep.cli.output.TimeText;
 import io.skep.model.json.PlainJson;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,9 +18,9 @@ import java.util.Set;
  * field is its readable summary.
  */
 final class UndoList {
-  private static final int LONGEST = 160;
+  private static final int MAX_CHANGE_LENGTH = 160;
   private static final int NOT_FOUND = 404;
-  private static final Set<String> UNDOABLE =
+  private static final Set<String> UNDOABLE_KINDS =
       Set.of("service", "network", "secret", "config", "volume", "node", "swarm");
 
   private final Map<String, JsonNode> commandOfRequest = new HashMap<>();
@@ -28,10 +28,10 @@ final class UndoList {
   private final Map<String, String> stateOfDeployment = new HashMap<>();
   private final ArrayNode lines = PlainJson.MAPPER.createArrayNode();
 
-  UndoList(JsonNode commands, JsonNode deployments) {
+  UndoList(JsonNode stackCommands, JsonNode deployments) {
     deployments.forEach(
         each -> stateOfDeployment.put(each.path("id").asText(), each.path("state").asText()));
-    for (JsonNode command : commands) {
+    for (JsonNode command : stackCommands) {
       if (command.path("requests").size() > 1) {
         command.path("requests").forEach(id -> commandOfRequest.put(id.asText(), command));
       }
@@ -53,46 +53,46 @@ final class UndoList {
   void add(JsonNode event) {
     if (event.path("event").asText().equals("DeploymentStarted")) {
       String state = stateOfDeployment.getOrDefault(event.path("id").asText(), "succeeded");
-      String what =
+      String summary =
           state.equals("succeeded") ? "deployment" : "deployment (" + state.replace('_', ' ') + ")";
-      line(event.path("id").asText(), event, "stack " + event.at("/data/spec/stack").asText())
-          .put("change", event.at("/told/what").asText().replaceFirst("^started", what));
+      addLine(event.path("id").asText(), event, "stack " + event.at("/data/spec/stack").asText())
+          .put("change", event.at("/told/what").asText().replaceFirst("^started", summary));
     }
     if (event.path("cause").asText().matches("\\S+ skep deploy( rollback)?")) {
       return; // The deployment itself has a line.
     }
-    if (!UNDOABLE.contains(event.path("kind").asText())
+    if (!UNDOABLE_KINDS.contains(event.path("kind").asText())
         || event.at("/data/automatic/kind").asText().matches("RUN|SCALING|REBALANCE")) {
       return; // These events cannot be undone, and would crowd out the others.
     }
     String request = event.path("cause").asText().replaceFirst("^command:", "").split(" ", 2)[0];
     String subject = event.at("/told/subject").asText();
-    String what = event.at("/told/what").asText();
-    if (what.startsWith("updated: no change")
-        || what.equals("joined")
+    String summary = event.at("/told/what").asText();
+    if (summary.startsWith("updated: no change")
+        || summary.equals("joined")
         || event.path("cause").asText().endsWith("/swarm/init")) {
       return;
     }
     JsonNode command = commandOfRequest.get(request);
     if (command == null) {
-      line(request, event, subject).put("change", what);
+      addLine(request, event, subject).put("change", summary);
       return;
     }
     ObjectNode line =
         lineOfCommand.computeIfAbsent(
             command.path("id").asText(),
             id ->
-                line(id, event, "stack " + command.path("stack").asText())
+                addLine(id, event, "stack " + command.path("stack").asText())
                     .put("change", command.path("action").asText()));
-    String earlier = line.path("change").asText();
-    line.put("change", earlier + (earlier.contains(":") ? "; " : ": ") + subject + " " + what);
+    String previous = line.path("change").asText();
+    line.put("change", previous + (previous.contains(":") ? "; " : ": ") + subject + " " + summary);
   }
 
-  private ObjectNode line(String id, JsonNode event, String subject) {
+  private ObjectNode addLine(String id, JsonNode event, String subject) {
     return lines
         .addObject()
         .put("request", id)
-        .put("time", Moment.whole(event.path("time").asText()))
+        .put("time", TimeText.dateTime(event.path("time").asText()))
         .put("by", event.at("/told/by").asText())
         .put("what", subject);
   }
@@ -102,15 +102,17 @@ final class UndoList {
   }
 
   /** Returns the lines with long changes truncated, because one deploy may make hundreds. */
-  JsonNode brief() {
-    ArrayNode brief = lines.deepCopy();
-    for (JsonNode line : brief) {
+  JsonNode truncated() {
+    ArrayNode truncated = lines.deepCopy();
+    for (JsonNode line : truncated) {
       String change = line.path("change").asText();
-      if (change.codePointCount(0, change.length()) > LONGEST) {
+      if (change.codePointCount(0, change.length()) > MAX_CHANGE_LENGTH) {
         ((ObjectNode) line)
-            .put("change", change.substring(0, change.offsetByCodePoints(0, LONGEST)) + "...");
+            .put(
+                "change",
+                change.substring(0, change.offsetByCodePoints(0, MAX_CHANGE_LENGTH)) + "...");
       }
     }
-    return brief;
+    return truncated;
   }
 }

@@ -5,14 +5,14 @@ import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.ArchiveVerifier;
 import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.ExportVerifier;
-import io.skep.audit.proof.ExportVerifier.Earlier;
+import io.skep.audit.proof.ExportVerifier.KnownCheckpoint;
 import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.SignedNote;
 import io.skep.audit.proof.VerifierKey;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.ProgressLine;
+import io.skep.cli.output.TimeText;
 import io.skep.files.TextFile;
 import io.skep.model.display.PlainText;
 import io.skep.model.json.PlainJson;
@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
       "The exit code is 1 if the check fails."
     })
 public final class VerifyCommand implements Callable<Integer> {
-  private static final int GZIP = 0x1f;
+  private static final int GZIP_FIRST_BYTE = 0x1f;
 
   @Parameters(arity = "0..1", paramLabel = "FILE", description = "a file from 'skep export'")
   @Nullable Path export;
@@ -62,7 +62,7 @@ public final class VerifyCommand implements Callable<Integer> {
       names = "--against",
       paramLabel = "OLD",
       description = "an earlier export or signed checkpoint with which the history must begin")
-  @Nullable Path old;
+  @Nullable Path againstFile;
 
   @Option(names = "--json", description = "print JSON")
   boolean json;
@@ -77,15 +77,15 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<VerifierKey> trusted = keys.stream().map(VerifyCommand::key).toList();
+    List<VerifierKey> trusted = keys.stream().map(VerifyCommand::parseKey).toList();
     Archive archive = archiveOptions.open().orElse(null);
     if (export == null && archive == null) {
       throw new CommandFailed(
           "nothing to verify (expected: the FILE of an export, --archive DIR, or both)");
     }
     ArchiveVerifier.Result result = verify(trusted, archive);
-    Verified whole = result.whole();
-    if (whole == null || !result.problems().isEmpty()) {
+    Verified verified = result.combined();
+    if (verified == null || !result.problems().isEmpty()) {
       result
           .problems()
           .forEach(
@@ -93,7 +93,7 @@ public final class VerifyCommand implements Callable<Integer> {
       spec.commandLine().getErr().flush();
       return 1;
     }
-    print(spec, json, whole, result.pieces());
+    print(spec, json, verified, result.verifiedPieces());
     if (trusted.isEmpty() && !json) {
       spec.commandLine()
           .getErr()
@@ -108,34 +108,36 @@ public final class VerifyCommand implements Callable<Integer> {
     Path file = export;
     try (InputStream in = file == null ? InputStream.nullInputStream() : open(file);
         ProgressLine line = new ProgressLine(spec.commandLine().getErr())) {
-      Earlier earlier = old == null ? null : earlier(old, trusted);
-      ExportVerifier.Progress progress = (events, all) -> line.events("verified", events, all);
+      KnownCheckpoint earlier =
+          againstFile == null ? null : readEarlierCheckpoint(againstFile, trusted);
+      ExportVerifier.Progress progress = (events, all) -> line.showEvents("verified", events, all);
       if (archive == null) {
-        return new ArchiveVerifier.Result(alone(in, trusted, earlier, progress), 0, List.of());
+        return new ArchiveVerifier.Result(
+            verifyWithoutArchive(in, trusted, earlier, progress), 0, List.of());
       }
       ArchiveVerifier verifier = new ArchiveVerifier(archive, earlier, progress);
       if (file != null) {
         return verifier.verify(in, trusted);
       }
-      var _ = ArchiveOptions.chain(archive, spec.commandLine().getErr());
+      var _ = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
       return verifier.verify(trusted);
     } catch (ForgedException e) {
       throw new CommandFailed(
-          file + ": " + e.getMessage() + (file == null ? "" : comparison(file)));
+          file + ": " + e.getMessage() + (file == null ? "" : describeFirstDifference(file)));
     } catch (IOException e) {
-      throw new CommandFailed((file == null ? old : file) + " cannot be read: " + e);
+      throw new CommandFailed((file == null ? againstFile : file) + " cannot be read: " + e);
     }
   }
 
-  private static Verified alone(
+  private static Verified verifyWithoutArchive(
       InputStream export,
       List<VerifierKey> trusted,
-      @Nullable Earlier earlier,
+      @Nullable KnownCheckpoint earlier,
       ExportVerifier.Progress progress)
       throws IOException, ForgedException {
     Verified verified = ExportVerifier.verify(export, trusted, earlier, progress);
     verified.unsignedGaps().requireRecorded();
-    if (earlier != null && earlier.checkpoint().size() < verified.start().after()) {
+    if (earlier != null && earlier.checkpoint().size() < verified.start().archivedIndex()) {
       throw new CommandFailed(
           "%s ends at event %d, which is in the archive (expected: also --archive DIR --key-file FILE)"
               .formatted(earlier.name(), earlier.checkpoint().size()));
@@ -143,7 +145,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return verified;
   }
 
-  private static VerifierKey key(String text) {
+  private static VerifierKey parseKey(String text) {
     try {
       return VerifierKey.parse(text);
     } catch (IllegalArgumentException e) {
@@ -159,21 +161,23 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private static Earlier earlier(Path old, List<VerifierKey> trusted) throws IOException {
+  private static KnownCheckpoint readEarlierCheckpoint(Path againstFile, List<VerifierKey> trusted)
+      throws IOException {
     try {
-      SignedNote note = isExport(old) ? noteOf(old) : savedNote(old);
+      SignedNote note =
+          isExport(againstFile) ? readNoteOfExport(againstFile) : readNoteFile(againstFile);
       if (!trusted.isEmpty() && note.signedBy(trusted).isEmpty()) {
-        throw new CommandFailed(old + " is not signed by " + trusted.getFirst());
+        throw new CommandFailed(againstFile + " is not signed by " + trusted.getFirst());
       }
-      return new Earlier(old.toString(), Checkpoint.of(note));
+      return new KnownCheckpoint(againstFile.toString(), Checkpoint.of(note));
     } catch (ForgedException | IllegalArgumentException e) {
-      throw new CommandFailed(old + ": " + e.getMessage());
-    } catch (TextFile.NotText e) {
-      throw new CommandFailed(old + " is neither an export nor a checkpoint");
+      throw new CommandFailed(againstFile + ": " + e.getMessage());
+    } catch (TextFile.NotTextException e) {
+      throw new CommandFailed(againstFile + " is neither an export nor a checkpoint");
     }
   }
 
-  private static SignedNote savedNote(Path file) throws IOException {
+  private static SignedNote readNoteFile(Path file) throws IOException {
     return SignedNote.parse(
         TextFile.read(file)
             .strip()
@@ -182,7 +186,7 @@ public final class VerifyCommand implements Callable<Integer> {
             .collect(Collectors.joining("\n", "", "\n")));
   }
 
-  private static SignedNote noteOf(Path export) throws IOException, ForgedException {
+  private static SignedNote readNoteOfExport(Path export) throws IOException, ForgedException {
     try (InputStream in = open(export)) {
       return ExportVerifier.checkpoint(in);
     }
@@ -191,18 +195,18 @@ public final class VerifyCommand implements Callable<Integer> {
   private static boolean isExport(Path file) throws IOException {
     try (InputStream in = open(file)) {
       int first = TextFile.reader(in).read();
-      return first == GZIP || first == '{';
+      return first == GZIP_FIRST_BYTE || first == '{';
     }
   }
 
   /** Returns an error suffix with the first event that differs from {@code --against}, or "". */
-  private String comparison(Path file) {
-    Path other = old;
+  private String describeFirstDifference(Path file) {
+    Path other = againstFile;
     try {
       if (other != null && isExport(other)) {
-        try (InputStream mine = open(file);
-            InputStream its = open(other)) {
-          OptionalLong first = ExportVerifier.firstDifference(mine, its);
+        try (InputStream exportStream = open(file);
+            InputStream otherStream = open(other)) {
+          OptionalLong first = ExportVerifier.firstDifference(exportStream, otherStream);
           return first.isPresent()
               ? "; the first event that differs from " + other + " is " + first.getAsLong()
               : "";
@@ -216,31 +220,32 @@ public final class VerifyCommand implements Callable<Integer> {
 
   static void print(CommandSpec spec, boolean json, Verified verified, int pieces) {
     PrintWriter out = spec.commandLine().getOut();
-    String last = verified.last() == null ? "" : verified.last().toString();
+    String last = verified.lastEventTime() == null ? "" : verified.lastEventTime().toString();
     Checkpoint checkpoint = verified.checkpoint();
     if (json) {
-      ObjectNode all = PlainJson.MAPPER.createObjectNode();
-      all.put("events", checkpoint.size())
-          .put("emptied", verified.emptied())
+      ObjectNode result = PlainJson.MAPPER.createObjectNode();
+      result
+          .put("events", checkpoint.size())
+          .put("emptied", verified.emptiedEvents())
           .put("unproven", verified.unsignedGaps().refusals())
-          .put("archived", verified.start().after())
+          .put("archived", verified.start().archivedIndex())
           .put("pieces", pieces)
           .put("last", last)
           .put("root", checkpoint.root().toString());
-      verified.signers().forEach(key -> all.withArray("keys").add(key.toString()));
-      out.println(all.toPrettyString());
+      verified.signers().forEach(key -> result.withArray("keys").add(key.toString()));
+      out.println(result.toPrettyString());
     } else {
-      out.printf("%d events, the last of %s%n", checkpoint.size(), Moment.whole(last));
-      if (verified.start().after() > 0) {
+      out.printf("%d events, the last of %s%n", checkpoint.size(), TimeText.dateTime(last));
+      if (verified.start().archivedIndex() > 0) {
         out.printf(
             "%d of them are in the archive, which 'skep verify --archive' checks%n",
-            verified.start().after());
+            verified.start().archivedIndex());
       }
       if (pieces > 0) {
         out.printf("%d %s of the archive%n", pieces, pieces == 1 ? "piece" : "pieces");
       }
-      if (verified.emptied() > 0) {
-        out.printf("%d of them have no content any more%n", verified.emptied());
+      if (verified.emptiedEvents() > 0) {
+        out.printf("%d of them have no content any more%n", verified.emptiedEvents());
       }
       if (verified.unsignedGaps().refusals() > 0) {
         out.printf(

@@ -5,9 +5,9 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.NameHints;
-import io.skep.cli.doctor.NoLeader;
-import io.skep.cli.output.Moment;
+import io.skep.cli.doctor.NoLeaderHint;
 import io.skep.cli.output.RevealOption;
+import io.skep.cli.output.TimeText;
 import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     })
 public final class WhyCommand implements Callable<Integer> {
 
-  private static final List<String> TROUBLED = List.of("failing", "degraded");
+  private static final List<String> UNHEALTHY_STATES = List.of("failing", "degraded");
   private static final int NOT_FOUND = 404;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
@@ -61,66 +61,74 @@ public final class WhyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      JsonNode chain = chain(apiClient);
+      JsonNode explanation = fetchExplanation(apiClient);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(chain.toPrettyString());
+        out.println(explanation.toPrettyString());
       } else {
-        print(out, chain);
-        DomainLines.afterWhy(out, apiClient, chain);
-        OutputLines.afterWhy(out, apiClient, chain);
-        chain.path("next").forEach(command -> out.println("  Next: " + command.asText()));
+        print(out, explanation);
+        DomainLines.print(out, apiClient, explanation);
+        OutputLines.print(out, apiClient, explanation);
+        explanation.path("next").forEach(command -> out.println("  Next: " + command.asText()));
       }
       out.flush();
-      apiClient.noteNamesakes(id, spec.commandLine().getErr());
+      apiClient.printSameNameHint(id, spec.commandLine().getErr());
       return 0;
     }
   }
 
-  private static void print(PrintWriter out, JsonNode story) {
-    out.println(Moment.inSentence(headline(story)));
-    for (JsonNode line : story.path("because")) {
-      String time = Moment.brief(line.path("time").asText(), Instant.now(), ZoneId.systemDefault());
-      out.println("  " + time + "  " + Moment.inSentence(line.path("text").asText()));
+  private static void print(PrintWriter out, JsonNode explanation) {
+    out.println(TimeText.localizeTimes(headline(explanation)));
+    for (JsonNode line : explanation.path("because")) {
+      String time =
+          TimeText.brief(line.path("time").asText(), Instant.now(), ZoneId.systemDefault());
+      out.println("  " + time + "  " + TimeText.localizeTimes(line.path("text").asText()));
     }
   }
 
-  private static String headline(JsonNode story) {
-    String verdict = story.at("/health/state").asText();
-    String state = story.path("state").asText().isEmpty() ? verdict : story.path("state").asText();
-    String reason = story.path("reason").asText().replace('\n', ' ');
-    String fault = story.at("/health/reason").asText().replace('\n', ' ');
-    if (TROUBLED.contains(state) && !reason.contains(fault)) {
-      reason = fault + "; " + reason; // An older daemon omits the health problem.
-    } else if (reason.isEmpty() && verdict.equals("healthy")) {
+  private static String headline(JsonNode explanation) {
+    String healthState = explanation.at("/health/state").asText();
+    String state =
+        explanation.path("state").asText().isEmpty()
+            ? healthState
+            : explanation.path("state").asText();
+    String reason = explanation.path("reason").asText().replace('\n', ' ');
+    String healthReason = explanation.at("/health/reason").asText().replace('\n', ' ');
+    if (UNHEALTHY_STATES.contains(state) && !reason.contains(healthReason)) {
+      reason = healthReason + "; " + reason; // An older daemon omits the health problem.
+    } else if (reason.isEmpty() && healthState.equals("healthy")) {
       reason = "it is healthy";
     }
-    return story.path("subject").asText()
+    return explanation.path("subject").asText()
         + (state.isEmpty() ? "" : ": " + state.toUpperCase(Locale.ROOT))
         + (reason.isEmpty() ? "" : "  " + reason);
   }
 
-  private JsonNode chain(ApiClient apiClient) {
+  private JsonNode fetchExplanation(ApiClient apiClient) {
     String path =
         "/skep/v1/why/"
             + UrlText.encode(kind == null ? "any" : kind)
             + "/"
             + UrlText.encode(id.replaceFirst("^/", ""));
     try {
-      return apiClient.get(apiClientOptions.json ? path : reveal.in(path + "?told=true"));
+      return apiClient.get(apiClientOptions.json ? path : reveal.applyTo(path + "?told=true"));
     } catch (CommandFailed e) {
       if (e.status() != NOT_FOUND || kind != null) {
-        throw NoLeader.advised(e);
+        throw NoLeaderHint.addTo(e);
       }
-      String said = String.valueOf(e.getMessage());
+      String message = String.valueOf(e.getMessage());
       // Keep the daemon's remark that part of the history is no longer retained.
-      String lost = said.contains(" (what ") ? said.substring(said.lastIndexOf(" (what ")) : "";
+      String retentionRemark =
+          message.contains(" (what ") ? message.substring(message.lastIndexOf(" (what ")) : "";
       String hint =
           id.matches("[0-9a-z]{8}-[0-9]+")
               ? "; for a request, use 'skep log --request'"
               : NameHints.forServiceOrStack(apiClient, id);
       throw new CommandFailed(
-          "no task, service, stack, node, volume or container is called " + id + lost + hint,
+          "no task, service, stack, node, volume or container is called "
+              + id
+              + retentionRemark
+              + hint,
           NOT_FOUND);
     }
   }

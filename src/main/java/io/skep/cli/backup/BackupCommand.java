@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import io.skep.cli.backup.BackupPlace.Kind;
-import io.skep.cli.backup.BackupPlace.Saved;
+import io.skep.cli.backup.BackupDestination.Kind;
+import io.skep.cli.backup.BackupDestination.Saved;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
           + " another host."
     })
 public final class BackupCommand implements Callable<Integer> {
-  private static final String STALE = "X-Skep-Stale";
+  private static final String STALE_HEADER = "X-Skep-Stale";
 
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
 
@@ -51,7 +51,7 @@ public final class BackupCommand implements Callable<Integer> {
       description =
           "the file to write, or a directory in which a file with a timestamp in its name"
               + " is created. An existing file is kept under another name")
-  Path place = Path.of("");
+  Path destination = Path.of("");
 
   @Option(
       names = {"-r", "--recipient"},
@@ -84,9 +84,9 @@ public final class BackupCommand implements Callable<Integer> {
       throw new CommandFailed("--keep: " + keep + " (expected: at least 1)");
     }
     if (recipientsFile != null) {
-      recipients.addAll(read(recipientsFile));
+      recipients.addAll(readRecipients(recipientsFile));
     }
-    BackupPlace target = new BackupPlace(place);
+    BackupDestination target = new BackupDestination(destination);
     ObjectNode result = PlainJson.MAPPER.createObjectNode();
     if (recipients.isEmpty()) {
       KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
@@ -100,9 +100,9 @@ public final class BackupCommand implements Callable<Integer> {
                 Request.Method.POST,
                 "/skep/v1/backup",
                 PlainJson.MAPPER.writeValueAsString(Map.of("recipients", recipients)),
-                allowStale ? Map.of(STALE, "allowed") : Map.of())) {
+                allowStale ? Map.of(STALE_HEADER, "allowed") : Map.of())) {
       mounts.requireMounted(target.directory());
-      boolean stale = response.getHeader(STALE) != null;
+      boolean stale = response.getHeader(STALE_HEADER) != null;
       Saved saved = target.save(response.getBody(), kind(stale, result.has("key")), Instant.now());
       result
           .put("file", saved.file().toString())
@@ -116,7 +116,7 @@ public final class BackupCommand implements Callable<Integer> {
             "no backup was kept, as its key could not be written to the standard output");
       }
       if (!stale) {
-        report(api, mounts, target);
+        recordSuccess(api, mounts, target);
         if (keep != null) {
           target.prune(saved, keep);
         }
@@ -124,12 +124,12 @@ public final class BackupCommand implements Callable<Integer> {
       warn(stale, saved.earlier());
       return 0;
     } catch (IOException e) {
-      throw new CommandFailed("backup to " + place + ": " + CommandFailed.reason(e));
+      throw new CommandFailed("backup to " + destination + ": " + CommandFailed.reason(e));
     }
   }
 
   /** Records the success for later mount and health checks. A failure here is only a warning. */
-  private void report(ApiClient api, BackupMounts mounts, BackupPlace target) {
+  private void recordSuccess(ApiClient api, BackupMounts mounts, BackupDestination target) {
     PrintWriter err = spec.commandLine().getErr();
     mounts.remember(target.directory(), err);
     try {
@@ -142,7 +142,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private static List<String> read(Path file) {
+  private static List<String> readRecipients(Path file) {
     if (!Files.isReadable(file)) {
       throw new CommandFailed(
           "--recipients-file: cannot read "
@@ -160,7 +160,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (stale) {
       return Kind.STALE;
     }
-    return hasNewKey || keep != null ? Kind.SINGLE : Kind.ROUTINE;
+    return hasNewKey || keep != null ? Kind.STANDALONE : Kind.ROUTINE;
   }
 
   /** Prints warnings to standard error, because standard output may be redirected to a key file. */
@@ -171,7 +171,9 @@ public final class BackupCommand implements Callable<Integer> {
           "skep: warning: this manager reaches no leader, so the backup may lack acknowledged"
               + " changes; no earlier backup was deleted");
     }
-    if (earlier != null && keep == null && !earlier.toString().endsWith(BackupPlace.PREVIOUS)) {
+    if (earlier != null
+        && keep == null
+        && !earlier.toString().endsWith(BackupDestination.PREVIOUS_SUFFIX)) {
       err.println(
           "skep: the earlier file is kept as "
               + earlier

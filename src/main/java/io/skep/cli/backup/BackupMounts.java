@@ -36,16 +36,16 @@ public record BackupMounts(Path file) {
 
   /** Throws {@link CommandFailed} if the mount that the directory was last on is missing. */
   public void requireMounted(Path directory) throws IOException {
-    Path now = mountPoint(directory);
+    Path current = mountPoint(directory);
     for (String line : lines()) {
-      if (line.startsWith(key(directory))) {
-        Path before = Path.of(line.substring(key(directory).length()));
-        if (!before.equals(now) && before.startsWith(now)) {
+      if (line.startsWith(linePrefix(directory))) {
+        Path previous = Path.of(line.substring(linePrefix(directory).length()));
+        if (!previous.equals(current) && previous.startsWith(current)) {
           throw new CommandFailed(
               ("nothing was saved: nothing is mounted on %s, where the earlier files are"
                       + " (expected: mount it; to use the disk below it instead, delete its line"
                       + " in %s)")
-                  .formatted(before, file));
+                  .formatted(previous, file));
         }
       }
     }
@@ -63,20 +63,22 @@ public record BackupMounts(Path file) {
 
   private void remember(Path directory) throws IOException {
     Path mount = mountPoint(directory);
-    String own = key(directory) + mount;
-    List<String> known = lines();
-    if (mount.getParent() == null || known.contains(own) || own.lines().count() > 1) {
+    String entry = linePrefix(directory) + mount;
+    List<String> entries = lines();
+    if (mount.getParent() == null || entries.contains(entry) || entry.lines().count() > 1) {
       return;
     }
     String text =
-        Stream.concat(Stream.of(own), known.stream().filter(it -> !it.startsWith(key(directory))))
+        Stream.concat(
+                Stream.of(entry),
+                entries.stream().filter(it -> !it.startsWith(linePrefix(directory))))
             .limit(MAX_DIRECTORIES)
             .collect(Collectors.joining("\n", "", "\n"));
     Files.createDirectories(Directories.parent(file));
     AtomicFile.replaceForUser(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String key(Path directory) {
+  private static String linePrefix(Path directory) {
     return directory.normalize() + "\t";
   }
 
@@ -90,10 +92,10 @@ public record BackupMounts(Path file) {
   private static Path mountPoint(Path directory) throws IOException {
     Path mount = directory.toRealPath();
     Object device = Files.getAttribute(mount, "unix:dev");
-    for (Path above = mount.getParent();
-        above != null && Files.getAttribute(above, "unix:dev").equals(device);
-        above = above.getParent()) {
-      mount = above;
+    for (Path parent = mount.getParent();
+        parent != null && Files.getAttribute(parent, "unix:dev").equals(device);
+        parent = parent.getParent()) {
+      mount = parent;
     }
     return mount;
   }

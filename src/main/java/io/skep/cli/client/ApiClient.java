@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiClient implements AutoCloseable {
 
-  private static final String STALE = "X-Skep-Stale";
-  private static final String EARLIER = "X-Skep-Earlier";
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+  private static final String STALE_HEADER = "X-Skep-Stale";
+  private static final String EARLIER_IDS_HEADER = "X-Skep-Earlier";
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
 
   /** Stays below an SSH server's default limit of ten sessions per connection. */
-  private static final int MOST_SESSIONS = 6;
+  private static final int MAX_SSH_SESSIONS = 6;
 
   private final Endpoint host;
   private final DockerHttpClient client;
@@ -53,29 +53,29 @@ public final class ApiClient implements AutoCloseable {
   private @Nullable Consumer<String> onStale;
   private volatile String earlierIds = "";
 
-  private ApiClient(Endpoint host, Duration silence) {
+  private ApiClient(Endpoint host, Duration readTimeout) {
     this.host = host;
     this.client =
         host.socket()
             .filter(_ -> host.tunnel().isEmpty())
             .<DockerHttpClient>map(socket -> new UnixSocketClient(socket.toString()))
-            .orElseGet(() -> pooled(host, silence));
+            .orElseGet(() -> pooledClient(host, readTimeout));
   }
 
-  private static DockerHttpClient pooled(Endpoint host, Duration silence) {
-    SSLContext tls = host.certificates();
+  private static DockerHttpClient pooledClient(Endpoint host, Duration readTimeout) {
+    SSLContext tls = host.sslContext();
     return new ApacheDockerHttpClient.Builder()
         .dockerHost(host.uri())
         .sslConfig(tls == null ? null : () -> tls)
-        .maxConnections(host.tunnel().isPresent() ? MOST_SESSIONS : Integer.MAX_VALUE)
-        .connectionTimeout(CONNECT_LIMIT)
-        .responseTimeout(silence)
+        .maxConnections(host.tunnel().isPresent() ? MAX_SSH_SESSIONS : Integer.MAX_VALUE)
+        .connectionTimeout(CONNECT_TIMEOUT)
+        .responseTimeout(readTimeout)
         .build();
   }
 
   /** Creates a client with a read timeout, for responses that are not streamed. */
   public static ApiClient at(Endpoint host) {
-    return new ApiClient(host, ANSWER_LIMIT);
+    return new ApiClient(host, RESPONSE_TIMEOUT);
   }
 
   /** Creates a client with the certificates and token that the environment names. */
@@ -89,7 +89,7 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /** Makes error messages name the Docker Engine instead of the Skep daemon. */
-  public ApiClient ofEngine() {
+  public ApiClient asEngineClient() {
     isEngine = true;
     return this;
   }
@@ -100,7 +100,7 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /** Prints a note if a response reported that earlier objects had the same name. */
-  public void noteNamesakes(String name, PrintWriter err) {
+  public void printSameNameHint(String name, PrintWriter err) {
     if (!earlierIds.isEmpty()) {
       err.println(
           "Note: to ask about an earlier object called %s, give its ID: %s"
@@ -161,7 +161,7 @@ public final class ApiClient implements AutoCloseable {
     } catch (JsonProcessingException e) {
       throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      throw lost(e);
+      throw connectionError(e);
     }
   }
 
@@ -169,15 +169,16 @@ public final class ApiClient implements AutoCloseable {
   public JsonNode get(String path, String field) {
     try (Response response = execute(Request.builder().method(Request.Method.GET).path(path))) {
       byte[] body = response.getBody().readAllBytes();
-      JsonNode answer = JsonTrees.read(new ByteArrayInputStream(body));
-      if (answer.has(field)) {
-        return answer;
+      JsonNode json = JsonTrees.read(new ByteArrayInputStream(body));
+      if (json.has(field)) {
+        return json;
       }
-      throw new CommandFailed(reason(response.getStatusCode(), body), response.getStatusCode());
+      throw new CommandFailed(
+          errorMessage(response.getStatusCode(), body), response.getStatusCode());
     } catch (JsonProcessingException e) {
       throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      throw lost(e);
+      throw connectionError(e);
     }
   }
 
@@ -185,33 +186,34 @@ public final class ApiClient implements AutoCloseable {
    * Whether the swarm has adopted this changed default behavior. A daemon before 0.5.0 does not
    * send the header, and has the defaults of its own release.
    */
-  public boolean has(Default changed) {
-    try (Response answer = open("/_ping")) {
-      String said = String.valueOf(answer.getHeader(Default.HEADER));
-      return changed.isIn(said.matches("\\d{1,4}") ? Integer.parseInt(said) : format(answer));
+  public boolean hasDefault(Default changed) {
+    try (Response response = open("/_ping")) {
+      String header = String.valueOf(response.getHeader(Default.HEADER));
+      return changed.isIn(
+          header.matches("\\d{1,4}") ? Integer.parseInt(header) : releaseFormat(response));
     }
   }
 
   /** Fails if the daemon's release does not know the feature and would silently ignore it. */
   public void require(Feature feature) {
-    try (Response answer = open("/_ping")) {
-      if (!feature.isIn(format(answer))) {
+    try (Response response = open("/_ping")) {
+      if (!feature.isIn(releaseFormat(response))) {
         throw new CommandFailed(feature.refusal().message());
       }
     }
   }
 
   /** Returns the storage format number of the release named in the Server header. */
-  private static int format(Response answer) {
+  private static int releaseFormat(Response response) {
     return Release.named(
-            String.valueOf(answer.getHeader("Server")).replaceFirst("^Skep/(\\S+).*", "$1"))
+            String.valueOf(response.getHeader("Server")).replaceFirst("^Skep/(\\S+).*", "$1"))
         .orElse(Release.CURRENT)
         .format();
   }
 
   /** Sends a GET request and returns the response for streaming; the caller closes it. */
   public Response open(String path) {
-    return succeeded(execute(Request.builder().method(Request.Method.GET).path(path)));
+    return requireSuccess(execute(Request.builder().method(Request.Method.GET).path(path)));
   }
 
   /** Sends a request with a JSON body, which may be empty; the caller closes the response. */
@@ -227,7 +229,7 @@ public final class ApiClient implements AutoCloseable {
       request.putHeader("Content-Type", "application/json");
       request.bodyBytes(body.getBytes(StandardCharsets.UTF_8));
     }
-    return succeeded(execute(request));
+    return requireSuccess(execute(request));
   }
 
   /** Sends a request with a JSON body and returns the response's JSON; a missing node if empty. */
@@ -235,7 +237,7 @@ public final class ApiClient implements AutoCloseable {
     try (Response response = send(method, path, body)) {
       return JsonTrees.read(response.getBody());
     } catch (IOException e) {
-      throw lost(e);
+      throw connectionError(e);
     }
   }
 
@@ -247,19 +249,19 @@ public final class ApiClient implements AutoCloseable {
   public void postBytes(String path, byte[] body) {
     Request.Builder request = Request.builder().method(Request.Method.POST).path(path);
     request.putHeader("Content-Type", "application/octet-stream").bodyBytes(body);
-    succeeded(execute(request)).close();
+    requireSuccess(execute(request)).close();
   }
 
-  private Response succeeded(Response response) {
+  private Response requireSuccess(Response response) {
     int status = response.getStatusCode();
     if (status >= 200 && status < 300) {
       return response;
     }
     try (response;
         InputStream body = response.getBody()) {
-      throw new CommandFailed(reason(status, body.readAllBytes()), status);
+      throw new CommandFailed(errorMessage(status, body.readAllBytes()), status);
     } catch (IOException e) {
-      throw lost(e);
+      throw connectionError(e);
     }
   }
 
@@ -271,32 +273,33 @@ public final class ApiClient implements AutoCloseable {
       request.putHeader(PastMoment.HEADER, moment);
     }
     if (onStale != null) {
-      request.putHeader(STALE, "allowed");
+      request.putHeader(STALE_HEADER, "allowed");
     }
     try {
       Response response = client.execute(request.build());
-      Optional.ofNullable(response.getHeader(EARLIER)).ifPresent(ids -> earlierIds = ids);
+      Optional.ofNullable(response.getHeader(EARLIER_IDS_HEADER))
+          .ifPresent(ids -> earlierIds = ids);
       if (onStale != null) {
-        Optional.ofNullable(response.getHeader(STALE)).ifPresent(onStale);
+        Optional.ofNullable(response.getHeader(STALE_HEADER)).ifPresent(onStale);
       }
       return response;
     } catch (RuntimeException e) {
       if (e.getCause() instanceof IOException cause) {
-        throw lost(cause);
+        throw connectionError(cause);
       }
       throw e;
     } catch (NoClassDefFoundError e) {
       // When Java cannot connect to a unix socket, the transport falls back to JNA, which the
       // client-only package does not include. Connect again to get the real error.
       try (SocketChannel _ = SocketChannel.open(UnixDomainSocketAddress.of(host.uri().getPath()))) {
-        throw lost(new IOException("the connection has failed", e));
+        throw connectionError(new IOException("the connection has failed", e));
       } catch (IOException cause) {
-        throw lost(cause);
+        throw connectionError(cause);
       }
     }
   }
 
-  private CommandFailed lost(IOException cause) {
+  private CommandFailed connectionError(IOException cause) {
     if (isEngine) {
       return new CommandFailed("the Docker Engine at " + host + " does not answer. Is it running?");
     }
@@ -304,12 +307,12 @@ public final class ApiClient implements AutoCloseable {
         "cannot connect to the Skep daemon at "
             + host
             + ": "
-            + host.tunnel().flatMap(SshTunnel::lastWords).orElse(cause.getMessage())
+            + host.tunnel().flatMap(SshTunnel::exitMessage).orElse(cause.getMessage())
             + ". "
-            + advice());
+            + connectionAdvice());
   }
 
-  private String advice() {
+  private String connectionAdvice() {
     try {
       Path socket = host.socket().orElse(null);
       if (socket != null && !Files.isWritable(socket)) {
@@ -318,16 +321,16 @@ public final class ApiClient implements AutoCloseable {
       }
       return "Is it running?";
     } catch (IOException noSocket) {
-      List<String> known = SwarmContext.names(DockerConfig.of(System.getenv()));
-      return known.isEmpty()
+      List<String> contexts = SwarmContext.names(DockerConfig.of(System.getenv()));
+      return contexts.isEmpty()
           ? "Is it running?"
           : "Is it running? For a swarm on other hosts, add --context "
-              + String.join(" or ", known);
+              + String.join(" or ", contexts);
     }
   }
 
   /** Returns an error response's {@code message} field, or else its status and body. */
-  static String reason(int status, byte[] body) {
+  static String errorMessage(int status, byte[] body) {
     String text = new String(body, StandardCharsets.UTF_8).strip();
     try {
       JsonNode message = PlainJson.MAPPER.readTree(text).path("message");

@@ -42,27 +42,27 @@ public final class ApiClientOptions {
   boolean help;
 
   /** Cached per choice, because one parser may run several commands with different options. */
-  private final Map<EndpointChoice, Endpoint> chosen = new ConcurrentHashMap<>();
+  private final Map<EndpointChoice, Endpoint> endpoints = new ConcurrentHashMap<>();
 
   /** The Docker context that the command's Compose files name; null if it reads no such files. */
-  private @Nullable String ofFiles;
+  private @Nullable String filesContext;
 
-  private boolean anyManager = true;
+  private boolean allowFailover = true;
 
   /** Returns the daemon's endpoint. All clients of a command share it and its SSH connection. */
   public Endpoint endpoint() {
-    return chosen.computeIfAbsent(choice(), EndpointChoice::anywhere);
+    return endpoints.computeIfAbsent(choice(), EndpointChoice::resolve);
   }
 
   /** Selects this host's daemon, for a command that also uses this host's files or engine. */
   public Endpoint onThisHost() {
-    chosen.put(choice(), choice().onThisHost());
+    endpoints.put(choice(), choice().resolveLocal());
     return endpoint();
   }
 
   /** Disables failover to the context's other hosts, for a command that changes one node. */
   public ApiClientOptions onlyFirstHost() {
-    anyManager = false;
+    allowFailover = false;
     return this;
   }
 
@@ -71,15 +71,15 @@ public final class ApiClientOptions {
    *
    * @param name empty if the files name no context
    */
-  public void followFiles(String name) {
-    Optional<String> ofDirectory = contextName();
-    ofFiles = name;
+  public void useContextOfFiles(String name) {
+    Optional<String> directoryContext = contextName();
+    filesContext = name;
     if (!name.isEmpty()) {
       choice().requireProjectContext();
-    } else if (!contextName().equals(ofDirectory)) {
+    } else if (!contextName().equals(directoryContext)) {
       throw new CommandFailed(
           "this directory is for the context %s, but the files have no %s (expected: that key, or --context)"
-              .formatted(ofDirectory.orElse(""), ProjectContext.KEY));
+              .formatted(directoryContext.orElse(""), ProjectContext.KEY));
     }
   }
 
@@ -89,24 +89,24 @@ public final class ApiClientOptions {
   }
 
   /** Returns the context that {@code --context} or DOCKER_CONTEXT names; it may not exist. */
-  public Optional<String> namedContext() {
+  public Optional<String> explicitContext() {
     String name = context == null || context.isEmpty() ? System.getenv("DOCKER_CONTEXT") : context;
     return name == null || name.isEmpty() ? Optional.empty() : Optional.of(name);
   }
 
-  public boolean namesAddress() {
+  public boolean hasExplicitAddress() {
     return choice().address().isPresent();
   }
 
   private EndpointChoice choice() {
     Map<String, String> environment = System.getenv();
-    String ofProject =
-        ofFiles != null
-            ? ofFiles
+    String projectContext =
+        filesContext != null
+            ? filesContext
             : ProjectContext.in(Path.of("").toAbsolutePath())
                 .filter(DockerConfig.of(environment)::hasContext)
                 .orElse("");
-    return new EndpointChoice(host, context, ofProject, anyManager, environment);
+    return new EndpointChoice(host, context, projectContext, allowFailover, environment);
   }
 
   /** Returns a client with a read timeout, for responses that are not streamed. */

@@ -14,17 +14,17 @@ public record ArchiveEnd(long index, Instant time) {
   /** Queries a manager; empty if nothing is archived or the request fails. */
   public static Optional<ArchiveEnd> of(ApiClient apiClient) {
     try {
-      JsonNode horizon = apiClient.get("/skep/v1/retention");
-      return Optional.of(horizon.path("archived").asLong())
+      JsonNode retention = apiClient.get("/skep/v1/retention");
+      return Optional.of(retention.path("archived").asLong())
           .filter(index -> index > 0)
-          .map(index -> new ArchiveEnd(index, Instant.parse(horizon.path("time").asText())));
+          .map(index -> new ArchiveEnd(index, Instant.parse(retention.path("time").asText())));
     } catch (CommandFailed _) {
       return Optional.empty();
     }
   }
 
   /** Warns the user that the output is incomplete up to this event. */
-  public void note(PrintWriter err) {
+  public void warnIncomplete(PrintWriter err) {
     err.printf(
         "The history up to event %d of %s is shown only in part; 'skep log --archive' has all of it.%n",
         index, time);

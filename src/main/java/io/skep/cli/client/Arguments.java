@@ -9,27 +9,29 @@ import java.util.stream.Stream;
 
 /** Repairs non-ASCII arguments, which the JVM cannot decode without a locale (cron, CI). */
 public final class Arguments {
-  private static final char UNDECODED = 0xFFFD;
+  private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
   private Arguments() {}
 
   /** Whether the text has characters that the JVM could not decode. */
   public static boolean isDamaged(String text) {
-    return text.indexOf(UNDECODED) >= 0;
+    return text.indexOf(REPLACEMENT_CHARACTER) >= 0;
   }
 
   /** Decodes damaged arguments again as UTF-8 from /proc; without it, returns them unchanged. */
-  public static String[] repaired(String[] given) {
-    if (Stream.of(given).noneMatch(Arguments::isDamaged)) {
-      return given;
+  public static String[] repair(String[] arguments) {
+    if (Stream.of(arguments).noneMatch(Arguments::isDamaged)) {
+      return arguments;
     }
     try {
       byte[] line = Files.readAllBytes(Path.of("/proc/self/cmdline"));
       String[] all = new String(line, StandardCharsets.UTF_8).split("\0", -1);
       int end = all.length - 1;
-      return end > given.length ? Arrays.copyOfRange(all, end - given.length, end) : given;
+      return end > arguments.length
+          ? Arrays.copyOfRange(all, end - arguments.length, end)
+          : arguments;
     } catch (IOException notLinux) {
-      return given;
+      return arguments;
     }
   }
 }

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The directory with the settings and contexts of the user's {@code docker} command. */
-public record DockerConfig(Path folder) {
-  private static final String SETTINGS = "config.json";
-  private static final String CURRENT = "currentContext";
+public record DockerConfig(Path directory) {
+  private static final String CONFIG_FILE = "config.json";
+  private static final String CURRENT_CONTEXT_KEY = "currentContext";
 
   /**
    * The daemon endpoint of a context.
@@ -27,12 +27,12 @@ public record DockerConfig(Path folder) {
 
   /** Uses the directory that DOCKER_CONFIG names, or else {@code ~/.docker}. */
   public static DockerConfig of(Map<String, String> environment) {
-    String named = environment.getOrDefault("DOCKER_CONFIG", "");
+    String configured = environment.getOrDefault("DOCKER_CONFIG", "");
     String home = environment.getOrDefault("HOME", "");
     return new DockerConfig(
-        named.isEmpty()
+        configured.isEmpty()
             ? Path.of(home.isEmpty() ? System.getProperty("user.home") : home, ".docker")
-            : Path.of(named));
+            : Path.of(configured));
   }
 
   /**
@@ -40,13 +40,13 @@ public record DockerConfig(Path folder) {
    * command, ignores a damaged config.json, unless it may name a context and thus another swarm.
    */
   String currentContext() {
-    Path file = folder.resolve(SETTINGS);
+    Path file = directory.resolve(CONFIG_FILE);
     String text = "";
     try {
       text = text(file);
-      return parse(file, text).path(CURRENT).asText("");
+      return parse(file, text).path(CURRENT_CONTEXT_KEY).asText("");
     } catch (IOException e) {
-      if (text.contains(CURRENT)) {
+      if (text.contains(CURRENT_CONTEXT_KEY)) {
         throw new CommandFailed(e.getMessage() + "; fix it, or give --context or --host");
       }
       return "";
@@ -64,7 +64,7 @@ public record DockerConfig(Path folder) {
       }
       return new Context(
           docker.path("Host").asText(),
-          folder.resolve("contexts/tls").resolve(id(name)).resolve("docker"),
+          directory.resolve("contexts/tls").resolve(id(name)).resolve("docker"),
           docker.path("SkipTLSVerify").asBoolean());
     } catch (IOException e) {
       throw new CommandFailed("context " + name + ": " + e.getMessage());
@@ -72,7 +72,7 @@ public record DockerConfig(Path folder) {
   }
 
   Path contextFile(String name) {
-    return folder.resolve("contexts/meta").resolve(id(name)).resolve("meta.json");
+    return directory.resolve("contexts/meta").resolve(id(name)).resolve("meta.json");
   }
 
   public boolean hasContext(String name) {
@@ -92,17 +92,17 @@ public record DockerConfig(Path folder) {
    * Fills an empty directory with links to this directory's files, and a copy of config.json with
    * extra HTTP headers. The {@code docker} command and the Docker SDKs send them with each request.
    */
-  public void copyTo(Path other, Map<String, String> headers) throws IOException {
-    if (Files.isDirectory(folder)) {
-      try (Stream<Path> files = Files.list(folder)) {
-        for (Path file : files.filter(each -> !each.endsWith(SETTINGS)).toList()) {
-          Files.createSymbolicLink(other.resolve(file.getFileName()), file.toAbsolutePath());
+  public void copyTo(Path target, Map<String, String> headers) throws IOException {
+    if (Files.isDirectory(directory)) {
+      try (Stream<Path> files = Files.list(directory)) {
+        for (Path file : files.filter(each -> !each.endsWith(CONFIG_FILE)).toList()) {
+          Files.createSymbolicLink(target.resolve(file.getFileName()), file.toAbsolutePath());
         }
       }
     }
-    ObjectNode settings = read(folder.resolve(SETTINGS));
+    ObjectNode settings = read(directory.resolve(CONFIG_FILE));
     headers.forEach(settings.withObject("/HttpHeaders")::put);
-    Files.writeString(other.resolve(SETTINGS), settings.toString());
+    Files.writeString(target.resolve(CONFIG_FILE), settings.toString());
   }
 
   private static String text(Path file) throws IOException {

@@ -13,27 +13,27 @@ import org.jspecify.annotations.Nullable;
 /** The environment with which a child process, such as {@code docker}, reaches the same daemon. */
 public final class DockerEnvironment implements AutoCloseable {
   private final Map<String, String> variables;
-  private final Path folder;
+  private final Path tempDirectory;
   private @Nullable Closeable relay;
 
   /** Prepares the variables, and a Docker config that adds these headers to each request. */
   public DockerEnvironment(Endpoint endpoint, Map<String, String> headers) throws IOException {
-    folder = Files.createTempDirectory("skep");
+    tempDirectory = Files.createTempDirectory("skep");
     // The directory may hold a copy of the user's registry logins, so delete it on Ctrl-C too.
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     String authorization = endpoint.authorization().orElse(null);
-    Path socket = folder.resolve("s");
+    Path socket = tempDirectory.resolve("s");
     // A local relay handles tokens and TLS. A Docker context would not work, because Compose passes
     // its certificates on as variables, and buildx then finds no builder.
     if (authorization == null && !endpoint.isTls()) {
-      variables = endpoint.exported();
+      variables = endpoint.childEnvironment();
     } else {
       endpoint.open();
-      relay = TokenRelay.listen(socket, endpoint.uri(), endpoint.certificates(), authorization);
-      variables = endpoint.exportedAs(socket);
+      relay = TokenRelay.listen(socket, endpoint.uri(), endpoint.sslContext(), authorization);
+      variables = endpoint.childEnvironmentVia(socket);
     }
     if (!headers.isEmpty()) {
-      Path settings = Files.createDirectory(folder.resolve("settings"));
+      Path settings = Files.createDirectory(tempDirectory.resolve("settings"));
       DockerConfig.of(variables).copyTo(settings, headers);
       variables.put("DOCKER_CONFIG", settings.toString());
     }
@@ -54,7 +54,7 @@ public final class DockerEnvironment implements AutoCloseable {
   @Override
   public synchronized void close() {
     try (Closeable _ = relay;
-        Stream<Path> files = Files.walk(folder)) {
+        Stream<Path> files = Files.walk(tempDirectory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -31,23 +31,25 @@ public final class Endpoint {
   private final Map<String, String> environment;
 
   /** The directory with ca.pem, cert.pem and key.pem, and whether any server is accepted. */
-  private record Tls(Path folder, boolean skipsVerification) {}
+  private record Tls(Path directory, boolean skipsVerification) {}
 
   private Endpoint(
-      String given,
+      String rawAddress,
       String context,
       @Nullable Tls tls,
-      SshTunnel.Others others,
+      SshTunnel.Fallbacks fallbackHosts,
       String skepSocket,
       Map<String, String> environment) {
     this.address =
-        given.startsWith("/")
-            ? "unix://" + given
-            : given.matches("[\\w.-]+:\\d+") ? "tcp://" + given : given;
+        rawAddress.startsWith("/")
+            ? "unix://" + rawAddress
+            : rawAddress.matches("[\\w.-]+:\\d+") ? "tcp://" + rawAddress : rawAddress;
     this.context = context;
     this.environment = environment;
     this.tunnel =
-        address.startsWith("ssh://") ? tunnel(address, others, skepSocket, environment) : null;
+        address.startsWith("ssh://")
+            ? tunnel(address, fallbackHosts, skepSocket, environment)
+            : null;
     this.uri = parse(tunnel == null ? address : "unix://" + tunnel.socket());
     this.tls = uri.getScheme().equals("tcp") ? tls : null;
   }
@@ -55,51 +57,54 @@ public final class Endpoint {
   /** Returns a Skep daemon's endpoint. A unix socket's path may omit {@code unix://}. */
   public static Endpoint at(String address, Map<String, String> environment) {
     return new Endpoint(
-        address, "", tlsOf(environment), SshTunnel.Others.NONE, DEFAULT_SOCKET, environment);
+        address, "", tlsOf(environment), SshTunnel.Fallbacks.NONE, DEFAULT_SOCKET, environment);
   }
 
   /** Like {@link #at}, but for a Docker Engine. */
   public static Endpoint ofEngine(String address, Map<String, String> environment) {
-    return new Endpoint(address, "", tlsOf(environment), SshTunnel.Others.NONE, "", environment);
+    return new Endpoint(address, "", tlsOf(environment), SshTunnel.Fallbacks.NONE, "", environment);
   }
 
   /**
    * Returns the Skep daemon of a Docker context, with that context's certificates.
    *
-   * @param anyManager whether the context's other hosts may be tried if its first is unreachable
+   * @param allowFailover whether the context's other hosts may be tried if its first is unreachable
    */
-  static Endpoint ofContext(String name, boolean anyManager, Map<String, String> environment) {
+  static Endpoint ofContext(String name, boolean allowFailover, Map<String, String> environment) {
     DockerConfig.Context context = DockerConfig.of(environment).context(name);
     Tls tls = new Tls(context.certificates(), context.skipsVerification());
-    boolean isTls = tls.skipsVerification() || Files.isDirectory(tls.folder());
-    SshTunnel.Others others =
+    boolean isTls = tls.skipsVerification() || Files.isDirectory(tls.directory());
+    SshTunnel.Fallbacks fallbackHosts =
         SwarmContext.find(DockerConfig.of(environment), name)
-            .filter(_ -> anyManager)
+            .filter(_ -> allowFailover)
             .map(
-                known ->
-                    new SshTunnel.Others(
-                        known.swarm(),
-                        known.others(),
+                swarmContext ->
+                    new SshTunnel.Fallbacks(
+                        swarmContext.swarm(),
+                        swarmContext.fallbackHosts(),
                         note -> System.err.println("skep: " + PlainText.line(note))))
-            .orElse(SshTunnel.Others.NONE);
+            .orElse(SshTunnel.Fallbacks.NONE);
     return new Endpoint(
-        context.host(), name, isTls ? tls : null, others, DEFAULT_SOCKET, environment);
+        context.host(), name, isTls ? tls : null, fallbackHosts, DEFAULT_SOCKET, environment);
   }
 
   private static @Nullable Tls tlsOf(Map<String, String> environment) {
     if (environment.getOrDefault("DOCKER_TLS_VERIFY", "").isEmpty()) {
       return null;
     }
-    Path settings = DockerConfig.of(environment).folder();
-    String usual =
+    Path settings = DockerConfig.of(environment).directory();
+    String defaultDirectory =
         Files.exists(settings.resolve("ca.pem"))
             ? settings.toString()
             : System.getProperty("user.home") + "/.docker";
-    return new Tls(Path.of(environment.getOrDefault("DOCKER_CERT_PATH", usual)), false);
+    return new Tls(Path.of(environment.getOrDefault("DOCKER_CERT_PATH", defaultDirectory)), false);
   }
 
   private static SshTunnel tunnel(
-      String address, SshTunnel.Others others, String skepSocket, Map<String, String> environment) {
+      String address,
+      SshTunnel.Fallbacks fallbackHosts,
+      String skepSocket,
+      Map<String, String> environment) {
     SshAddress parsed =
         SshAddress.parse(address)
             .orElseThrow(
@@ -108,9 +113,9 @@ public final class Endpoint {
                         "host: %s (expected: %s)"
                             .formatted(
                                 address.replaceFirst("^(ssh://[^/:@\\[]*):.*@", "$1:PASSWORD@"),
-                                SshAddress.FORM)));
+                                SshAddress.SYNTAX)));
     try {
-      return new SshTunnel(parsed, others, skepSocket, environment);
+      return new SshTunnel(parsed, fallbackHosts, skepSocket, environment);
     } catch (IOException e) {
       throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
     }
@@ -127,7 +132,7 @@ public final class Endpoint {
         && !("tcp".equals(uri.getScheme()) && uri.getHost() != null)) {
       throw new CommandFailed(
           "host: %s (expected: unix:///PATH, tcp://ADDRESS:PORT or %s)"
-              .formatted(address, SshAddress.FORM));
+              .formatted(address, SshAddress.SYNTAX));
     }
     return uri;
   }
@@ -175,24 +180,24 @@ public final class Endpoint {
     }
   }
 
-  @Nullable SSLContext certificates() {
+  @Nullable SSLContext sslContext() {
     if (tls == null) {
       return null;
     }
     try {
-      String chain = pem(tls.folder(), "cert");
-      String key = pem(tls.folder(), "key");
+      String chain = pem(tls.directory(), "cert");
+      String key = pem(tls.directory(), "key");
       return tls.skipsVerification()
           ? PemContext.trustingAll(chain, key)
-          : PemContext.of(pem(tls.folder(), "ca"), chain, key);
+          : PemContext.of(pem(tls.directory(), "ca"), chain, key);
     } catch (IOException | PkiException e) {
       String origin = context.isEmpty() ? "DOCKER_CERT_PATH" : "context " + context;
-      throw new CommandFailed(origin + ": " + tls.folder() + ": " + e.getMessage());
+      throw new CommandFailed(origin + ": " + tls.directory() + ": " + e.getMessage());
     }
   }
 
-  private static String pem(Path folder, String name) throws IOException {
-    Path file = folder.resolve(name + ".pem");
+  private static String pem(Path directory, String name) throws IOException {
+    Path file = directory.resolve(name + ".pem");
     return Files.exists(file) ? TextFile.readAscii(file) : "";
   }
 
@@ -208,9 +213,9 @@ public final class Endpoint {
 
   /**
    * Returns the environment for a child process, changed to name this daemon and no other. A daemon
-   * with TLS needs {@link #exportedAs}.
+   * with TLS needs {@link #childEnvironmentVia}.
    */
-  Map<String, String> exported() {
+  Map<String, String> childEnvironment() {
     open();
     Map<String, String> variables = new HashMap<>(environment);
     List.of("SKEP_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH")
@@ -218,13 +223,17 @@ public final class Endpoint {
     variables.put("DOCKER_HOST", socket().map(path -> "unix://" + path).orElse(uri.toString()));
     variables.computeIfPresent(
         "DOCKER_CONFIG",
-        (_, folder) -> folder.isEmpty() ? null : Path.of(folder).toAbsolutePath().toString());
+        (_, directory) ->
+            directory.isEmpty() ? null : Path.of(directory).toAbsolutePath().toString());
     return variables;
   }
 
-  /** Like {@link #exported}, but names a local socket that this process relays to the daemon. */
-  Map<String, String> exportedAs(Path relay) {
-    return at(relay.toString(), environment).exported();
+  /**
+   * Like {@link #childEnvironment}, but names a local socket that this process relays to the
+   * daemon.
+   */
+  Map<String, String> childEnvironmentVia(Path relay) {
+    return at(relay.toString(), environment).childEnvironment();
   }
 
   /** Returns the address as the user gave it, with the name of its Docker context. */

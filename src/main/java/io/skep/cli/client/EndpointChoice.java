@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
  * an address, DOCKER_CONTEXT, the current context. A Compose project's context ranks just above the
  * current context.
  *
- * @param ofProject the context that the Compose files name; empty if they name none
- * @param anyManager whether a context's other hosts may be tried if its first is unreachable
+ * @param projectContext the context that the Compose files name; empty if they name none
+ * @param allowFailover whether a context's other hosts may be tried if its first is unreachable
  */
 record EndpointChoice(
     @Nullable String host,
     @Nullable String context,
-    String ofProject,
-    boolean anyManager,
+    String projectContext,
+    boolean allowFailover,
     Map<String, String> environment) {
   private static final String NO_CONTEXT = "default";
-  private static final int PING_SECONDS = 5;
+  private static final int PING_TIMEOUT_SECONDS = 5;
 
   EndpointChoice(@Nullable String host, @Nullable String context, Map<String, String> environment) {
     this(host, context, "", true, environment);
@@ -45,36 +45,38 @@ record EndpointChoice(
   /** Fails if the project's context is missing, or an option or variable names another one. */
   void requireProjectContext() {
     DockerConfig config = DockerConfig.of(environment);
-    if (!config.hasContext(ofProject)) {
+    if (!config.hasContext(projectContext)) {
       throw new CommandFailed(
           "%s: %s (expected: a context that 'docker context ls' lists; skep setup --context %s USER@HOST creates it)"
-              .formatted(ProjectContext.KEY, ofProject, ofProject));
+              .formatted(ProjectContext.KEY, projectContext, projectContext));
     }
-    Optional<String> named =
+    Optional<String> explicit =
         context != null && !context.isEmpty()
             ? Optional.of(context)
-            : address().or(() -> variable("DOCKER_CONTEXT"));
-    List<String> same = new ArrayList<>(List.of(ofProject, config.address(ofProject)));
-    SwarmContext.find(config, ofProject)
-        .ifPresent(known -> known.hosts().forEach(it -> same.add("ssh://" + it.address().login())));
-    if (named.isPresent() && !same.contains(named.get())) {
+            : address().or(() -> firstSetVariable("DOCKER_CONTEXT"));
+    List<String> aliases = new ArrayList<>(List.of(projectContext, config.address(projectContext)));
+    SwarmContext.find(config, projectContext)
+        .ifPresent(
+            swarmContext ->
+                swarmContext.hosts().forEach(it -> aliases.add("ssh://" + it.address().login())));
+    if (explicit.isPresent() && !aliases.contains(explicit.get())) {
       throw new CommandFailed(
           "nothing was changed: the files are for the context %s (%s), but an option or a variable names %s"
-              .formatted(ofProject, ProjectContext.KEY, named.get()));
+              .formatted(projectContext, ProjectContext.KEY, explicit.get()));
     }
   }
 
   /** Returns the daemon for a command that can run on any host. */
-  Endpoint anywhere() {
-    return named().or(this::ofCurrentContext).orElseGet(this::usual);
+  Endpoint resolve() {
+    return explicitEndpoint().or(this::ofCurrentContext).orElseGet(this::defaultEndpoint);
   }
 
   /**
    * Returns the daemon for a command that also uses this host's files or engine. Ignores the
    * current context, and refuses a remote host.
    */
-  Endpoint onThisHost() {
-    Endpoint endpoint = named().orElseGet(this::usual);
+  Endpoint resolveLocal() {
+    Endpoint endpoint = explicitEndpoint().orElseGet(this::defaultEndpoint);
     if (!endpoint.isOnThisHost()) {
       throw new CommandFailed(
           "host: "
@@ -84,30 +86,30 @@ record EndpointChoice(
     return endpoint;
   }
 
-  private Endpoint usual() {
+  private Endpoint defaultEndpoint() {
     return Endpoint.at(Endpoint.DEFAULT_SOCKET, environment);
   }
 
-  private Optional<Endpoint> named() {
+  private Optional<Endpoint> explicitEndpoint() {
     if (context != null && !context.isEmpty()) {
       if (host != null) {
         throw new CommandFailed("--host with --context (expected: one of them)");
       }
       if (!context.equals(NO_CONTEXT)) {
-        return Optional.of(Endpoint.ofContext(context, anyManager, environment));
+        return Optional.of(Endpoint.ofContext(context, allowFailover, environment));
       }
     }
     return address().map(address -> Endpoint.at(address, environment));
   }
 
   Optional<String> address() {
-    return Optional.ofNullable(host).or(() -> variable("SKEP_HOST", "DOCKER_HOST"));
+    return Optional.ofNullable(host).or(() -> firstSetVariable("SKEP_HOST", "DOCKER_HOST"));
   }
 
   private Optional<String> impliedContext() {
-    return variable("DOCKER_CONTEXT")
+    return firstSetVariable("DOCKER_CONTEXT")
         .filter(_ -> followsContexts())
-        .or(() -> Optional.of(ofProject).filter(name -> !name.isEmpty()))
+        .or(() -> Optional.of(projectContext).filter(name -> !name.isEmpty()))
         .or(
             () ->
                 Optional.of(DockerConfig.of(environment).currentContext())
@@ -117,8 +119,8 @@ record EndpointChoice(
 
   private Optional<Endpoint> ofCurrentContext() {
     return contextName()
-        .map(name -> Endpoint.ofContext(name, anyManager, environment))
-        .filter(endpoint -> !isOwnEngine(endpoint));
+        .map(name -> Endpoint.ofContext(name, allowFailover, environment))
+        .filter(endpoint -> !isLocalEngine(endpoint));
   }
 
   /** False on a node whose swarm still has the defaults of 0.3.0: only --context counts there. */
@@ -126,7 +128,7 @@ record EndpointChoice(
     return !Files.exists(Path.of(Endpoint.DEFAULT_SOCKET).resolveSibling(Default.NO_CONTEXTS_FILE));
   }
 
-  private Optional<String> variable(String... names) {
+  private Optional<String> firstSetVariable(String... names) {
     return Stream.of(names)
         .map(name -> environment.getOrDefault(name, ""))
         .filter(value -> !value.isEmpty())
@@ -138,22 +140,22 @@ record EndpointChoice(
    * instead. An endpoint that does not respond counts only if it is named like an engine's socket,
    * because it may be a broken tunnel to another swarm.
    */
-  private static boolean isOwnEngine(Endpoint endpoint) {
+  private static boolean isLocalEngine(Endpoint endpoint) {
     Optional<String> socket = endpoint.socket().map(Object::toString);
     if (socket.equals(Optional.of(Endpoint.DEFAULT_SOCKET)) || !endpoint.isOnThisHost()) {
       return false;
     }
-    boolean looksLikeOne = socket.orElse("").matches(".*/(docker|podman)[^/]*\\.sock");
+    boolean hasEngineSocketName = socket.orElse("").matches(".*/(docker|podman)[^/]*\\.sock");
     return CompletableFuture.supplyAsync(() -> !isSkep(endpoint), Background::start)
-        .orTimeout(PING_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(_ -> looksLikeOne)
+        .orTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(_ -> hasEngineSocketName)
         .join();
   }
 
   private static boolean isSkep(Endpoint endpoint) {
     try (ApiClient api = ApiClient.at(endpoint);
-        Response answer = api.open("/_ping")) {
-      return String.valueOf(answer.getHeader("Server")).startsWith("Skep/");
+        Response response = api.open("/_ping")) {
+      return String.valueOf(response.getHeader("Server")).startsWith("Skep/");
     }
   }
 }

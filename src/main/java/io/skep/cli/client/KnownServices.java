@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** The services that the user may read, sorted by name. */
-public record KnownServices(List<Listed> all) {
+public record KnownServices(List<Entry> all) {
   /**
    * A service in the list.
    *
    * @param stack empty if it has none
    * @param containerName the {@code container_name} from its Compose file; empty if it has none
    */
-  public record Listed(String id, String name, String stack, String containerName) {
+  public record Entry(String id, String name, String stack, String containerName) {
     /** Whether the input names this service without its stack, or one of its containers. */
-    private boolean isMeantBy(String asked) {
-      String withoutSlot = asked.replaceFirst("[-.]\\d+$", "");
-      return name.endsWith("_" + asked)
-          || (!asked.isEmpty() && asked.equals(containerName))
+    private boolean matchesComposeName(String input) {
+      String withoutSlot = input.replaceFirst("[-.]\\d+$", "");
+      return name.endsWith("_" + input)
+          || (!input.isEmpty() && input.equals(containerName))
           || name.equals(withoutSlot)
           || name.replaceFirst("_", "-").equals(withoutSlot);
     }
@@ -30,14 +30,14 @@ public record KnownServices(List<Listed> all) {
 
   /** Fetches the services from the daemon; throws {@link CommandFailed}. */
   public static KnownServices of(ApiClient client) {
-    List<Listed> all = new ArrayList<>();
-    client.forEach("/services", service -> all.add(listed(service)));
-    all.sort(Comparator.comparing(Listed::name));
+    List<Entry> all = new ArrayList<>();
+    client.forEach("/services", service -> all.add(toEntry(service)));
+    all.sort(Comparator.comparing(Entry::name));
     return new KnownServices(all);
   }
 
-  private static Listed listed(JsonNode service) {
-    return new Listed(
+  private static Entry toEntry(JsonNode service) {
+    return new Entry(
         service.path("ID").asText(),
         service.at("/Spec/Name").asText(),
         service.at("/Spec/Labels").path(ServiceSpec.STACK_LABEL).asText(),
@@ -45,22 +45,22 @@ public record KnownServices(List<Listed> all) {
   }
 
   /** Returns the services of a stack; none if there is no such stack. */
-  public List<Listed> ofStack(String stack) {
+  public List<Entry> ofStack(String stack) {
     return all.stream().filter(each -> !stack.isEmpty() && each.stack().equals(stack)).toList();
   }
 
   /** Returns the service that the user probably meant by an unknown name. */
-  Optional<String> meantService(String asked) {
+  Optional<String> suggestService(String input) {
     return all.stream()
-        .filter(each -> each.isMeantBy(asked))
-        .map(Listed::name)
+        .filter(each -> each.matchesComposeName(input))
+        .map(Entry::name)
         .findFirst()
-        .or(() -> Spelling.meant(asked, all.stream().map(Listed::name).toList()));
+        .or(() -> Spelling.suggest(input, all.stream().map(Entry::name).toList()));
   }
 
   /** Returns the stack that the user probably meant by an unknown name. */
-  Optional<String> meantStack(String asked) {
-    return Spelling.meant(
-        asked, all.stream().map(Listed::stack).filter(stack -> !stack.isEmpty()).toList());
+  Optional<String> suggestStack(String input) {
+    return Spelling.suggest(
+        input, all.stream().map(Entry::stack).filter(stack -> !stack.isEmpty()).toList());
   }
 }

@@ -11,7 +11,7 @@ public final class NameHints {
   private static final int NOT_FOUND = 404;
 
   /** The daemon's "not found" error, with an optional remark that old history is not retained. */
-  private static final Pattern UNKNOWN =
+  private static final Pattern NOT_FOUND_MESSAGE =
       Pattern.compile("(service|stack|node) (\\S+) not found( \\(what .*\\))?");
 
   private NameHints() {}
@@ -19,7 +19,7 @@ public final class NameHints {
   /** Returns the failure's message, with a hint if it is about an unknown name. */
   public static String message(CommandFailed failure, ApiClientOptions options) {
     String message = String.valueOf(failure.getMessage());
-    Matcher unknown = UNKNOWN.matcher(message);
+    Matcher unknown = NOT_FOUND_MESSAGE.matcher(message);
     if (failure.status() != NOT_FOUND || !unknown.matches()) {
       return message;
     }
@@ -28,7 +28,7 @@ public final class NameHints {
       return message
           + switch (unknown.group(1)) {
             case "service" -> forService(KnownServices.of(client), name);
-            case "stack" -> hint(name, KnownServices.of(client).meantStack(name));
+            case "stack" -> hint(name, KnownServices.of(client).suggestStack(name));
             default -> forNode(client, name);
           };
     } catch (CommandFailed _) {
@@ -46,24 +46,24 @@ public final class NameHints {
   }
 
   static String forServiceOrStack(KnownServices known, String name) {
-    return hint(name, known.meantService(name).or(() -> known.meantStack(name)));
+    return hint(name, known.suggestService(name).or(() -> known.suggestStack(name)));
   }
 
   private static String forService(KnownServices known, String name) {
-    String some =
+    String examples =
         known.ofStack(name).stream()
             .limit(3)
             .map(it -> it.name())
             .collect(Collectors.joining(" or "));
-    return some.isEmpty()
-        ? hint(name, known.meantService(name))
-        : "; %s is a stack, so name one of its services, such as %s".formatted(name, some);
+    return examples.isEmpty()
+        ? hint(name, known.suggestService(name))
+        : "; %s is a stack, so name one of its services, such as %s".formatted(name, examples);
   }
 
   private static String forNode(ApiClient client, String name) {
     return hint(
         name,
-        Spelling.meant(
+        Spelling.suggest(
             name,
             client
                 .get("/nodes")
@@ -72,9 +72,9 @@ public final class NameHints {
                 .toList()));
   }
 
-  private static String hint(String asked, Optional<String> meant) {
-    return meant
-        .filter(name -> !name.isEmpty() && !name.equals(asked))
+  private static String hint(String input, Optional<String> suggestion) {
+    return suggestion
+        .filter(name -> !name.isEmpty() && !name.equals(input))
         .map(name -> "; did you mean " + name + "?")
         .orElse("");
   }

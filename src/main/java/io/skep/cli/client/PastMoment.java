@@ -28,41 +28,41 @@ public final class PastMoment {
 
   /** Returns the point after all events that are displayed with this (rounded) time. */
   public static String of(String text, Clock clock) {
-    return state(read(text, clock), time -> time.reached(clock.instant()));
+    return format(parse(text, clock), time -> time.endOrNow(clock.instant()));
   }
 
   /** Returns the point before all events that are displayed with this time, to start a diff. */
   public static String from(String text, Clock clock) {
-    return state(read(text, clock), When.Time::before);
+    return format(parse(text, clock), When.Time::beforeStart);
   }
 
   /** Returns the parameter {@code since} for the events from this moment on. */
   public static String since(String text, Clock clock) {
-    return bound(read(text, clock), When.Time::first);
+    return formatBound(parse(text, clock), When.Time::first);
   }
 
   /** Returns the parameter {@code until} for the events up to this moment. */
   public static String until(String text, Clock clock) {
-    return bound(required(text, reader(clock).parseEnd(text)), When.Time::last);
+    return formatBound(requireParsed(text, parser(clock).parseEnd(text)), When.Time::last);
   }
 
-  public static When read(String text, Clock clock) {
-    return required(text, reader(clock).parse(text));
+  public static When parse(String text, Clock clock) {
+    return requireParsed(text, parser(clock).parse(text));
   }
 
-  private static MomentText reader(Clock clock) {
+  private static MomentText parser(Clock clock) {
     return new MomentText(clock.instant(), clock.getZone());
   }
 
-  private static When required(String text, Optional<When> read) {
-    return read.orElseThrow(
+  private static When requireParsed(String text, Optional<When> parsed) {
+    return parsed.orElseThrow(
         () -> new CommandFailed("time: " + text + " (expected: " + MomentText.EXPECTED + ")"));
   }
 
-  private static String state(When when, Function<When.Time, Instant> chosen) {
+  private static String format(When when, Function<When.Time, Instant> toInstant) {
     return switch (when) {
       case When.Event(long index) -> Long.toString(index);
-      case When.Time time -> chosen.apply(time).toString();
+      case When.Time time -> toInstant.apply(time).toString();
     };
   }
 
@@ -70,7 +70,7 @@ public final class PastMoment {
    * Formats a {@code since} or {@code until} value. An index gets the prefix "event:", which an
    * older manager rejects, whereas it would misread a bare number as seconds.
    */
-  private static String bound(When when, Function<When.Time, Instant> chosen) {
-    return (when instanceof When.Event ? "event:" : "") + state(when, chosen);
+  private static String formatBound(When when, Function<When.Time, Instant> toInstant) {
+    return (when instanceof When.Event ? "event:" : "") + format(when, toInstant);
   }
 }

@@ -6,18 +6,18 @@ import java.util.Set;
 
 /** Polls the daemon for the progress of an operation, and retries through a leader failover. */
 public final class Polling {
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** The limit for consecutive transient failures. */
-  private static final int MOST_FAILURES = 120;
+  private static final int MAX_FAILURES = 120;
 
   /** Status 0 means that there was no response. */
-  private static final Set<Integer> TRANSIENT = Set.of(0, 429, 502, 503, 504);
+  private static final Set<Integer> TRANSIENT_STATUSES = Set.of(0, 429, 502, 503, 504);
 
   private Polling() {}
 
   public static void pause() throws InterruptedException {
-    Thread.sleep(PAUSE);
+    Thread.sleep(POLL_INTERVAL);
   }
 
   /** Returns the response to a GET request, and retries while no manager is available. */
@@ -26,7 +26,7 @@ public final class Polling {
       try {
         return api.get(path);
       } catch (CommandFailed e) {
-        if (!TRANSIENT.contains(e.status()) || failures == MOST_FAILURES) {
+        if (!TRANSIENT_STATUSES.contains(e.status()) || failures == MAX_FAILURES) {
           throw e;
         }
         pause();

@@ -27,7 +27,7 @@ public final class ProjectContext {
         return Optional.empty();
       }
     }
-    return Optional.of(name).filter(SwarmContext::isName);
+    return Optional.of(name).filter(SwarmContext::isValidName);
   }
 
   /** Returns the context that the text of a file names, even if it is not valid YAML. */

@@ -16,15 +16,16 @@ public final class ProjectFiles {
   /** Returns the main file in the directory or its nearest ancestor, then any override file. */
   public static List<Path> in(Path start) {
     for (Path directory = start; directory != null; directory = directory.getParent()) {
-      Optional<Path> main = first(directory, "");
+      Optional<Path> main = firstExisting(directory, "");
       if (main.isPresent()) {
-        return Stream.concat(main.stream(), first(directory, ".override").stream()).toList();
+        return Stream.concat(main.stream(), firstExisting(directory, ".override").stream())
+            .toList();
       }
     }
     return List.of();
   }
 
-  private static Optional<Path> first(Path directory, String infix) {
+  private static Optional<Path> firstExisting(Path directory, String infix) {
     return NAMES.stream()
         .map(name -> directory.resolve(name.replace(".", infix + ".")))
         .filter(Files::isRegularFile)

@@ -24,7 +24,7 @@ public final class ServerSentEvents {
    *
    * @return the last id, which may come without data; empty if there was none
    */
-  public static String read(InputStream stream, BiConsumer<String, String> each)
+  public static String read(InputStream stream, BiConsumer<String, String> consumer)
       throws IOException {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8));
@@ -37,7 +37,7 @@ public final class ServerSentEvents {
       value = value.startsWith(" ") ? value.substring(1) : value;
       if (line.isEmpty()) {
         if (!data.isEmpty()) {
-          each.accept(id, data.substring(0, data.length() - 1));
+          consumer.accept(id, data.substring(0, data.length() - 1));
           data.setLength(0);
         }
       } else if ("id".equals(field)) {

@@ -1,6 +1,6 @@
 package io.skep.cli.client;
 
-import io.skep.cli.client.KnownServices.Listed;
+import io.skep.cli.client.KnownServices.Entry;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -38,8 +38,8 @@ public final class ServiceNames {
   }
 
   private Stream<Match> resolve(KnownServices known, String name) {
-    List<Listed> ofStack = known.ofStack(name);
-    List<Listed> named =
+    List<Entry> ofStack = known.ofStack(name);
+    List<Entry> named =
         known.all().stream()
             .filter(each -> each.name().equals(name) || each.id().equals(name))
             .toList();
@@ -58,7 +58,7 @@ public final class ServiceNames {
         : named.stream().map(each -> match(each, true));
   }
 
-  private static Match match(Listed service, boolean isNamed) {
+  private static Match match(Entry service, boolean isNamed) {
     String stack = service.stack().isEmpty() ? service.name() : service.stack();
     return new Match(service.id(), service.name(), stack, isNamed);
   }

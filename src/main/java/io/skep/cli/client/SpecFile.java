@@ -29,20 +29,20 @@ public final class SpecFile {
    */
   public static ObjectNode read(Path file, PrintWriter warnings) {
     JsonNode json = parse(file);
-    JsonNode one = json.isArray() && json.size() == 1 ? json.path(0) : json;
-    if (!((one.has("Spec") ? one.path("Spec") : one) instanceof ObjectNode spec)) {
+    JsonNode service = json.isArray() && json.size() == 1 ? json.path(0) : json;
+    if (!((service.has("Spec") ? service.path("Spec") : service) instanceof ObjectNode spec)) {
       throw new CommandFailed(file + " has no spec" + EXPECTED);
     }
     if (spec.isEmpty()) {
       throw new CommandFailed(file + " is empty" + EXPECTED);
     }
     List<String> mistyped = new ArrayList<>();
-    for (UnknownKey key : UnknownKey.inService(spec)) {
-      String words = "unknown key " + printable(key.path());
-      if (key.meant() == null) {
-        warnings.println("skep: warning: " + file + ": " + words + " is ignored");
+    for (UnknownKey key : UnknownKey.findInServiceSpec(spec)) {
+      String message = "unknown key " + printable(key.path());
+      if (key.suggestion() == null) {
+        warnings.println("skep: warning: " + file + ": " + message + " is ignored");
       } else {
-        mistyped.add(words + " (expected: " + key.meant() + ")");
+        mistyped.add(message + " (expected: " + key.suggestion() + ")");
       }
     }
     warnings.flush();
@@ -61,12 +61,12 @@ public final class SpecFile {
           .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .readTree(text.isBlank() ? "{}" : text);
     } catch (JsonProcessingException e) {
-      JsonLocation place = e.getLocation();
+      JsonLocation location = e.getLocation();
       // Cut off Jackson's advice about its own settings.
       String reason = e.getOriginalMessage().split(" \\((start marker|bound as|not recognized)")[0];
       throw new CommandFailed(
           file
-              + (place == null ? "" : ": line " + place.getLineNr())
+              + (location == null ? "" : ": line " + location.getLineNr())
               + ": "
               + printable(reason)
               + EXPECTED);

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
  * @param hosts at least one, the managers first
  */
 public record SwarmContext(String name, String swarm, List<Host> hosts) {
-  private static final String FIELD = "io.skep";
+  private static final String METADATA_KEY = "io.skep";
 
   /** How many hosts are tried after the first. A swarm seldom has more than seven managers. */
-  private static final int MAX_OTHERS = 6;
+  private static final int MAX_FALLBACK_HOSTS = 6;
 
   /** A node's SSH address and ID. */
   public record Host(SshAddress address, String node) {}
@@ -37,7 +37,7 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
   }
 
   /** Whether Docker accepts the name for a new context. */
-  public static boolean isName(String name) {
+  public static boolean isValidName(String name) {
     return name.matches("[a-zA-Z0-9][a-zA-Z0-9_.+-]{1,127}") && !name.equals("default");
   }
 
@@ -48,9 +48,9 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
 
   /** Returns the sorted names of all contexts that {@code skep setup} created. */
   public static List<String> names(DockerConfig config) {
-    try (Stream<Path> folders = Files.list(config.folder().resolve("contexts/meta"))) {
-      return folders
-          .flatMap(folder -> read(folder.resolve("meta.json")).stream())
+    try (Stream<Path> directories = Files.list(config.directory().resolve("contexts/meta"))) {
+      return directories
+          .flatMap(directory -> read(directory.resolve("meta.json")).stream())
           .map(SwarmContext::name)
           .sorted()
           .toList();
@@ -67,10 +67,11 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
     } catch (IOException damaged) {
       return Optional.empty();
     }
-    JsonNode own = meta.path("Metadata").path(FIELD);
+    JsonNode skepMetadata = meta.path("Metadata").path(METADATA_KEY);
     Optional<SshAddress> first = SshAddress.parse(meta.at("/Endpoints/docker/Host").asText());
     List<Host> hosts =
-        own.path("hosts")
+        skepMetadata
+            .path("hosts")
             .valueStream()
             .flatMap(
                 host ->
@@ -81,11 +82,12 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
     return hosts.isEmpty() || !first.equals(Optional.of(hosts.getFirst().address()))
         ? Optional.empty()
         : Optional.of(
-            new SwarmContext(meta.path("Name").asText(), own.path("swarm").asText(), hosts));
+            new SwarmContext(
+                meta.path("Name").asText(), skepMetadata.path("swarm").asText(), hosts));
   }
 
-  List<SshAddress> others() {
-    return hosts.stream().skip(1).limit(MAX_OTHERS).map(Host::address).toList();
+  List<SshAddress> fallbackHosts() {
+    return hosts.stream().skip(1).limit(MAX_FALLBACK_HOSTS).map(Host::address).toList();
   }
 
   /** Creates or updates the context. It does not become the current one. */
@@ -96,7 +98,7 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
     if (metadata.path("Description").asText().isEmpty()) {
       metadata.put("Description", "Skep swarm");
     }
-    ArrayNode list = metadata.putObject(FIELD).put("swarm", swarm).putArray("hosts");
+    ArrayNode list = metadata.putObject(METADATA_KEY).put("swarm", swarm).putArray("hosts");
     hosts.forEach(
         host -> list.addObject().put("login", host.address().login()).put("node", host.node()));
     meta.withObject("/Endpoints/docker")

@@ -43,7 +43,7 @@ import org.apache.hc.core5.http.message.MessageSupport;
  */
 final class UnixSocketClient implements DockerHttpClient {
   private final String path;
-  private final Set<Answer> open = ConcurrentHashMap.newKeySet();
+  private final Set<SocketResponse> openResponses = ConcurrentHashMap.newKeySet();
 
   UnixSocketClient(String path) {
     this.path = path;
@@ -51,21 +51,22 @@ final class UnixSocketClient implements DockerHttpClient {
 
   @Override
   public Response execute(Request request) {
-    ClassicHttpRequest sent =
+    ClassicHttpRequest httpRequest =
         new BasicClassicHttpRequest(
             request.method(), (HttpHost) null, URI.create(request.path()).toASCIIString());
-    sent.addHeader("Host", "localhost");
-    request.headers().forEach(sent::addHeader);
+    httpRequest.addHeader("Host", "localhost");
+    request.headers().forEach(httpRequest::addHeader);
     byte[] body = Objects.requireNonNullElse(request.bodyBytes(), new byte[0]);
     if (body.length > 0 || !request.method().matches("GET|HEAD")) {
-      sent.addHeader("Content-Length", body.length);
-      sent.setEntity(new ByteArrayEntity(body, null));
+      httpRequest.addHeader("Content-Length", body.length);
+      httpRequest.setEntity(new ByteArrayEntity(body, null));
     }
     try {
-      Answer answer = new Answer(SocketChannel.open(UnixDomainSocketAddress.of(path)));
-      open.add(answer);
-      answer.exchange(sent);
-      return answer;
+      SocketResponse response =
+          new SocketResponse(SocketChannel.open(UnixDomainSocketAddress.of(path)));
+      openResponses.add(response);
+      response.exchange(httpRequest);
+      return response;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -73,15 +74,15 @@ final class UnixSocketClient implements DockerHttpClient {
 
   @Override
   public void close() {
-    open.forEach(Answer::close);
+    openResponses.forEach(SocketResponse::close);
   }
 
-  private final class Answer implements Response {
+  private final class SocketResponse implements Response {
     private final SocketChannel channel;
     private ClassicHttpResponse response = new BasicClassicHttpResponse(HttpStatus.SC_OK);
     private InputStream body = InputStream.nullInputStream();
 
-    Answer(SocketChannel channel) {
+    SocketResponse(SocketChannel channel) {
       this.channel = channel;
     }
 
@@ -89,7 +90,7 @@ final class UnixSocketClient implements DockerHttpClient {
       try {
         DefaultBHttpClientConnection connection =
             new DefaultBHttpClientConnection(Http1Config.DEFAULT);
-        connection.bind(new Connected(channel));
+        connection.bind(new ChannelSocket(channel));
         send(connection, request);
         response = connection.receiveResponseHeader();
         if (response == null) {
@@ -136,14 +137,14 @@ final class UnixSocketClient implements DockerHttpClient {
       return new FilterInputStream(body) {
         @Override
         public void close() {
-          Answer.this.close();
+          SocketResponse.this.close();
         }
       };
     }
 
     @Override
     public void close() {
-      open.remove(this);
+      openResponses.remove(this);
       try {
         channel.close();
       } catch (IOException _) {
@@ -153,10 +154,10 @@ final class UnixSocketClient implements DockerHttpClient {
   }
 
   /** Adapts a channel to the {@link Socket} that Apache HttpCore requires. */
-  private static final class Connected extends Socket {
+  private static final class ChannelSocket extends Socket {
     private final SocketChannel channel;
 
-    Connected(SocketChannel channel) throws SocketException {
+    ChannelSocket(SocketChannel channel) throws SocketException {
       super((SocketImpl) null);
       this.channel = channel;
     }

@@ -23,11 +23,11 @@ import java.util.regex.Pattern;
  */
 record BaseImages(Map<String, String> tags) {
   private static final Pattern ARG = Pattern.compile("(?im)^[ \\t]*ARG[ \\t]+(.*)$");
-  private static final Pattern DEFAULT = Pattern.compile("(\\w+)=(\"[^\"]*\"|'[^']*'|\\S*)");
+  private static final Pattern ARG_DEFAULT = Pattern.compile("(\\w+)=(\"[^\"]*\"|'[^']*'|\\S*)");
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?::?-([^}]*))?})");
   private static final Pattern STAGE = Pattern.compile("(?im)^[ \\t]*FROM\\s.*\\sAS[ \\t]+(\\S+)");
-  private static final Pattern REFERENCE =
+  private static final Pattern IMAGE_REFERENCE =
       Pattern.compile(
           "(?im)(^(?:\\xEF\\xBB\\xBF)?[ \\t]*FROM(?:[\\s\\\\]+--\\S+)*[\\s\\\\]+|--from=|--mount=\\S*?\\bfrom=)([^\\s,]+)");
 
@@ -42,7 +42,7 @@ record BaseImages(Map<String, String> tags) {
         .path("args")
         .forEachEntry(
             (name, value) ->
-                arguments.put(name, value.isNull() ? variables.apply(name) : literal(value)));
+                arguments.put(name, value.isNull() ? variables.apply(name) : unescape(value)));
     if (build.get("additional_contexts") instanceof ObjectNode contexts) {
       for (Map.Entry<String, JsonNode> each : List.copyOf(contexts.properties())) {
         String image = each.getValue().asText().replaceFirst("^docker-image://", "");
@@ -53,27 +53,27 @@ record BaseImages(Map<String, String> tags) {
         }
       }
     }
-    String context = literal(build.path("context"));
+    String context = unescape(build.path("context"));
     if (build.hasNonNull("dockerfile_inline")) {
       build.put(
           "dockerfile_inline",
-          replaced(literal(build.path("dockerfile_inline")), arguments).replace("$", "$$"));
+          withBuildTags(unescape(build.path("dockerfile_inline")), arguments).replace("$", "$$"));
     } else if (!Builds.isRemote(context)) {
       Path file =
           Path.of(context)
               .resolve(
                   build.hasNonNull("dockerfile")
-                      ? literal(build.path("dockerfile"))
+                      ? unescape(build.path("dockerfile"))
                       : "Dockerfile");
       // Latin-1 preserves every byte. A missing file is left for the builder to report.
       String text =
           Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-      String changed = replaced(text, arguments);
+      String changed = withBuildTags(text, arguments);
       if (!changed.equals(text)) {
         Files.writeString(copy, changed, StandardCharsets.ISO_8859_1);
-        Path ignored = Path.of(file + ".dockerignore");
-        if (Files.exists(ignored)) {
-          Files.copy(ignored, Path.of(copy + ".dockerignore"));
+        Path ignoreFile = Path.of(file + ".dockerignore");
+        if (Files.exists(ignoreFile)) {
+          Files.copy(ignoreFile, Path.of(copy + ".dockerignore"));
         }
         build.put("dockerfile", copy.toString().replace("$", "$$"));
       }
@@ -81,23 +81,23 @@ record BaseImages(Map<String, String> tags) {
   }
 
   /** Undoes Compose's escaping of the dollar sign. */
-  private static String literal(JsonNode value) {
+  private static String unescape(JsonNode value) {
     return value.asText().replace("$$", "$");
   }
 
   /** Returns the Dockerfile with build tags in {@code FROM}, {@code --from} and {@code --mount}. */
-  String replaced(String dockerfile, Map<String, String> arguments) {
+  String withBuildTags(String dockerfile, Map<String, String> arguments) {
     Map<String, String> values = new HashMap<>(arguments);
     values.values().removeIf(String::isEmpty);
     ARG.matcher(dockerfile)
         .results()
-        .flatMap(line -> DEFAULT.matcher(line.group(1)).results())
-        .forEach(it -> values.putIfAbsent(it.group(1), expanded(it.group(2), values)));
-    return REFERENCE
+        .flatMap(line -> ARG_DEFAULT.matcher(line.group(1)).results())
+        .forEach(it -> values.putIfAbsent(it.group(1), expandVariables(it.group(2), values)));
+    return IMAGE_REFERENCE
         .matcher(dockerfile)
         .replaceAll(
             found -> {
-              String image = expanded(found.group(2), values);
+              String image = expandVariables(found.group(2), values);
               boolean isStage =
                   STAGE
                       .matcher(dockerfile.substring(0, found.start()))
@@ -108,7 +108,7 @@ record BaseImages(Map<String, String> tags) {
             });
   }
 
-  private static String expanded(String text, Map<String, String> values) {
+  private static String expandVariables(String text, Map<String, String> values) {
     return VARIABLE
         .matcher(text.replaceAll("[\"']", ""))
         .replaceAll(

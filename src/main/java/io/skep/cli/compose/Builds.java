@@ -18,34 +18,36 @@ import java.util.TreeSet;
  * JSON tree) with absolute paths. As in any model, {@code $$} stands for a dollar sign.
  */
 final class Builds {
-  private final ObjectNode own;
-  private final Set<String> namedHere = new TreeSet<>();
+  private final ObjectNode buildModel;
+  private final Set<String> generatedNames = new TreeSet<>();
 
   /**
    * Extracts the builds, and modifies the given model: generates missing image names, and removes
    * the secrets that only builds use, so that they do not reach the swarm.
    */
   Builds(ObjectNode model, String project, Path directory) {
-    own = model.objectNode();
-    ObjectNode services = own.putObject("services");
+    buildModel = model.objectNode();
+    ObjectNode services = buildModel.putObject("services");
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
       if (entry.getValue() instanceof ObjectNode service && service.hasNonNull("build")) {
         if (service.path("image").asText("").isEmpty()) {
           service.put("image", project + "-" + entry.getKey().toLowerCase(Locale.ROOT));
-          namedHere.add(service.path("image").asText());
+          generatedNames.add(service.path("image").asText());
         }
         ObjectNode copy = service.deepCopy().retain("image", "platform", "depends_on");
-        services.set(entry.getKey(), copy.set("build", absolute(service.path("build"), directory)));
+        services.set(
+            entry.getKey(),
+            copy.set("build", withAbsoluteContext(service.path("build"), directory)));
       }
     }
     moveSecrets(model);
   }
 
-  private ObjectNode absolute(JsonNode written, Path directory) {
+  private ObjectNode withAbsoluteContext(JsonNode section, Path directory) {
     ObjectNode build =
-        written instanceof ObjectNode keys
+        section instanceof ObjectNode keys
             ? keys.deepCopy()
-            : own.objectNode().put("context", written.asText());
+            : buildModel.objectNode().put("context", section.asText());
     String context = build.path("context").asText("");
     if (!isRemote(context)) {
       Path base = Path.of(directory.toString().replace("$", "$$"));
@@ -59,21 +61,23 @@ final class Builds {
   }
 
   private void moveSecrets(ObjectNode model) {
-    Set<String> inSwarm = new HashSet<>(model.path("volumes").findValuesAsText("secret"));
+    Set<String> usedInSwarm = new HashSet<>(model.path("volumes").findValuesAsText("secret"));
     model
         .path("services")
-        .forEach(service -> inSwarm.addAll(service.path("secrets").findValuesAsText("source")));
-    List<String> ofBuilds =
-        own.path("services")
+        .forEach(service -> usedInSwarm.addAll(service.path("secrets").findValuesAsText("source")));
+    List<String> usedByBuilds =
+        buildModel
+            .path("services")
             .valueStream()
             .flatMap(service -> service.at("/build/secrets").valueStream())
             .map(secret -> secret.path("source").asText(secret.asText()))
             .toList();
-    for (String key : ofBuilds) {
+    for (String key : usedByBuilds) {
       if (model.path("secrets").get(key) instanceof ObjectNode declared) {
-        own.withObjectProperty("secrets")
+        buildModel
+            .withObjectProperty("secrets")
             .set(key, declared.deepCopy().retain("file", "environment"));
-        if (!inSwarm.contains(key)) {
+        if (!usedInSwarm.contains(key)) {
           model.withObjectProperty("secrets").remove(key);
         }
       }
@@ -81,8 +85,8 @@ final class Builds {
   }
 
   /** Copies the {@code build} sections from Compose's model; the Docker CLI drops some keys. */
-  static void copy(JsonNode composed, ObjectNode model) {
-    composed
+  static void copyBuildSections(JsonNode composeModel, ObjectNode model) {
+    composeModel
         .path("services")
         .forEachEntry(
             (name, service) -> {
@@ -93,18 +97,19 @@ final class Builds {
             });
   }
 
-  Set<String> namedHere() {
-    return namedHere;
+  Set<String> generatedNames() {
+    return generatedNames;
   }
 
   Set<String> images() {
     Set<String> images = new TreeSet<>();
-    own.path("services").forEach(service -> images.add(service.path("image").asText()));
+    buildModel.path("services").forEach(service -> images.add(service.path("image").asText()));
     return images;
   }
 
-  List<String> furtherNames(String image) {
-    return own.path("services")
+  List<String> extraTags(String image) {
+    return buildModel
+        .path("services")
         .valueStream()
         .filter(service -> service.path("image").asText().equals(image))
         .flatMap(service -> service.at("/build/tags").valueStream())
@@ -113,22 +118,24 @@ final class Builds {
         .toList();
   }
 
-  boolean awaitsBuild(String name) {
-    return awaited(own.path("services").path(name)).stream().anyMatch(own.path("services")::has);
+  boolean dependsOnBuild(String name) {
+    return dependencies(buildModel.path("services").path(name)).stream()
+        .anyMatch(buildModel.path("services")::has);
   }
 
-  private static List<String> awaited(JsonNode service) {
-    JsonNode awaited = service.path("depends_on");
-    return awaited.isArray()
-        ? awaited.valueStream().map(JsonNode::asText).toList()
-        : awaited.propertyStream().map(Map.Entry::getKey).toList();
+  private static List<String> dependencies(JsonNode service) {
+    JsonNode dependsOn = service.path("depends_on");
+    return dependsOn.isArray()
+        ? dependsOn.valueStream().map(JsonNode::asText).toList()
+        : dependsOn.propertyStream().map(Map.Entry::getKey).toList();
   }
 
   /** Returns the variables that supply build secrets and build arguments without a value. */
   Set<String> variables() {
     Set<String> names = new TreeSet<>();
-    own.path("secrets").forEach(secret -> names.add(secret.path("environment").asText()));
-    own.path("services")
+    buildModel.path("secrets").forEach(secret -> names.add(secret.path("environment").asText()));
+    buildModel
+        .path("services")
         .valueStream()
         .flatMap(service -> service.at("/build/args").propertyStream())
         .filter(argument -> argument.getValue().isNull())
@@ -143,26 +150,27 @@ final class Builds {
    * @throws IOException if two different builds have the same image
    */
   ObjectNode ordered() throws IOException {
-    ObjectNode ordered = own.deepCopy();
+    ObjectNode ordered = buildModel.deepCopy();
     ObjectNode services = ordered.putObject("services");
     Set<String> seen = new HashSet<>();
-    Map<String, String> builders = new HashMap<>();
-    for (Map.Entry<String, JsonNode> service : own.path("services").properties()) {
-      add(service.getKey(), services, seen, builders);
+    Map<String, String> serviceByImage = new HashMap<>();
+    for (Map.Entry<String, JsonNode> service : buildModel.path("services").properties()) {
+      add(service.getKey(), services, seen, serviceByImage);
     }
     return ordered;
   }
 
-  private void add(String name, ObjectNode services, Set<String> seen, Map<String, String> builders)
+  private void add(
+      String name, ObjectNode services, Set<String> seen, Map<String, String> serviceByImage)
       throws IOException {
-    if (!(own.path("services").get(name) instanceof ObjectNode service) || !seen.add(name)) {
+    if (!(buildModel.path("services").get(name) instanceof ObjectNode service) || !seen.add(name)) {
       return;
     }
-    for (String other : awaited(service)) {
-      add(other, services, seen, builders);
+    for (String other : dependencies(service)) {
+      add(other, services, seen, serviceByImage);
     }
     String image = service.path("image").asText();
-    String first = builders.putIfAbsent(ImageName.familiar(image), name);
+    String first = serviceByImage.putIfAbsent(ImageName.familiar(image), name);
     if (first == null) {
       services.set(name, service.deepCopy().without("depends_on"));
     } else if (!services.path(first).path("build").equals(service.path("build"))) {

@@ -23,14 +23,14 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
 
   static ChosenFiles of(Shell shell, List<String> compose, List<String> env, Consumer<String> warn)
       throws IOException {
-    List<Path> named =
+    List<Path> envFiles =
         paths(shell, env.isEmpty() ? List.of(shell.variable("COMPOSE_ENV_FILES").split(",")) : env);
     if (compose.contains("") || env.contains("")) {
       throw new IOException("a file name is empty (expected: a path such as compose.yaml)");
     }
     List<Path> files =
         compose.isEmpty()
-            ? defaults(shell, orDotEnv(shell, named, shell.directory()), warn)
+            ? defaultComposeFiles(shell, orDotEnv(shell, envFiles, shell.directory()), warn)
             : paths(shell, compose);
     Path first = files.getFirst();
     boolean piped =
@@ -39,9 +39,9 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
             || !Files.isRegularFile(first);
     Path directory = piped ? shell.directory() : Objects.requireNonNull(first.getParent());
     if (compose.isEmpty()) {
-      named = orDotEnv(shell, named, shell.directory());
+      envFiles = orDotEnv(shell, envFiles, shell.directory());
     }
-    return new ChosenFiles(directory, files, orDotEnv(shell, named, directory));
+    return new ChosenFiles(directory, files, orDotEnv(shell, envFiles, directory));
   }
 
   private static List<Path> paths(Shell shell, List<String> names) {
@@ -51,15 +51,15 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
         .toList();
   }
 
-  private static List<Path> orDotEnv(Shell shell, List<Path> named, Path directory) {
+  private static List<Path> orDotEnv(Shell shell, List<Path> envFiles, Path directory) {
     Path file = directory.resolve(".env");
     boolean disabled = shell.variable("COMPOSE_DISABLE_ENV_FILE").matches("(?i)1|true");
-    return named.isEmpty() && !disabled && Files.exists(file) && !Files.isDirectory(file)
+    return envFiles.isEmpty() && !disabled && Files.exists(file) && !Files.isDirectory(file)
         ? List.of(file)
-        : named;
+        : envFiles;
   }
 
-  private static List<Path> defaults(Shell shell, List<Path> env, Consumer<String> warn)
+  private static List<Path> defaultComposeFiles(Shell shell, List<Path> env, Consumer<String> warn)
       throws IOException {
     Map<String, String> variables = new HashMap<>();
     for (Path file : env) {

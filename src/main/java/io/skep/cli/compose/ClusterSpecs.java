@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 final class ClusterSpecs {
   static final String KEY = "x-cluster-spec";
 
-  private static final Pattern KNOWN =
+  private static final Pattern KNOWN_KEYS =
       Pattern.compile(
           "group|access_mode|scope|sharing|mount_volume|fs_type|mount_flags|availability"
               + "|accessibility_requirements|requisite|preferred|segments|secrets|key|secret"
@@ -48,14 +48,14 @@ final class ClusterSpecs {
         });
   }
 
-  private static void restore(JsonNode written, JsonNode kept) {
+  private static void restore(JsonNode written, JsonNode parsed) {
     for (int i = 0; written.isArray() && i < written.size(); i++) {
-      restore(written.path(i), kept.path(i));
+      restore(written.path(i), parsed.path(i));
     }
-    if (kept instanceof ObjectNode object) {
+    if (parsed instanceof ObjectNode object) {
       written.forEachEntry(
           (key, value) -> {
-            if (!KNOWN.matcher(key).matches() && !key.equals("<<")) {
+            if (!KNOWN_KEYS.matcher(key).matches() && !key.equals("<<")) {
               object.putIfAbsent(key, value);
             } else if (!key.equals("segments")) {
               restore(value, object.path(key));

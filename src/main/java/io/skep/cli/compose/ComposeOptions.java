@@ -65,18 +65,21 @@ public final class ComposeOptions {
   /**
    * Reads the files.
    *
-   * @param ofSwarm returns the format that the swarm already fixes for the stack, if any; called
-   *     only if needed
+   * @param formatInSwarm returns the format that the swarm already fixes for the stack, if any;
+   *     called only if needed
    * @param warn receives single lines without control characters
    * @throws CommandFailed if the files cannot be read, or no tool to read them is installed
    */
   public ComposeFiles read(
-      String stack, Supplier<Optional<FileFormat>> ofSwarm, Consumer<String> warn) {
-    return read(stack, ofSwarm, warn, Shell.current());
+      String stack, Supplier<Optional<FileFormat>> formatInSwarm, Consumer<String> warn) {
+    return read(stack, formatInSwarm, warn, Shell.current());
   }
 
   ComposeFiles read(
-      String stack, Supplier<Optional<FileFormat>> ofSwarm, Consumer<String> warn, Shell shell) {
+      String stack,
+      Supplier<Optional<FileFormat>> formatInSwarm,
+      Consumer<String> warn,
+      Shell shell) {
     if (!readAs.matches("|compose|stack")) {
       throw new CommandFailed(
           "--read-as: " + PlainText.quoted(readAs) + " (expected: compose or stack)");
@@ -85,8 +88,8 @@ public final class ComposeOptions {
     try (Sources sources = new Sources()) {
       try {
         sources.load(ChosenFiles.of(shell, files, envFiles, warnings::add), shell);
-        String context = sources.survey().declaredContext();
-        if (!context.isEmpty() && !SwarmContext.isName(context)) {
+        String context = sources.scan().declaredContext();
+        if (!context.isEmpty() && !SwarmContext.isValidName(context)) {
           throw new IOException(
               "%s: %s (expected: the name of a Docker context, without variables)"
                   .formatted(ProjectContext.KEY, PlainText.quoted(context)));
@@ -94,7 +97,7 @@ public final class ComposeOptions {
         onContext.accept(context);
         ComposeFiles read =
             new ComposeReader(shell, sources, warnings::add)
-                .read(stack, profiles, () -> format(sources.survey(), ofSwarm));
+                .read(stack, profiles, () -> fixedFormat(sources.scan(), formatInSwarm));
         ObjectNode body = read.body();
         if (!readAs.isEmpty()) {
           body.put("readAs", readAs);
@@ -105,9 +108,11 @@ public final class ComposeOptions {
         }
         return read;
       } catch (IOException | InvalidPathException e) {
-        throw new CommandFailed(PlainText.line(sources.original(String.valueOf(e.getMessage()))));
+        throw new CommandFailed(
+            PlainText.line(sources.withOriginalPaths(String.valueOf(e.getMessage()))));
       } finally {
-        warnings.forEach(warning -> warn.accept(PlainText.line(sources.original(warning))));
+        warnings.forEach(
+            warning -> warn.accept(PlainText.line(sources.withOriginalPaths(warning))));
       }
     } catch (IOException e) {
       throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
@@ -115,8 +120,11 @@ public final class ComposeOptions {
   }
 
   /** Returns the format if an option, a key or the swarm fixes it; it selects the tool. */
-  private Optional<FileFormat> format(Survey survey, Supplier<Optional<FileFormat>> ofSwarm) {
-    return FileFormat.named(readAs).or(() -> FileFormat.named(survey.declaredFormat())).or(ofSwarm);
+  private Optional<FileFormat> fixedFormat(
+      ComposeScan scan, Supplier<Optional<FileFormat>> formatInSwarm) {
+    return FileFormat.named(readAs)
+        .or(() -> FileFormat.named(scan.declaredFormat()))
+        .or(formatInSwarm);
   }
 
   /** Returns the format of a deployed stack, given its services; empty if there are none. */

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.compose.FileFormat;
-import io.skep.compose.FormatSigns;
+import io.skep.compose.FormatDetection;
 import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class ComposeReader {
   /** Variables that would change how the Docker CLI itself runs. */
-  private static final Pattern OF_THE_PROGRAM =
+  private static final Pattern CLI_CONTROL_VARIABLES =
       Pattern.compile(
           "(LD|DYLD)_.*|GCONV_PATH|BASH_ENV|DOCKER_(CONFIG|CERT_PATH|TLS|TLS_VERIFY|CLI_.*)");
 
@@ -42,56 +42,60 @@ final class ComposeReader {
     this.compose = ComposeTool.find(shell, sources);
   }
 
-  ComposeFiles read(String stack, List<String> named, Supplier<Optional<FileFormat>> settled)
+  ComposeFiles read(
+      String stack, List<String> requestedProfiles, Supplier<Optional<FileFormat>> fixedFormat)
       throws IOException {
     Map<String, String> variables =
         compose.isPresent() ? compose.get().variables(stack, sources.envFiles()) : plainVariables();
     variables.keySet().removeAll(shell.variables().keySet());
     String listed = variables.getOrDefault("COMPOSE_PROFILES", shell.variable("COMPOSE_PROFILES"));
     List<String> profiles =
-        named.isEmpty()
+        requestedProfiles.isEmpty()
             ? Stream.of(listed.split(","))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList()
-            : named;
+            : requestedProfiles;
     ObjectNode model =
         (ObjectNode)
-            YamlTree.withTexts(model(stack, profiles, variables, settled.get()), sources::original);
+            YamlTree.mapStrings(
+                model(stack, profiles, variables, fixedFormat.get()), sources::withOriginalPaths);
     model.put("name", stack);
     ProjectOrigins.addTo(
         model, sources, name -> variables.getOrDefault(name, shell.variable(name)));
-    if (!sources.survey().declaredFormat().isEmpty()) {
-      model.put(FileFormat.KEY, sources.survey().declaredFormat());
+    if (!sources.scan().declaredFormat().isEmpty()) {
+      model.put(FileFormat.KEY, sources.scan().declaredFormat());
     }
-    Set<String> known = new HashSet<>(Set.of("*"));
+    Set<String> knownProfiles = new HashSet<>(Set.of("*"));
     model
         .path("services")
-        .forEach(service -> service.path("profiles").forEach(name -> known.add(name.asText())));
+        .forEach(
+            service -> service.path("profiles").forEach(name -> knownProfiles.add(name.asText())));
     profiles.stream()
-        .filter(name -> !known.contains(name))
+        .filter(name -> !knownProfiles.contains(name))
         .forEach(name -> warn.accept("no service has the profile " + PlainText.quoted(name)));
     String project = ComposeTool.projectName(stack);
-    Path directory = Path.of(sources.original(sources.directory().toString()));
+    Path directory = Path.of(sources.withOriginalPaths(sources.directory().toString()));
     ImageBuilder builder =
         new ImageBuilder(
             new Builds(model, project, directory),
             project,
-            shell.in(directory),
+            shell.withDirectory(directory),
             compose.filter(tool -> !tool.legacy()).map(ComposeTool::program).orElse(List.of()),
             variables);
     ObjectNode body = model.objectNode().set("compose", model);
-    Contents contents = new Contents(shell, variables, ofIncludes(stack, model), warn);
-    body.set("secrets", contents.of(model, "secrets"));
-    body.set("configs", contents.of(model, "configs"));
+    PayloadReader contents =
+        new PayloadReader(shell, variables, secretsFromIncludes(stack, model), warn);
+    body.set("secrets", contents.readSection(model, "secrets"));
+    body.set("configs", contents.readSection(model, "configs"));
     return new ComposeFiles(body, builder);
   }
 
   /** Returns, by secret key, the values that the env files of included files give to secrets. */
-  private Map<String, String> ofIncludes(String stack, JsonNode model) throws IOException {
+  private Map<String, String> secretsFromIncludes(String stack, JsonNode model) throws IOException {
     Map<String, String> values = new HashMap<>();
     for (Map.Entry<String, JsonNode> secret : model.path("secrets").properties()) {
-      Map<Path, String> files = sources.survey().envFilesOf(secret.getKey());
+      Map<Path, String> files = sources.scan().envFilesOf(secret.getKey());
       String name = secret.getValue().path("environment").asText();
       if (!files.isEmpty() && !name.isEmpty() && compose.isPresent()) {
         values.put(
@@ -106,89 +110,92 @@ final class ComposeReader {
       String stack,
       List<String> profiles,
       Map<String, String> variables,
-      Optional<FileFormat> settled)
+      Optional<FileFormat> fixedFormat)
       throws IOException {
-    Survey survey = sources.survey();
-    boolean asCompose = settled.equals(Optional.of(FileFormat.COMPOSE));
-    if (survey.needsCompose()) {
-      return onlyByCompose("only Compose can read these files", stack, profiles, settled);
+    ComposeScan scan = sources.scan();
+    boolean asCompose = fixedFormat.equals(Optional.of(FileFormat.COMPOSE));
+    if (scan.needsCompose()) {
+      return readWithComposeOnly("only Compose can read these files", stack, profiles, fixedFormat);
     }
     if (asCompose && compose.isPresent()) {
       return compose.get().model(stack, profiles, warn);
     }
-    Map<String, String> passed = new HashMap<>(variables);
+    Map<String, String> cliVariables = new HashMap<>(variables);
     for (String name :
-        variables.keySet().stream().filter(OF_THE_PROGRAM.asMatchPredicate()).toList()) {
-      passed.remove(name);
+        variables.keySet().stream().filter(CLI_CONTROL_VARIABLES.asMatchPredicate()).toList()) {
+      cliVariables.remove(name);
       Pattern use =
           Pattern.compile("(?m)\\$\\{?" + name + "\\b|\\b" + name + "\\b(?!=|:[ \\t]*[^\\s,}])");
-      if (survey.texts().values().stream().anyMatch(use.asPredicate())) {
-        return required("only Compose can take " + name + " from a file")
+      if (scan.texts().values().stream().anyMatch(use.asPredicate())) {
+        return requireCompose("only Compose can take " + name + " from a file")
             .model(stack, profiles, warn);
       }
     }
-    Optional<StackConfig> config = StackConfig.run(shell, sources, passed);
+    Optional<StackConfig> config = StackConfig.run(shell, sources, cliVariables);
     if (config.isEmpty()) {
-      return required("no tool for Compose files is on the PATH").model(stack, profiles, warn);
+      return requireCompose("no tool for Compose files is on the PATH")
+          .model(stack, profiles, warn);
     }
     if (!config.get().succeeded()) {
-      return onlyByCompose(config.get().failure(), stack, profiles, settled);
+      return readWithComposeOnly(config.get().failure(), stack, profiles, fixedFormat);
     }
-    JsonNode plain = config.get().model(MissingNode.getInstance());
+    JsonNode stackModel = config.get().model(MissingNode.getInstance());
     // An error in a Compose file must not cause it to be read as a stack file.
     boolean needsCompose =
-        settled.isEmpty()
-            && FormatSigns.ofCompose(plain).isPresent()
-            && FormatSigns.ofSwarm(plain).isEmpty();
-    JsonNode composed = secondReading(stack, profiles, needsCompose);
-    ObjectNode model = config.get().model(composed);
-    ClusterSpecs.restore(survey.volumes(), model);
-    String takenBy = compose.isPresent() && !composed.isObject() ? "stack" : "both";
+        fixedFormat.isEmpty()
+            && FormatDetection.composeEvidence(stackModel).isPresent()
+            && FormatDetection.swarmEvidence(stackModel).isEmpty();
+    JsonNode composeModel = tryReadWithCompose(stack, profiles, needsCompose);
+    ObjectNode model = config.get().model(composeModel);
+    ClusterSpecs.restore(scan.volumes(), model);
+    String acceptedBy = compose.isPresent() && !composeModel.isObject() ? "stack" : "both";
     if (asCompose
-        || (settled.isEmpty() && takenBy.equals("both") && FormatSigns.ofSwarm(model).isEmpty())) {
-      return (composed instanceof ObjectNode read ? read : withoutCompose(model))
-          .put(FormatSigns.TAKEN_BY, takenBy);
+        || (fixedFormat.isEmpty()
+            && acceptedBy.equals("both")
+            && FormatDetection.swarmEvidence(model).isEmpty())) {
+      return (composeModel instanceof ObjectNode read ? read : withoutCompose(model))
+          .put(FormatDetection.ACCEPTED_BY, acceptedBy);
     }
-    keepEmpty(model, composed, variables.keySet());
-    Builds.copy(composed, model);
-    if (composed.isObject() && !compose.orElseThrow().legacy()) {
-      Disagreements.report(model, composed, warn);
+    restoreEmptyValues(model, composeModel, variables.keySet());
+    Builds.copyBuildSections(composeModel, model);
+    if (composeModel.isObject() && !compose.orElseThrow().legacy()) {
+      Disagreements.report(model, composeModel, warn);
     } else {
-      survey
-          .lostInStacks()
+      scan.droppedByStackConfig()
           .forEach(path -> warn.accept(path + ": ignored, as by docker stack deploy"));
     }
-    return model.put(FormatSigns.TAKEN_BY, takenBy);
+    return model.put(FormatDetection.ACCEPTED_BY, acceptedBy);
   }
 
-  private ObjectNode onlyByCompose(
-      String reason, String stack, List<String> profiles, Optional<FileFormat> settled)
+  private ObjectNode readWithComposeOnly(
+      String reason, String stack, List<String> profiles, Optional<FileFormat> fixedFormat)
       throws IOException {
-    ObjectNode model = required(reason).model(stack, profiles, warn);
-    if (settled.equals(Optional.of(FileFormat.STACK))) {
+    ObjectNode model = requireCompose(reason).model(stack, profiles, warn);
+    if (fixedFormat.equals(Optional.of(FileFormat.STACK))) {
       sources
-          .survey()
-          .intricateEnvFiles()
-          .forEach(place -> warn.accept(place + ": Compose interprets its quotes, $ and #"));
+          .scan()
+          .complexEnvLines()
+          .forEach(location -> warn.accept(location + ": Compose interprets its quotes, $ and #"));
     }
-    return model.put(FormatSigns.TAKEN_BY, "compose");
+    return model.put(FormatDetection.ACCEPTED_BY, "compose");
   }
 
   /** Accepts the Docker CLI's model in place of Compose's if the two are known to agree. */
   private ObjectNode withoutCompose(ObjectNode model) throws IOException {
-    Survey survey = sources.survey();
-    Optional<String> doubt =
-        Stream.of(survey.intricateEnvFiles(), survey.lostInStacks())
+    ComposeScan scan = sources.scan();
+    Optional<String> disagreement =
+        Stream.of(scan.complexEnvLines(), scan.droppedByStackConfig())
             .flatMap(Set::stream)
             .findFirst()
             .or(() -> Optional.of("several files").filter(_ -> sources.composeFiles().size() > 1));
-    if (doubt.isPresent()) {
-      throw missing("without --read-as stack, only Compose can read " + doubt.get());
+    if (disagreement.isPresent()) {
+      throw composeMissingError(
+          "without --read-as stack, only Compose can read " + disagreement.get());
     }
     return model;
   }
 
-  private JsonNode secondReading(String stack, List<String> profiles, boolean required)
+  private JsonNode tryReadWithCompose(String stack, List<String> profiles, boolean required)
       throws IOException {
     try {
       return compose.isPresent()
@@ -204,14 +211,15 @@ final class ComposeReader {
   }
 
   /** Undoes the Docker CLI's filling of empty values with variables from {@code .env}. */
-  private static void keepEmpty(ObjectNode model, JsonNode composed, Set<String> fromFiles) {
-    composed
+  private static void restoreEmptyValues(
+      ObjectNode model, JsonNode composeModel, Set<String> envFileVariables) {
+    composeModel
         .path("services")
         .forEachEntry(
             (name, service) -> {
               if (model.path("services").path(name).path("environment")
                   instanceof ObjectNode environment) {
-                fromFiles.stream()
+                envFileVariables.stream()
                     .filter(key -> "".equals(service.path("environment").path(key).textValue()))
                     .filter(key -> !environment.path(key).asText().matches("''|\"\""))
                     .forEach(key -> environment.put(key, ""));
@@ -219,21 +227,22 @@ final class ComposeReader {
             });
   }
 
-  private ComposeTool required(String reason) throws IOException {
-    return compose.orElseThrow(() -> missing(reason));
+  private ComposeTool requireCompose(String reason) throws IOException {
+    return compose.orElseThrow(() -> composeMissingError(reason));
   }
 
-  private static IOException missing(String reason) {
+  private static IOException composeMissingError(String reason) {
     return new IOException(
-        reason + "; " + ComposeTool.INSTALL + ", or Debian's package docker-compose");
+        reason + "; " + ComposeTool.INSTALL_HINT + ", or Debian's package docker-compose");
   }
 
   private Map<String, String> plainVariables() throws IOException {
     Map<String, String> variables = new HashMap<>();
     for (Map.Entry<Path, String> file : sources.envFiles().entrySet()) {
-      Optional<Integer> line = EnvText.firstIntricateLine(file.getValue());
+      Optional<Integer> line = EnvText.firstComplexLine(file.getValue());
       if (line.isPresent()) {
-        throw missing(file.getKey() + ": line " + line.get() + " is more than a plain NAME=VALUE");
+        throw composeMissingError(
+            file.getKey() + ": line " + line.get() + " is more than a plain NAME=VALUE");
       }
       variables.putAll(EnvText.plainValues(file.getValue()));
     }

@@ -23,11 +23,11 @@ import java.util.stream.Stream;
 record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
   private static final Pattern SERVICE_KEY = Pattern.compile("x-skep(?!-format|-context)");
 
-  static final String INSTALL =
+  static final String INSTALL_HINT =
       "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
 
   /** Warnings about Compose's own behavior, which do not apply to a swarm. */
-  private static final Pattern IRRELEVANT =
+  private static final Pattern IRRELEVANT_WARNINGS =
       Pattern.compile("`version` is obsolete|Compose does not support|sub-keys are not supported");
 
   static Optional<ComposeTool> find(Shell shell, Sources sources) throws IOException {
@@ -36,8 +36,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     shell.find("docker-compose").ifPresent(program -> programs.add(List.of(program)));
     Map<String, String> variables = new HashMap<>(shell.variables());
     // Compose needs no engine to read files, but would still log in to an ssh:// host.
-    if (sources.survey().texts().values().stream()
-        .noneMatch(text -> text.contains("DOCKER_HOST"))) {
+    if (sources.scan().texts().values().stream().noneMatch(text -> text.contains("DOCKER_HOST"))) {
       variables.put("DOCKER_HOST", "unix:///dev/null");
       variables.remove("DOCKER_TLS_VERIFY");
     }
@@ -72,16 +71,16 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
                 entry -> ((ObjectNode) service.getValue()).set(entry.getKey(), entry.getValue()));
       }
     }
-    return legacy ? LegacyModel.modernised(model, profiles) : model;
+    return legacy ? LegacyModel.toLongSyntax(model, profiles) : model;
   }
 
   private boolean mayHaveServiceKeys() {
-    return sources.survey().texts().values().stream().anyMatch(SERVICE_KEY.asPredicate());
+    return sources.scan().texts().values().stream().anyMatch(SERVICE_KEY.asPredicate());
   }
 
   private boolean mayHaveClusterVolumes(JsonNode model) {
     return model.path("services").findValuesAsText("type").contains("cluster")
-        || sources.survey().texts().values().stream()
+        || sources.scan().texts().values().stream()
             .anyMatch(text -> text.contains(ClusterSpecs.KEY));
   }
 
@@ -95,7 +94,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
           probe.withObject("/services/probe").put("image", "none").putArray("environment")::add);
       config(
               stack,
-              List.of("--file=" + sources.scratch("variables.yaml", probe.toString())),
+              List.of("--file=" + sources.writeTempFile("variables.yaml", probe.toString())),
               envFiles,
               "json",
               _ -> {})
@@ -120,7 +119,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     command.add("--project-directory=" + sources.directory());
     command.addAll(options);
     if (legacy) {
-      Path joined = sources.scratch("joined.env", String.join("\n", envFiles.values()));
+      Path joined = sources.writeTempFile("joined.env", String.join("\n", envFiles.values()));
       command.addAll(List.of("--env-file=" + joined, "config"));
     } else {
       envFiles.keySet().forEach(file -> command.add("--env-file=" + file));
@@ -134,8 +133,8 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
               "--no-consistency"));
     }
     ToolOutput output = shell.run(command, "");
-    for (String recent : List.of("--all-resources", "--no-consistency")) {
-      if (output.failure().contains("unknown flag: " + recent) && command.remove(recent)) {
+    for (String newerFlag : List.of("--all-resources", "--no-consistency")) {
+      if (output.failure().contains("unknown flag: " + newerFlag) && command.remove(newerFlag)) {
         output = shell.run(command, "");
       }
     }
@@ -145,10 +144,10 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
           .forEach(warn);
       throw new IOException(
           legacy
-              ? "docker-compose 1: " + output.failure() + " (for newer keys, " + INSTALL + ")"
+              ? "docker-compose 1: " + output.failure() + " (for newer keys, " + INSTALL_HINT + ")"
               : "docker compose config: " + output.failure());
     }
-    output.messages().stream().filter(IRRELEVANT.asPredicate().negate()).forEach(warn);
+    output.messages().stream().filter(IRRELEVANT_WARNINGS.asPredicate().negate()).forEach(warn);
     return output.text().startsWith("{")
         ? PlainJson.MAPPER.readValue(output.text(), ObjectNode.class)
         : new YamlTree(output.text()).mapping();

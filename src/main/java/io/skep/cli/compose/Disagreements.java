@@ -13,26 +13,28 @@ import java.util.stream.Stream;
 /** Warns about the keys that Compose reads differently from {@code docker stack deploy}. */
 final class Disagreements {
   /** Keys that the two tools print in different forms, and that cannot be compared directly. */
-  private static final Set<String> SHAPES =
+  private static final Set<String> INCOMPARABLE_KEYS =
       Set.of("build", "depends_on", "devices", "shm_size", "extra_hosts", "ports");
 
   /** Defaults and spellings that only one of the tools prints. */
-  private static final Pattern NOISE =
+  private static final Pattern IGNORED_ENTRIES =
       Pattern.compile(
           "(?s)(secrets|configs)\\.mode=.*|volumes\\.bind\\.create_host_path=.*|([^=]*\\.)?x-.*");
 
   private Disagreements() {}
 
-  static void report(JsonNode stack, JsonNode composed, Consumer<String> warn) {
+  static void report(JsonNode stackModel, JsonNode composeModel, Consumer<String> warn) {
     Set<String> paths = new TreeSet<>();
     for (String section : List.of("services", "networks", "volumes", "secrets", "configs")) {
-      for (Map.Entry<String, JsonNode> object : composed.path(section).properties()) {
+      for (Map.Entry<String, JsonNode> object : composeModel.path(section).properties()) {
         String key = object.getKey();
-        Set<String> ours = facts(key, stack.path(section).path(key));
-        Set<String> theirs = facts(key, object.getValue());
-        Stream.concat(ours.stream(), theirs.stream())
-            .filter(fact -> ours.contains(fact) != theirs.contains(fact))
-            .forEach(fact -> paths.add(section + "." + key + "." + fact.split("=", 2)[0]));
+        Set<String> stackEntries = flatten(key, stackModel.path(section).path(key));
+        Set<String> composeEntries = flatten(key, object.getValue());
+        Stream.concat(stackEntries.stream(), composeEntries.stream())
+            .filter(
+                flatEntry -> stackEntries.contains(flatEntry) != composeEntries.contains(flatEntry))
+            .forEach(
+                flatEntry -> paths.add(section + "." + key + "." + flatEntry.split("=", 2)[0]));
       }
     }
     if (!paths.isEmpty()) {
@@ -44,36 +46,36 @@ final class Disagreements {
   }
 
   /** Flattens an object to {@code path=value} entries, ignoring the order of lists. */
-  private static Set<String> facts(String key, JsonNode object) {
-    Set<String> facts = new HashSet<>();
+  private static Set<String> flatten(String key, JsonNode object) {
+    Set<String> entries = new HashSet<>();
     object
         .propertyStream()
-        .filter(entry -> !SHAPES.contains(entry.getKey()))
-        .forEach(entry -> collect(entry.getKey(), entry.getValue(), facts));
+        .filter(entry -> !INCOMPARABLE_KEYS.contains(entry.getKey()))
+        .forEach(entry -> collect(entry.getKey(), entry.getValue(), entries));
     for (JsonNode port : object.path("ports")) {
       StackConfig.published(port)
-          .forEach(number -> facts.add("ports=" + number + ":" + StackConfig.target(port)));
+          .forEach(number -> entries.add("ports=" + number + ":" + StackConfig.target(port)));
     }
     for (JsonNode secret : object.path("secrets")) {
-      facts.remove("secrets.target=/run/secrets/" + secret.path("source").asText());
+      entries.remove("secrets.target=/run/secrets/" + secret.path("source").asText());
     }
     if (object.path("entrypoint").isArray()) {
-      facts.add("entrypoint");
+      entries.add("entrypoint");
     }
-    facts.remove("name=" + key);
-    facts.removeIf(NOISE.asMatchPredicate());
-    return facts;
+    entries.remove("name=" + key);
+    entries.removeIf(IGNORED_ENTRIES.asMatchPredicate());
+    return entries;
   }
 
-  private static void collect(String path, JsonNode json, Set<String> facts) {
+  private static void collect(String path, JsonNode json, Set<String> entries) {
     if (json.isObject()) {
-      json.forEachEntry((key, value) -> collect(path + "." + key, value, facts));
+      json.forEachEntry((key, value) -> collect(path + "." + key, value, entries));
     } else if (json.isArray()) {
-      json.forEach(item -> collect(path, item, facts));
+      json.forEach(item -> collect(path, item, entries));
     } else if (path.matches("volumes\\.(source|target)")) {
-      facts.add(path + "=" + json.asText().replaceFirst("/$", ""));
+      entries.add(path + "=" + json.asText().replaceFirst("/$", ""));
     } else if (!json.isNull()) {
-      facts.add(
+      entries.add(
           path + "=" + (path.endsWith(".cpus") ? String.valueOf(json.asDouble()) : json.asText()));
     }
   }

@@ -25,27 +25,30 @@ final class DockerBuild {
   private DockerBuild() {}
 
   static List<String> command(String docker, String name, JsonNode service) throws IOException {
-    List<String> words =
+    List<String> arguments =
         new ArrayList<>(List.of("build", "--tag=" + service.path("image").asText()));
     if (service.hasNonNull("platform")) {
-      words.add("--platform=" + service.path("platform").asText());
+      arguments.add("--platform=" + service.path("platform").asText());
     }
     String context = service.at("/build/context").asText();
     for (Map.Entry<String, JsonNode> entry : service.path("build").properties()) {
       String key = entry.getKey();
       if (key.equals("dockerfile")) {
         String file = entry.getValue().asText();
-        words.add("--file=" + (Builds.isRemote(context) ? file : Path.of(context).resolve(file)));
+        arguments.add(
+            "--file=" + (Builds.isRemote(context) ? file : Path.of(context).resolve(file)));
       } else if (OPTIONS.containsKey(key)) {
         values(entry.getValue(), key.equals("extra_hosts") ? ":" : "=")
-            .forEach(value -> words.add(OPTIONS.get(key) + "=" + value));
+            .forEach(value -> arguments.add(OPTIONS.get(key) + "=" + value));
       } else if (!key.equals("context") && !key.startsWith("x-")) {
         throw new IOException(
-            "services.%s.build.%s needs Compose; %s".formatted(name, key, ComposeTool.INSTALL));
+            "services.%s.build.%s needs Compose; %s"
+                .formatted(name, key, ComposeTool.INSTALL_HINT));
       }
     }
-    words.addAll(List.of("--", context));
-    return Stream.concat(Stream.of(docker), words.stream().map(word -> word.replace("$$", "$")))
+    arguments.addAll(List.of("--", context));
+    return Stream.concat(
+            Stream.of(docker), arguments.stream().map(argument -> argument.replace("$$", "$")))
         .toList();
   }
 

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /** Parses the simple lines of an env file. Only Compose itself knows the full syntax. */
 final class EnvText {
   private static final String NAME = "[ \\t]*(?:export[ \\t]+)?([A-Za-z_]\\w*)[ \\t]*";
-  private static final Pattern ASSIGNED = Pattern.compile("(?m)^" + NAME + "[=:]");
-  private static final Pattern PLAIN =
+  private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^" + NAME + "[=:]");
+  private static final Pattern PLAIN_ASSIGNMENT =
       Pattern.compile(
           NAME + "=[ \\t]*+(?:'([^'\\\\]*)'|\"([^\"\\\\$]*)\"|([^'\"\\\\$]*?))(?: +#.*)?\\s*");
 
@@ -29,7 +29,7 @@ final class EnvText {
   static String read(Path file) throws IOException {
     try {
       return TextFile.read(file);
-    } catch (TextFile.NotText e) {
+    } catch (TextFile.NotTextException e) {
       String text = Files.isRegularFile(file) ? TextFile.readAscii(file) : "";
       if (!text.isEmpty()
           && text.lines().allMatch(line -> isComment(line) || line.indexOf(0xFFFD) < 0)) {
@@ -41,14 +41,14 @@ final class EnvText {
 
   /** Returns all names that the text assigns to, and possibly some false matches. */
   static List<String> names(String text) {
-    return ASSIGNED.matcher(text).results().map(match -> match.group(1)).distinct().toList();
+    return ASSIGNMENT.matcher(text).results().map(match -> match.group(1)).distinct().toList();
   }
 
   /** Returns the values that have no escape and refer to no variable. */
   static Map<String, String> plainValues(String text) {
     Map<String, String> values = new HashMap<>();
     text.lines()
-        .map(PLAIN::matcher)
+        .map(PLAIN_ASSIGNMENT::matcher)
         .filter(Matcher::matches)
         .forEach(
             line ->
@@ -61,10 +61,10 @@ final class EnvText {
   }
 
   /** Returns the number of the first line that {@link #plainValues} cannot parse. */
-  static Optional<Integer> firstIntricateLine(String text) {
+  static Optional<Integer> firstComplexLine(String text) {
     List<String> lines = text.lines().toList();
     return IntStream.range(0, lines.size())
-        .filter(i -> !isComment(lines.get(i)) && !PLAIN.matcher(lines.get(i)).matches())
+        .filter(i -> !isComment(lines.get(i)) && !PLAIN_ASSIGNMENT.matcher(lines.get(i)).matches())
         .mapToObj(i -> i + 1)
         .findFirst();
   }

@@ -30,19 +30,19 @@ public final class ImageBuilder {
   private final List<String> compose;
 
   /** The variables of {@code .env} that the shell does not set. */
-  private final Map<String, String> fromFiles;
+  private final Map<String, String> envFileVariables;
 
   ImageBuilder(
       Builds builds,
       String project,
       Shell shell,
       List<String> compose,
-      Map<String, String> fromFiles) {
+      Map<String, String> envFileVariables) {
     this.builds = builds;
     this.project = project;
     this.shell = shell;
     this.compose = compose;
-    this.fromFiles = fromFiles;
+    this.envFileVariables = envFileVariables;
   }
 
   /** Returns the image names of all services with {@code build}, as written in the files. */
@@ -52,72 +52,74 @@ public final class ImageBuilder {
 
   /** Returns the images whose names were generated, and which are therefore in no registry. */
   public Set<String> unnamedImages() {
-    return builds.namedHere();
+    return builds.generatedNames();
   }
 
   /** Returns the additional names that {@code build.tags} gives an image. */
-  public List<String> furtherNames(String image) {
-    return builds.furtherNames(image);
+  public List<String> extraTags(String image) {
+    return builds.extraTags(image);
   }
 
   /**
    * Builds the images under temporary {@linkplain BuildTag build tags}, with the tools' output on
    * standard error. Builds one at a time, because an image may be the base of another.
    *
-   * @param toEngine sets the variables that point a process at the engine
+   * @param pointAtEngine sets the variables that point a process at the engine
    * @throws CommandFailed if a build fails
    */
-  public void build(String id, Consumer<ProcessBuilder> toEngine, Consumer<String> warn) {
+  public void build(String buildId, Consumer<ProcessBuilder> pointAtEngine, Consumer<String> warn) {
     try {
-      Path folder = Files.createTempDirectory("skep-build");
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
+      Path directory = Files.createTempDirectory("skep-build");
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
       try {
-        ObjectNode model = tagged(id, folder, warn);
+        ObjectNode model = withBuildTags(buildId, directory, warn);
         // Write a new file, because the user's may be a pipe, or a stack file that Compose refuses.
-        Path file = Files.writeString(folder.resolve("compose.json"), model.toString());
+        Path file = Files.writeString(directory.resolve("compose.json"), model.toString());
         for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
-          run(service.getKey(), command(file, service.getKey(), service.getValue()), toEngine);
+          run(service.getKey(), command(file, service.getKey(), service.getValue()), pointAtEngine);
         }
       } finally {
-        delete(folder);
+        delete(directory);
       }
     } catch (IOException e) {
       throw new CommandFailed(PlainText.line(String.valueOf(e.getMessage())));
     }
   }
 
-  private static void delete(Path folder) {
+  private static void delete(Path directory) {
     try {
-      Directories.delete(folder);
+      Directories.delete(directory);
     } catch (IOException _) {
       // The directory is left behind, but only this user can enter it.
     }
   }
 
   /** Returns the model to build, in which each image has only its build tag. */
-  private ObjectNode tagged(String id, Path folder, Consumer<String> warn) throws IOException {
+  private ObjectNode withBuildTags(String buildId, Path directory, Consumer<String> warn)
+      throws IOException {
     ObjectNode model = builds.ordered();
-    Map<String, String> earlier = new HashMap<>();
+    Map<String, String> earlierTags = new HashMap<>();
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
       ObjectNode service = (ObjectNode) entry.getValue();
       ObjectNode build = service.withObjectProperty("build");
       String image = service.path("image").asText();
-      if (!earlier.isEmpty()) {
-        new BaseImages(earlier)
+      if (!earlierTags.isEmpty()) {
+        new BaseImages(earlierTags)
             .applyTo(
                 build,
-                folder.resolve("Dockerfile." + earlier.size()),
-                name -> fromFiles.getOrDefault(name, shell.variable(name)));
-        if (Builds.isRemote(build.path("context").asText()) && builds.awaitsBuild(entry.getKey())) {
+                directory.resolve("Dockerfile." + earlierTags.size()),
+                name -> envFileVariables.getOrDefault(name, shell.variable(name)));
+        if (Builds.isRemote(build.path("context").asText())
+            && builds.dependsOnBuild(entry.getKey())) {
           warn.accept(
               entry.getKey()
                   + " has a remote context, so a FROM there gets the last release of an image, not this build");
         }
       }
       build.remove("tags");
-      service.put("image", BuildTag.of(image, id));
-      Stream.concat(Stream.of(image), furtherNames(image).stream())
-          .forEach(name -> earlier.put(ImageName.familiar(name), BuildTag.of(image, id)));
+      service.put("image", BuildTag.of(image, buildId));
+      Stream.concat(Stream.of(image), extraTags(image).stream())
+          .forEach(name -> earlierTags.put(ImageName.familiar(name), BuildTag.of(image, buildId)));
     }
     return model;
   }
@@ -138,25 +140,25 @@ public final class ImageBuilder {
   }
 
   /** Runs a build through a shell script, because Java would encode arguments by the locale. */
-  private void run(String service, List<String> command, Consumer<ProcessBuilder> toEngine)
+  private void run(String service, List<String> command, Consumer<ProcessBuilder> pointAtEngine)
       throws IOException {
     ProcessBuilder tool =
         new ProcessBuilder("/bin/sh", "-s")
             .directory(shell.directory().toFile())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    toEngine.accept(tool);
+    pointAtEngine.accept(tool);
     tool.environment().remove("COMPOSE_ENV_FILES");
     // Only the engine's own buildx builder stores the images in the engine.
     tool.environment().put("BUILDX_BUILDER", "default");
     // An attestation includes the build time, so unchanged sources would get a new image ID.
     tool.environment().putIfAbsent("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
-    Map<String, String> passed = new HashMap<>(fromFiles);
-    passed.keySet().retainAll(builds.variables());
-    passed.keySet().removeIf(name -> !name.matches("(?!DOCKER_|BUILDX_)[A-Za-z_]\\w*"));
+    Map<String, String> exported = new HashMap<>(envFileVariables);
+    exported.keySet().retainAll(builds.variables());
+    exported.keySet().removeIf(name -> !name.matches("(?!DOCKER_|BUILDX_)[A-Za-z_]\\w*"));
     String script =
         Stream.concat(
-                passed.entrySet().stream()
+                exported.entrySet().stream()
                     .map(each -> "export " + each.getKey() + "=" + Shell.quoted(each.getValue())),
                 Stream.of(
                     command.stream()

@@ -21,7 +21,7 @@ final class LegacyModel {
 
   private LegacyModel() {}
 
-  static ObjectNode modernised(ObjectNode model, List<String> profiles) throws IOException {
+  static ObjectNode toLongSyntax(ObjectNode model, List<String> profiles) throws IOException {
     ObjectNode services = model.withObjectProperty("services");
     services.removeIf(
         service ->
@@ -35,16 +35,16 @@ final class LegacyModel {
       ObjectNode service = (ObjectNode) entry.getValue();
       for (String key : List.of("command", "entrypoint")) {
         if (service.path(key).isTextual()) {
-          words(service.path(key).asText(), "services." + entry.getKey() + "." + key)
+          splitCommand(service.path(key).asText(), "services." + entry.getKey() + "." + key)
               .forEach(service.putArray(key)::add);
         }
       }
-      modernise(service);
+      expandService(service);
     }
     return model;
   }
 
-  private static void modernise(ObjectNode service) {
+  private static void expandService(ObjectNode service) {
     expand(service.path("ports"), LegacyModel::port);
     expand(service.path("volumes"), LegacyModel::mount);
     JsonNode test = service.at("/healthcheck/test");
@@ -115,32 +115,32 @@ final class LegacyModel {
   }
 
   /** Splits a command as {@code docker stack deploy} does. */
-  private static List<String> words(String command, String path) throws IOException {
-    Matcher piece =
+  private static List<String> splitCommand(String command, String path) throws IOException {
+    Matcher token =
         Pattern.compile(
                 "(?s)(\\s+)|'([^']*)'|\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\\\(.)|([^\\s'\"\\\\]+)")
             .matcher(command);
     List<String> words = new ArrayList<>();
     boolean inWord = false;
-    int at = 0;
-    while (at < command.length()) {
-      if (!inWord && command.charAt(at) == '#') {
-        at = (command + "\n").indexOf('\n', at);
+    int position = 0;
+    while (position < command.length()) {
+      if (!inWord && command.charAt(position) == '#') {
+        position = (command + "\n").indexOf('\n', position);
         continue;
       }
-      if (!piece.region(at, command.length()).lookingAt()) {
+      if (!token.region(position, command.length()).lookingAt()) {
         throw new IOException(path + ": an open quote or escape (expected: words as in a shell)");
       }
-      at = piece.end();
-      if (piece.group(1) == null) {
+      position = token.end();
+      if (token.group(1) == null) {
         String text =
-            piece.group(2) != null
-                ? piece.group(2)
-                : Objects.requireNonNullElse(piece.group(3), piece.group())
+            token.group(2) != null
+                ? token.group(2)
+                : Objects.requireNonNullElse(token.group(3), token.group())
                     .replaceAll("(?s)\\\\(.)", "$1");
         words.add(inWord ? words.removeLast() + text : text);
       }
-      inWord = piece.group(1) == null;
+      inWord = token.group(1) == null;
     }
     return words;
   }

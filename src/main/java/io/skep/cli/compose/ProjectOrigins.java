@@ -22,18 +22,18 @@ final class ProjectOrigins {
 
   /** The name comes from COMPOSE_PROJECT_NAME, else from the files, else from their directory. */
   static void addTo(ObjectNode model, Sources sources, UnaryOperator<String> variable) {
-    String chosen = variable.apply("COMPOSE_PROJECT_NAME");
-    String declared = expanded(sources.survey().declaredName(), variable);
-    String directory = sources.original(sources.directory().toString());
+    String fromEnvironment = variable.apply("COMPOSE_PROJECT_NAME");
+    String declared = expandVariables(sources.scan().declaredName(), variable);
+    String directory = sources.withOriginalPaths(sources.directory().toString());
     String name =
-        !chosen.isEmpty()
-            ? chosen
+        !fromEnvironment.isEmpty()
+            ? fromEnvironment
             : !declared.isEmpty() ? declared : directory.replaceAll(".*/", "");
     ObjectNode origin =
         model
             .putObject(ProjectOrigin.KEY)
             .put("name", name.toLowerCase(Locale.ROOT).replaceAll("^[^a-z0-9]+|[^a-z0-9_-]", ""))
-            .put("directory", chosen.isEmpty() ? directory : "");
+            .put("directory", fromEnvironment.isEmpty() ? directory : "");
     model
         .path("services")
         .valueStream()
@@ -42,11 +42,11 @@ final class ProjectOrigins {
         .map(mount -> mount.path("source"))
         .map(JsonNode::asText)
         .distinct()
-        .filter(ProjectOrigins::isFilled)
+        .filter(ProjectOrigins::hasData)
         .forEach(origin.putArray("filled")::add);
   }
 
-  private static String expanded(String text, UnaryOperator<String> variable) {
+  private static String expandVariables(String text, UnaryOperator<String> variable) {
     return VARIABLE
         .matcher(text)
         .replaceAll(
@@ -57,7 +57,7 @@ final class ProjectOrigins {
             });
   }
 
-  private static boolean isFilled(String source) {
+  private static boolean hasData(String source) {
     try {
       Path path = Path.of(source);
       if (!Files.isDirectory(path)) {

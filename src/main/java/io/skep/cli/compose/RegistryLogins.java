@@ -21,7 +21,7 @@ public final class RegistryLogins {
   private final Shell shell;
   private final Consumer<String> warn;
   private final DockerConfig config;
-  private final DockerConfig ofEnvironment;
+  private final DockerConfig environmentConfig;
 
   RegistryLogins(Shell shell, Consumer<String> warn) throws IOException {
     this.shell = shell;
@@ -31,7 +31,8 @@ public final class RegistryLogins {
     Path file =
         shell.resolve(directory.isEmpty() ? home + "/.docker" : directory).resolve("config.json");
     config = new DockerConfig(Files.exists(file) ? TextFile.read(file) : "", file.toString());
-    ofEnvironment = new DockerConfig(shell.variable("DOCKER_AUTH_CONFIG"), "DOCKER_AUTH_CONFIG");
+    environmentConfig =
+        new DockerConfig(shell.variable("DOCKER_AUTH_CONFIG"), "DOCKER_AUTH_CONFIG");
   }
 
   /** Returns the value of {@code X-Registry-Auth} for each image whose registry has a login. */
@@ -56,8 +57,9 @@ public final class RegistryLogins {
     ObjectNode headers = PlainJson.MAPPER.createObjectNode();
     for (Map.Entry<String, List<String>> registry : images.entrySet()) {
       String server = registry.getKey();
-      Optional<String> written = ofEnvironment.written(server);
-      Optional<String> login = written.isPresent() ? written : config.login(server, this::asked);
+      Optional<String> inlineLogin = environmentConfig.inlineLogin(server);
+      Optional<String> login =
+          inlineLogin.isPresent() ? inlineLogin : config.login(server, this::runCredentialHelper);
       if (login.isEmpty()) {
         warn.accept(
             "no login for "
@@ -70,7 +72,7 @@ public final class RegistryLogins {
     return headers;
   }
 
-  private Optional<String> asked(String program, String server) throws IOException {
+  private Optional<String> runCredentialHelper(String program, String server) throws IOException {
     String path =
         shell
             .find(program)

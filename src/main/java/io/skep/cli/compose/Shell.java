@@ -42,7 +42,7 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
     return directory.resolve(file).normalize();
   }
 
-  Shell in(Path other) {
+  Shell withDirectory(Path other) {
     return new Shell(other, variables, input);
   }
 
@@ -56,17 +56,17 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
   }
 
   /** Returns a variable's raw bytes, which Java would otherwise decode by the locale. */
-  byte[] bytes(String name) throws IOException {
+  byte[] variableBytes(String name) throws IOException {
     return isAscii(variable(name)) || !name.matches("\\w+")
         ? variable(name).getBytes(UTF_8)
         : run(List.of("/bin/sh", "-c", "printf %s \"${" + name + "}\""), "").bytes();
   }
 
   /** Runs a program with extra variables, whose names must be valid shell identifiers. */
-  ToolOutput runWith(Map<String, String> further, List<String> command) throws IOException {
+  ToolOutput runWith(Map<String, String> extra, List<String> command) throws IOException {
     Map<String, String> all = new HashMap<>(variables);
     StringBuilder script = new StringBuilder();
-    further.forEach(
+    extra.forEach(
         (name, value) -> {
           if (isAscii(value)) {
             all.put(name, value);
@@ -88,7 +88,7 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 
-  ToolOutput run(List<String> command, String text) throws IOException {
+  ToolOutput run(List<String> command, String stdin) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().keySet().removeIf(name -> !variables.containsKey(name));
     for (Map.Entry<String, String> variable : variables.entrySet()) {
@@ -101,7 +101,7 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
     }
     try {
       return new ToolOutput(
-          new Subprocess(command.getFirst(), TIMEOUT, MAX_OUTPUT_BYTES).run(builder, text));
+          new Subprocess(command.getFirst(), TIMEOUT, MAX_OUTPUT_BYTES).run(builder, stdin));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class Sources implements AutoCloseable {
   private final Path temporary;
   private final Path mirror;
-  private final Survey survey = new Survey();
+  private final ComposeScan scan = new ComposeScan();
   private final List<Path> compose = new ArrayList<>();
   private final Map<Path, String> env = new LinkedHashMap<>();
   private Path directory = Path.of("");
@@ -42,36 +42,36 @@ final class Sources implements AutoCloseable {
   void load(ChosenFiles chosen, Shell shell) throws IOException {
     directory = chosen.directory();
     for (Path file : chosen.env()) {
-      String text = EnvText.read(readable(file, shell));
-      Path place = place(file);
-      env.put(place, text);
-      survey.addEnv(place, text);
+      String text = EnvText.read(readablePath(file, shell));
+      Path path = logicalPath(file);
+      env.put(path, text);
+      scan.addEnv(path, text);
     }
     for (Path file : chosen.compose()) {
-      compose.add(place(file));
-      survey.addCompose(compose.getLast(), TextFile.read(readable(file, shell)), directory);
+      compose.add(logicalPath(file));
+      scan.addCompose(compose.getLast(), TextFile.read(readablePath(file, shell)), directory);
     }
-    for (Map.Entry<Path, String> file : survey.texts().entrySet()) {
+    for (Map.Entry<Path, String> file : scan.texts().entrySet()) {
       mirrored |=
           !Files.isRegularFile(file.getKey())
               || !Arrays.equals(Files.readAllBytes(file.getKey()), file.getValue().getBytes(UTF_8));
     }
     if (mirrored) {
-      copy();
-      link();
+      writeCopies();
+      linkOtherFiles();
     }
   }
 
-  Survey survey() {
-    return survey;
+  ComposeScan scan() {
+    return scan;
   }
 
   Path directory() {
-    return seen(directory);
+    return toolPath(directory);
   }
 
   List<Path> composeFiles() {
-    return compose.stream().map(this::seen).toList();
+    return compose.stream().map(this::toolPath).toList();
   }
 
   /** Returns the env files for interpolation, in order, with their text. */
@@ -82,18 +82,18 @@ final class Sources implements AutoCloseable {
   /** Like {@link #envFiles}, but preceded by an include's env files, which they override. */
   Map<Path, String> envFilesAfter(Map<Path, String> included) {
     Map<Path, String> files = new LinkedHashMap<>();
-    included.forEach((file, text) -> files.put(seen(file), text));
-    env.forEach((file, text) -> files.put(seen(file), text));
+    included.forEach((file, text) -> files.put(toolPath(file), text));
+    env.forEach((file, text) -> files.put(toolPath(file), text));
     return files;
   }
 
   /** Writes a private temporary file, which {@link #close} deletes. */
-  Path scratch(String name, String text) throws IOException {
+  Path writeTempFile(String name, String text) throws IOException {
     return Files.writeString(temporary.resolve(name), text);
   }
 
   /** Replaces mirror paths in a tool's output with the user's original paths. */
-  String original(String text) {
+  String withOriginalPaths(String text) {
     return text.replace(mirror + "/", "/").replace(mirror.toString(), "/");
   }
 
@@ -102,7 +102,7 @@ final class Sources implements AutoCloseable {
     Directories.delete(temporary);
   }
 
-  private Path readable(Path file, Shell shell) throws IOException {
+  private Path readablePath(Path file, Shell shell) throws IOException {
     if (!file.equals(ChosenFiles.STANDARD_INPUT)) {
       return file;
     }
@@ -115,7 +115,7 @@ final class Sources implements AutoCloseable {
   }
 
   /** Returns the file's path, or for piped input a placeholder in the project directory. */
-  private Path place(Path file) {
+  private Path logicalPath(Path file) {
     if (file.equals(ChosenFiles.STANDARD_INPUT) || file.startsWith("/dev/stdin")) {
       return directory.resolve("(standard input)");
     }
@@ -124,32 +124,31 @@ final class Sources implements AutoCloseable {
         : directory.resolve("(pipe " + file.getFileName() + ")");
   }
 
-  private Path seen(Path path) {
+  private Path toolPath(Path path) {
     return mirrored
         ? mirror.resolve(Objects.requireNonNull(path.getRoot()).relativize(path))
         : path;
   }
 
-  private void copy() throws IOException {
-    for (Map.Entry<Path, String> file : survey.texts().entrySet()) {
+  private void writeCopies() throws IOException {
+    for (Map.Entry<Path, String> file : scan.texts().entrySet()) {
       String text = file.getValue();
-      for (String reference : survey.absoluteReferences()) {
+      for (String reference : scan.absoluteReferences()) {
         text =
             text.replaceAll(
                 "(?<=[\\s\"'\\[,])" + Pattern.quote(reference) + "(?=[\\s\"'\\]},]|$)",
                 Matcher.quoteReplacement(mirror + reference));
       }
-      Path copy = seen(file.getKey());
+      Path copy = toolPath(file.getKey());
       Files.createDirectories(Objects.requireNonNull(copy.getParent()));
       Files.writeString(copy, text);
     }
   }
 
   /** Links all other files. Runs after the copies, so that nothing is written through a link. */
-  private void link() throws IOException {
+  private void linkOtherFiles() throws IOException {
     Set<Path> parents = new HashSet<>();
-    survey
-        .texts()
+    scan.texts()
         .keySet()
         .forEach(
             file ->
@@ -158,8 +157,8 @@ final class Sources implements AutoCloseable {
     for (Path parent : parents.stream().filter(Files::isReadable).toList()) {
       try (Stream<Path> entries = Files.list(parent)) {
         for (Path entry : entries.toList()) {
-          if (!Files.exists(seen(entry), LinkOption.NOFOLLOW_LINKS)) {
-            Files.createSymbolicLink(seen(entry), entry);
+          if (!Files.exists(toolPath(entry), LinkOption.NOFOLLOW_LINKS)) {
+            Files.createSymbolicLink(toolPath(entry), entry);
           }
         }
       }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** A run of {@code docker stack config}, which reads files as {@code docker stack deploy} does. */
 final class StackConfig {
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final Pattern DROPPED_ADDRESS =
       Pattern.compile("ignoring IP-address \\((.*)\\).*");
 
@@ -63,13 +63,13 @@ final class StackConfig {
   /**
    * Returns the parsed files in the form that Compose would print.
    *
-   * @param composed Compose's model of the same files, or a missing node; supplies the host
+   * @param composeModel Compose's model of the same files, or a missing node; supplies the host
    *     addresses of ports, which the CLI drops
    */
-  ObjectNode model(JsonNode composed) throws IOException {
+  ObjectNode model(JsonNode composeModel) throws IOException {
     ObjectNode model =
         (ObjectNode)
-            YamlTree.withTexts(
+            YamlTree.mapStrings(
                 new YamlTree(output.text()).mapping(), text -> text.replace("$", "$$"));
     ArrayNode dropped = model.arrayNode();
     output.messages().stream()
@@ -79,20 +79,21 @@ final class StackConfig {
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
       ObjectNode service = (ObjectNode) entry.getValue();
       service.remove("env_file");
-      JsonNode other = composed.path("services").path(entry.getKey());
+      JsonNode composeService = composeModel.path("services").path(entry.getKey());
       if (service.has("ports")) {
         service.set(
             "ports",
-            withAddresses(
-                service.path("ports"), other.has("ports") ? other.path("ports") : dropped));
+            withHostAddresses(
+                service.path("ports"),
+                composeService.has("ports") ? composeService.path("ports") : dropped));
       }
     }
     return model;
   }
 
-  private static ArrayNode withAddresses(JsonNode ports, JsonNode written) {
+  private static ArrayNode withHostAddresses(JsonNode ports, JsonNode portsWithAddresses) {
     Map<String, List<JsonNode>> byPort = new HashMap<>();
-    for (JsonNode port : written) {
+    for (JsonNode port : portsWithAddresses) {
       published(port)
           .forEach(
               number ->
@@ -102,19 +103,22 @@ final class StackConfig {
     }
     Set<JsonNode> result = new LinkedHashSet<>();
     for (JsonNode port : ports) {
-      List<JsonNode> same =
+      List<JsonNode> matches =
           byPort.getOrDefault(port.path("published").asInt() + ":" + target(port), List.of());
       // In a stack, a later file's port replaces an earlier file's, whereas Compose keeps both.
-      if (same.isEmpty() || !same.getLast().has("host_ip")) {
+      if (matches.isEmpty() || !matches.getLast().has("host_ip")) {
         result.add(port);
       } else {
-        List<JsonNode> specific =
-            same.stream()
-                .filter(each -> each.has("host_ip") && family(each) != family(same.getLast()))
+        List<JsonNode> otherFamily =
+            matches.stream()
+                .filter(
+                    each -> each.has("host_ip") && ipVersion(each) != ipVersion(matches.getLast()))
                 .toList();
         boolean merged =
-            same.size() > 1 && ports.valueStream().filter(port::equals).count() < same.size();
-        (merged ? Stream.concat(specific.stream(), Stream.of(same.getLast())) : same.stream())
+            matches.size() > 1 && ports.valueStream().filter(port::equals).count() < matches.size();
+        (merged
+                ? Stream.concat(otherFamily.stream(), Stream.of(matches.getLast()))
+                : matches.stream())
             .forEach(
                 each ->
                     result.add(port.<ObjectNode>deepCopy().set("host_ip", each.get("host_ip"))));
@@ -123,7 +127,7 @@ final class StackConfig {
     return JsonNodeFactory.instance.arrayNode().addAll(result);
   }
 
-  private static int family(JsonNode port) {
+  private static int ipVersion(JsonNode port) {
     return port.path("host_ip").asText().contains(":") ? 6 : 4;
   }
 
@@ -137,6 +141,6 @@ final class StackConfig {
         Stream.of(port.path("published").asText().split("-", 2))
             .map(end -> TextNode.valueOf(end).asInt())
             .toList();
-    return IntStream.rangeClosed(range.getFirst(), Math.min(range.getLast(), LAST_PORT));
+    return IntStream.rangeClosed(range.getFirst(), Math.min(range.getLast(), MAX_PORT));
   }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /** The exit status and output of the Docker CLI, Compose or a credential helper. */
 record ToolOutput(Subprocess.Result result) {
-  private static final Pattern LOGGED =
+  private static final Pattern LOG_LINE =
       Pattern.compile("time=\"[^\"]*\" level=(\\w+) msg=\"(.*)\"");
 
   boolean succeeded() {
@@ -34,7 +34,7 @@ record ToolOutput(Subprocess.Result result) {
   }
 
   String failure() {
-    String said =
+    String stderr =
         result
             .stderr()
             .lines()
@@ -43,11 +43,11 @@ record ToolOutput(Subprocess.Result result) {
             .map(ToolOutput::message)
             .collect(Collectors.joining(" "))
             .strip();
-    return said.isEmpty() ? "exit status " + result.status() : said;
+    return stderr.isEmpty() ? "exit status " + result.status() : stderr;
   }
 
   private static String message(String line) {
-    Matcher logged = LOGGED.matcher(line);
+    Matcher logged = LOG_LINE.matcher(line);
     return logged.matches() ? logged.group(2).replace("\\\"", "\"") : line.strip();
   }
 }

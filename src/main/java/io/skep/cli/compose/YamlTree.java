@@ -22,7 +22,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 /** Parses YAML into JSON trees. Resolves aliases, and keeps dates, times and yes/no as strings. */
 final class YamlTree {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-  private static final int DEEPEST = 60;
+  private static final int MAX_DEPTH = 60;
 
   private final List<JsonNode> documents = new ArrayList<>();
   private int nodesLeft = 2_000_000;
@@ -58,21 +58,21 @@ final class YamlTree {
   }
 
   /** Returns a copy with the function applied to each key and string. */
-  static JsonNode withTexts(JsonNode json, UnaryOperator<String> change) {
+  static JsonNode mapStrings(JsonNode json, UnaryOperator<String> change) {
     if (json.isObject()) {
       ObjectNode copy = JSON.objectNode();
-      json.forEachEntry((key, value) -> copy.set(change.apply(key), withTexts(value, change)));
+      json.forEachEntry((key, value) -> copy.set(change.apply(key), mapStrings(value, change)));
       return copy;
     }
     if (json.isArray()) {
       return JSON.arrayNode()
-          .addAll(json.valueStream().map(item -> withTexts(item, change)).toList());
+          .addAll(json.valueStream().map(item -> mapStrings(item, change)).toList());
     }
     return json.isTextual() ? JSON.textNode(change.apply(json.asText())) : json;
   }
 
   private JsonNode json(Node node, int depth) throws IOException {
-    if (depth > DEEPEST || --nodesLeft < 0) {
+    if (depth > MAX_DEPTH || --nodesLeft < 0) {
       throw new IOException("the Compose model is too large, or nested too deeply");
     }
     mergeTags |= Set.of("!reset", "!override").contains(node.getTag().getValue());

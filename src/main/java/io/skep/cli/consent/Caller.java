@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * inherits that terminal, and must not block on a prompt that its author has never seen.
  */
 final class Caller {
-  private static final Pattern SKEP =
+  private static final Pattern SKEP_COMMAND =
       Pattern.compile("(^|[/\\s\\x00])(skep|io\\.skep\\.\\S*Main)[ \\x00]+[-a-z]");
 
   private Caller() {}
@@ -29,12 +29,13 @@ final class Caller {
           .matches("/dev/(pts/|tty|hvc|console).*")) {
         return false;
       }
-      Status leader = Status.of("self").leader();
+      ProcessStat leader = ProcessStat.of("self").leader();
       // sudo may run its command in a new process group, on a new terminal.
       while (leader.isChildOf("sudo")) {
-        leader = Status.of(leader.parent()).leader();
+        leader = ProcessStat.of(leader.parent()).leader();
       }
-      return !leader.isChildOf("sshd") && SKEP.matcher(read(leader.group(), "cmdline")).find();
+      return !leader.isChildOf("sshd")
+          && SKEP_COMMAND.matcher(read(leader.group(), "cmdline")).find();
     } catch (IOException _) {
       return Terminal.isAttached(); // Without /proc, fall back to checking for a terminal.
     }
@@ -45,14 +46,14 @@ final class Caller {
   }
 
   /** The IDs of a process's parent and group; see proc_pid_stat(5). */
-  private record Status(String parent, String group) {
-    static Status of(String process) throws IOException {
+  private record ProcessStat(String parent, String group) {
+    static ProcessStat of(String process) throws IOException {
       String line = read(process, "stat");
       String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
-      return new Status(fields[1], fields[2]);
+      return new ProcessStat(fields[1], fields[2]);
     }
 
-    Status leader() throws IOException {
+    ProcessStat leader() throws IOException {
       return of(group);
     }
 

@@ -30,7 +30,7 @@ public final class Consent {
   private CommandSpec spec = CommandSpec.create();
 
   /** What a command does in a script that passes neither option. Scripts depend on this. */
-  public enum InScript {
+  public enum ScriptBehavior {
     ACTS,
     PREVIEWS,
     /** Asks if the script has a terminal, and otherwise acts. */
@@ -39,7 +39,7 @@ public final class Consent {
     ASKS_OR_FAILS
   }
 
-  public PrintWriter text() {
+  public PrintWriter previewWriter() {
     return Terminal.text(spec);
   }
 
@@ -48,8 +48,8 @@ public final class Consent {
   }
 
   /** Whether a preview should be printed before the change. */
-  public boolean needsPreview(InScript script) {
-    return dryRun || (!yes && (script != InScript.ACTS || Caller.isPerson()));
+  public boolean needsPreview(ScriptBehavior script) {
+    return dryRun || (!yes && (script != ScriptBehavior.ACTS || Caller.isPerson()));
   }
 
   /**
@@ -57,9 +57,9 @@ public final class Consent {
    *
    * @throws CommandFailed if the answer is no, or if one is needed and nobody can give it
    */
-  public boolean isGiven(String question, InScript script) {
+  public boolean isGiven(String question, ScriptBehavior script) {
     if (dryRun) {
-      text().println("Nothing was changed.");
+      previewWriter().println("Nothing was changed.");
       return false;
     }
     if (yes) {
@@ -72,7 +72,7 @@ public final class Consent {
           case ASKS_OR_ACTS, ASKS_OR_FAILS -> Terminal.isAttached() || Caller.isPerson();
         };
     if (asks) {
-      if (!(Terminal.isAttached() ? agrees(text(), question) : agreesBesidePipe(question))) {
+      if (!(Terminal.isAttached() ? agrees(previewWriter(), question) : agreesOnTty(question))) {
         throw new CommandFailed("nothing was changed");
       }
       return true;
@@ -82,7 +82,7 @@ public final class Consent {
       case ASKS_OR_FAILS ->
           throw new CommandFailed("nothing was changed; add --yes to go on without being asked");
       case PREVIEWS -> {
-        text().println("Nothing was done yet; add --yes to do it.");
+        previewWriter().println("Nothing was done yet; add --yes to do it.");
         yield false;
       }
     };
@@ -93,9 +93,10 @@ public final class Consent {
    *
    * @param action completes "This will", such as "remove the subscription audit"
    */
-  public boolean allows(String action, InScript script) {
+  public boolean allows(String action, ScriptBehavior script) {
     if (needsPreview(script)) {
-      text().println(PlainText.line((dryRun ? "This would " : "This will ") + action + "."));
+      previewWriter()
+          .println(PlainText.line((dryRun ? "This would " : "This will ") + action + "."));
     }
     if (dryRun && isJson()) {
       spec.commandLine()
@@ -105,9 +106,9 @@ public final class Consent {
     return isGiven("Continue?", script);
   }
 
-  /** Like {@link #allows(String, InScript)}, for a command that does not ask in a script. */
+  /** Like {@link #allows(String, ScriptBehavior)}, for a command that does not ask in a script. */
   public boolean allows(String action) {
-    return allows(action, InScript.ACTS);
+    return allows(action, ScriptBehavior.ACTS);
   }
 
   /** Asks on the terminal, and returns whether the answer is yes; false without a terminal. */
@@ -121,8 +122,8 @@ public final class Consent {
   }
 
   /** Asks on /dev/tty, because Java has no console while the output is redirected. */
-  private boolean agreesBesidePipe(String question) {
-    text().flush();
+  private boolean agreesOnTty(String question) {
+    previewWriter().flush();
     try (RandomAccessFile terminal = new RandomAccessFile("/dev/tty", "rw")) {
       terminal.write((question + " [y/N] ").getBytes(StandardCharsets.UTF_8));
       return isYes(String.valueOf(terminal.readLine()));

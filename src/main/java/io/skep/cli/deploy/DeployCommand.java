@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
       "Exit code: 0 done, 1 refused, 3 rolled back, 4 failed and changes remain, 5 outcome unknown."
     })
 public final class DeployCommand implements Callable<Integer> {
-  private static final int INFO_SECONDS = 10;
+  private static final int INFO_TIMEOUT_SECONDS = 10;
 
   @Mixin private final ApiClientOptions api = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();
@@ -85,7 +85,7 @@ public final class DeployCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Consumer<String> warn = words -> spec.commandLine().getErr().println("warning: " + words);
+    Consumer<String> warn = message -> spec.commandLine().getErr().println("warning: " + message);
     try (StackBuild builds = new StackBuild(api, consent.dryRun, warn)) {
       return deploy(builds, warn);
     }
@@ -113,8 +113,8 @@ public final class DeployCommand implements Callable<Integer> {
         new RolloutOptions.Target(
             stack,
             "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy",
-            builds::requireOwnImages,
-            builds::release),
+            builds::requireNamesUnchanged,
+            builds::assignNames),
         rollback.addTo(body),
         consent);
   }
@@ -126,7 +126,7 @@ public final class DeployCommand implements Callable<Integer> {
             () -> {
               try (ApiClient client = api.connect()) {
                 return Optional.of(FileFormat.STACK)
-                    .filter(_ -> !client.has(Default.COMPOSE_READING));
+                    .filter(_ -> !client.hasDefault(Default.COMPOSE_READING));
               }
             });
   }
@@ -145,12 +145,12 @@ public final class DeployCommand implements Callable<Integer> {
   }
 
   /** Returns the ID of the node that this command talks to; empty on failure or timeout. */
-  private String node() {
+  private String nodeId() {
     try (ApiClient client = api.connect()) {
       // The response includes the engine's info, and the engine may hang.
       return CompletableFuture.supplyAsync(
               () -> client.get("/info").at("/Swarm/NodeID").asText(), Background::start)
-          .orTimeout(INFO_SECONDS, TimeUnit.SECONDS)
+          .orTimeout(INFO_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .exceptionally(_ -> "")
           .join();
     }
@@ -166,7 +166,8 @@ public final class DeployCommand implements Callable<Integer> {
       throw new CommandFailed(
           "stack: '" + stack + "' (expected: a name of letters, digits, - and _)");
     }
-    ComposeFiles files = compose.onContext(api::followFiles).read(stack, this::formatInSwarm, warn);
+    ComposeFiles files =
+        compose.onContext(api::useContextOfFiles).read(stack, this::formatInSwarm, warn);
     ObjectNode body =
         files
             .body()
@@ -185,12 +186,12 @@ public final class DeployCommand implements Callable<Integer> {
       body.put("takeOver", true); // Sent only if set, because an older manager refuses the field.
     }
     if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
-      body.withObject("/compose/" + ProjectOrigin.KEY).put("node", node());
+      body.withObject("/compose/" + ProjectOrigin.KEY).put("node", nodeId());
     }
-    Set<String> local = build ? files.builder().images() : files.builder().unnamedImages();
-    if (!local.isEmpty()) {
+    Set<String> localImages = build ? files.builder().images() : files.builder().unnamedImages();
+    if (!localImages.isEmpty()) {
       ObjectNode images = body.withObject(ImageDigests.HINTS);
-      local.forEach(images.putArray("built")::add);
+      localImages.forEach(images.putArray("built")::add);
       if (build) {
         builds.run(files.builder(), images);
       }
@@ -201,7 +202,7 @@ public final class DeployCommand implements Callable<Integer> {
       body.withObject(ImageDigests.HINTS).put("resolve", false);
     } else {
       try (ApiClient client = api.connect()) {
-        ImageDigests.addTo(body, client, local);
+        ImageDigests.addTo(body, client, localImages);
       }
     }
 

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
-import io.skep.cli.output.Moment;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.Table;
 import io.skep.cli.output.Terminal;
+import io.skep.cli.output.TimeText;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
 import java.io.PrintWriter;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** {@code skep deployment}: the deployments that {@code skep deploy} has started. */
 @Command(name = "deployment", description = "List, follow and cancel the deployments of stacks.")
 public final class DeploymentCommands {
-  private static final String WHICH = "its ID, or a stack for its newest";
+  private static final String DEPLOYMENT_HELP = "its ID, or a stack for its newest";
 
   @Option(
       names = {"-h", "--help"},
@@ -53,37 +53,37 @@ public final class DeploymentCommands {
     Table table = new Table("ID", "STACK", "STARTED", "BY", "STATE", "COMMIT", "MESSAGE");
     for (JsonNode each : deployments) {
       table.add(
-          brief(each.path("id")),
+          shortId(each.path("id")),
           each.path("stack").asText(),
-          Moment.whole(each.path("startedAt").asText()),
+          TimeText.dateTime(each.path("startedAt").asText()),
           each.path("by").asText()
               + (each.has("approver") ? ", approved by " + each.path("approver").asText() : ""),
           DeploymentWatch.state(each),
           each.path("commit").asText().replaceFirst("^([0-9a-f]{12})[0-9a-f]+$", "$1"),
-          (each.has("undoes") ? "(undoes " + brief(each.path("undoes")) + ") " : "")
+          (each.has("undoes") ? "(undoes " + shortId(each.path("undoes")) + ") " : "")
               + (each.has("operation") ? "(" + each.path("operation").asText() + ") " : "")
               + each.path("message").asText().lines().findFirst().orElse(""));
     }
     return table;
   }
 
-  private static String brief(JsonNode id) {
+  private static String shortId(JsonNode id) {
     return id.asText().substring(0, 12);
   }
 
   @Command(name = "show", description = "Show how a deployment stands, and why it has failed.")
   int show(
       @Mixin ApiClientOptions api,
-      @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which) {
+      @Parameters(paramLabel = "DEPLOYMENT", description = DEPLOYMENT_HELP) String idOrStack) {
     try (ApiClient client = api.connect()) {
-      ObjectNode deployment = (ObjectNode) client.get(path(which));
+      ObjectNode deployment = (ObjectNode) client.get(path(idOrStack));
       PrintWriter out =
           api.json ? new PrintWriter(Writer.nullWriter()) : spec.commandLine().getOut();
       table(List.of(deployment)).print(out);
       out.println();
       Table.of(deployment.path("services"), "name", "action", "state", "detail").print(out);
       out.println();
-      new DeploymentWatch(client, out).conclude(deployment);
+      new DeploymentWatch(client, out).printOutcome(deployment);
       api.print(spec, deployment, _ -> {});
       return 0;
     }
@@ -94,10 +94,10 @@ public final class DeploymentCommands {
       description = "Follow a deployment to its end, with the exit codes of 'skep deploy'.")
   int watch(
       @Mixin ApiClientOptions api,
-      @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which) {
+      @Parameters(paramLabel = "DEPLOYMENT", description = DEPLOYMENT_HELP) String idOrStack) {
     try (ApiClient client = api.connect()) {
-      JsonNode found = new DeploymentWatch(client, Terminal.text(spec)).find(which);
-      return DeploymentWatch.exitCode(followed(api, client, found));
+      JsonNode found = new DeploymentWatch(client, Terminal.text(spec)).find(idOrStack);
+      return DeploymentWatch.exitCode(follow(api, client, found));
     }
   }
 
@@ -105,7 +105,7 @@ public final class DeploymentCommands {
   int cancel(
       @Mixin Consent consent,
       @Mixin ApiClientOptions api,
-      @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which,
+      @Parameters(paramLabel = "DEPLOYMENT", description = DEPLOYMENT_HELP) String idOrStack,
       @Option(
               names = {"-m", "--message"},
               paramLabel = "TEXT",
@@ -114,21 +114,21 @@ public final class DeploymentCommands {
       @Option(
               names = "--no-rollback",
               description = "leave the stack as it is; this also stops a rollback")
-          boolean stays) {
+          boolean noRollback) {
     try (ApiClient client = api.connect()) {
-      String id = which;
-      if (consent.needsPreview(InScript.ACTS)) {
-        JsonNode found = client.get(path(which));
+      String id = idOrStack;
+      if (consent.needsPreview(ScriptBehavior.ACTS)) {
+        JsonNode found = client.get(path(idOrStack));
         id = found.path("id").asText(); // A newer deployment may start during the prompt.
-        table(List.of(found)).print(consent.text());
+        table(List.of(found)).print(consent.previewWriter());
       }
       if (!consent.allows(
           "stop the deployment if it is under way, and "
-              + (stays ? "leave the stack as it is" : "roll it back"))) {
+              + (noRollback ? "leave the stack as it is" : "roll it back"))) {
         return 0;
       }
-      JsonNode end =
-          followed(
+      JsonNode finished =
+          follow(
               api,
               client,
               client.post(
@@ -136,21 +136,21 @@ public final class DeploymentCommands {
                   PlainJson.MAPPER
                       .createObjectNode()
                       .put("message", message)
-                      .put("rollback", !stays)));
-      return end.path("state").asText().equals(stays ? "failed" : "rolled_back")
+                      .put("rollback", !noRollback)));
+      return finished.path("state").asText().equals(noRollback ? "failed" : "rolled_back")
           ? 0
-          : DeploymentWatch.exitCode(end);
+          : DeploymentWatch.exitCode(finished);
     }
   }
 
-  private JsonNode followed(ApiClientOptions api, ApiClient client, JsonNode deployment) {
-    JsonNode end =
-        new DeploymentWatch(client, Terminal.text(spec)).untilEnd(deployment.path("id").asText());
-    api.print(spec, end, _ -> {});
-    return end;
+  private JsonNode follow(ApiClientOptions api, ApiClient client, JsonNode deployment) {
+    JsonNode finished =
+        new DeploymentWatch(client, Terminal.text(spec)).awaitEnd(deployment.path("id").asText());
+    api.print(spec, finished, _ -> {});
+    return finished;
   }
 
-  private static String path(String which) {
-    return DeploymentWatch.PATH + "/" + UrlText.encode(which);
+  private static String path(String idOrStack) {
+    return DeploymentWatch.PATH + "/" + UrlText.encode(idOrStack);
   }
 }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.TaskLines;
+import io.skep.cli.output.TimeText;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import io.skep.model.display.Sizes;
@@ -24,53 +24,54 @@ final class DeploymentWatch {
   static final String PATH = "/skep/v1/deployments";
 
   private static final String NO_LEADER = "does not have a leader";
-  private static final int ROLLED_BACK = 3;
-  private static final int FAILED = 4;
-  private static final int UNKNOWN = 5;
+  private static final int EXIT_ROLLED_BACK = 3;
+  private static final int EXIT_FAILED = 4;
+  private static final int EXIT_UNKNOWN = 5;
   private static final int OUTPUT_LINES = 40;
-  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
-  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+  private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(500);
 
   /** The poll interval is the elapsed time divided by this, within the two bounds above. */
-  private static final int WAITED_PER_PAUSE = 100;
+  private static final int POLL_INTERVAL_DIVISOR = 100;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
   private final ApiClient client;
   private final PrintWriter out;
-  private final Map<String, String> said = new HashMap<>();
+  private final Map<String, String> lastLines = new HashMap<>();
 
   DeploymentWatch(ApiClient client, PrintWriter out) {
     this.client = client;
     this.out = out;
   }
 
-  /** Returns the exit code for a result of {@link #untilEnd}. */
+  /** Returns the exit code for a result of {@link #awaitEnd}. */
   static int exitCode(JsonNode deployment) {
     return switch (deployment.path("state").asText()) {
       case "succeeded" -> 0;
-      case "rolled_back" -> ROLLED_BACK;
-      case "failed" -> FAILED;
-      default -> UNKNOWN;
+      case "rolled_back" -> EXIT_ROLLED_BACK;
+      case "failed" -> EXIT_FAILED;
+      default -> EXIT_UNKNOWN;
     };
   }
 
   /** Returns the deployment once it has ended; its state is {@code unknown} if contact is lost. */
-  ObjectNode untilEnd(String id) {
+  ObjectNode awaitEnd(String id) {
     try {
-      long begun = System.nanoTime();
-      ObjectNode deployment = patiently(id);
+      long startNanos = System.nanoTime();
+      ObjectNode deployment = getWithRetries(id);
       while (!deployment.has("endedAt")) {
-        steps(deployment);
-        long pause = (System.nanoTime() - begun) / WAITED_PER_PAUSE;
-        LockSupport.parkNanos(Math.clamp(pause, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
-        deployment = patiently(id);
+        printSteps(deployment);
+        long intervalNanos = (System.nanoTime() - startNanos) / POLL_INTERVAL_DIVISOR;
+        LockSupport.parkNanos(
+            Math.clamp(intervalNanos, MIN_POLL_INTERVAL.toNanos(), MAX_POLL_INTERVAL.toNanos()));
+        deployment = getWithRetries(id);
       }
-      steps(deployment);
-      conclude(deployment);
+      printSteps(deployment);
+      printOutcome(deployment);
       return deployment;
-    } catch (CommandFailed lost) {
-      out.println("The deployment goes on, but cannot be followed: " + lost.getMessage());
+    } catch (CommandFailed failure) {
+      out.println("The deployment goes on, but cannot be followed: " + failure.getMessage());
       out.println("On any manager: skep deployment watch " + id);
       return PlainJson.MAPPER.createObjectNode().put("id", id).put("state", "unknown");
     }
@@ -80,34 +81,34 @@ final class DeploymentWatch {
    * Returns the deployment with this ID, or a stack's newest. Retries only while there is no
    * leader, so that a wrong socket or a worker node fails immediately.
    */
-  ObjectNode find(String which) {
-    return get(which, failure -> String.valueOf(failure.getMessage()).contains(NO_LEADER));
+  ObjectNode find(String idOrStack) {
+    return get(idOrStack, failure -> String.valueOf(failure.getMessage()).contains(NO_LEADER));
   }
 
-  private ObjectNode patiently(String id) {
+  private ObjectNode getWithRetries(String id) {
     return get(id, failure -> failure.status() == 0 || failure.status() >= 500);
   }
 
-  private ObjectNode get(String id, Predicate<CommandFailed> passes) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+  private ObjectNode get(String id, Predicate<CommandFailed> isTransient) {
+    long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
     while (true) {
       try {
         return (ObjectNode) client.get(PATH + "/" + UrlText.encode(id));
       } catch (CommandFailed failure) {
-        if (!passes.test(failure) || System.nanoTime() - end > 0) {
+        if (!isTransient.test(failure) || System.nanoTime() - deadline > 0) {
           throw failure;
         }
-        say("", "waiting for the manager: " + failure.getMessage());
-        LockSupport.parkNanos(MAX_PAUSE.toNanos());
+        printIfChanged("", "waiting for the manager: " + failure.getMessage());
+        LockSupport.parkNanos(MAX_POLL_INTERVAL.toNanos());
       }
     }
   }
 
-  private void steps(JsonNode deployment) {
+  private void printSteps(JsonNode deployment) {
     if (deployment.has("reason") && !deployment.has("endedAt")) {
-      say(" ", "failed: " + deployment.path("reason").asText());
+      printIfChanged(" ", "failed: " + deployment.path("reason").asText());
     }
-    deployment.path("images").forEach(this::image);
+    deployment.path("images").forEach(this::printImage);
     int width =
         deployment
             .path("services")
@@ -120,7 +121,7 @@ final class DeploymentWatch {
       String state = state(service);
       String detail = service.path("detail").asText();
       if (!detail.isEmpty() || !state.matches("unchanged|waiting")) {
-        say(
+        printIfChanged(
             name,
             name
                 + " ".repeat(width - name.length() + 2)
@@ -131,44 +132,44 @@ final class DeploymentWatch {
   }
 
   /** Prints an image's transfers in steps of 10 %, so that a CI log stays short. */
-  private void image(JsonNode image) {
+  private void printImage(JsonNode image) {
     String name = "image " + image.path("name").asText();
     if (state(image).equals("done")) {
-      say(name, name + "  on its nodes");
+      printIfChanged(name, name + "  on its nodes");
     }
     for (JsonNode transfer : image.path("transfers")) {
       long total = transfer.path("total").asLong();
       long tenths = total == 0 ? 0 : transfer.path("done").asLong() * 10 / total;
-      String way =
+      String label =
           PlainText.line(
               "%s  %s -> %s"
                   .formatted(name, transfer.path("from").asText(), transfer.path("to").asText()));
       if (total > 0) {
-        say(
-            way,
+        printIfChanged(
+            label,
             tenths >= 10
-                ? way + ": unpacking"
-                : "%s: %d%% of %s".formatted(way, tenths * 10, Sizes.text(total)));
+                ? label + ": unpacking"
+                : "%s: %d%% of %s".formatted(label, tenths * 10, Sizes.text(total)));
       }
     }
   }
 
-  private void say(String subject, String line) {
-    if (!line.equals(said.put(subject, line))) {
+  private void printIfChanged(String subject, String line) {
+    if (!line.equals(lastLines.put(subject, line))) {
       Instant now = Instant.now();
       out.println(
-          Moment.brief(now.toString(), now, ZoneId.systemDefault())
+          TimeText.brief(now.toString(), now, ZoneId.systemDefault())
               + "  "
-              + Moment.inSentence(line));
+              + TimeText.localizeTimes(line));
     }
   }
 
-  static String state(JsonNode of) {
-    return of.path("state").asText().replace('_', ' ');
+  static String state(JsonNode item) {
+    return item.path("state").asText().replace('_', ' ');
   }
 
   /** Prints the deployment's outcome, and the output of the task that made it fail. */
-  void conclude(ObjectNode deployment) {
+  void printOutcome(ObjectNode deployment) {
     String outcome =
         switch (deployment.path("state").asText()) {
           case "succeeded" -> "succeeded";
@@ -190,19 +191,19 @@ final class DeploymentWatch {
             each ->
                 out.println("Volume " + each.asText() + " stays; a deployment deletes no data."));
     if (deployment.has("failedService")) {
-      output(deployment);
+      printTaskOutput(deployment);
     }
   }
 
-  private void output(ObjectNode deployment) {
+  private void printTaskOutput(ObjectNode deployment) {
     Instant from = Instant.parse(deployment.path("startedAt").asText());
     Instant until = Instant.parse(deployment.path("endedAt").asText(Instant.MAX.toString()));
     try {
-      JsonNode kept = client.get(PATH + "/" + deployment.path("id").asText() + "/output");
-      if (kept.hasNonNull("off")) {
-        out.println("Last output: " + kept.path("off").asText());
+      JsonNode output = client.get(PATH + "/" + deployment.path("id").asText() + "/output");
+      if (output.hasNonNull("off")) {
+        out.println("Last output: " + output.path("off").asText());
       }
-      for (JsonNode task : kept.path("tasks")) {
+      for (JsonNode task : output.path("tasks")) {
         Instant time = Instant.parse(task.path("time").asText());
         if (!time.isBefore(from) && !time.isAfter(until)) {
           deployment.set("output", task);

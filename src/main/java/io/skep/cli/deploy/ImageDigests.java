@@ -25,10 +25,10 @@ final class ImageDigests {
   static final String HINTS = "/compose/x-skep-images";
 
   /** Guards against a hung engine; a working one times out on the registry sooner. */
-  private static final int LIMIT_SECONDS = 60;
+  private static final int LOOKUP_TIMEOUT_SECONDS = 60;
 
-  private static final int LONGEST_REFUSAL = 2000;
-  private static final JsonNode NO_ANSWER = TextNode.valueOf("");
+  private static final int MAX_ERROR_LENGTH = 2000;
+  private static final JsonNode NO_RESPONSE = TextNode.valueOf("");
 
   private ImageDigests() {}
 
@@ -39,7 +39,7 @@ final class ImageDigests {
    * @param built the locally built images, which must not be looked up
    */
   static void addTo(ObjectNode body, ApiClient client, Set<String> built) {
-    Map<String, CompletableFuture<JsonNode>> answers = new TreeMap<>();
+    Map<String, CompletableFuture<JsonNode>> lookups = new TreeMap<>();
     for (JsonNode service : body.at("/compose/services")) {
       String image = service.path("image").asText();
       String auth = body.path("registryAuth").path(image).asText();
@@ -47,22 +47,23 @@ final class ImageDigests {
           && !built.contains(image)
           && PinnedImage.of(image).isEmpty()) {
         var _ =
-            answers.computeIfAbsent(
+            lookups.computeIfAbsent(
                 image,
                 _ ->
-                    CompletableFuture.supplyAsync(() -> ask(client, image, auth), Background::start)
-                        .completeOnTimeout(NO_ANSWER, LIMIT_SECONDS, TimeUnit.SECONDS));
+                    CompletableFuture.supplyAsync(
+                            () -> lookUp(client, image, auth), Background::start)
+                        .completeOnTimeout(NO_RESPONSE, LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS));
       }
     }
     ObjectNode images = body.putObject("images");
-    answers.forEach(
-        (image, answer) ->
-            (answer.join().isTextual() ? body.withObject(HINTS + "/refused") : images)
-                .set(image, answer.join()));
+    lookups.forEach(
+        (image, lookup) ->
+            (lookup.join().isTextual() ? body.withObject(HINTS + "/refused") : images)
+                .set(image, lookup.join()));
   }
 
   /** Returns the registry's descriptor of the image, or else its error message as a text node. */
-  private static JsonNode ask(ApiClient client, String image, String auth) {
+  private static JsonNode lookUp(ApiClient client, String image, String auth) {
     try (Response response =
         client.send(
             Request.Method.GET,
@@ -71,23 +72,23 @@ final class ImageDigests {
             auth.isEmpty() ? Map.of() : Map.of("X-Registry-Auth", auth))) {
       return PlainJson.MAPPER.readTree(response.getBody());
     } catch (CommandFailed failure) {
-      String words = PlainText.shortened(String.valueOf(failure.getMessage()), LONGEST_REFUSAL);
-      return failure.status() == 0 || words.startsWith("authorization denied")
-          ? NO_ANSWER // This error is not from the registry.
-          : TextNode.valueOf(withCode(failure.status(), words));
+      String message = PlainText.shortened(String.valueOf(failure.getMessage()), MAX_ERROR_LENGTH);
+      return failure.status() == 0 || message.startsWith("authorization denied")
+          ? NO_RESPONSE // This error is not from the registry.
+          : TextNode.valueOf(withStatusPrefix(failure.status(), message));
     } catch (IOException e) {
-      return NO_ANSWER;
+      return NO_RESPONSE;
     }
   }
 
   /** Prefixes a vague message with its cause, which some registries give only by HTTP status. */
-  private static String withCode(int status, String words) {
-    boolean isVague = PullFailure.ofAnswer(words) == PullFailure.OTHER;
+  private static String withStatusPrefix(int status, String message) {
+    boolean isVague = PullFailure.ofEngineError(message) == PullFailure.OTHER;
     return switch (isVague ? status : 0) {
-      case 401 -> "unauthorized: " + words;
-      case 403 -> "denied: " + words;
-      case 404 -> "not found: " + words;
-      default -> words;
+      case 401 -> "unauthorized: " + message;
+      case 403 -> "denied: " + message;
+      case 404 -> "not found: " + message;
+      default -> message;
     };
   }
 }

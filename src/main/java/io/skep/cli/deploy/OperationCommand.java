@@ -64,11 +64,11 @@ public abstract class OperationCommand implements Callable<Integer> {
               .collect(
                   Collectors.groupingBy(Match::stack, LinkedHashMap::new, Collectors.toList()));
     }
-    int worst = 0;
+    int worstExitCode = 0;
     for (var each : stacks.entrySet()) {
-      worst = Math.max(worst, run(each.getKey(), each.getValue()));
+      worstExitCode = Math.max(worstExitCode, run(each.getKey(), each.getValue()));
     }
-    return worst;
+    return worstExitCode;
   }
 
   private int run(String stack, List<Match> services) {

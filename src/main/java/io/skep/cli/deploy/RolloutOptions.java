@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.input.DurationText;
 import io.skep.model.json.PlainJson;
@@ -21,9 +21,10 @@ import picocli.CommandLine.Option;
 
 /** The options and steps (plan, confirm, start, follow) of commands that run a deployment. */
 public final class RolloutOptions {
-  private static final Pattern BUSY = Pattern.compile("has the deployment (\\w+) under way");
-  private static final Duration USUAL_WAIT = Duration.ofMinutes(10);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Pattern BLOCKED_MESSAGE =
+      Pattern.compile("has the deployment (\\w+) under way");
+  private static final Duration DEFAULT_WAIT_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   @Option(
       names = {"-m", "--message"},
@@ -61,10 +62,10 @@ public final class RolloutOptions {
   /**
    * The stack, and the API path that starts its deployment.
    *
-   * @param planned runs after each plan, and may reject it by throwing {@link CommandFailed}
-   * @param accepted runs once the deployment has started, or the plan has no changes
+   * @param onPlanned runs after each plan, and may reject it by throwing {@link CommandFailed}
+   * @param onAccepted runs once the deployment has started, or the plan has no changes
    */
-  public record Target(String stack, String path, Runnable planned, Runnable accepted) {
+  public record Target(String stack, String path, Runnable onPlanned, Runnable onAccepted) {
     public Target(String stack, String path) {
       this(stack, path, () -> {}, () -> {});
     }
@@ -82,24 +83,24 @@ public final class RolloutOptions {
     if (overlap != null) {
       body.put("overlap", overlap); // Sent only if set, because an older manager refuses it.
     }
-    PrintWriter out = consent.text();
+    PrintWriter out = consent.previewWriter();
     ObjectNode result = PlainJson.MAPPER.createObjectNode().put("stack", target.stack());
-    long end =
+    long deadline =
         System.nanoTime()
             + DurationText.parse(timeout)
                 .filter(it -> it.toDays() <= 30)
-                .orElse(USUAL_WAIT)
+                .orElse(DEFAULT_WAIT_TIMEOUT)
                 .toNanos();
     try (ApiClient client = api.connect()) {
       while (true) {
         try {
           body.remove("plan");
-          JsonNode plan = client.post(reveal.in(target.path() + "?dryRun=true"), body);
+          JsonNode plan = client.post(reveal.applyTo(target.path() + "?dryRun=true"), body);
           result.remove("blockedBy");
-          target.planned().run();
-          return carryOut(client, out, target, body, consent, result.set("plan", plan));
+          target.onPlanned().run();
+          return execute(client, out, target, body, consent, result.set("plan", plan));
         } catch (CommandFailed failure) {
-          awaitTurn(failure, out, result, end);
+          awaitTurn(failure, out, result, deadline);
         }
       }
     } catch (CommandFailed failure) {
@@ -111,24 +112,24 @@ public final class RolloutOptions {
   }
 
   /** With --wait, sleeps if another deployment blocks this one; otherwise rethrows. */
-  private void awaitTurn(CommandFailed failure, PrintWriter out, ObjectNode result, long end) {
-    Matcher busy = BUSY.matcher(String.valueOf(failure.getMessage()));
-    if (failure.status() != 409 || !busy.find()) {
+  private void awaitTurn(CommandFailed failure, PrintWriter out, ObjectNode result, long deadline) {
+    Matcher blocked = BLOCKED_MESSAGE.matcher(String.valueOf(failure.getMessage()));
+    if (failure.status() != 409 || !blocked.find()) {
       result.remove("blockedBy");
       throw failure;
     }
-    boolean isNew = !result.path("blockedBy").asText().equals(busy.group(1));
-    result.put("blockedBy", busy.group(1));
-    if (!waits || System.nanoTime() - end > 0) {
+    boolean isNew = !result.path("blockedBy").asText().equals(blocked.group(1));
+    result.put("blockedBy", blocked.group(1));
+    if (!waits || System.nanoTime() - deadline > 0) {
       throw failure;
     }
     if (isNew) {
-      out.println("Waiting for the deployment " + busy.group(1) + " to end.");
+      out.println("Waiting for the deployment " + blocked.group(1) + " to end.");
     }
-    LockSupport.parkNanos(PAUSE.toNanos());
+    LockSupport.parkNanos(RETRY_DELAY.toNanos());
   }
 
-  private int carryOut(
+  private int execute(
       ApiClient client,
       PrintWriter out,
       Target target,
@@ -141,7 +142,7 @@ public final class RolloutOptions {
       throw new CommandFailed("nothing was changed", 400);
     }
     if (!plan.path("changes").asBoolean()) {
-      target.accepted().run();
+      target.onAccepted().run();
       out.println(
           plan.has("operation")
               ? "There is nothing to " + plan.path("operation").asText() + "."
@@ -149,23 +150,23 @@ public final class RolloutOptions {
       result.put("state", "unchanged");
       return 0;
     }
-    if (!isWanted(consent, plan)) {
+    if (!isConfirmed(consent, plan)) {
       result.put("state", "planned");
       return 0;
     }
     body.put("plan", plan.path("plan").asText());
     String id = start(client, target.path(), body, result);
-    target.accepted().run();
+    target.onAccepted().run();
     return follow(client, out, id, result);
   }
 
-  private static boolean isWanted(Consent consent, JsonNode plan) {
+  private static boolean isConfirmed(Consent consent, JsonNode plan) {
     if (plan.has("operation")) {
-      return consent.isGiven("Continue?", InScript.ACTS);
+      return consent.isGiven("Continue?", ScriptBehavior.ACTS);
     }
     return plan.has("undoes")
-        ? consent.isGiven("Undo?", InScript.PREVIEWS)
-        : consent.isGiven("Deploy?", InScript.ASKS_OR_ACTS);
+        ? consent.isGiven("Undo?", ScriptBehavior.PREVIEWS)
+        : consent.isGiven("Deploy?", ScriptBehavior.ASKS_OR_ACTS);
   }
 
   private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {
@@ -191,6 +192,6 @@ public final class RolloutOptions {
     result.put("id", id).put("state", "running");
     return detach
         ? 0
-        : DeploymentWatch.exitCode(result.setAll(new DeploymentWatch(client, out).untilEnd(id)));
+        : DeploymentWatch.exitCode(result.setAll(new DeploymentWatch(client, out).awaitEnd(id)));
   }
 }

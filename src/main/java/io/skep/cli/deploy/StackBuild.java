@@ -37,13 +37,13 @@ final class StackBuild implements AutoCloseable {
   private final ApiClientOptions api;
   private final boolean isDryRun;
   private final Consumer<String> warn;
-  private final String id = BuildTag.newId(Instant.now(), new SecureRandom());
+  private final String buildId = BuildTag.newId(Instant.now(), new SecureRandom());
 
   /** By image, the names that its build gets in the end: the image's own, then extra tags. */
   private final Map<String, List<String>> names = new TreeMap<>();
 
   /** Images whose regular name was set early, for managers that do not support build tags. */
-  private final Set<String> lent = new TreeSet<>();
+  private final Set<String> namedEarly = new TreeSet<>();
 
   StackBuild(ApiClientOptions api, boolean isDryRun, Consumer<String> warn) {
     this.isDryRun = isDryRun;
@@ -53,49 +53,49 @@ final class StackBuild implements AutoCloseable {
 
   /** Builds the images, and adds the node and the build ID to the deployment's image hints. */
   void run(ImageBuilder builder, ObjectNode hints) {
-    boolean knowsBuildTags;
+    boolean supportsBuildTags;
     try (ApiClient client = api.connect()) {
-      requireRight(client);
-      hints.put("node", requireManager(client)).put("build", id);
-      knowsBuildTags = knowsBuildTags(client);
+      requireBuildPermission(client);
+      hints.put("node", requireManager(client)).put("build", buildId);
+      supportsBuildTags = supportsBuildTags(client);
       for (String image : builder.images()) {
         if (!image.matches("\\w[\\w./:-]*")) {
           throw new CommandFailed("image: " + image + " (expected with build: a name and a tag)");
         }
         names.put(
-            image, Stream.concat(Stream.of(image), builder.furtherNames(image).stream()).toList());
+            image, Stream.concat(Stream.of(image), builder.extraTags(image).stream()).toList());
       }
       removeOldTags(client);
     }
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     try (DockerEnvironment docker = new DockerEnvironment(api.endpoint(), Map.of())) {
-      builder.build(id, docker::applyTo, warn);
+      builder.build(buildId, docker::applyTo, warn);
     } catch (IOException e) {
       throw new CommandFailed("cannot pass the daemon on to docker: " + e.getMessage());
     }
-    if (!knowsBuildTags) {
+    if (!supportsBuildTags) {
       hints.remove("build");
-      lendNames();
+      assignNamesEarly();
     }
   }
 
   /** Sets the regular names early, and tags the previous images for {@link #close} to restore. */
-  private synchronized void lendNames() {
+  private synchronized void assignNamesEarly() {
     try (ApiClient client = api.connect()) {
       for (String image : names.keySet()) {
-        if (!id(client, image).isEmpty()) {
-          tag(client, image, earlier(image));
+        if (!imageId(client, image).isEmpty()) {
+          tag(client, image, previousImageTag(image));
         }
-        lent.add(image);
-        tag(client, own(image), image);
+        namedEarly.add(image);
+        tag(client, buildTag(image), image);
       }
     }
   }
 
   /** Fails if a name that was set early no longer points to this command's build. */
-  synchronized void requireOwnImages() {
+  synchronized void requireNamesUnchanged() {
     try (ApiClient client = api.connect()) {
-      for (String image : lent) {
+      for (String image : namedEarly) {
         if (!hasOwnBuild(client, image)) {
           throw new CommandFailed(
               "nothing was changed: the name %s has gone to another image meanwhile; deploy again, or upgrade the managers"
@@ -106,14 +106,16 @@ final class StackBuild implements AutoCloseable {
   }
 
   /** Gives the builds their regular names for good, unless this is a dry run. */
-  synchronized void release() {
+  synchronized void assignNames() {
     if (isDryRun) {
       return;
     }
-    lent.clear();
+    namedEarly.clear();
     forEachImage(
         (client, image) ->
-            names.getOrDefault(image, List.of()).forEach(name -> tag(client, own(image), name)));
+            names
+                .getOrDefault(image, List.of())
+                .forEach(name -> tag(client, buildTag(image), name)));
   }
 
   /** Removes this command's build tags, and reverts names that were set early. */
@@ -121,15 +123,15 @@ final class StackBuild implements AutoCloseable {
   public synchronized void close() {
     forEachImage(
         (client, image) -> {
-          if (lent.contains(image) && hasOwnBuild(client, image)) {
-            if (id(client, earlier(image)).isEmpty()) {
+          if (namedEarly.contains(image) && hasOwnBuild(client, image)) {
+            if (imageId(client, previousImageTag(image)).isEmpty()) {
               untag(client, image);
             } else {
-              tag(client, earlier(image), image);
+              tag(client, previousImageTag(image), image);
             }
           }
-          Stream.of(own(image), earlier(image))
-              .filter(name -> !id(client, name).isEmpty())
+          Stream.of(buildTag(image), previousImageTag(image))
+              .filter(name -> !imageId(client, name).isEmpty())
               .forEach(name -> untag(client, name));
         });
     names.clear();
@@ -146,7 +148,7 @@ final class StackBuild implements AutoCloseable {
   }
 
   private void removeOldTags(ApiClient client) {
-    Instant limit = Instant.now().minus(MAX_TAG_AGE);
+    Instant cutoff = Instant.now().minus(MAX_TAG_AGE);
     for (String image : names.keySet()) {
       String pattern = ImageName.repository(image) + ":" + BuildTag.PREFIX + "*";
       client
@@ -156,13 +158,13 @@ final class StackBuild implements AutoCloseable {
           .valueStream()
           .flatMap(found -> found.path("RepoTags").valueStream())
           .map(JsonNode::asText)
-          .filter(name -> BuildTag.isBefore(name, limit))
+          .filter(name -> BuildTag.isBefore(name, cutoff))
           .forEach(name -> untag(client, name));
     }
   }
 
   /** Probes with a GET, which builds nothing, because Docker's tools would hide a denial. */
-  private static void requireRight(ApiClient client) {
+  private static void requireBuildPermission(ApiClient client) {
     try {
       client.open("/build").close();
     } catch (CommandFailed failure) {
@@ -189,7 +191,7 @@ final class StackBuild implements AutoCloseable {
   }
 
   /** Whether all managers support build tags, since any may lead. Throws for one before 0.4.0. */
-  private boolean knowsBuildTags(ApiClient client) {
+  private boolean supportsBuildTags(ApiClient client) {
     JsonNode upgrade = client.get("/skep/v1/upgrade");
     if (!Feature.IMAGE_SENDING.isIn(upgrade.path("newest").asInt())) {
       throw new CommandFailed(
@@ -203,19 +205,19 @@ final class StackBuild implements AutoCloseable {
             .allMatch(node -> Feature.BUILD_TAGS.isIn(node.path("format").asInt()));
   }
 
-  private String own(String image) {
-    return BuildTag.of(image, id);
+  private String buildTag(String image) {
+    return BuildTag.of(image, buildId);
   }
 
-  private String earlier(String image) {
-    return BuildTag.of(ImageName.familiar(image) + "-earlier", id);
+  private String previousImageTag(String image) {
+    return BuildTag.of(ImageName.familiar(image) + "-earlier", buildId);
   }
 
   private boolean hasOwnBuild(ApiClient client, String image) {
-    return id(client, image).equals(id(client, own(image)));
+    return imageId(client, image).equals(imageId(client, buildTag(image)));
   }
 
-  private static String id(ApiClient client, String image) {
+  private static String imageId(ApiClient client, String image) {
     try {
       return client.get("/images/" + image + "/json").path("Id").asText();
     } catch (CommandFailed failure) {

@@ -2,7 +2,7 @@ package io.skep.cli.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.output.ApprovalNote;
-import io.skep.cli.output.Moment;
+import io.skep.cli.output.TimeText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 
 /** Prints a deployment's plan as text. */
 final class StackPlanText {
-  private static final String DETAIL = "           ";
-  private static final int MOST_NODES = 8;
+  private static final String DETAIL_INDENT = "           ";
+  private static final int MAX_LISTED_NODES = 8;
 
   private StackPlanText() {}
 
   static void print(PrintWriter out, JsonNode plan) {
     if (plan.has("readAs")) {
-      out.println(reading(plan));
+      out.println(describeFormat(plan));
     }
     if (plan.path("changes").asBoolean()) {
       out.println(
@@ -29,20 +29,20 @@ final class StackPlanText {
               + plan.path("stack").asText()
               + (plan.has("undoes") ? ", to undo " + plan.path("undoes").asText() : "")
               + ":");
-      objects(out, plan, false);
+      printObjects(out, plan, false);
       plan.path("services")
           .valueStream()
-          .filter(each -> !isKept(each))
-          .forEach(each -> service(out, each, plan.path("operation").asText()));
-      objects(out, plan, true);
-      String kept =
+          .filter(each -> !isUnchanged(each))
+          .forEach(each -> printService(out, each, plan.path("operation").asText()));
+      printObjects(out, plan, true);
+      String unchanged =
           joined(
               plan.path("services")
                   .valueStream()
-                  .filter(StackPlanText::isKept)
+                  .filter(StackPlanText::isUnchanged)
                   .map(each -> each.path("name")));
-      if (!kept.isEmpty()) {
-        row(out, "keep", kept);
+      if (!unchanged.isEmpty()) {
+        printRow(out, "keep", unchanged);
       }
     }
     for (JsonNode group : plan.path("warningGroups")) {
@@ -60,7 +60,7 @@ final class StackPlanText {
     }
   }
 
-  private static String reading(JsonNode plan) {
+  private static String describeFormat(JsonNode plan) {
     String format = plan.path("readAs").asText();
     return "Read as %s, because %s (to change that: --read-as %s)."
         .formatted(
@@ -73,15 +73,15 @@ final class StackPlanText {
             format.equals("compose") ? "stack" : "compose");
   }
 
-  private static boolean isKept(JsonNode service) {
+  private static boolean isUnchanged(JsonNode service) {
     return service.path("action").asText().equals("keep");
   }
 
-  private static void objects(PrintWriter out, JsonNode plan, boolean removed) {
+  private static void printObjects(PrintWriter out, JsonNode plan, boolean removed) {
     for (JsonNode object : plan.path("objects")) {
       String action = object.path("action").asText();
       if (action.matches("remove|start") == removed) {
-        row(
+        printRow(
             out,
             action,
             object.path("kind").asText()
@@ -92,15 +92,15 @@ final class StackPlanText {
     }
   }
 
-  private static void row(PrintWriter out, String action, String what) {
-    out.printf("  %-7s%s%n", action + " ", what);
+  private static void printRow(PrintWriter out, String action, String subject) {
+    out.printf("  %-7s%s%n", action + " ", subject);
   }
 
   /** Prints a service's step. A stop, start or restart is shown instead of its label changes. */
-  private static void service(PrintWriter out, JsonNode service, String operation) {
+  private static void printService(PrintWriter out, JsonNode service, String operation) {
     String action = operation.isEmpty() ? service.path("action").asText() : operation;
     String after = action.equals("remove") ? "" : joined(service.path("after").valueStream());
-    row(
+    printRow(
         out,
         action,
         "service " + service.path("name").asText() + (after.isEmpty() ? "" : ", after " + after));
@@ -111,16 +111,18 @@ final class StackPlanText {
     } else if (operation.isEmpty()) {
       service.path("differences").forEach(each -> details.add(each.path("text").asText()));
     }
-    String moves =
+    String taskChanges =
         Stream.of("start", "stop")
-            .flatMap(kind -> moves(service, kind).stream())
+            .flatMap(kind -> describeTaskChanges(service, kind).stream())
             .collect(Collectors.joining("; "));
-    details.add(moves);
+    details.add(taskChanges);
     int canaries =
         (int) service.path("moves").valueStream().filter(move -> move.has("canary")).count();
     if (canaries > 0) {
       details.add(
-          "first tries " + tasks(canaries) + " beside the old ones, and waits for the promotion");
+          "first tries "
+              + taskCount(canaries)
+              + " beside the old ones, and waits for the promotion");
     }
     service
         .path("moves")
@@ -131,14 +133,16 @@ final class StackPlanText {
     if (!service.path("pending").isEmpty()) {
       details.add(
           "no node for "
-              + tasks(service.path("pending").size())
+              + taskCount(service.path("pending").size())
               + ": "
-              + Moment.inSentence(service.at("/pending/0/error").asText()));
+              + TimeText.localizeTimes(service.at("/pending/0/error").asText()));
     }
-    details.stream().filter(line -> !line.isEmpty()).forEach(line -> out.println(DETAIL + line));
+    details.stream()
+        .filter(line -> !line.isEmpty())
+        .forEach(line -> out.println(DETAIL_INDENT + line));
   }
 
-  private static Optional<String> moves(JsonNode service, String kind) {
+  private static Optional<String> describeTaskChanges(JsonNode service, String kind) {
     List<String> all =
         service
             .path("moves")
@@ -154,13 +158,13 @@ final class StackPlanText {
             "%ss %s on %s"
                 .formatted(
                     kind,
-                    tasks(all.size()),
-                    nodes.size() > MOST_NODES
+                    taskCount(all.size()),
+                    nodes.size() > MAX_LISTED_NODES
                         ? nodes.size() + " nodes"
                         : String.join(", ", nodes)));
   }
 
-  private static String tasks(int count) {
+  private static String taskCount(int count) {
     return count + (count == 1 ? " task" : " tasks");
   }
 

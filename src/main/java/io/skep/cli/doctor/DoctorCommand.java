@@ -52,7 +52,7 @@ public final class DoctorCommand implements Callable<Integer> {
     try {
       report.setAll((ObjectNode) api.get("/skep/v1/doctor"));
     } catch (CommandFailed e) {
-      add(
+      addCheck(
           report,
           "daemon",
           "error",
@@ -75,18 +75,22 @@ public final class DoctorCommand implements Callable<Integer> {
   private static void examineNetwork(ApiClient api, ObjectNode report) {
     try {
       JsonNode found = api.get("/skep/v1/networks/check");
-      found.path("faults").forEach(each -> add(report, "network", "error", words(each)));
-      found.path("unchecked").forEach(each -> add(report, "network", "warning", words(each)));
+      found.path("faults").forEach(each -> addCheck(report, "network", "error", describe(each)));
+      found
+          .path("unchecked")
+          .forEach(each -> addCheck(report, "network", "warning", describe(each)));
       if (found.path("faults").isEmpty() && found.path("unchecked").isEmpty()) {
-        add(report, "network", "ok", "containers on all nodes reach each other");
+        addCheck(report, "network", "ok", "containers on all nodes reach each other");
       }
-      found.path("oldLayout").forEach(each -> add(report, "layout", "warning", words(each)));
+      found
+          .path("oldLayout")
+          .forEach(each -> addCheck(report, "layout", "warning", describe(each)));
     } catch (CommandFailed e) {
-      add(report, "network", "warning", "not checked: " + e.getMessage());
+      addCheck(report, "network", "warning", "not checked: " + e.getMessage());
     }
   }
 
-  private static String words(JsonNode finding) {
+  private static String describe(JsonNode finding) {
     return "%s%s: %s: %s"
         .formatted(
             finding.path("from").asText(),
@@ -95,7 +99,7 @@ public final class DoctorCommand implements Callable<Integer> {
             finding.path("remedy").asText());
   }
 
-  private static void add(ObjectNode report, String check, String status, String detail) {
+  private static void addCheck(ObjectNode report, String check, String status, String detail) {
     report
         .withArray("checks")
         .addObject()

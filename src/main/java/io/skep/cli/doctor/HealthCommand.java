@@ -44,26 +44,26 @@ public final class HealthCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
       if (allServices || !services.isEmpty()) {
-        ServiceVerdicts verdicts = ServiceVerdicts.of(apiClient, services);
+        ServiceHealthReport report = ServiceHealthReport.of(apiClient, services);
         apiClientOptions.print(
-            spec, verdicts.services(), out -> verdicts.print(out, apiClient, services.size() == 1));
-        return verdicts.haveTrouble() ? 1 : 0;
+            spec, report.services(), out -> report.print(out, apiClient, services.size() == 1));
+        return report.hasUnhealthy() ? 1 : 0;
       }
       JsonNode health = apiClient.get("/skep/v1/health", "parts");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         out.println(health.toPrettyString());
       } else {
-        new HealthLines(out, apiClient).print(health, all);
+        new HealthPrinter(out, apiClient).print(health, all);
       }
       out.flush();
       return health.path("status").asText().equals(OK) ? 0 : 1;
     } catch (CommandFailed e) {
-      String said = String.valueOf(e.getMessage());
-      throw said.contains("lacks read:swarm")
+      String message = String.valueOf(e.getMessage());
+      throw message.contains("lacks read:swarm")
           ? new CommandFailed(
-              said + "; for your own services, run: skep health --services", e.status())
-          : NoLeader.advised(e);
+              message + "; for your own services, run: skep health --services", e.status())
+          : NoLeaderHint.addTo(e);
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The source checkout that this command runs from, which can build the Debian package. */
-record Checkout(Path home) {
+record Checkout(Path root) {
   private static final List<String> SOURCES =
       List.of(
           "pom.xml",
@@ -29,29 +29,29 @@ record Checkout(Path home) {
         .map(Checkout::new);
   }
 
-  private static String name(String arch) {
+  private static String packageName(String arch) {
     return "skep_" + Release.CURRENT.version().replace('-', '~') + "_" + arch + ".deb";
   }
 
   /** Packages are cached outside target/dist, because each build empties that directory. */
-  private Path kept(String arch) {
-    return home.resolve("target/packages").resolve(name(arch));
+  private Path cachedPackage(String arch) {
+    return root.resolve("target/packages").resolve(packageName(arch));
   }
 
   /** Returns an already built package, if it is newer than all sources. */
-  Optional<PackageFile> built(String arch) {
-    return Stream.of(home.resolve("target/dist").resolve(name(arch)), kept(arch))
+  Optional<PackageFile> findUpToDate(String arch) {
+    return Stream.of(root.resolve("target/dist").resolve(packageName(arch)), cachedPackage(arch))
         .filter(Files::isRegularFile)
-        .filter(this::isCurrent)
+        .filter(this::isUpToDate)
         .findFirst()
         .map(PackageFile::of);
   }
 
-  private boolean isCurrent(Path built) {
+  private boolean isUpToDate(Path built) {
     long time = built.toFile().lastModified();
     try {
       for (String source : SOURCES) {
-        if (Directories.walk(home.resolve(source)).stream()
+        if (Directories.walk(root.resolve(source)).stream()
             .anyMatch(file -> file.toFile().lastModified() > time)) {
           return false;
         }
@@ -64,7 +64,7 @@ record Checkout(Path home) {
 
   PackageFile build(String arch) {
     ProcessBuilder build =
-        new ProcessBuilder(home.resolve("skep").toString(), "package", "--arch", arch, "deb")
+        new ProcessBuilder(root.resolve("skep").toString(), "package", "--arch", arch, "deb")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     try {
@@ -73,10 +73,11 @@ record Checkout(Path home) {
       if (process.onExit().join().exitValue() != 0) {
         throw new CommandFailed("the package could not be built, and no host was changed");
       }
-      Files.createDirectories(Directories.parent(kept(arch)));
-      Files.deleteIfExists(kept(arch));
+      Files.createDirectories(Directories.parent(cachedPackage(arch)));
+      Files.deleteIfExists(cachedPackage(arch));
       return PackageFile.of(
-          Files.createLink(kept(arch), home.resolve("target/dist").resolve(name(arch))));
+          Files.createLink(
+              cachedPackage(arch), root.resolve("target/dist").resolve(packageName(arch))));
     } catch (IOException e) {
       throw new CommandFailed("cannot build the package: " + CommandFailed.reason(e));
     }

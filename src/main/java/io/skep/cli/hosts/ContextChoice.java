@@ -19,10 +19,10 @@ final class ContextChoice {
    * Returns the name that an option, a variable or the project's files give, even if no such
    * context exists. Docker's current context counts only if {@code skep setup} created it.
    */
-  static Optional<String> wanted(ApiClientOptions options) {
+  static Optional<String> requestedName(ApiClientOptions options) {
     DockerConfig config = DockerConfig.of(System.getenv());
     return options
-        .namedContext()
+        .explicitContext()
         .or(() -> ProjectContext.in(Path.of("").toAbsolutePath()))
         .or(
             () ->
@@ -35,24 +35,24 @@ final class ContextChoice {
    */
   static Optional<SwarmContext> existing(
       ApiClientOptions options, DockerConfig config, List<SshAddress> hosts) {
-    Optional<String> wanted = wanted(options);
-    if (wanted.isPresent()) {
-      return SwarmContext.find(config, wanted.get());
+    Optional<String> requested = requestedName(options);
+    if (requested.isPresent()) {
+      return SwarmContext.find(config, requested.get());
     }
-    if (hosts.isEmpty() && options.namesAddress()) {
+    if (hosts.isEmpty() && options.hasExplicitAddress()) {
       return Optional.empty();
     }
     List<SwarmContext> all =
         SwarmContext.names(config).stream()
             .flatMap(name -> SwarmContext.find(config, name).stream())
             .toList();
-    List<SwarmContext> having =
+    List<SwarmContext> matching =
         all.stream()
             .filter(
                 context ->
                     context.hosts().stream().anyMatch(host -> hosts.contains(host.address())))
             .toList();
-    List<SwarmContext> candidates = having.isEmpty() ? all : having;
+    List<SwarmContext> candidates = matching.isEmpty() ? all : matching;
     if (candidates.size() > 1) {
       throw new CommandFailed(
           "no context is chosen (expected: --context with one of %s)"

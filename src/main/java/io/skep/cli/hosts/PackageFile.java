@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 record PackageFile(Path path, String version, String arch, String sha256) {
   private static final Pattern NAME =
       Pattern.compile("skep_(\\d[\\w.~+-]*)_(amd64|arm64)\\b.*\\.deb");
-  private static final String MAGIC = "!<arch>\n";
+  private static final String AR_MAGIC = "!<arch>\n";
 
   /** Checks and hashes a file; throws {@link CommandFailed} if it is not such a package. */
   static PackageFile of(Path path) {
@@ -29,7 +29,7 @@ record PackageFile(Path path, String version, String arch, String sha256) {
     }
     try (DigestInputStream in =
         new DigestInputStream(Files.newInputStream(path), MessageDigest.getInstance("SHA-256"))) {
-      if (!new String(in.readNBytes(MAGIC.length()), UTF_8).equals(MAGIC)) {
+      if (!new String(in.readNBytes(AR_MAGIC.length()), UTF_8).equals(AR_MAGIC)) {
         throw new CommandFailed("--package: " + path + " is no Debian package");
       }
       in.transferTo(OutputStream.nullOutputStream());

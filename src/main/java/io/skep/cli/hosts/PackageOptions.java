@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 
 /** The options for the source of Skep's Debian package, and the code that gets it to hosts. */
 public final class PackageOptions {
-  private static final String ON_HOST = "/var/lib/skep-setup/skep.deb";
+  private static final String REMOTE_PATH = "/var/lib/skep-setup/skep.deb";
   private static final int MAX_KEY_BYTES = 1 << 20;
 
   @Option(
@@ -60,7 +60,7 @@ public final class PackageOptions {
     }
 
     /** Returns the call to {@code packages.sh} that installs the package. */
-    String installation() {
+    String installCommand() {
       return "install_skep " + argument + " " + RemoteHost.quoted(sha256);
     }
 
@@ -71,7 +71,7 @@ public final class PackageOptions {
     }
   }
 
-  public boolean isGiven() {
+  public boolean hasAnyOption() {
     return !paths.isEmpty() || !source.isEmpty() || keyFile != null;
   }
 
@@ -118,52 +118,53 @@ public final class PackageOptions {
     }
   }
 
-  private boolean builds() {
-    return !isGiven() && checkout.isPresent();
+  private boolean buildsFromCheckout() {
+    return !hasAnyOption() && checkout.isPresent();
   }
 
-  private Optional<PackageFile> file(HostFacts host) {
+  private Optional<PackageFile> packageFor(HostFacts host) {
     String arch = host.get("arch");
-    if (builds() && !files.containsKey(arch)) {
-      checkout.orElseThrow().built(arch).ifPresent(file -> files.put(arch, file));
+    if (buildsFromCheckout() && !files.containsKey(arch)) {
+      checkout.orElseThrow().findUpToDate(arch).ifPresent(file -> files.put(arch, file));
     }
     return Optional.ofNullable(files.get(arch));
   }
 
   /** Returns why no package is available for a host; empty if one is. */
-  Optional<String> obstacle(HostFacts host) {
+  Optional<String> whyUnavailable(HostFacts host) {
     if (!paths.isEmpty()) {
       return Optional.of(
               host.login() + ": no --package is for its architecture, " + host.get("arch"))
-          .filter(_ -> file(host).isEmpty());
+          .filter(_ -> packageFor(host).isEmpty());
     }
     return Optional.of(host.login() + ": apt knows no package skep; give --package or --apt-source")
-        .filter(_ -> !builds() && source.isEmpty() && !host.has("apt-candidate"));
+        .filter(_ -> !buildsFromCheckout() && source.isEmpty() && !host.has("apt-candidate"));
   }
 
   /** Describes the package that a host would get, for a plan. */
   String describe(HostFacts host) {
-    return file(host)
+    return packageFor(host)
         .map(file -> "Skep " + file.version())
         .orElse(
-            builds()
+            buildsFromCheckout()
                 ? "Skep " + Release.CURRENT.version() + " from this checkout"
                 : "the newest Skep from " + (source.isEmpty() ? "apt" : source));
   }
 
   /** Whether the host is known to have this package; always false for one from apt. */
   boolean isInstalledOn(HostFacts host) {
-    return file(host).filter(file -> prepared(file).isInstalledOn(host)).isPresent();
+    return packageFor(host).filter(file -> prepared(file).isInstalledOn(host)).isPresent();
   }
 
   private static Prepared prepared(PackageFile file) {
-    return new Prepared(ON_HOST, file.version(), file.sha256());
+    return new Prepared(REMOTE_PATH, file.version(), file.sha256());
   }
 
-  void build(List<HostFacts> hosts, Consumer<String> say) {
+  void buildMissing(List<HostFacts> hosts, Consumer<String> progress) {
     for (HostFacts host : hosts) {
-      if (builds() && file(host).isEmpty()) {
-        say.accept("Building the package for " + host.get("arch") + ", which takes a few minutes");
+      if (buildsFromCheckout() && packageFor(host).isEmpty()) {
+        progress.accept(
+            "Building the package for " + host.get("arch") + ", which takes a few minutes");
         files.put(host.get("arch"), checkout.orElseThrow().build(host.get("arch")));
       }
     }
@@ -171,24 +172,25 @@ public final class PackageOptions {
 
   /** Downloads the package and its dependencies to a host, without installing anything. */
   Prepared prepare(RemoteHost host, HostFacts facts) {
-    PackageFile file = file(facts).orElse(null);
+    PackageFile file = packageFor(facts).orElse(null);
     if (file == null) {
       if (!source.isEmpty()) {
-        host.install("add_source " + RemoteHost.quoted(source), new ByteArrayInputStream(key));
+        host.runPackageScript(
+            "add_source " + RemoteHost.quoted(source), new ByteArrayInputStream(key));
       }
       return new Prepared(
-          "skep", host.install("prepare skep").replaceFirst("^skep ", "").strip(), "");
+          "skep", host.runPackageScript("prepare skep").replaceFirst("^skep ", "").strip(), "");
     }
-    if (host.install("! has_file " + file.sha256() + " || echo yes").isBlank()) {
+    if (host.runPackageScript("! has_file " + file.sha256() + " || echo yes").isBlank()) {
       try (InputStream content = Files.newInputStream(file.path())) {
-        host.install("receive_file " + file.sha256(), content);
+        host.runPackageScript("receive_file " + file.sha256(), content);
       } catch (IOException e) {
         throw new CommandFailed("cannot read " + file.path() + ": " + CommandFailed.reason(e));
       }
     }
     String found;
     try {
-      found = host.install("prepare " + ON_HOST).strip();
+      found = host.runPackageScript("prepare " + REMOTE_PATH).strip();
     } catch (CommandFailed failure) {
       throw String.valueOf(failure.getMessage()).contains("libc6 (>=")
           ? host.failure(

@@ -21,7 +21,7 @@ import picocli.CommandLine;
 final class ProxyStack implements AutoCloseable {
   static final String NAME = "https";
 
-  private final Path folder;
+  private final Path tempDirectory;
   private final Path file;
 
   /** Writes the stack's Compose file, and fails unless this machine has a tool to read it. */
@@ -33,11 +33,12 @@ final class ProxyStack implements AutoCloseable {
               + " (expected: an address such as you@example.com)");
     }
     try {
-      folder = Files.createTempDirectory("skep");
+      tempDirectory = Files.createTempDirectory("skep");
       file =
           Files.writeString(
-              folder.resolve("compose.yaml"),
-              RemoteHost.resource("compose.yaml").replaceFirst("\\$\\{ACME_EMAIL[^}]*}", email));
+              tempDirectory.resolve("compose.yaml"),
+              RemoteHost.readResource("compose.yaml")
+                  .replaceFirst("\\$\\{ACME_EMAIL[^}]*}", email));
     } catch (IOException e) {
       throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
     }
@@ -76,7 +77,7 @@ final class ProxyStack implements AutoCloseable {
   @Override
   public void close() {
     try {
-      Directories.delete(folder);
+      Directories.delete(tempDirectory);
     } catch (IOException _) {
       // A leftover temporary directory is harmless.
     }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.Table;
 import io.skep.membership.hosts.ListedNode;
 import io.skep.membership.hosts.RebootMark;
@@ -35,13 +35,13 @@ import picocli.CommandLine.Spec;
     })
 public final class RebootCommand implements Callable<Integer> {
   /** ufw's rate limit blocks the sixth SSH connection within 30 seconds. */
-  private static final Duration BETWEEN_LOGINS = Duration.ofSeconds(7);
+  private static final Duration LOGIN_INTERVAL = Duration.ofSeconds(7);
 
-  private static final String BOOT_ID = "cat /proc/sys/kernel/random/boot_id";
+  private static final String READ_BOOT_ID = "cat /proc/sys/kernel/random/boot_id";
 
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();
-  @Mixin private final UpkeepOptions upkeepOptions = new UpkeepOptions();
+  @Mixin private final MaintenanceOptions maintenanceOptions = new MaintenanceOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(paramLabel = "NODE", description = "the names of nodes (default: all)")
@@ -49,45 +49,50 @@ public final class RebootCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (Upkeep upkeep = new Upkeep(options, upkeepOptions, consent.text())) {
+    try (RollingMaintenance maintenance =
+        new RollingMaintenance(options, maintenanceOptions, consent.previewWriter())) {
       Instant now = Instant.now();
-      List<ListedNode> named = upkeep.choose(names);
+      List<ListedNode> named = maintenance.selectNodes(names);
       List<ListedNode> marked =
           named.stream()
               .filter(node -> RebootMark.of(node).filter(mark -> mark.isResumedAt(now)).isPresent())
               .toList();
       List<ListedNode> chosen = marked.isEmpty() || !names.isEmpty() ? named : marked;
-      requirePossible(upkeep, chosen);
-      printPlan(upkeep, chosen, !marked.isEmpty());
-      if (!consent.isGiven("Reboot them?", InScript.ASKS_OR_FAILS)) {
-        options.print(spec, upkeep.json(chosen, true), _ -> {});
+      requireRebootable(maintenance, chosen);
+      printPlan(maintenance, chosen, !marked.isEmpty());
+      if (!consent.isGiven("Reboot them?", ScriptBehavior.ASKS_OR_FAILS)) {
+        options.print(spec, maintenance.toJson(chosen, true), _ -> {});
         return 0;
       }
       for (ListedNode node : chosen) {
         if (!marked.contains(node)) {
-          String boot = upkeep.host(node).run(BOOT_ID).strip();
-          mark(upkeep, node, new RebootMark(now, boot, RebootMark.ownAvailability(node)));
+          String bootId = maintenance.host(node).run(READ_BOOT_ID).strip();
+          mark(
+              maintenance,
+              node,
+              new RebootMark(now, bootId, RebootMark.originalAvailability(node)));
         }
       }
-      upkeep.inTurn(
+      maintenance.forEachNode(
           chosen,
-          node -> reboot(upkeep, node),
+          node -> reboot(maintenance, node),
           node -> node.withObjectProperty("Labels").remove(RebootMark.LABEL));
-      upkeep.afterUpdates(
+      maintenance.runAndAwaitUpdates(
           () ->
-              upkeep
+              maintenance
                   .managers()
-                  .ask(api -> api.post("/skep/v1/rebalance", PlainJson.MAPPER.createObjectNode())));
+                  .call(
+                      api -> api.post("/skep/v1/rebalance", PlainJson.MAPPER.createObjectNode())));
       options.print(
           spec,
-          upkeep.json(chosen, false),
+          maintenance.toJson(chosen, false),
           out -> out.println("The hosts are rebooted, and the tasks are spread over them again."));
       return 0;
     }
   }
 
-  private static void requirePossible(Upkeep upkeep, List<ListedNode> chosen) {
-    for (JsonNode node : upkeep.managers().get("/skep/v1/upgrade").path("nodes")) {
+  private static void requireRebootable(RollingMaintenance maintenance, List<ListedNode> chosen) {
+    for (JsonNode node : maintenance.managers().get("/skep/v1/upgrade").path("nodes")) {
       if (node.path("role").asText().equals("manager")
           && !Feature.MAINTENANCE.isIn(node.path("format").asInt())) {
         throw new CommandFailed(
@@ -104,18 +109,18 @@ public final class RebootCommand implements Callable<Integer> {
     }
   }
 
-  private void printPlan(Upkeep upkeep, List<ListedNode> chosen, boolean resumes) {
-    upkeep.say(
+  private void printPlan(RollingMaintenance maintenance, List<ListedNode> chosen, boolean resumes) {
+    maintenance.printLine(
         "%s the hosts of the context %s, in this order:"
             .formatted(
                 resumes ? "Going on with an earlier reboot of" : "Plan to reboot",
-                upkeep.context()));
-    JsonNode volumes = upkeep.managers().get("/skep/v1/data").path("volumes");
+                maintenance.context()));
+    JsonNode volumes = maintenance.managers().get("/skep/v1/data").path("volumes");
     Table table = new Table("NODE", "HOST", "DOWN WITH IT");
     for (ListedNode node : chosen) {
       table.add(
           node.name() + (node.isLeader() ? " (leader)" : ""),
-          upkeep.host(node).login(),
+          maintenance.host(node).login(),
           volumes
               .valueStream()
               .filter(it -> it.at("/node/id").asText().equals(node.id()))
@@ -126,14 +131,14 @@ public final class RebootCommand implements Callable<Integer> {
               .distinct()
               .collect(Collectors.joining(", ")));
     }
-    table.print(consent.text());
-    upkeep.printWarnings(chosen);
+    table.print(consent.previewWriter());
+    maintenance.printWarnings(chosen);
   }
 
-  private static void mark(Upkeep upkeep, ListedNode node, RebootMark mark) {
-    upkeep
+  private static void mark(RollingMaintenance maintenance, ListedNode node, RebootMark mark) {
+    maintenance
         .managers()
-        .update(
+        .updateNode(
             node.id(),
             spec -> spec.withObjectProperty("Labels").put(RebootMark.LABEL, mark.text()));
   }
@@ -142,54 +147,54 @@ public final class RebootCommand implements Callable<Integer> {
    * Drains the node and reboots its host. The node is set active again before the host goes down,
    * so that its databases start after the boot even if this command has died.
    */
-  private static void reboot(Upkeep upkeep, ListedNode node) {
-    RemoteHost host = upkeep.host(node);
-    RebootMark earlier =
+  private static void reboot(RollingMaintenance maintenance, ListedNode node) {
+    RemoteHost host = maintenance.host(node);
+    RebootMark savedMark =
         RebootMark.of(node)
             .orElseThrow(() -> new CommandFailed("its label " + RebootMark.LABEL + " was removed"));
-    String availability = RebootMark.ownAvailability(node);
-    mark(upkeep, node, new RebootMark(earlier.began(), earlier.boot(), availability));
+    String availability = RebootMark.originalAvailability(node);
+    mark(maintenance, node, new RebootMark(savedMark.began(), savedMark.bootId(), availability));
     host.open();
-    boolean isDue = host.run(BOOT_ID).strip().equals(earlier.boot());
+    boolean needsReboot = host.run(READ_BOOT_ID).strip().equals(savedMark.bootId());
     try {
-      if (isDue && availability.equals("active") && hasOtherNode(upkeep, node)) {
-        drain(upkeep, node);
+      if (needsReboot && availability.equals("active") && hasOtherNode(maintenance, node)) {
+        drain(maintenance, node);
       }
-      if (isDue) {
-        upkeep.requireQuorumWithout(node);
+      if (needsReboot) {
+        maintenance.requireQuorumWithout(node);
       }
     } finally {
-      upkeep.managers().update(node.id(), spec -> spec.put("Availability", availability));
+      maintenance.managers().updateNode(node.id(), spec -> spec.put("Availability", availability));
     }
-    if (isDue) {
-      upkeep.say(node.name() + ": rebooting");
+    if (needsReboot) {
+      maintenance.printLine(node.name() + ": rebooting");
       host.run(
           "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot");
-      Waiting.require(upkeep.timeout(), () -> awaitBoot(host, earlier.boot()));
+      Waiting.require(maintenance.timeout(), () -> checkRebooted(host, savedMark.bootId()));
     }
   }
 
-  private static boolean hasOtherNode(Upkeep upkeep, ListedNode node) {
-    return upkeep.managers().nodes().stream()
+  private static boolean hasOtherNode(RollingMaintenance maintenance, ListedNode node) {
+    return maintenance.managers().nodes().stream()
         .anyMatch(
             it -> !it.id().equals(node.id()) && it.isUp() && it.availability().equals("active"));
   }
 
   /** Drains the node, and waits until only tasks that cannot run elsewhere are left. */
-  private static void drain(Upkeep upkeep, ListedNode node) {
-    upkeep.say(node.name() + ": moving its tasks away");
-    upkeep
+  private static void drain(RollingMaintenance maintenance, ListedNode node) {
+    maintenance.printLine(node.name() + ": moving its tasks away");
+    maintenance
         .managers()
-        .update(
+        .updateNode(
             node.id(),
             spec ->
                 spec.put("Availability", "drain")
                     .withObjectProperty("Labels")
-                    .put(DrainDeadline.ONCE, "never"));
+                    .put(DrainDeadline.ONCE_LABEL, "never"));
     Waiting.require(
-        upkeep.timeout(),
+        maintenance.timeout(),
         () ->
-            upkeep
+            maintenance
                 .managers()
                 .get("/skep/v1/nodes/" + node.id() + "/drain")
                 .path("tasks")
@@ -205,12 +210,12 @@ public final class RebootCommand implements Callable<Integer> {
   }
 
   /** Polls once; returns why the host does not count as rebooted yet, or "" if it does. */
-  private static String awaitBoot(RemoteHost host, String before) {
+  private static String checkRebooted(RemoteHost host, String oldBootId) {
     host.shell().disconnect();
-    Waiting.pause(BETWEEN_LOGINS);
+    Waiting.pause(LOGIN_INTERVAL);
     try {
       host.open();
-      return host.run(BOOT_ID).strip().equals(before) ? "it has not rebooted" : "";
+      return host.run(READ_BOOT_ID).strip().equals(oldBootId) ? "it has not rebooted" : "";
     } catch (CommandFailed failure) {
       return "it is not back (" + failure.getMessage() + ")";
     }

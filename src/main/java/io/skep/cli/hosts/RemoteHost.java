@@ -24,7 +24,7 @@ import java.util.function.Function;
 
 /** A host reached as root over SSH: runs scripts there and calls its daemon. Thread-safe. */
 final class RemoteHost implements AutoCloseable {
-  private static final Duration DAEMON_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration DAEMON_START_TIMEOUT = Duration.ofMinutes(10);
 
   private final SshAddress address;
   private final RootShell shell;
@@ -55,11 +55,14 @@ final class RemoteHost implements AutoCloseable {
     try {
       shell.open(this::askPassword);
     } catch (IOException e) {
-      String words = String.valueOf(e.getMessage());
-      boolean isUnknown =
-          words.contains("Host key verification failed") && !words.contains("CHANGED");
+      String message = String.valueOf(e.getMessage());
+      boolean isUnknownHostKey =
+          message.contains("Host key verification failed") && !message.contains("CHANGED");
       throw failure(
-          words + (isUnknown ? " Log in once with ssh, and check the key that it shows." : ""));
+          message
+              + (isUnknownHostKey
+                  ? " Log in once with ssh, and check the key that it shows."
+                  : ""));
     }
   }
 
@@ -69,15 +72,15 @@ final class RemoteHost implements AutoCloseable {
         .map(String::valueOf);
   }
 
-  CommandFailed failure(String words) {
-    return new CommandFailed(login() + ": " + words);
+  CommandFailed failure(String message) {
+    return new CommandFailed(login() + ": " + message);
   }
 
   static String quoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 
-  static String resource(String name) {
+  static String readResource(String name) {
     try (InputStream in =
         Objects.requireNonNull(RemoteHost.class.getResourceAsStream(name), name)) {
       return new String(in.readAllBytes(), UTF_8);
@@ -104,17 +107,17 @@ final class RemoteHost implements AutoCloseable {
   }
 
   /** Runs a shell line that calls functions of the {@code packages.sh} resource. */
-  String install(String line) {
-    return install(line, InputStream.nullInputStream());
+  String runPackageScript(String line) {
+    return runPackageScript(line, InputStream.nullInputStream());
   }
 
-  String install(String line, InputStream input) {
-    return run(resource("packages.sh") + line + "\n", input);
+  String runPackageScript(String line, InputStream input) {
+    return run(readResource("packages.sh") + line + "\n", input);
   }
 
   /** Collects facts about the host, without changing it. */
   HostFacts inspect() {
-    HostFacts facts = HostFacts.parse(login(), run(resource("inspect.sh")));
+    HostFacts facts = HostFacts.parse(login(), run(readResource("inspect.sh")));
     long offset = facts.number("time") - Instant.now().getEpochSecond();
     facts =
         facts
@@ -126,32 +129,32 @@ final class RemoteHost implements AutoCloseable {
     // A join started by an interrupted run may still be in progress.
     var _ =
         Waiting.until(
-            Duration.ofMinutes(2), () -> state().equals("pending") ? "it is joining" : "");
-    JsonNode swarm = info();
+            Duration.ofMinutes(2), () -> nodeState().equals("pending") ? "it is joining" : "");
+    JsonNode swarm = swarmInfo();
     return facts
         .with(HostFacts.NODE_STATE, swarm.path("LocalNodeState").asText())
         .with(HostFacts.NODE, swarm.path("NodeID").asText());
   }
 
   /** Returns the {@code Swarm} object of {@code /info}; a missing node if the request fails. */
-  JsonNode info() {
+  JsonNode swarmInfo() {
     try {
-      return ask(api -> api.get("/info")).path("Swarm");
+      return call(api -> api.get("/info")).path("Swarm");
     } catch (CommandFailed _) {
       return MissingNode.getInstance();
     }
   }
 
-  String state() {
-    return info().path("LocalNodeState").asText();
+  String nodeState() {
+    return swarmInfo().path("LocalNodeState").asText();
   }
 
   /** Waits until the daemon responds and has loaded its stored state. */
   void awaitDaemon() {
     Waiting.require(
-        DAEMON_TIMEOUT,
+        DAEMON_START_TIMEOUT,
         () ->
-            state().matches("|pending")
+            nodeState().matches("|pending")
                 ? login() + ": Skep does not answer; on the host, see: journalctl -u skep"
                 : "");
   }
@@ -162,7 +165,7 @@ final class RemoteHost implements AutoCloseable {
   }
 
   /** Sends requests to the daemon. A failure keeps its status, and names this host. */
-  <T> T ask(Function<ApiClient, T> requests) {
+  <T> T call(Function<ApiClient, T> requests) {
     try (ApiClient api = ApiClient.at(Endpoint.at(socket(), Map.of()))) {
       return requests.apply(api);
     } catch (CommandFailed failure) {

@@ -10,7 +10,7 @@ import io.skep.cli.client.ProjectContext;
 import io.skep.cli.client.ResumeHint;
 import io.skep.cli.client.SwarmContext;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.tunnel.SshAddress;
 import io.skep.membership.hosts.IpAddress;
 import io.skep.membership.hosts.SetupPlan;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "--context names the context (default: the only one that this command has made, else prod)."
     })
 public final class SetupCommand implements Callable<Integer> {
-  private static final String USUAL_CONTEXT = "prod";
+  private static final String DEFAULT_CONTEXT = "prod";
 
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();
@@ -77,36 +77,36 @@ public final class SetupCommand implements Callable<Integer> {
       names = "--remove",
       paramLabel = "NODE",
       description = "remove this node, which is lost for good, and fill its place as a manager")
-  List<String> lost = new ArrayList<>();
+  List<String> nodesToRemove = new ArrayList<>();
 
   @Override
   public Integer call() {
-    List<SshAddress> named = named();
+    List<SshAddress> addresses = parseLogins();
     packages.load();
     DockerConfig config = DockerConfig.of(System.getenv());
     try (ProxyStack proxy = email == null ? null : new ProxyStack(email)) {
-      Optional<SwarmContext> known = ContextChoice.existing(options, config, named);
-      if (named.isEmpty() && known.isEmpty()) {
-        if (proxy == null || !lost.isEmpty()) {
+      Optional<SwarmContext> existing = ContextChoice.existing(options, config, addresses);
+      if (addresses.isEmpty() && existing.isEmpty()) {
+        if (proxy == null || !nodesToRemove.isEmpty()) {
           throw new CommandFailed(
               "no host is named (expected: USER@HOST..., or --email for the proxy alone)");
         }
-        return proxy.deploy(spec.commandLine().getOut(), passedOn());
+        return proxy.deploy(spec.commandLine().getOut(), forwardedOptions());
       }
       String context =
-          known
+          existing
               .map(SwarmContext::name)
-              .or(() -> ContextChoice.wanted(options))
-              .orElse(USUAL_CONTEXT);
-      requireFree(config, context, known.isPresent(), named);
-      try (SetupSurvey survey = new SetupSurvey(context, known.orElse(null))) {
-        survey.run(named);
-        return setUp(survey, context, proxy);
+              .or(() -> ContextChoice.requestedName(options))
+              .orElse(DEFAULT_CONTEXT);
+      requireUsableContext(config, context, existing.isPresent(), addresses);
+      try (HostInventory inventory = new HostInventory(context, existing.orElse(null))) {
+        inventory.collect(addresses);
+        return setUp(inventory, context, proxy);
       }
     }
   }
 
-  private List<SshAddress> named() {
+  private List<SshAddress> parseLogins() {
     if (logins.size() > SetupPlan.MAX_HOSTS) {
       throw new CommandFailed(
           "hosts: %d (expected: <= %d at once)".formatted(logins.size(), SetupPlan.MAX_HOSTS));
@@ -139,66 +139,66 @@ public final class SetupCommand implements Callable<Integer> {
   }
 
   /** Returns the options to forward to {@code skep deploy} when only the proxy is set up. */
-  private List<String> passedOn() {
-    List<String> passed = new ArrayList<>();
+  private List<String> forwardedOptions() {
+    List<String> forwarded = new ArrayList<>();
     for (String name : List.of("--host", "--context")) {
       Optional.ofNullable(spec.findOption(name).<String>getValue())
-          .ifPresent(value -> passed.addAll(List.of(name, value)));
+          .ifPresent(value -> forwarded.addAll(List.of(name, value)));
     }
     Stream.of("--yes", "--dry-run", "--json")
         .filter(spec.commandLine().getParseResult()::hasMatchedOption)
-        .forEach(passed::add);
-    return passed;
+        .forEach(forwarded::add);
+    return forwarded;
   }
 
   /** Refuses to overwrite a context not created by setup, unless it points to a named host. */
-  private static void requireFree(
-      DockerConfig config, String context, boolean isOwn, List<SshAddress> named) {
-    if (!SwarmContext.isName(context)) {
+  private static void requireUsableContext(
+      DockerConfig config, String context, boolean isSetupContext, List<SshAddress> addresses) {
+    if (!SwarmContext.isValidName(context)) {
       throw new CommandFailed(
           "context: "
               + PlainText.quoted(context)
               + " (expected: two or more letters, digits and _.+-)");
     }
-    if (!isOwn
+    if (!isSetupContext
         && config.hasContext(context)
-        && SshAddress.parse(config.address(context)).filter(named::contains).isEmpty()) {
+        && SshAddress.parse(config.address(context)).filter(addresses::contains).isEmpty()) {
       throw new CommandFailed(
           "the context %s leads to %s (expected: that host among the arguments, or another name by --context)"
               .formatted(context, config.address(context)));
     }
   }
 
-  private int setUp(SetupSurvey survey, String context, @Nullable ProxyStack proxy) {
-    PrintWriter text = consent.text();
+  private int setUp(HostInventory inventory, String context, @Nullable ProxyStack proxy) {
+    PrintWriter text = consent.previewWriter();
     JsonNode services =
-        survey.managers().map(it -> it.get("/services")).orElse(MissingNode.getInstance());
+        inventory.managers().map(it -> it.get("/services")).orElse(MissingNode.getInstance());
     Supplier<SetupPlan.Request> request =
         () ->
             new SetupPlan.Request(
-                survey.facts(),
+                inventory.facts(),
                 Objects.requireNonNullElse(managers, 0),
                 subnet,
-                lost,
+                nodesToRemove,
                 proxy != null || services.findValuesAsText("PublishedPort").contains("443"));
-    survey.probe(request.get().addresses(survey.swarm()));
-    SetupPlan plan = SetupPlan.of(request.get(), survey.swarm());
+    inventory.probe(request.get().addresses(inventory.swarm()));
+    SetupPlan plan = SetupPlan.of(request.get(), inventory.swarm());
     List<String> refusals = new ArrayList<>(plan.refusals());
-    request.get().newcomers(survey.swarm()).stream()
+    request.get().newHosts(inventory.swarm()).stream()
         .filter(host -> !host.has("skep") && plan.refusals().isEmpty())
-        .forEach(host -> packages.obstacle(host).ifPresent(refusals::add));
+        .forEach(host -> packages.whyUnavailable(host).ifPresent(refusals::add));
     ProxyStack.otherProxy(services)
         .filter(_ -> proxy != null)
         .ifPresent(
             name ->
                 refusals.add("--email: the service " + name + " has port 443; remove it first"));
-    survey.notes().forEach(text::println);
+    inventory.notes().forEach(text::println);
     if (!refusals.isEmpty()) {
       refusals.subList(0, refusals.size() - 1).forEach(spec.commandLine().getErr()::println);
       throw new CommandFailed(refusals.getLast() + ". Nothing was changed.");
     }
-    SetupText words = new SetupText(plan, survey.swarm() == null, proxy != null, packages);
-    words.print(text, context);
+    SetupText planText = new SetupText(plan, inventory.swarm() == null, proxy != null, packages);
+    planText.print(text, context);
     ObjectNode json =
         PlainJson.MAPPER.createObjectNode().put("context", context).put("dryRun", consent.dryRun);
     for (SetupPlan.Step step : plan.steps()) {
@@ -207,15 +207,15 @@ public final class SetupCommand implements Callable<Integer> {
           .put("login", step.host().login())
           .put("name", step.host().hostname())
           .put("address", step.address())
-          .put("steps", words.steps(step));
+          .put("steps", planText.describeSteps(step));
     }
-    if (!consent.isGiven("Go on?", InScript.ASKS_OR_FAILS)) {
+    if (!consent.isGiven("Go on?", ScriptBehavior.ASKS_OR_FAILS)) {
       options.print(spec, json, _ -> {});
       return 0;
     }
     try (ResumeHint _ = new ResumeHint(text)) {
-      SetupRun run = new SetupRun(plan, survey, packages, context, text);
-      Managers swarm = run.run();
+      SetupRun run = new SetupRun(plan, inventory, packages, context, text);
+      FailoverClient swarm = run.run();
       run.checkNetwork(swarm);
       if (proxy != null) {
         if (proxy.deploy(text, List.of("--host", swarm.current().socket(), "--yes")) != 0) {

@@ -35,7 +35,7 @@ final class SetupRun {
   private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(45);
 
   private final SetupPlan plan;
-  private final SetupSurvey survey;
+  private final HostInventory inventory;
   private final PackageOptions packages;
   private final String context;
   private final PrintWriter out;
@@ -45,18 +45,18 @@ final class SetupRun {
 
   SetupRun(
       SetupPlan plan,
-      SetupSurvey survey,
+      HostInventory inventory,
       PackageOptions packages,
       String context,
       PrintWriter out) {
     this.plan = plan;
-    this.survey = survey;
+    this.inventory = inventory;
     this.packages = packages;
     this.context = context;
     this.out = out;
   }
 
-  private synchronized void say(String line) {
+  private synchronized void printLine(String line) {
     out.println(line);
     out.flush();
   }
@@ -66,13 +66,13 @@ final class SetupRun {
   }
 
   /** Creates or extends the swarm, and returns a client for its API. */
-  Managers run() {
+  FailoverClient run() {
     install();
     steps(Entry.IS_MEMBER)
-        .forEach(step -> members.put(survey.host(step.host()), step.host().get(HostFacts.NODE)));
-    Managers managers = survey.managers().orElseGet(this::create);
+        .forEach(step -> members.put(inventory.host(step.host()), step.host().get(HostFacts.NODE)));
+    FailoverClient managers = inventory.managers().orElseGet(this::create);
     saveContext(managers);
-    plan.removals().forEach(managers::remove);
+    plan.removals().forEach(managers::removeNode);
     JsonNode tokens = managers.get("/swarm").path("JoinTokens");
     List<String> addresses =
         managers.get("/nodes").findValues("ManagerStatus").stream()
@@ -81,24 +81,25 @@ final class SetupRun {
             .toList();
     // Managers join one by one, because Raft adds one member at a time.
     for (Step step : steps(Entry.JOINS_AS_MANAGER)) {
-      members.put(survey.host(step.host()), join(step, addresses, tokens.path("Manager").asText()));
+      members.put(
+          inventory.host(step.host()), join(step, addresses, tokens.path("Manager").asText()));
       awaitNodes(managers);
       saveContext(managers);
     }
     List<Step> workers = steps(Entry.JOINS_AS_WORKER);
     List<String> ids =
-        Waiting.sideBySide(workers, step -> join(step, addresses, tokens.path("Worker").asText()));
+        Waiting.inParallel(workers, step -> join(step, addresses, tokens.path("Worker").asText()));
     IntStream.range(0, ids.size())
-        .forEach(i -> members.put(survey.host(workers.get(i).host()), ids.get(i)));
+        .forEach(i -> members.put(inventory.host(workers.get(i).host()), ids.get(i)));
     for (ListedNode node : plan.promotions()) {
-      managers.update(node.id(), spec -> spec.put("Role", "manager"));
+      managers.updateNode(node.id(), spec -> spec.put("Role", "manager"));
       awaitNodes(managers);
-      say(node.name() + ": is a manager now");
+      printLine(node.name() + ": is a manager now");
     }
     awaitNodes(managers);
     saveContext(managers);
-    SetupPlan.Swarm before = survey.swarm();
-    if (before == null || before.isOwn()) {
+    SetupPlan.Swarm before = inventory.swarm();
+    if (before == null || before.isCreatedBySetup()) {
       enableBackups(managers);
     }
     return managers;
@@ -106,45 +107,46 @@ final class SetupRun {
 
   /** Installs Docker and Skep. No host starts installing until all have the package. */
   private void install() {
-    List<Step> newcomers = steps(Entry.CREATES, Entry.JOINS_AS_MANAGER, Entry.JOINS_AS_WORKER);
-    List<HostFacts> lacking =
-        newcomers.stream().map(Step::host).filter(host -> !host.has("skep")).toList();
-    packages.build(lacking, this::say);
-    if (!lacking.isEmpty()) {
-      say("Bringing the package to the hosts");
+    List<Step> newHosts = steps(Entry.CREATES, Entry.JOINS_AS_MANAGER, Entry.JOINS_AS_WORKER);
+    List<HostFacts> withoutSkep =
+        newHosts.stream().map(Step::host).filter(host -> !host.has("skep")).toList();
+    packages.buildMissing(withoutSkep, this::printLine);
+    if (!withoutSkep.isEmpty()) {
+      printLine("Bringing the package to the hosts");
     }
     List<PackageOptions.Prepared> prepared =
-        Waiting.sideBySide(lacking, host -> packages.prepare(survey.host(host), host));
+        Waiting.inParallel(withoutSkep, host -> packages.prepare(inventory.host(host), host));
     Stream.concat(
             prepared.stream(),
-            newcomers.stream()
+            newHosts.stream()
                 .filter(step -> step.host().has("skep"))
                 .map(step -> new PackageOptions.Prepared("", step.host().get("skep"), "")))
         .filter(
-            each -> !each.release().supports(Feature.DEFAULT_ENCRYPTION) && survey.swarm() == null)
+            each ->
+                !each.release().supports(Feature.DEFAULT_ENCRYPTION) && inventory.swarm() == null)
         .findFirst()
-        .ifPresent(this::withoutDefaults);
-    SetupPlan.Swarm swarm = survey.swarm();
+        .ifPresent(this::handleOldRelease);
+    SetupPlan.Swarm swarm = inventory.swarm();
     var _ =
-        Waiting.sideBySide(
+        Waiting.inParallel(
             plan.steps(),
             step -> {
-              RemoteHost host = survey.host(step.host());
-              if (newcomers.contains(step)) {
-                int index = lacking.indexOf(step.host());
-                host.install(
+              RemoteHost host = inventory.host(step.host());
+              if (newHosts.contains(step)) {
+                int index = withoutSkep.indexOf(step.host());
+                host.runPackageScript(
                     String.join(
                         "; ",
                         index < 0 ? "update_lists" : "true",
                         "install_engine",
-                        index < 0 ? "true" : prepared.get(index).installation(),
+                        index < 0 ? "true" : prepared.get(index).installCommand(),
                         "install_wireguard",
-                        swarm == null || swarm.isOwn() ? "enable_image_cleanup" : "true",
+                        swarm == null || swarm.isCreatedBySetup() ? "enable_image_cleanup" : "true",
                         "start_daemon"));
                 host.awaitDaemon();
-                say(step.host().hostname() + ": Docker and Skep are running");
+                printLine(step.host().hostname() + ": Docker and Skep are running");
               }
-              String user = host.shell().user();
+              String user = host.shell().loginUser();
               return host.run(
                   "skep context --host unix:///run/skep/skep.sock --user "
                       + RemoteHost.quoted(user)
@@ -153,18 +155,18 @@ final class SetupRun {
   }
 
   /** Warns or fails for a release that cannot give a new swarm the usual defaults. */
-  private void withoutDefaults(PackageOptions.Prepared old) {
+  private void handleOldRelease(PackageOptions.Prepared old) {
     if (plan.encrypts()) {
       throw new CommandFailed(
           "Skep %s cannot encrypt networks by default (expected for public addresses: 0.5.0 or later)"
               .formatted(old.version()));
     }
-    say(
+    printLine(
         "warning: with Skep %s, tasks wait for their data only five minutes, until you upgrade"
             .formatted(old.version()));
   }
 
-  private static ObjectNode addressed(Step step) {
+  private static ObjectNode requestWithAddresses(Step step) {
     IpAddress address = new IpAddress(step.address());
     return PlainJson.MAPPER
         .createObjectNode()
@@ -173,43 +175,44 @@ final class SetupRun {
         .put("AdvertiseAddr", address.withPort(CONTROL_PORT));
   }
 
-  private Managers create() {
+  private FailoverClient create() {
     Step step = steps(Entry.CREATES).getFirst();
-    RemoteHost host = survey.host(step.host());
-    ObjectNode request = addressed(step);
+    RemoteHost host = inventory.host(step.host());
+    ObjectNode request = requestWithAddresses(step);
     plan.swarmLabels().forEach(request.withObject("/Spec/Labels")::put);
-    members.put(host, host.ask(api -> api.post("/swarm/init", request)).asText());
-    say(step.host().hostname() + ": has created the swarm");
-    return new Managers(List.of(host));
+    members.put(host, host.call(api -> api.post("/swarm/init", request)).asText());
+    printLine(step.host().hostname() + ": has created the swarm");
+    return new FailoverClient(List.of(host));
   }
 
   /** Joins a host to the swarm, and returns its node ID. */
   private String join(Step step, List<String> managers, String token) {
-    RemoteHost host = survey.host(step.host());
-    ObjectNode request = addressed(step).put("JoinToken", token);
+    RemoteHost host = inventory.host(step.host());
+    ObjectNode request = requestWithAddresses(step).put("JoinToken", token);
     managers.forEach(request.putArray("RemoteAddrs")::add);
     try {
-      var _ = host.ask(api -> api.post("/swarm/join", request));
+      var _ = host.call(api -> api.post("/swarm/join", request));
     } catch (CommandFailed failure) {
       // A slow join continues after its request has failed.
-      var _ = Waiting.until(NODE_TIMEOUT, () -> host.state().equals("pending") ? "pending" : "");
-      if (!host.state().equals("active")) {
+      var _ =
+          Waiting.until(NODE_TIMEOUT, () -> host.nodeState().equals("pending") ? "pending" : "");
+      if (!host.nodeState().equals("active")) {
         throw new CommandFailed(
             failure.getMessage() + "; it must reach " + String.join(" or ", managers));
       }
     }
-    say(
+    printLine(
         step.host().hostname()
             + ": has joined as a "
             + (step.entry() == Entry.JOINS_AS_WORKER ? "worker" : "manager"));
-    return host.info().path("NodeID").asText();
+    return host.swarmInfo().path("NodeID").asText();
   }
 
-  private void awaitNodes(Managers managers) {
+  private void awaitNodes(FailoverClient managers) {
     Set<String> changed =
         Stream.concat(
                 members.entrySet().stream()
-                    .filter(each -> !survey.facts(each.getKey()).has(HostFacts.NODE))
+                    .filter(each -> !inventory.facts(each.getKey()).has(HostFacts.NODE))
                     .map(Map.Entry::getValue),
                 plan.promotions().stream().map(ListedNode::id))
             .collect(Collectors.toSet());
@@ -229,13 +232,13 @@ final class SetupRun {
   }
 
   /** Saves the context with the hosts whose nodes still exist, reachable managers first. */
-  private void saveContext(Managers managers) {
+  private void saveContext(FailoverClient managers) {
     Map<String, ListedNode> nodes =
         managers.nodes().stream().collect(Collectors.toMap(ListedNode::id, node -> node));
     Map<String, SwarmContext.Host> hosts = new LinkedHashMap<>();
-    survey.others().forEach(host -> hosts.put(host.node(), host));
+    inventory.previousHosts().forEach(host -> hosts.put(host.node(), host));
     members.forEach((host, id) -> hosts.put(id, new SwarmContext.Host(host.address(), id)));
-    List<SwarmContext.Host> kept =
+    List<SwarmContext.Host> remaining =
         hosts.values().stream()
             .filter(host -> nodes.containsKey(host.node()))
             .sorted(
@@ -243,7 +246,7 @@ final class SetupRun {
                     host -> !Objects.requireNonNull(nodes.get(host.node())).isReachable()))
             .toList();
     try {
-      new SwarmContext(context, managers.get("/swarm").path("ID").asText(), kept)
+      new SwarmContext(context, managers.get("/swarm").path("ID").asText(), remaining)
           .save(DockerConfig.of(System.getenv()));
     } catch (IOException e) {
       throw new CommandFailed(
@@ -251,7 +254,7 @@ final class SetupRun {
     }
   }
 
-  private void enableBackups(Managers managers) {
+  private void enableBackups(FailoverClient managers) {
     Set<String> ids =
         managers.nodes().stream()
             .filter(ListedNode::isReachable)
@@ -261,14 +264,14 @@ final class SetupRun {
     members.forEach(
         (host, id) -> {
           if (ids.contains(id)) {
-            hosts.put(host, survey.facts(host));
+            hosts.put(host, inventory.facts(host));
           }
         });
-    new SwarmBackups(context, this::say).enable(hosts);
+    new SwarmBackups(context, this::printLine).enable(hosts);
   }
 
   /** Fails if a fault or an unchecked node remains after a grace period for new nodes. */
-  void checkNetwork(Managers managers) {
+  void checkNetwork(FailoverClient managers) {
     Set<String> down =
         managers.nodes().stream()
             .filter(ListedNode::isDown)
@@ -295,7 +298,7 @@ final class SetupRun {
       out.flush();
       throw new CommandFailed(problem);
     }
-    say(
+    printLine(
         "The network check has found no fault"
             + (down.isEmpty() ? "" : " between the nodes that are up"));
   }

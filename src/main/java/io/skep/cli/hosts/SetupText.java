@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Prints the plan of {@code skep setup}. */
-record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptions packages) {
+record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, PackageOptions packages) {
   void print(PrintWriter out, String context) {
     out.printf(
-        isNew
+        isNewSwarm
             ? "Plan for a new swarm, with the Docker context %s:%n"
             : "Plan for the swarm of the context %s:%n",
         context);
@@ -20,12 +20,15 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
         .forEach(
             step ->
                 table.add(
-                    step.host().login(), step.host().hostname(), step.address(), steps(step)));
+                    step.host().login(),
+                    step.host().hostname(),
+                    step.address(),
+                    describeSteps(step)));
     table.print(out);
     plan.removals()
         .forEach(node -> out.println("The node " + node.name() + " is down, and is removed."));
     plan.promotions().forEach(node -> out.println(node.name() + " becomes a manager."));
-    if (isNew) {
+    if (isNewSwarm) {
       out.println(
           "Tasks wait for their data, old images are removed, and each manager makes a daily backup.");
       out.println(
@@ -42,7 +45,7 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
     out.flush();
   }
 
-  String steps(Step step) {
+  String describeSteps(Step step) {
     List<String> steps = new ArrayList<>();
     if (step.entry() != SetupPlan.Entry.IS_MEMBER) {
       if (!step.host().has("engine")) {
@@ -65,7 +68,7 @@ record SetupText(SetupPlan plan, boolean isNew, boolean wantsProxy, PackageOptio
   private void printFirewalls(PrintWriter out) {
     boolean hasJoins =
         plan.steps().stream().anyMatch(step -> step.entry() != SetupPlan.Entry.IS_MEMBER);
-    if (hasJoins && (plan.steps().size() > 1 || !isNew)) {
+    if (hasJoins && (plan.steps().size() > 1 || !isNewSwarm)) {
       out.println(
           "Firewalls must allow these ports between the hosts: 2377, 2378, 7946/tcp and 4789, 4790/udp.");
       for (Step step : plan.steps()) {

@@ -17,34 +17,34 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Sets up and runs backups on managers, encrypted for a key that only this machine stores. */
-record SwarmBackups(String context, Consumer<String> say) {
-  private static final String DIRECTORY = "/var/backups/skep";
+record SwarmBackups(String context, Consumer<String> progress) {
+  private static final String REMOTE_DIRECTORY = "/var/backups/skep";
 
   static Path keyDirectory() {
     Map<String, String> environment = System.getenv();
-    String named = environment.getOrDefault("XDG_CONFIG_HOME", "");
+    String configHome = environment.getOrDefault("XDG_CONFIG_HOME", "");
     String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
-    return (named.isEmpty() ? Path.of(home, ".config") : Path.of(named)).resolve("skep");
+    return (configHome.isEmpty() ? Path.of(home, ".config") : Path.of(configHome)).resolve("skep");
   }
 
   /** Backs up on a manager with a new key, stores the key locally, and returns the public key. */
-  private String withNewKey(RemoteHost manager) {
+  private String backUpWithNewKey(RemoteHost manager) {
     String script =
         "umask 077; mkdir -p %1$s && skep backup --host unix:///run/skep/skep.sock --json %1$s"
-            .formatted(DIRECTORY);
+            .formatted(REMOTE_DIRECTORY);
     try {
-      JsonNode made = PlainJson.MAPPER.readTree(manager.run(script));
-      String recipient = made.path("recipient").asText();
-      if (!recipient.matches("age1[0-9a-z]{20,}") || made.path("key").asText().isEmpty()) {
+      JsonNode result = PlainJson.MAPPER.readTree(manager.run(script));
+      String recipient = result.path("recipient").asText();
+      if (!recipient.matches("age1[0-9a-z]{20,}") || result.path("key").asText().isEmpty()) {
         throw manager.failure("skep backup has printed no key");
       }
       Path file = keyDirectory().resolve(context + "-" + recipient.substring(4, 12) + ".key");
       Files.createDirectories(keyDirectory());
-      String text = "# public key: " + recipient + "\n" + made.path("key").asText() + "\n";
+      String text = "# public key: " + recipient + "\n" + result.path("key").asText() + "\n";
       AtomicFile.replace(file, text.getBytes(UTF_8), AtomicFile.PRIVATE);
-      say.accept(
+      progress.accept(
           "The swarm's backups in "
-              + DIRECTORY
+              + REMOTE_DIRECTORY
               + " open only with "
               + file
               + ". Keep a copy of it.");
@@ -58,17 +58,20 @@ record SwarmBackups(String context, Consumer<String> say) {
 
   /** Enables daily backups on managers without them, reusing the other managers' public keys. */
   void enable(Map<RemoteHost, HostFacts> managers) {
-    List<RemoteHost> lacking =
+    List<RemoteHost> withoutBackups =
         managers.entrySet().stream()
             .filter(each -> recipients(each.getValue()).findAny().isEmpty())
             .map(Map.Entry::getKey)
             .toList();
-    if (lacking.isEmpty()) {
+    if (withoutBackups.isEmpty()) {
       return;
     }
-    List<String> known =
+    List<String> existingKeys =
         managers.values().stream().flatMap(SwarmBackups::recipients).distinct().toList();
-    String keys = known.isEmpty() ? withNewKey(lacking.getFirst()) : String.join(" ", known);
+    String keys =
+        existingKeys.isEmpty()
+            ? backUpWithNewKey(withoutBackups.getFirst())
+            : String.join(" ", existingKeys);
     String script =
         """
         set -e
@@ -81,7 +84,7 @@ record SwarmBackups(String context, Consumer<String> say) {
         }
         """
             .formatted(keys);
-    lacking.forEach(host -> host.run(script));
+    withoutBackups.forEach(host -> host.run(script));
   }
 
   private static Stream<String> recipients(HostFacts host) {
@@ -90,12 +93,12 @@ record SwarmBackups(String context, Consumer<String> say) {
   }
 
   /** Backs up now: with the manager's backup service if it is set up, or else with a new key. */
-  void makeOne(RemoteHost manager) {
+  void backUpNow(RemoteHost manager) {
     if (manager.run("! test -s /etc/skep/backup-recipients || echo yes").isBlank()) {
-      var _ = withNewKey(manager);
+      var _ = backUpWithNewKey(manager);
     } else {
       manager.run("systemctl start skep-backup.service");
     }
-    say.accept("The swarm is backed up on " + manager.login());
+    progress.accept("The swarm is backed up on " + manager.login());
   }
 }

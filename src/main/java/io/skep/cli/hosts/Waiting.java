@@ -12,26 +12,26 @@ import java.util.function.Supplier;
 
 /** Polls for conditions on hosts, and runs work on several hosts in parallel. */
 final class Waiting {
-  private static final int MAX_HOSTS_AT_ONCE = 10;
+  private static final int MAX_PARALLEL_HOSTS = 10;
 
   private Waiting() {}
 
   /** Polls until {@code problem} returns ""; on timeout, returns the last problem instead. */
   static String until(Duration timeout, Supplier<String> problem) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    String found = problem.get();
-    while (!found.isEmpty() && System.nanoTime() - deadline < 0) {
+    String current = problem.get();
+    while (!current.isEmpty() && System.nanoTime() - deadline < 0) {
       pause(Duration.ofSeconds(1));
-      found = problem.get();
+      current = problem.get();
     }
-    return found;
+    return current;
   }
 
   /** Like {@link #until}, but throws {@link CommandFailed} on timeout. */
   static void require(Duration timeout, Supplier<String> problem) {
-    String found = until(timeout, problem);
-    if (!found.isEmpty()) {
-      throw new CommandFailed("after " + timeout.toSeconds() + " s, " + found);
+    String current = until(timeout, problem);
+    if (!current.isEmpty()) {
+      throw new CommandFailed("after " + timeout.toSeconds() + " s, " + current);
     }
   }
 
@@ -47,9 +47,9 @@ final class Waiting {
   }
 
   /** Runs the work for all hosts in parallel, waits for all, then reports every failure. */
-  static <H, T> List<T> sideBySide(List<H> hosts, Function<H, T> work) {
+  static <H, T> List<T> inParallel(List<H> hosts, Function<H, T> work) {
     List<CompletableFuture<T>> all;
-    try (ExecutorService threads = Executors.newFixedThreadPool(MAX_HOSTS_AT_ONCE)) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(MAX_PARALLEL_HOSTS)) {
       all =
           hosts.stream()
               .map(host -> CompletableFuture.supplyAsync(() -> work.apply(host), threads))

@@ -17,7 +17,7 @@ final class LogGaps {
   private final ApiClient client;
   private final List<Match> services;
   private final PrintWriter err;
-  private Set<String> said = Set.of();
+  private Set<String> reported = Set.of();
 
   LogGaps(ApiClient client, List<Match> services, PrintWriter err) {
     this.client = client;
@@ -33,20 +33,20 @@ final class LogGaps {
 
   /** Prints the gaps that are new since the last call. */
   void report() {
-    Set<String> found = new HashSet<>();
+    Set<String> current = new HashSet<>();
     for (Match service : services) {
-      for (JsonNode gap : missing(service)) {
+      for (JsonNode gap : fetchGaps(service)) {
         String warning = warning(service.name(), gap.path("reason").asText());
-        if (found.add(warning) && !said.contains(warning)) {
+        if (current.add(warning) && !reported.contains(warning)) {
           err.println(warning);
         }
       }
     }
-    said = found;
+    reported = current;
   }
 
   /** Empty if the request fails, because the log stream then reports the failure itself. */
-  private List<JsonNode> missing(Match service) {
+  private List<JsonNode> fetchGaps(Match service) {
     try {
       return client
           .get("/skep/v1/services/" + service.id() + "/lines?limit=1")

@@ -18,13 +18,13 @@ final class LogPrinter {
   private final PrintWriter out;
   private final boolean json;
   private final boolean timestamps;
-  private int width;
+  private int nameWidth;
 
   LogPrinter(PrintWriter out, boolean json, boolean timestamps, List<String> services) {
     this.out = out;
     this.json = json;
     this.timestamps = timestamps;
-    this.width = services.stream().mapToInt(name -> (name + ".1").length()).max().orElse(0);
+    this.nameWidth = services.stream().mapToInt(name -> (name + ".1").length()).max().orElse(0);
   }
 
   void print(LogLine line) {
@@ -39,10 +39,10 @@ final class LogPrinter {
               + "\n");
       return;
     }
-    width = Math.max(width, line.slot().length());
+    nameWidth = Math.max(nameWidth, line.slot().length());
     String prefix =
         line.slot()
-            + " ".repeat(width - line.slot().length())
+            + " ".repeat(nameWidth - line.slot().length())
             + " | "
             + (timestamps ? TIME.format(line.time()) + " " : "");
     String text = COLORS.matcher(line.text()).replaceAll("");

@@ -18,15 +18,16 @@ import java.util.regex.Pattern;
 /**
  * Parses the response of {@code GET /services/{id}/logs} with timestamps and details.
  *
- * @param slots maps a task ID to the name of its slot, such as {@code shop_web.1}
+ * @param slotNames maps a task ID to the name of its slot, such as {@code shop_web.1}
  * @param errors receives the reasons why the log is incomplete
  */
-record LogReader(UnaryOperator<String> slots, Consumer<LogLine> lines, Consumer<String> errors) {
+record LogReader(
+    UnaryOperator<String> slotNames, Consumer<LogLine> lines, Consumer<String> errors) {
   /** Far more than the 16 KiB at which an engine splits lines. */
   static final int MAX_LINE_BYTES = 1 << 20;
 
   private static final int STDERR = 2;
-  private static final String ERROR = "Error grabbing logs: ";
+  private static final String ERROR_PREFIX = "Error grabbing logs: ";
   private static final Pattern LINE =
       Pattern.compile(
           "(\\d{4}-\\S{1,35}) \\S*?com\\.docker\\.swarm\\.task\\.id=(\\w+)\\S* (.*)",
@@ -40,7 +41,7 @@ record LogReader(UnaryOperator<String> slots, Consumer<LogLine> lines, Consumer<
       int size = in.readInt();
       String frame = new String(in.readNBytes(Math.clamp(size, 0, MAX_LINE_BYTES)), UTF_8);
       in.skipNBytes(Math.max(0, size - MAX_LINE_BYTES));
-      parse(frame, stream == STDERR).ifPresentOrElse(this::pass, () -> error(frame));
+      parse(frame, stream == STDERR).ifPresentOrElse(this::emit, () -> reportError(frame));
     }
   }
 
@@ -52,12 +53,12 @@ record LogReader(UnaryOperator<String> slots, Consumer<LogLine> lines, Consumer<
       LogLine line = parse(text, false).orElse(null);
       if (line != null) {
         last = line;
-        pass(line);
-      } else if (last == null || text.startsWith(ERROR)) {
+        emit(line);
+      } else if (last == null || text.startsWith(ERROR_PREFIX)) {
         last = null; // The errors come last, and may take several lines.
-        error(text);
+        reportError(text);
       } else {
-        pass(new LogLine(last.time(), last.slot(), false, text));
+        emit(new LogLine(last.time(), last.slot(), false, text));
       }
     }
   }
@@ -80,7 +81,7 @@ record LogReader(UnaryOperator<String> slots, Consumer<LogLine> lines, Consumer<
           ? Optional.of(
               new LogLine(
                   Instant.parse(parts.group(1)),
-                  slots.apply(parts.group(2)),
+                  slotNames.apply(parts.group(2)),
                   isStderr,
                   parts.group(3)))
           : Optional.empty();
@@ -89,7 +90,7 @@ record LogReader(UnaryOperator<String> slots, Consumer<LogLine> lines, Consumer<
     }
   }
 
-  private void pass(LogLine line) {
+  private void emit(LogLine line) {
     String text = line.text();
     int end = text.endsWith("\r\n") ? 2 : text.endsWith("\n") ? 1 : 0;
     lines.accept(
@@ -97,7 +98,7 @@ record LogReader(UnaryOperator<String> slots, Consumer<LogLine> lines, Consumer<
             line.time(), line.slot(), line.isStderr(), text.substring(0, text.length() - end)));
   }
 
-  private void error(String text) {
-    text.replace(ERROR, "").lines().filter(line -> !line.isBlank()).forEach(errors);
+  private void reportError(String text) {
+    text.replace(ERROR_PREFIX, "").lines().filter(line -> !line.isBlank()).forEach(errors);
   }
 }

@@ -42,7 +42,7 @@ public final class LogsCommand implements Callable<Integer> {
   /** When following, the old lines count as complete once none has arrived for this long. */
   private static final Duration BACKLOG_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration GAP_INTERVAL = Duration.ofSeconds(15);
+  private static final Duration GAP_POLL_INTERVAL = Duration.ofSeconds(15);
 
   @Mixin private final ApiClientOptions api = new ApiClientOptions();
   @Mixin private final ServiceNames names = new ServiceNames();
@@ -73,8 +73,8 @@ public final class LogsCommand implements Callable<Integer> {
 
   private final SortedLines lines = new SortedLines(SortedLines.BATCH_BYTES);
   private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
-  private final Instant began = Instant.now();
-  private volatile long backlogAt = System.nanoTime();
+  private final Instant startedAt = Instant.now();
+  private volatile long lastBacklogNanos = System.nanoTime();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -85,20 +85,23 @@ public final class LogsCommand implements Callable<Integer> {
       List<Match> services = services(client);
       LogPrinter printer =
           new LogPrinter(out, api.json, timestamps, services.stream().map(Match::name).toList());
-      CountDownLatch open = new CountDownLatch(services.size());
+      CountDownLatch openStreams = new CountDownLatch(services.size());
       for (Match service : services) {
-        Thread.ofPlatform().daemon().start(() -> read(client, service, query, open));
+        Thread.ofPlatform().daemon().start(() -> read(client, service, query, openStreams));
       }
       Thread gaps =
-          Thread.ofPlatform().daemon().unstarted(() -> watch(new LogGaps(client, services, err)));
+          Thread.ofPlatform()
+              .daemon()
+              .unstarted(() -> pollGaps(new LogGaps(client, services, err)));
       if (follow) {
         gaps.start();
       }
       boolean isComplete = true;
       // checkError() is true once a reader of the output, such as head, has exited.
-      for (boolean isOver = false; !isOver && !out.checkError(); ) {
-        isOver = open.await(PRINT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        if (isOver || (follow && System.nanoTime() - backlogAt > BACKLOG_TIMEOUT.toNanos())) {
+      for (boolean isDone = false; !isDone && !out.checkError(); ) {
+        isDone = openStreams.await(PRINT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        if (isDone
+            || (follow && System.nanoTime() - lastBacklogNanos > BACKLOG_TIMEOUT.toNanos())) {
           lines.drain(printer::print);
           out.flush();
           for (String warning = warnings.poll(); warning != null; warning = warnings.poll()) {
@@ -130,11 +133,11 @@ public final class LogsCommand implements Callable<Integer> {
       throw new CommandFailed("--tail: " + tail + " (expected: a number of lines, or all)");
     }
     return "?stdout=1&stderr=1&timestamps=1&details=1&follow=%s&tail=%s&since=%s"
-        .formatted(follow, tail, since == null ? "0" : seconds(since));
+        .formatted(follow, tail, since == null ? "0" : epochSeconds(since));
   }
 
-  private String seconds(String text) {
-    if (new MomentText(began, ZoneId.systemDefault()).parse(text).orElse(null)
+  private String epochSeconds(String text) {
+    if (new MomentText(startedAt, ZoneId.systemDefault()).parse(text).orElse(null)
         instanceof When.Time(Instant first, _)) {
       return first.isBefore(Instant.EPOCH)
           ? "0"
@@ -147,10 +150,11 @@ public final class LogsCommand implements Callable<Integer> {
   }
 
   /** Reads one service's log with its own client, as a client has few connections over SSH. */
-  private void read(ApiClient lookups, Match service, String query, CountDownLatch open) {
+  private void read(
+      ApiClient lookupClient, Match service, String query, CountDownLatch openStreams) {
     LogReader reader =
         new LogReader(
-            new SlotNames(lookups, service.name())::of,
+            new SlotNames(lookupClient, service.name())::of,
             this::add,
             reason -> warnings.add(LogGaps.warning(service.name(), reason)));
     try (ApiClient client = api.stream();
@@ -168,22 +172,22 @@ public final class LogsCommand implements Callable<Integer> {
                   ? "the connection was lost"
                   : String.valueOf(e.getMessage()));
     } finally {
-      open.countDown();
+      openStreams.countDown();
     }
   }
 
   private void add(LogLine line) {
-    if (line.time().isBefore(began)) {
-      backlogAt = System.nanoTime();
+    if (line.time().isBefore(startedAt)) {
+      lastBacklogNanos = System.nanoTime();
     }
     lines.add(line);
   }
 
-  private static void watch(LogGaps gaps) {
+  private static void pollGaps(LogGaps gaps) {
     try {
       while (true) {
         gaps.report();
-        Thread.sleep(GAP_INTERVAL);
+        Thread.sleep(GAP_POLL_INTERVAL);
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

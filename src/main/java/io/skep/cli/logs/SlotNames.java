@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Looks up and caches the slot names of one service's tasks. Not thread-safe. */
 final class SlotNames {
-  private static final int MAX_TASKS = 10_000;
+  private static final int MAX_CACHED_TASKS = 10_000;
 
   private final ApiClient client;
   private final String service;
@@ -21,12 +21,12 @@ final class SlotNames {
   }
 
   /** Returns {@code shop_web.1}; a global service has the hostname in place of the number. */
-  String of(String task) {
-    if (names.size() > MAX_TASKS) {
+  String of(String taskId) {
+    if (names.size() > MAX_CACHED_TASKS) {
       names.clear();
     }
     return names.computeIfAbsent(
-        task, _ -> service + "." + find("/tasks/" + task).map(this::slot).orElse(task));
+        taskId, _ -> service + "." + find("/tasks/" + taskId).map(this::slot).orElse(taskId));
   }
 
   private String slot(JsonNode task) {

@@ -31,7 +31,7 @@ final class SortedLines {
   static final long BATCH_BYTES = 8L << 20;
 
   private static final int MAX_BATCHES = 512;
-  private static final int LINE_BYTES = 100;
+  private static final int LINE_OVERHEAD_BYTES = 100;
 
   private record Batch(FileChannel file, int lines) {}
 
@@ -48,9 +48,9 @@ final class SortedLines {
 
   synchronized void add(LogLine line) {
     lines.add(line);
-    bytes += LINE_BYTES + line.text().length();
+    bytes += LINE_OVERHEAD_BYTES + line.text().length();
     if (bytes >= batchBytes) {
-      moveToFile();
+      spill();
     }
   }
 
@@ -72,7 +72,7 @@ final class SortedLines {
         batch.file().close();
       }
     } catch (IOException e) {
-      throw failed(e);
+      throw failure(e);
     }
     batches.clear();
     lines.clear();
@@ -85,7 +85,7 @@ final class SortedLines {
     }
   }
 
-  private void moveToFile() {
+  private void spill() {
     if (batches.size() >= MAX_BATCHES) {
       throw new CommandFailed(
           "the logs exceed %s; choose fewer lines with --since or --tail"
@@ -114,7 +114,7 @@ final class SortedLines {
       out.flush();
       file.position(0);
     } catch (IOException e) {
-      throw failed(e);
+      throw failure(e);
     }
     lines.clear();
     bytes = 0;
@@ -133,11 +133,11 @@ final class SortedLines {
           in.readBoolean(),
           new String(in.readNBytes(in.readInt()), UTF_8));
     } catch (IOException e) {
-      throw failed(e);
+      throw failure(e);
     }
   }
 
-  private static CommandFailed failed(IOException e) {
+  private static CommandFailed failure(IOException e) {
     return new CommandFailed(
         "cannot sort the logs in a temporary file (%s); choose fewer lines with --since or --tail"
             .formatted(e.getMessage()));

@@ -21,17 +21,17 @@ public final class ComposeExport {
   /** Translates a stack ("" for all services). The file is null if the result is only printed. */
   public static ComposeFile read(ApiClient api, String stack, @Nullable Path file) {
     String name = file == null ? null : String.valueOf(file.getFileName());
-    ComposeFile services = new ComposeFile(SwarmReader.objects(api), stack, name);
-    if (services.isEmpty()) {
+    ComposeFile composeFile = new ComposeFile(SwarmReader.objects(api), stack, name);
+    if (composeFile.isEmpty()) {
       throw new CommandFailed(
           stack.isEmpty() ? "the swarm has no services" : "nothing found in stack: " + stack);
     }
-    return services;
+    return composeFile;
   }
 
-  public static void save(ComposeFile services, Path file) throws IOException {
-    write(file, services.yaml().getBytes(StandardCharsets.UTF_8));
-    for (Map.Entry<String, byte[]> config : services.configs().entrySet()) {
+  public static void save(ComposeFile composeFile, Path file) throws IOException {
+    write(file, composeFile.yaml().getBytes(StandardCharsets.UTF_8));
+    for (Map.Entry<String, byte[]> config : composeFile.configs().entrySet()) {
       write(file.resolveSibling(config.getKey()), config.getValue());
     }
   }

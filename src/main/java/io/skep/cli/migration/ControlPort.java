@@ -18,17 +18,17 @@ import javax.net.ssl.SSLSocket;
 
 /** Probes a manager's control port, on which Docker Swarm or Skep may listen during a migration. */
 record ControlPort(String host, int port) {
-  private static final int CONTROL_PORT = 2377;
-  private static final int PATIENCE_MILLIS = 3000;
-  private static final int LARGEST_ANSWER = 64 * 1024;
+  private static final int DEFAULT_PORT = 2377;
+  private static final int TIMEOUT_MILLIS = 3000;
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?");
 
-  static ControlPort at(String address) {
+  static ControlPort parse(String address) {
     try {
       URI uri = URI.create("tcp://" + address);
       if (uri.getHost() != null && uri.getPath().isEmpty() && uri.getPort() < 0xffff) {
-        return new ControlPort(uri.getHost(), uri.getPort() < 0 ? CONTROL_PORT : uri.getPort());
+        return new ControlPort(uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());
       }
     } catch (IllegalArgumentException expected) {
       // Reported below, like any other invalid address.
@@ -37,7 +37,7 @@ record ControlPort(String host, int port) {
   }
 
   /** Returns Skep's root CA certificate, unverified; empty unless Skep is listening. */
-  Optional<String> rootOfSkep() {
+  Optional<String> fetchSkepRootCa() {
     try (Socket plain = connect(port);
         Socket tls =
             JoinTrust.unverified().getSocketFactory().createSocket(plain, host, port, true)) {
@@ -47,7 +47,7 @@ record ControlPort(String host, int port) {
       Matcher root =
           CERTIFICATE.matcher(
               new String(
-                  tls.getInputStream().readNBytes(LARGEST_ANSWER), StandardCharsets.US_ASCII));
+                  tls.getInputStream().readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.US_ASCII));
       return root.results().findFirst().map(MatchResult::group);
     } catch (IOException e) {
       return Optional.empty();
@@ -55,11 +55,11 @@ record ControlPort(String host, int port) {
   }
 
   /** Whether the port belongs to a manager of the swarm with this root CA certificate. */
-  boolean isManagerOf(String root) {
+  boolean isManagerOf(String rootCa) {
     try (Socket plain = connect(port);
         SSLSocket tls =
             (SSLSocket)
-                JoinTrust.managersOf(root)
+                JoinTrust.managersOf(rootCa)
                     .getSocketFactory()
                     .createSocket(plain, host, port, true)) {
       tls.startHandshake();
@@ -73,7 +73,7 @@ record ControlPort(String host, int port) {
    * Fails if a firewall blocks the manager's Raft port, which Skep needs and Docker Swarm does not.
    * Nothing listens there yet, so "connection refused" counts as success.
    */
-  void requireRaftPort() {
+  void requireReachableRaftPort() {
     int raft = new NodePorts(port).raft();
     try {
       connect(raft).close();
@@ -98,20 +98,20 @@ record ControlPort(String host, int port) {
     }
   }
 
-  boolean listensAt(int other) {
+  boolean isListening(int otherPort) {
     try {
-      connect(other).close();
+      connect(otherPort).close();
       return true;
     } catch (IOException e) {
       return false;
     }
   }
 
-  private Socket connect(int to) throws IOException {
+  private Socket connect(int targetPort) throws IOException {
     Socket socket = new Socket();
     try {
-      socket.connect(new InetSocketAddress(host, to), PATIENCE_MILLIS);
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.connect(new InetSocketAddress(host, targetPort), TIMEOUT_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       return socket;
     } catch (IOException e) {
       socket.close();

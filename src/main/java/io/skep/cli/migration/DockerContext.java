@@ -19,7 +19,7 @@ record DockerContext(URI skep, Progress progress) {
             .setOut(new PrintWriter(Writer.nullWriter(), false))
             .setExecutionExceptionHandler((_, _, _) -> 1)
             .execute("--host", skep.toString());
-    progress.say(
+    progress.print(
         exit == 0
             ? "The command 'docker' now uses Skep; other users run 'skep context'"
             : "warning: the command 'docker' does not use Skep yet; run 'skep context'");
@@ -27,12 +27,12 @@ record DockerContext(URI skep, Progress progress) {
 
   /** Undoes {@link #useSkep}. Does nothing if {@code docker} is not installed. */
   void useEngine() {
-    if (docker("inspect", "--format", "{{.Name}}").equals("skep")) {
-      docker("use", "default");
+    if (runDockerContext("inspect", "--format", "{{.Name}}").equals("skep")) {
+      runDockerContext("use", "default");
     }
   }
 
-  private static String docker(String... arguments) {
+  private static String runDockerContext(String... arguments) {
     ProcessBuilder docker = new ProcessBuilder("docker", "context");
     docker.command().addAll(List.of(arguments));
     try {

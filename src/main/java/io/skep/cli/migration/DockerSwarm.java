@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * migrate back} restarts each task on the host that has its volumes.
  */
 record DockerSwarm(ApiClient engine, Progress progress) {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Pauses all nodes so that no task starts away from its volumes. Also works on Skep. */
   void pause() {
@@ -34,13 +34,13 @@ record DockerSwarm(ApiClient engine, Progress progress) {
   /** Drains all nodes, so that each task is stopped with its own signal and grace period. */
   void stopTasks(Inventory saved) {
     setAvailability(_ -> "drain");
-    Optional<String> left =
-        progress.await(longestStop(saved), () -> stopping(saved, saved.services().keySet()));
-    left.ifPresent(
-        tasks -> progress.say("No longer waiting for " + tasks + "; their hosts will stop them"));
+    Optional<String> remaining =
+        progress.await(stopTimeout(saved), () -> pendingStops(saved, saved.services().keySet()));
+    remaining.ifPresent(
+        tasks -> progress.print("No longer waiting for " + tasks + "; their hosts will stop them"));
   }
 
-  private static Duration longestStop(Inventory saved) {
+  private static Duration stopTimeout(Inventory saved) {
     long grace =
         saved.services().values().stream()
             .flatMap(
@@ -54,7 +54,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     return Duration.ofNanos(grace).plusSeconds(30);
   }
 
-  private Set<String> nodesUp() {
+  private Set<String> readyNodeIds() {
     return engine
         .get("/nodes")
         .valueStream()
@@ -66,14 +66,14 @@ record DockerSwarm(ApiClient engine, Progress progress) {
   /** Waits until the swarm has a leader, and these nodes are ready. */
   void awaitNodes(List<Inventory.Node> nodes) {
     progress.require(
-        Progress.NO_LIMIT,
+        Progress.NO_TIMEOUT,
         () -> {
           boolean active =
               engine.get("/info").at("/Swarm/LocalNodeState").asText().equals("active");
-          Set<String> up = active ? nodesUp() : Set.of();
+          Set<String> ready = active ? readyNodeIds() : Set.of();
           List<String> absent =
               nodes.stream()
-                  .filter(node -> !up.contains(node.id()))
+                  .filter(node -> !ready.contains(node.id()))
                   .map(Inventory.Node::hostname)
                   .toList();
           return absent.isEmpty()
@@ -85,7 +85,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         });
   }
 
-  void activate(Inventory saved) {
+  void restoreAvailability(Inventory saved) {
     setAvailability(node -> saved.node(node.id()).orElse(node).availability());
   }
 
@@ -95,31 +95,37 @@ record DockerSwarm(ApiClient engine, Progress progress) {
    */
   ReturnPlan restart(SavedSwarm saved) {
     Inventory old = saved.inventory();
-    Inventory now = SwarmReader.slots(engine);
-    Set<String> up = nodesUp();
-    List<Inventory.Node> back = now.nodes().stream().filter(it -> up.contains(it.id())).toList();
-    ReturnPlan plan = ReturnPlan.of(old, saved.scope(), now.withNodes(back), saved.doubts());
+    Inventory current = SwarmReader.servicesAndNodes(engine);
+    Set<String> ready = readyNodeIds();
+    List<Inventory.Node> readyNodes =
+        current.nodes().stream().filter(it -> ready.contains(it.id())).toList();
+    ReturnPlan plan =
+        ReturnPlan.of(old, saved.scope(), current.withNodes(readyNodes), saved.doubts());
     plan.replicas().keySet().forEach(service -> scale(old, service, 0));
-    plan.replicas().keySet().forEach(service -> empty(old, service));
-    SortedMap<String, Long> renewed = plan.renewed(old, now);
-    renewed.keySet().forEach(service -> forget(old, service));
-    renewed.keySet().removeIf(service -> isGlobal(old, service));
-    activate(old);
-    refill(old, renewed, plan);
+    plan.replicas().keySet().forEach(service -> removeTasks(old, service));
+    SortedMap<String, Long> toReset = plan.servicesToReset(old, current);
+    toReset.keySet().forEach(service -> resetTasks(old, service));
+    toReset.keySet().removeIf(service -> isGlobal(old, service));
+    restoreAvailability(old);
+    scaleUp(old, toReset, plan);
     if (plan.replicas().isEmpty()) {
       return plan;
     }
-    Progress.pause(Duration.ofSeconds(1)); // Lets the tasks without volumes spread over all nodes.
+    Progress.sleep(Duration.ofSeconds(1)); // Lets the tasks without volumes spread over all nodes.
     for (ReturnPlan.Round round : plan.rounds()) {
       pause();
-      Updates.spec(engine, "/nodes/" + round.node(), spec -> spec.put("Availability", "active"));
+      SpecUpdates.update(
+          engine, "/nodes/" + round.node(), spec -> spec.put("Availability", "active"));
       round.replicas().forEach((service, replicas) -> scale(old, service, replicas));
       progress
-          .await(LIMIT, () -> unplaced(old, round).stream().map(it -> "a node for " + it).toList())
-          .ifPresent(_ -> unplaced(old, round).forEach(service -> withdraw(old, plan, service)));
+          .await(
+              TIMEOUT,
+              () -> unplacedServices(old, round).stream().map(it -> "a node for " + it).toList())
+          .ifPresent(
+              _ -> unplacedServices(old, round).forEach(service -> postpone(old, plan, service)));
     }
-    activate(old);
-    refill(old, plan.replicas(), plan);
+    restoreAvailability(old);
+    scaleUp(old, plan.replicas(), plan);
     return plan;
   }
 
@@ -127,15 +133,15 @@ record DockerSwarm(ApiClient engine, Progress progress) {
    * Clears a service's task history, so that its restart policy does not apply. The forced update,
    * while all nodes are drained, covers a global service and the tasks of a node that is down.
    */
-  private void forget(Inventory saved, String service) {
-    Updates.spec(
+  private void resetTasks(Inventory saved, String service) {
+    SpecUpdates.update(
         engine,
-        "/services/" + id(saved, service),
+        "/services/" + serviceId(saved, service),
         spec ->
             spec.withObject("/TaskTemplate")
                 .put("ForceUpdate", spec.at("/TaskTemplate/ForceUpdate").asLong() + 1));
     if (!isGlobal(saved, service)) {
-      empty(saved, service);
+      removeTasks(saved, service);
     }
   }
 
@@ -144,18 +150,18 @@ record DockerSwarm(ApiClient engine, Progress progress) {
   }
 
   /** Scales services up, and records in the plan those that do not reach their replicas. */
-  private void refill(Inventory saved, SortedMap<String, Long> slots, ReturnPlan plan) {
+  private void scaleUp(Inventory saved, SortedMap<String, Long> slots, ReturnPlan plan) {
     // Scale twice, so that the previous spec, which a rollback restores, also has all replicas.
     for (int update = 0; update < 2; update++) {
       slots.forEach((service, count) -> scale(saved, service, count));
     }
-    Supplier<List<String>> lacking =
+    Supplier<List<String>> shortServices =
         () -> {
           Map<String, List<Inventory.Task>> tasks = SwarmReader.tasks(engine);
           return slots.keySet().stream()
               .filter(
                   service ->
-                      tasks.getOrDefault(id(saved, service), List.of()).stream()
+                      tasks.getOrDefault(serviceId(saved, service), List.of()).stream()
                               .filter(task -> task.wanted() || task.started())
                               .map(Inventory.Task::slot)
                               .distinct()
@@ -163,8 +169,8 @@ record DockerSwarm(ApiClient engine, Progress progress) {
                           < slots.getOrDefault(service, 0L))
               .toList();
         };
-    if (progress.await(LIMIT, lacking).isPresent()) {
-      lacking
+    if (progress.await(TIMEOUT, shortServices).isPresent()) {
+      shortServices
           .get()
           .forEach(
               service ->
@@ -177,70 +183,74 @@ record DockerSwarm(ApiClient engine, Progress progress) {
    * Scales a service to 0 until all its tasks are removed, except on nodes that are down. Each
    * update removes only a slot's newest task, and a slot with an old task would count as filled.
    */
-  private void empty(Inventory saved, String service) {
+  private void removeTasks(Inventory saved, String service) {
     progress.require(
-        LIMIT.plus(longestStop(saved)),
+        TIMEOUT.plus(stopTimeout(saved)),
         () -> {
           scale(saved, service, 0);
-          Set<String> up = nodesUp();
-          String filter = UrlText.encode("{\"service\":{\"" + id(saved, service) + "\":true}}");
+          Set<String> ready = readyNodeIds();
+          String filter =
+              UrlText.encode("{\"service\":{\"" + serviceId(saved, service) + "\":true}}");
           return engine
               .get("/tasks?filters=" + filter)
               .valueStream()
               .filter(
                   task ->
                       !task.path("DesiredState").asText().equals("remove")
-                          || up.contains(task.path("NodeID").asText()))
+                          || ready.contains(task.path("NodeID").asText()))
               .map(task -> service + "." + task.path("Slot").asLong() + " to be removed")
               .distinct()
               .toList();
         });
   }
 
-  private List<String> stopping(Inventory saved, Set<String> services) {
-    Set<String> up = nodesUp();
+  private List<String> pendingStops(Inventory saved, Set<String> services) {
+    Set<String> ready = readyNodeIds();
     Set<String> busy = new HashSet<>();
     engine.forEach(
         "/tasks",
         task -> {
-          if (up.contains(task.path("NodeID").asText())
+          if (ready.contains(task.path("NodeID").asText())
               && task.at("/Status/State").asText().matches("starting|running")) {
             busy.add(task.path("ServiceID").asText());
           }
         });
-    List<String> names = services.stream().filter(name -> busy.contains(id(saved, name))).toList();
+    List<String> names =
+        services.stream().filter(name -> busy.contains(serviceId(saved, name))).toList();
     return names.isEmpty() ? names : List.of(String.join(", ", names) + " to stop");
   }
 
-  private List<String> unplaced(Inventory saved, ReturnPlan.Round round) {
+  private List<String> unplacedServices(Inventory saved, ReturnPlan.Round round) {
     Map<String, List<Inventory.Task>> tasks = SwarmReader.tasks(engine);
     return round.replicas().entrySet().stream()
         .filter(
             each ->
-                !isPlaced(tasks.getOrDefault(id(saved, each.getKey()), List.of()), each.getValue()))
+                !isPlaced(
+                    tasks.getOrDefault(serviceId(saved, each.getKey()), List.of()),
+                    each.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }
 
   /** Removes a service's tasks, since a pending task would start elsewhere without its data. */
-  private void withdraw(Inventory saved, ReturnPlan plan, String service) {
+  private void postpone(Inventory saved, ReturnPlan plan, String service) {
     plan.postpone(service);
-    empty(saved, service);
+    removeTasks(saved, service);
   }
 
   private static boolean isPlaced(List<Inventory.Task> tasks, long lastSlot) {
-    List<Inventory.Task> wanted = tasks.stream().filter(Inventory.Task::wanted).toList();
-    return wanted.stream().anyMatch(task -> task.slot() == lastSlot)
-        && wanted.stream().noneMatch(task -> task.node().isEmpty());
+    List<Inventory.Task> activeTasks = tasks.stream().filter(Inventory.Task::wanted).toList();
+    return activeTasks.stream().anyMatch(task -> task.slot() == lastSlot)
+        && activeTasks.stream().noneMatch(task -> task.node().isEmpty());
   }
 
   /** Also restores the saved {@link DataHosts#LABEL}, which the next migration reads. */
   private void scale(Inventory saved, String service, long replicas) {
     Optional<String> hosts =
         Objects.requireNonNull(saved.services().get(service)).spec().label(DataHosts.LABEL);
-    Updates.spec(
+    SpecUpdates.update(
         engine,
-        "/services/" + id(saved, service),
+        "/services/" + serviceId(saved, service),
         spec -> {
           spec.withObject("/Mode/Replicated").put("Replicas", replicas);
           if (spec.path("Labels").has(DataHosts.LABEL)) {
@@ -249,15 +259,16 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         });
   }
 
-  private static String id(Inventory saved, String service) {
+  private static String serviceId(Inventory saved, String service) {
     return Objects.requireNonNull(saved.services().get(service)).id();
   }
 
-  private void setAvailability(Function<Inventory.Node, String> wanted) {
+  private void setAvailability(Function<Inventory.Node, String> desired) {
     for (Inventory.Node node : SwarmReader.nodes(engine)) {
-      String availability = wanted.apply(node);
+      String availability = desired.apply(node);
       if (!availability.equals(node.availability())) {
-        Updates.spec(engine, "/nodes/" + node.id(), spec -> spec.put("Availability", availability));
+        SpecUpdates.update(
+            engine, "/nodes/" + node.id(), spec -> spec.put("Availability", availability));
       }
     }
   }

@@ -13,7 +13,7 @@ import java.util.Optional;
 record EngineGossip(ApiClient engine, Progress progress) {
   static final int PORT = 7946;
 
-  private static final Duration LIMIT = Duration.ofSeconds(8);
+  private static final Duration LEAVE_TURN_TIMEOUT = Duration.ofSeconds(8);
 
   /** Over a minute, which is how long an engine that found no peer waits before it retries. */
   private static final Duration PEERS_TIMEOUT = Duration.ofSeconds(90);
@@ -22,10 +22,10 @@ record EngineGossip(ApiClient engine, Progress progress) {
    * Makes the host with the highest address leave last. An engine whose last peer leaves at the
    * same moment holds the gossip port until it restarts, and so loses overlay networking.
    */
-  void awaitTurn(String address) {
+  void awaitTurnToLeave(String address) {
     Optional<String> _ =
         progress.await(
-            LIMIT,
+            LEAVE_TURN_TIMEOUT,
             () -> {
               List<String> peers = peers();
               return peers.size() > 1 && peers.getLast().equals(address)
@@ -46,7 +46,7 @@ record EngineGossip(ApiClient engine, Progress progress) {
                 ingress().isPresent() && peers().size() < count
                     ? List.of("the engines to find each other on port " + PORT)
                     : List.of())
-        .ifPresent(what -> progress.say("warning: no longer waiting for " + what));
+        .ifPresent(what -> progress.print("warning: no longer waiting for " + what));
   }
 
   private Optional<JsonNode> ingress() {
@@ -76,12 +76,12 @@ record EngineGossip(ApiClient engine, Progress progress) {
             Duration.ofMinutes(1),
             () ->
                 managers.stream()
-                        .map(ControlPort::at)
+                        .map(ControlPort::parse)
                         .anyMatch(
                             it ->
-                                it.listensAt(it.port())
-                                    && it.rootOfSkep().isEmpty()
-                                    && it.listensAt(PORT))
+                                it.isListening(it.port())
+                                    && it.fetchSkepRootCa().isEmpty()
+                                    && it.isListening(PORT))
                     ? List.of()
                     : List.of("a manager to be back in Docker Swarm"));
   }

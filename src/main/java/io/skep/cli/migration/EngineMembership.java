@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
  */
 record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress progress) {
   /** For tasks that Docker Swarm failed to stop. A worker cannot see their own grace period. */
-  private static final int GRACE_SECONDS = 45;
+  private static final int STOP_GRACE_SECONDS = 45;
 
-  private static final int ATTEMPTS = 3;
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int MAX_RESUME_ATTEMPTS = 3;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Returns the {@code Swarm} section of the engine's {@code /info}. */
   JsonNode info() {
@@ -36,10 +36,10 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   void leave() throws IOException {
     if (isInSwarm()) {
       stopTasks();
-      directory.keep();
+      directory.backUp();
     }
     progress.require(
-        LIMIT,
+        TIMEOUT,
         () -> {
           if (isInSwarm()) {
             engine.call(Method.POST, "/swarm/leave?force=1", "");
@@ -49,20 +49,20 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   }
 
   private void stopTasks() {
-    String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK + "\"]}");
+    String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK_ID_LABEL + "\"]}");
     List<Thread> stops =
         engine
             .get("/containers/json?filters=" + filter)
             .valueStream()
-            .map(it -> "/containers/" + it.path("Id").asText() + "/stop?t=" + GRACE_SECONDS)
-            .map(path -> Thread.startVirtualThread(() -> tryTo(Method.POST, path, "")))
+            .map(it -> "/containers/" + it.path("Id").asText() + "/stop?t=" + STOP_GRACE_SECONDS)
+            .map(path -> Thread.startVirtualThread(() -> callForError(Method.POST, path, "")))
             .toList();
     progress.require(
-        LIMIT,
+        TIMEOUT,
         () -> stops.stream().anyMatch(Thread::isAlive) ? List.of("tasks to stop") : List.of());
   }
 
-  private String tryTo(Method method, String path, String body) {
+  private String callForError(Method method, String path, String body) {
     try {
       engine.call(method, path, body);
       return "";
@@ -79,20 +79,20 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
    */
   void awaitTurnToReturn(HostRecord host) throws IOException {
     List<String> managers = directory.managers();
-    String root = directory.rootCertificate();
-    boolean manages = directory.node().isManager();
+    String rootCa = directory.rootCertificate();
+    boolean isManager = directory.node().isManager();
     List<String> first = host.firstManager() == null ? managers : List.of(host.firstManager());
     progress.require(
-        Progress.NO_LIMIT,
+        Progress.NO_TIMEOUT,
         () -> {
-          List<String> inSkep = stillInSkep(manages ? first : managers);
-          if (manages) {
+          List<String> inSkep = managersInSkep(isManager ? first : managers);
+          if (isManager) {
             return inSkep.size() == first.size()
                 ? List.of("'skep migrate back' on the first manager")
                 : List.of();
           }
           return !inSkep.isEmpty()
-                  || managers.stream().anyMatch(it -> ControlPort.at(it).isManagerOf(root))
+                  || managers.stream().anyMatch(it -> ControlPort.parse(it).isManagerOf(rootCa))
               ? inSkep
               : List.of("a manager to be back in Docker Swarm");
         });
@@ -106,21 +106,24 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
     List<String> managers = directory.managers();
     Identity node = directory.node();
     for (int attempt = 1; !isActive(); attempt++) {
-      CompletableFuture<String> answer = CompletableFuture.completedFuture("");
+      CompletableFuture<String> loading = CompletableFuture.completedFuture("");
       if (!isInSwarm()) {
         // An engine that reaches Skep in place of its manager aborts, and deletes its directory.
-        progress.require(Progress.NO_LIMIT, () -> stillInSkep(managers));
+        progress.require(Progress.NO_TIMEOUT, () -> managersInSkep(managers));
         if (!node.isManager()) {
           new EngineGossip(engine, progress).awaitManager(managers);
         }
-        answer = load(host, managers);
+        loading = load(host, managers);
       }
-      CompletableFuture<String> asked = answer;
+      CompletableFuture<String> loadError = loading;
       progress.require(
-          Progress.NO_LIMIT,
-          () -> isActive() || (asked.isDone() && !isInSwarm()) ? List.of() : List.of(waitingFor()));
-      if (!isInSwarm() && attempt == ATTEMPTS) {
-        throw new CommandFailed("the engine does not return to Docker Swarm: " + asked.join());
+          Progress.NO_TIMEOUT,
+          () ->
+              isActive() || (loadError.isDone() && !isInSwarm())
+                  ? List.of()
+                  : List.of(waitReason()));
+      if (!isInSwarm() && attempt == MAX_RESUME_ATTEMPTS) {
+        throw new CommandFailed("the engine does not return to Docker Swarm: " + loadError.join());
       }
     }
     if (!info().path("NodeID").asText().equals(node.node().value())) {
@@ -135,16 +138,16 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
     return info().path("LocalNodeState").asText().equals("active");
   }
 
-  private String waitingFor() {
+  private String waitReason() {
     return info().path("LocalNodeState").asText().equals("locked")
         ? "'docker swarm unlock' on this host, with Docker Swarm's key"
         : "Docker Swarm to have a leader, for which most of its managers must be back";
   }
 
-  private static List<String> stillInSkep(List<String> managers) {
+  private static List<String> managersInSkep(List<String> managers) {
     return managers.stream()
-        .map(ControlPort::at)
-        .filter(port -> port.rootOfSkep().isPresent())
+        .map(ControlPort::parse)
+        .filter(port -> port.fetchSkepRootCa().isPresent())
         .map(port -> "'skep migrate back' on " + port.host())
         .toList();
   }
@@ -163,10 +166,10 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
               .formatted(EngineGossip.PORT));
     }
     ObjectNode request = directory.addresses();
-    boolean manages = directory.node().isManager();
-    if (manages) {
+    boolean isManager = directory.node().isManager();
+    if (isManager) {
       JsonNode spec = host.membership().at("/Cluster/Spec");
-      request.put("AdvertiseAddr", ownAddress(host, request));
+      request.put("AdvertiseAddr", advertiseAddress(host, request));
       request.put("DataPathPort", host.membership().at("/Cluster/DataPathPort").asLong());
       // The engine stores this counter, and would rotate the root CA if it changed.
       request
@@ -175,14 +178,14 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
     } else {
       managers.forEach(request.putArray("RemoteAddrs")::add);
     }
-    String path = manages ? "/swarm/init" : "/swarm/join";
+    String path = isManager ? "/swarm/init" : "/swarm/join";
     return CompletableFuture.supplyAsync(
-        () -> tryTo(Method.POST, path, request.toString()), Thread::startVirtualThread);
+        () -> callForError(Method.POST, path, request.toString()), Thread::startVirtualThread);
   }
 
   /** Returns the configured advertise address, or else the one that the engine had chosen. */
-  static String ownAddress(HostRecord host, JsonNode addresses) {
-    String given = addresses.path("AdvertiseAddr").asText();
-    return given.isEmpty() ? host.membership().path("NodeAddr").asText() : given;
+  static String advertiseAddress(HostRecord host, JsonNode addresses) {
+    String configured = addresses.path("AdvertiseAddr").asText();
+    return configured.isEmpty() ? host.membership().path("NodeAddr").asText() : configured;
   }
 }

@@ -22,7 +22,7 @@ record HostPrograms(ApiClient engine) {
 
   /** Returns the image's ID, creating it if needed. Docker Swarm does not try to pull an ID. */
   String image() {
-    return images()
+    return imageIds()
         .findFirst()
         .orElseGet(
             () ->
@@ -53,20 +53,20 @@ record HostPrograms(ApiClient engine) {
 
   /** Removes the image and its containers, including leftovers of an interrupted command. */
   void remove() {
-    for (JsonNode container : engine.get("/containers/json?all=1&filters=" + filter())) {
+    for (JsonNode container : engine.get("/containers/json?all=1&filters=" + labelFilter())) {
       engine.call(Method.DELETE, "/containers/" + container.path("Id").asText() + "?force=1", "");
     }
-    images().forEach(id -> engine.call(Method.DELETE, "/images/" + id, ""));
+    imageIds().forEach(id -> engine.call(Method.DELETE, "/images/" + id, ""));
   }
 
-  private Stream<String> images() {
+  private Stream<String> imageIds() {
     return engine
-        .get("/images/json?all=1&filters=" + filter())
+        .get("/images/json?all=1&filters=" + labelFilter())
         .valueStream()
         .map(image -> image.path("Id").asText());
   }
 
-  private static String filter() {
+  private static String labelFilter() {
     return UrlText.encode("{\"label\":[\"" + LABEL + "\"]}");
   }
 }

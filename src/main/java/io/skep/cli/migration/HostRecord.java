@@ -31,11 +31,11 @@ record HostRecord(
     return new HostRecord(stage, file, membership, attachments, true, firstManager);
   }
 
-  HostRecord at(Stage next) {
+  HostRecord withStage(Stage next) {
     return new HostRecord(next, file, membership, attachments, sendsLogins, firstManager);
   }
 
-  HostRecord with(List<PlainContainers.Attachment> others) {
+  HostRecord withAttachments(List<PlainContainers.Attachment> others) {
     return new HostRecord(stage, file, membership, others, sendsLogins, firstManager);
   }
 

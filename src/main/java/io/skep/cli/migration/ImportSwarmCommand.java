@@ -7,7 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportScope;
 import io.skep.migration.Inventory;
@@ -53,7 +53,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
       names = "--key",
       paramLabel = "FILE",
       description = "the key of that file (default: ${DEFAULT-VALUE})")
-  Path key = MigrationFolder.DEFAULT.key();
+  Path key = MigrationFiles.DEFAULT.key();
 
   @Option(
       names = "--secrets",
@@ -89,10 +89,10 @@ public final class ImportSwarmCommand implements Callable<Integer> {
               + ")");
     }
     try (ApiClient skep = options.connect()) {
-      if (consent.needsPreview(InScript.PREVIEWS)) {
+      if (consent.needsPreview(ScriptBehavior.PREVIEWS)) {
         ArrayNode plan = prepare(skep).run(false);
-        table(plan).print(consent.text());
-        if (!consent.isGiven("Import?", InScript.PREVIEWS)) {
+        table(plan).print(consent.previewWriter());
+        if (!consent.isGiven("Import?", ScriptBehavior.PREVIEWS)) {
           options.print(spec, plan, _ -> {});
           return 0;
         }
@@ -112,20 +112,20 @@ public final class ImportSwarmCommand implements Callable<Integer> {
   }
 
   private SwarmImport prepare(ApiClient skep) {
-    Inventory old;
-    Map<String, String> values = new TreeMap<>();
+    Inventory source;
+    Map<String, String> secretValues = new TreeMap<>();
     if (!from.contains("://") && Files.isRegularFile(Path.of(from))) {
       SavedSwarm saved = new SavedSwarmFile(Path.of(from), key).read();
-      old = saved.inventory();
-      values.putAll(saved.secretValues());
+      source = saved.inventory();
+      secretValues.putAll(saved.secretValues());
     } else {
-      old = readLive(skep);
+      source = readLive(skep);
     }
-    values.putAll(SecretReader.fromFiles(secrets, old.secrets().keySet()));
-    requireKnown("--service", services, old.services().keySet());
-    requireKnown("--detached", detached, old.volumes().keySet());
+    secretValues.putAll(SecretReader.fromFiles(secrets, source.secrets().keySet()));
+    requireKnown("--service", services, source.services().keySet());
+    requireKnown("--detached", detached, source.volumes().keySet());
     return new SwarmImport(
-        old, values, new ImportScope.HostByHost(services, detached), skep, Map.of());
+        source, secretValues, new ImportScope.HostByHost(services, detached), skep, Map.of());
   }
 
   private Inventory readLive(ApiClient skep) {

@@ -3,7 +3,7 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.migration.MigrationSteps;
 import io.skep.migration.MigrationSteps.Back;
 import io.skep.migration.ReturnHosts;
@@ -51,37 +51,37 @@ final class MigrateBackCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return options.run(spec, this::back);
+    return options.run(spec, this::migrateBack);
   }
 
-  private void back(MovingHost host) throws IOException {
-    Optional<HostRecord> found = host.folder().read();
+  private void migrateBack(MigratingHost host) throws IOException {
+    Optional<HostRecord> stored = host.files().read();
     ObjectNode result = PlainJson.MAPPER.createObjectNode().put("state", "returned");
-    if (found.isEmpty() && !host.docker().isInSwarm()) {
+    if (stored.isEmpty() && !host.docker().isInSwarm()) {
       throw new CommandFailed(
           "there is no way back on this host: it has not moved, or the migration is finished");
     }
-    if (options.hasEngineMoved()) {
+    if (options.isDockerSocketRedirected()) {
       throw new CommandFailed("/run/docker.sock is Skep's; run 'skep docker-socket disable' first");
     }
-    Optional<HostRecord> returned = host.folder().returned();
+    Optional<HostRecord> returned = host.files().readReturned();
     HostRecord record =
-        found
+        stored
             .filter(it -> it.stage() != Stage.PLANNED)
             .or(() -> returned)
             .orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
-    boolean begins = MigrationSteps.needsConsentToReturn(record.stage());
-    if (begins && consent.dryRun && record.movesFirst() && isInSkep(host, record)) {
-      var _ = withHosts(host, record);
+    boolean needsConsent = MigrationSteps.needsConsentToReturn(record.stage());
+    if (needsConsent && consent.dryRun && record.movesFirst() && isInSkep(host, record)) {
+      var _ = withDataHosts(host, record);
     }
-    if ((begins || consent.dryRun)
+    if ((needsConsent || consent.dryRun)
         && !consent.allows(
             "bring Docker Swarm back, with the specs from before the move and today's data",
-            InScript.ASKS_OR_FAILS)) {
+            ScriptBehavior.ASKS_OR_FAILS)) {
       return;
     }
     if (record.stage() == Stage.PLANNED) {
-      host.progress().say("This host is in Docker Swarm");
+      host.progress().print("This host is in Docker Swarm");
     }
     Optional<ReturnPlan> plan =
         perform(
@@ -95,30 +95,30 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   /** Runs the steps. Returns the restart plan if this host restarted the tasks. */
-  private Optional<ReturnPlan> perform(List<Back> steps, MovingHost host, HostRecord begun)
-      throws IOException {
-    HostRecord record = begun;
+  private Optional<ReturnPlan> perform(
+      List<Back> steps, MigratingHost host, HostRecord initialRecord) throws IOException {
+    HostRecord record = initialRecord;
     Optional<ReturnPlan> plan = Optional.empty();
     for (Back step : steps) {
       switch (step) {
         case ACTIVATE_DOCKER -> {
           new DockerSwarm(host.engine(), host.progress())
-              .activate(host.file(record).read().inventory());
-          host.progress().say("Docker Swarm runs as before");
+              .restoreAvailability(host.file(record).read().inventory());
+          host.progress().print("Docker Swarm runs as before");
         }
         case CHECK_FILES -> {
           if (record.movesFirst()) {
             host.file(record).read();
           }
-          host.docker().directory().requireWhole();
+          host.docker().directory().requireComplete();
         }
-        case SAVE_DATA_HOSTS -> host.file(record).write(withHosts(host, record));
+        case SAVE_DATA_HOSTS -> host.file(record).write(withDataHosts(host, record));
         case AWAIT_TURN -> host.docker().awaitTurnToReturn(record);
         case RECORD_RETURNING -> {
           if (steps.contains(Back.LEAVE_SKEP) && record.attachments().isEmpty()) {
-            record = record.with(new PlainContainers(host.engine()).attachments());
+            record = record.withAttachments(new PlainContainers(host.engine()).attachments());
           }
-          record = host.folder().write(record.at(Stage.RETURNING));
+          record = host.files().write(record.withStage(Stage.RETURNING));
         }
         case LEAVE_SKEP -> leaveSkep(host, record);
         case RESUME_DOCKER -> {
@@ -129,36 +129,38 @@ final class MigrateBackCommand implements Callable<Integer> {
         case ATTACH_CONTAINERS -> {
           host.attach(host.engine(), record);
           host.progress()
-              .say(
+              .print(
                   record.movesFirst()
                       ? "Docker Swarm runs again, and is starting its tasks"
                       : "This host is back; 'skep migrate back' on the first manager starts its tasks");
         }
-        case TIDY_UP -> finish(host, record, plan);
+        case CLEAN_UP -> finish(host, record, plan);
       }
     }
     return plan;
   }
 
   /** Cleans up, but keeps a file with the services that still wait for their hosts. */
-  private static void finish(MovingHost host, HostRecord record, Optional<ReturnPlan> plan)
+  private static void finish(MigratingHost host, HostRecord record, Optional<ReturnPlan> plan)
       throws IOException {
-    Optional<SavedSwarm> rest =
+    Optional<SavedSwarm> postponed =
         plan.map(ReturnPlan::postponed)
             .filter(names -> !names.isEmpty())
-            .map(names -> host.file(record).read().only(names));
-    tidyUp(host);
-    if (rest.isPresent()) {
-      HostRecord later =
-          new HostRecord(Stage.RETURNED, host.folder().rest().toString(), host.docker().info());
-      host.file(later).write(rest.get());
-      host.folder().write(later);
+            .map(names -> host.file(record).read().withOnlyServices(names));
+    cleanUp(host);
+    if (postponed.isPresent()) {
+      HostRecord postponedRecord =
+          new HostRecord(
+              Stage.RETURNED, host.files().postponedFile().toString(), host.docker().info());
+      host.file(postponedRecord).write(postponed.get());
+      host.files().write(postponedRecord);
       host.progress()
-          .say("When these hosts are back and can take their slots, run this again to start them");
+          .print(
+              "When these hosts are back and can take their slots, run this again to start them");
     }
   }
 
-  private ReturnPlan restart(MovingHost host, HostRecord record) {
+  private ReturnPlan restart(MigratingHost host, HostRecord record) {
     SavedSwarm saved = host.file(record).read();
     DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
     var awaited =
@@ -172,7 +174,7 @@ final class MigrateBackCommand implements Callable<Integer> {
         .forEach(
             (service, why) ->
                 host.progress()
-                    .say("warning: " + service + " has fewer replicas than before: " + why));
+                    .print("warning: " + service + " has fewer replicas than before: " + why));
     return plan;
   }
 
@@ -181,12 +183,12 @@ final class MigrateBackCommand implements Callable<Integer> {
    * --force} if a slot could not start there. Accepts stale reads, as Skep may have no leader.
    * Before the migration completes, a failed read is harmless: no slot has changed hosts yet.
    */
-  private SavedSwarm withHosts(MovingHost host, HostRecord record) {
+  private SavedSwarm withDataHosts(MigratingHost host, HostRecord record) {
     SavedSwarm saved = host.file(record).read();
-    ReturnHosts.Skep now;
+    ReturnHosts.SkepState skepState;
     try {
       host.skep().api().allowStale(_ -> {});
-      now = SwarmReader.data(host.skep().api());
+      skepState = SwarmReader.dataLocations(host.skep().api());
     } catch (CommandFailed e) {
       if (record.stage() == Stage.MOVED && !force) {
         throw new CommandFailed(
@@ -194,13 +196,13 @@ final class MigrateBackCommand implements Callable<Integer> {
                 + " slot with data has changed its host since the move): "
                 + e.getMessage());
       }
-      host.progress().say("warning: slots start on their last known hosts: " + e.getMessage());
+      host.progress().print("warning: slots start on their last known hosts: " + e.getMessage());
       return saved;
     }
-    ReturnHosts hosts = ReturnHosts.of(saved.inventory(), saved.scope(), now);
+    ReturnHosts hosts = ReturnHosts.of(saved.inventory(), saved.scope(), skepState);
     hosts
         .refusals()
-        .forEach(line -> host.progress().say((force ? "warning: " : "refused: ") + line));
+        .forEach(line -> host.progress().print((force ? "warning: " : "refused: ") + line));
     if (!hosts.refusals().isEmpty() && !force) {
       throw new CommandFailed(
           "Docker Swarm could not start every slot on its data, so nothing was changed. Mend that"
@@ -210,55 +212,55 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   /** Stops the remaining Skep managers from restarting this host's tasks on empty volumes. */
-  private static void pauseSkep(MovingHost host) {
+  private static void pauseSkep(MigratingHost host) {
     try {
       host.skep().api().allowStale(_ -> {});
       new DockerSwarm(host.skep().api(), host.progress()).pause();
     } catch (CommandFailed e) {
-      host.progress().say("warning: cannot pause Skep's nodes: " + e.getMessage());
+      host.progress().print("warning: cannot pause Skep's nodes: " + e.getMessage());
     }
   }
 
-  private static void leaveSkep(MovingHost host, HostRecord record) throws IOException {
+  private static void leaveSkep(MigratingHost host, HostRecord record) throws IOException {
     if (host.docker().directory().node().isManager()) {
       pauseSkep(host);
     }
     new PlainContainers(host.engine()).detachStopped(record.attachments());
     host.skep().leave();
-    host.progress().say("This host has left Skep");
+    host.progress().print("This host has left Skep");
   }
 
   /** An unreachable Skep daemon counts as "no" only if this host never joined its swarm. */
-  private static boolean isInSkep(MovingHost host, HostRecord record) {
+  private static boolean isInSkep(MigratingHost host, HostRecord record) {
     if (host.docker().isInSwarm()) {
       return false;
     }
     try {
       return host.skep().isInSwarm();
     } catch (CommandFailed e) {
-      if (record.stage() == Stage.MOVED || host.folder().hasSkepSwarm()) {
+      if (record.stage() == Stage.MOVED || host.files().hasSkepSwarm()) {
         throw new CommandFailed(e.getMessage() + " It has to stop this host's tasks first");
       }
       return false;
     }
   }
 
-  private static void tidyUp(MovingHost host) throws IOException {
+  private static void cleanUp(MigratingHost host) throws IOException {
     new HostPrograms(host.engine()).remove();
-    if (host.folder().read().filter(HostRecord::movesFirst).isPresent()) {
+    if (host.files().read().filter(HostRecord::movesFirst).isPresent()) {
       host.progress()
           .await(
               Duration.ofSeconds(15),
               () -> {
-                new WaitingHosts(host.engine()).removeNetworks();
+                new ReadySignals(host.engine()).removeNetworks();
                 return List.of();
               })
           .ifPresent(
               _ ->
                   host.progress()
-                      .say("A network skep-migration-* is left; remove it when you like"));
+                      .print("A network skep-migration-* is left; remove it when you like"));
     }
-    host.folder().delete();
-    host.docker().directory().dropLinks();
+    host.files().delete();
+    host.docker().directory().deleteLinks();
   }
 }

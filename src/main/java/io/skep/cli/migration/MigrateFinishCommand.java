@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.migration.Inventory;
 import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
@@ -37,8 +37,8 @@ final class MigrateFinishCommand implements Callable<Integer> {
     return options.run(spec, this::finish);
   }
 
-  private void finish(MovingHost host) throws IOException {
-    Optional<HostRecord> record = host.folder().read();
+  private void finish(MigratingHost host) throws IOException {
+    Optional<HostRecord> record = host.files().read();
     if (host.docker().isInSwarm() || record.filter(it -> it.stage() != Stage.MOVED).isPresent()) {
       throw new CommandFailed(
           "this host has not moved yet; run its command of the plan to the end");
@@ -51,58 +51,58 @@ final class MigrateFinishCommand implements Callable<Integer> {
     saved.ifPresent(it -> requireAllHosts(it.inventory(), skep, host.progress()));
     if (!consent.allows(
         "delete Docker Swarm's state on all hosts and the saved secrets, which ends the way back",
-        InScript.ASKS_OR_FAILS)) {
+        ScriptBehavior.ASKS_OR_FAILS)) {
       return;
     }
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
     saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
-    host.docker().directory().dropLinks();
-    JsonNode answer = skep.post("/skep/v1/migration/finish", PlainJson.MAPPER.createObjectNode());
-    host.folder().delete();
+    host.docker().directory().deleteLinks();
+    JsonNode response = skep.post("/skep/v1/migration/finish", PlainJson.MAPPER.createObjectNode());
+    host.files().delete();
     List<String> unfinished = new ArrayList<>();
-    answer
+    response
         .path("unfinished")
         .forEachEntry((name, why) -> unfinished.add(name + " (" + why.asText() + ")"));
-    options.api.print(spec, answer, _ -> {});
+    options.api.print(spec, response, _ -> {});
     if (!unfinished.isEmpty()) {
       throw new CommandFailed(
           "these hosts still have Docker Swarm's state; run this again when they answer: "
               + String.join(", ", unfinished));
     }
-    host.progress().say("The migration is finished");
+    host.progress().print("The migration is finished");
   }
 
   /** Fails if a host with data has not joined; warns about other hosts, which lose their labels. */
-  private static void requireAllHosts(Inventory old, ApiClient skep, Progress progress) {
+  private static void requireAllHosts(Inventory source, ApiClient skep, Progress progress) {
     List<String> joined = SwarmReader.nodes(skep).stream().map(Inventory.Node::hostname).toList();
-    List<String> absent = new Arrival(old, skep).absentWithData();
+    List<String> absent = new MigrationStatus(source, skep).missingDataHosts();
     if (!absent.isEmpty()) {
       throw new CommandFailed(
           "%s has data and has not moved. Move it, or change the label %s of the services that wait for it"
               .formatted(String.join(", ", absent), DataHosts.LABEL));
     }
-    old.nodes().stream()
+    source.nodes().stream()
         .map(Inventory.Node::hostname)
         .distinct()
         .filter(name -> !joined.contains(name))
         .forEach(
             name ->
-                progress.say("warning: " + name + " has not moved, and will not get its labels"));
+                progress.print("warning: " + name + " has not moved, and will not get its labels"));
   }
 
   /** Removes the labels that the import added from fully running services. Restarts no task. */
-  private static void removeLabels(Inventory old, ApiClient skep) {
+  private static void removeLabels(Inventory source, ApiClient skep) {
     for (JsonNode service : skep.get("/services?status=true")) {
       List<String> added =
           Stream.of(DataHosts.LABEL, StartAfter.LABEL)
               .filter(service.at("/Spec/Labels")::has)
               .toList();
       long running = service.at("/ServiceStatus/RunningTasks").asLong();
-      if (old.services().containsKey(service.at("/Spec/Name").asText())
+      if (source.services().containsKey(service.at("/Spec/Name").asText())
           && !added.isEmpty()
           && running > 0
           && running >= service.at("/ServiceStatus/DesiredTasks").asLong()) {
-        Updates.spec(
+        SpecUpdates.update(
             skep,
             "/services/" + service.path("ID").asText(),
             it -> it.withObject("/Labels").remove(added));

@@ -44,54 +44,55 @@ final class MigrateJoinCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JoinToken parsed =
+    JoinToken joinToken =
         JoinToken.parse(token)
             .orElseThrow(
                 () ->
                     new CommandFailed(
                         "--token is no join token (expected: that of the plan, SWMTKN-1-...)"));
-    ControlPort manager = ControlPort.at(address);
-    return options.run(spec, host -> join(host, manager, parsed));
+    ControlPort manager = ControlPort.parse(address);
+    return options.run(spec, host -> join(host, manager, joinToken));
   }
 
-  private void join(MovingHost host, ControlPort manager, JoinToken parsed) throws IOException {
-    Optional<HostRecord> begun = host.folder().read().filter(it -> it.stage() != Stage.PLANNED);
-    if (begun.filter(it -> it.movesFirst() && it.stage() != Stage.RETURNING).isPresent()) {
+  private void join(MigratingHost host, ControlPort manager, JoinToken joinToken)
+      throws IOException {
+    Optional<HostRecord> inProgress = host.files().read().filter(it -> it.stage() != Stage.PLANNED);
+    if (inProgress.filter(it -> it.movesFirst() && it.stage() != Stage.RETURNING).isPresent()) {
       throw new CommandFailed("this manager moves first; run 'skep migrate start' here");
     }
     HostRecord record =
-        begun.orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
-    List<Join> steps = MovingHost.forward(MigrationSteps.join(record.stage()));
+        inProgress.orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
+    List<Join> steps = MigratingHost.requireSteps(MigrationSteps.join(record.stage()));
     if (!consent.allows(
         "move this host from Docker Swarm to Skep, once " + manager + " has moved")) {
       return;
     }
     for (Join step : steps) {
       switch (step) {
-        case AWAIT_MANAGER -> record = await(host, manager, parsed);
+        case AWAIT_MANAGER -> record = checkAndAwait(host, manager, joinToken);
         case RECORD_LEAVING -> record = host.recordLeaving(record);
         case LEAVE_DOCKER -> host.leaveDockerSwarm(record);
-        case JOIN_SKEP -> joinSkep(host, manager, parsed);
-        case RECORD_MOVED -> record = host.folder().write(record.at(Stage.MOVED));
-        case SETTLE_IN -> host.settleIn(record);
+        case JOIN_SKEP -> joinSkep(host, manager, joinToken);
+        case RECORD_MOVED -> record = host.files().write(record.withStage(Stage.MOVED));
+        case COMPLETE -> host.complete(record);
       }
     }
     options.api.print(spec, PlainJson.MAPPER.createObjectNode().put("state", "moved"), _ -> {});
   }
 
-  private static void joinSkep(MovingHost host, ControlPort manager, JoinToken parsed)
+  private static void joinSkep(MigratingHost host, ControlPort manager, JoinToken joinToken)
       throws IOException {
-    host.skep().join(manager.toString(), parsed.text(), host.docker().directory().addresses());
-    host.progress().say("This host has joined Skep");
-    boolean manages = host.skep().api().get("/info").at("/Swarm/ControlAvailable").asBoolean();
-    if (manages && !host.docker().directory().node().isManager()) {
+    host.skep().join(manager.toString(), joinToken.text(), host.docker().directory().addresses());
+    host.progress().print("This host has joined Skep");
+    boolean isManager = host.skep().api().get("/info").at("/Swarm/ControlAvailable").asBoolean();
+    if (isManager && !host.docker().directory().node().isManager()) {
       host.progress()
-          .say("warning: the token has made this worker a manager; see 'docker node demote'");
+          .print("warning: the token has made this worker a manager; see 'docker node demote'");
     }
   }
 
   /** Runs all checks up front, then waits until the manager runs Skep. Changes nothing. */
-  private static HostRecord await(MovingHost host, ControlPort manager, JoinToken token)
+  private static HostRecord checkAndAwait(MigratingHost host, ControlPort manager, JoinToken token)
       throws IOException {
     if (!host.docker().isInSwarm()) {
       throw new CommandFailed(
@@ -100,16 +101,16 @@ final class MigrateJoinCommand implements Callable<Integer> {
     JsonNode membership = host.docker().info();
     host.check();
     new PlainContainers(host.engine())
-        .loneEngineWarning()
-        .forEach(line -> host.progress().say("warning: " + line));
-    if (token.fits(host.docker().directory().rootCertificate())) {
+        .engineSocketWarning()
+        .forEach(line -> host.progress().print("warning: " + line));
+    if (token.matchesRoot(host.docker().directory().rootCertificate())) {
       throw new CommandFailed("--token is Docker Swarm's own (expected: that of the plan)");
     }
-    Optional<String> root = manager.rootOfSkep();
-    if (root.isEmpty()) {
-      root = awaitManager(host, manager, token);
+    Optional<String> rootCa = manager.fetchSkepRootCa();
+    if (rootCa.isEmpty()) {
+      rootCa = awaitManager(host, manager, token);
     }
-    if (root.filter(token::fits).isEmpty()) {
+    if (rootCa.filter(token::matchesRoot).isEmpty()) {
       throw new CommandFailed(
           "the manager does not expect this token at %s (expected: this host's command of the plan)"
               .formatted(manager));
@@ -119,26 +120,26 @@ final class MigrateJoinCommand implements Callable<Integer> {
 
   /** Returns Skep's root CA once the manager runs Skep; empty if it rejects this command. */
   private static Optional<String> awaitManager(
-      MovingHost host, ControlPort manager, JoinToken token) throws IOException {
-    boolean manages = host.docker().directory().node().isManager();
-    if (manages) {
-      manager.requireRaftPort();
+      MigratingHost host, ControlPort manager, JoinToken token) throws IOException {
+    boolean isManager = host.docker().directory().node().isManager();
+    if (isManager) {
+      manager.requireReachableRaftPort();
     }
-    List<String> roots = new ArrayList<>();
-    Future<?> signal = new WaitingHosts(host.engine()).signal(token.text(), manager, manages);
+    List<String> rootCas = new ArrayList<>();
+    Future<?> signal = new ReadySignals(host.engine()).signal(token.text(), manager, isManager);
     try {
       host.progress()
           .require(
-              Progress.NO_LIMIT,
+              Progress.NO_TIMEOUT,
               () -> {
-                manager.rootOfSkep().ifPresent(roots::add);
-                return roots.isEmpty() && !signal.isDone()
+                manager.fetchSkepRootCa().ifPresent(rootCas::add);
+                return rootCas.isEmpty() && !signal.isDone()
                     ? List.of("'skep migrate start' on " + manager.host())
                     : List.of();
               });
     } finally {
       signal.cancel(true);
     }
-    return roots.stream().findFirst();
+    return rootCas.stream().findFirst();
   }
 }

@@ -20,42 +20,40 @@ import picocli.CommandLine.Spec;
         "On a manager of Docker Swarm: show the plan, and save the swarm in an encrypted file.")
 final class MigratePlanCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
-  @Mixin private final SwarmSurvey survey = new SwarmSurvey();
+  @Mixin private final SwarmCapture capture = new SwarmCapture();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
       description = "the file to write (default: ${DEFAULT-VALUE})")
-  Path place = Path.of("docker-swarm.age");
+  Path path = Path.of("docker-swarm.age");
 
   @Override
   public Integer call() {
     return options.run(spec, this::plan);
   }
 
-  private void plan(MovingHost host) throws IOException {
-    Optional<HostRecord> before = host.folder().read();
-    if (before.filter(it -> it.stage() != Stage.PLANNED).isPresent()) {
+  private void plan(MigratingHost host) throws IOException {
+    Optional<HostRecord> previousRecord = host.files().read();
+    if (previousRecord.filter(it -> it.stage() != Stage.PLANNED).isPresent()) {
       throw new CommandFailed(
           "a migration is under way on this host; go on with it, or run 'skep migrate back'");
     }
-    SavedSwarmFile file =
-        new SavedSwarmFile(place.toAbsolutePath().normalize(), host.folder().key());
+    SavedSwarmFile file = new SavedSwarmFile(path.toAbsolutePath().normalize(), host.files().key());
     if (file.exists()) {
       // Throws unless the file is an earlier plan, so that no other file is overwritten.
       file.read();
     }
-    Optional<SavedSwarm> earlier =
-        before
+    Optional<SavedSwarm> previousSwarm =
+        previousRecord
             .filter(HostRecord::movesFirst)
             .map(host::file)
             .filter(SavedSwarmFile::exists)
             .map(SavedSwarmFile::read);
-    SavedSwarm saved = survey.read(host, earlier);
+    SavedSwarm saved = capture.read(host, previousSwarm);
     file.write(saved);
-    host.folder()
-        .write(new HostRecord(Stage.PLANNED, file.file().toString(), host.docker().info()));
+    host.files().write(new HostRecord(Stage.PLANNED, file.file().toString(), host.docker().info()));
     PlanReport report = PlanReport.of(saved, host);
     report.json().put("file", file.file().toString()).put("key", file.key().toString());
     options.api.print(spec, report.json(), out -> print(report, file, out));

@@ -8,7 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.compose.RegistryLogins;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
@@ -42,14 +42,14 @@ import picocli.CommandLine.Spec;
             + " Swarm, and start them in Skep.")
 final class MigrateStartCommand implements Callable<Integer> {
   /** After this wait for the other hosts, the services start on those that have joined. */
-  private static final Duration JOIN_LIMIT = Duration.ofSeconds(90);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(90);
 
   /** How long to wait for services whose data is on a host that is missing or unknown. */
-  private static final Duration FIND_LIMIT = Duration.ofSeconds(30);
+  private static final Duration DATA_HOST_TIMEOUT = Duration.ofSeconds(30);
 
   @Mixin private final MigrationOptions options = new MigrationOptions();
   @Mixin private final Consent consent = new Consent();
-  @Mixin private final SwarmSurvey survey = new SwarmSurvey();
+  @Mixin private final SwarmCapture capture = new SwarmCapture();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -71,18 +71,18 @@ final class MigrateStartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Duration limit = Lifetime.of("--timeout", timeout);
-    return options.run(spec, host -> start(host, limit));
+    Duration serviceTimeout = Lifetime.of("--timeout", timeout);
+    return options.run(spec, host -> start(host, serviceTimeout));
   }
 
-  private void start(MovingHost host, Duration limit) throws IOException {
+  private void start(MigratingHost host, Duration serviceTimeout) throws IOException {
     HostRecord record =
-        host.folder()
+        host.files()
             .read()
             .filter(HostRecord::movesFirst)
             .orElseThrow(
                 () -> new CommandFailed("this host has no plan; run 'skep migrate plan' first"));
-    List<Start> steps = MovingHost.forward(MigrationSteps.start(record.stage()));
+    List<Start> steps = MigratingHost.requireSteps(MigrationSteps.start(record.stage()));
     SavedSwarmFile file = host.file(record);
     SavedSwarm saved = file.read();
     for (String name : without) {
@@ -90,34 +90,38 @@ final class MigrateStartCommand implements Callable<Integer> {
         throw new CommandFailed("--without: " + name + " (expected: a host of the plan)");
       }
     }
-    boolean begins = record.stage() == Stage.PLANNED;
-    if (begins) {
+    boolean isNew = record.stage() == Stage.PLANNED;
+    if (isNew) {
       saved = check(host, consent.dryRun ? saved : reread(host, file, saved));
     }
-    if ((begins || consent.dryRun)
+    if ((isNew || consent.dryRun)
         && !consent.allows(
-            begins
+            isNew
                 ? "stop all tasks once the hosts are ready, and start them again in Skep. 'skep migrate back' leads back"
                 : "go on with the migration that has begun",
-            InScript.ASKS_OR_FAILS)) {
+            ScriptBehavior.ASKS_OR_FAILS)) {
       return;
     }
-    perform(steps, host, record, saved, limit);
+    perform(steps, host, record, saved, serviceTimeout);
   }
 
   private void perform(
-      List<Start> steps, MovingHost host, HostRecord begun, SavedSwarm planned, Duration limit)
+      List<Start> steps,
+      MigratingHost host,
+      HostRecord initialRecord,
+      SavedSwarm planned,
+      Duration serviceTimeout)
       throws IOException {
-    SavedSwarmFile file = host.file(begun);
+    SavedSwarmFile file = host.file(initialRecord);
     DockerSwarm docker = new DockerSwarm(host.engine(), host.progress());
-    boolean sendsLogins = withRegistryAuth || begun.sendsLogins();
-    HostRecord record = sendsLogins ? begun.withLogins() : begun;
+    boolean sendsLogins = withRegistryAuth || initialRecord.sendsLogins();
+    HostRecord record = sendsLogins ? initialRecord.withLogins() : initialRecord;
     SavedSwarm saved = planned;
     Map<String, String> logins = Map.of();
     ArrayNode imported = PlainJson.MAPPER.createArrayNode();
     if (!steps.contains(Start.RECORD_PAUSING) && sendsLogins) {
       logins = logins(saved, host.progress());
-      host.folder().write(record);
+      host.files().write(record);
     }
     for (Start step : steps) {
       switch (step) {
@@ -125,7 +129,7 @@ final class MigrateStartCommand implements Callable<Integer> {
         case RECORD_PAUSING -> {
           logins = sendsLogins ? logins(saved, host.progress()) : logins;
           record =
-              host.folder()
+              host.files()
                   .write(
                       new HostRecord(
                           Stage.PAUSING,
@@ -138,49 +142,49 @@ final class MigrateStartCommand implements Callable<Integer> {
         case PAUSE_DOCKER -> saved = pause(host, record, saved, docker);
         case RECORD_STOPPING -> {
           file.write(saved);
-          record = host.folder().write(record.at(Stage.STOPPING));
+          record = host.files().write(record.withStage(Stage.STOPPING));
         }
         case STOP_TASKS -> {
-          host.progress().say("Stopping the tasks of Docker Swarm");
+          host.progress().print("Stopping the tasks of Docker Swarm");
           docker.stopTasks(saved.inventory());
         }
         case RECORD_LEAVING -> record = host.recordLeaving(record);
         case LEAVE_DOCKER -> host.leaveDockerSwarm(record);
         case CREATE_SWARM -> {
           ObjectNode addresses = host.docker().directory().addresses();
-          addresses.put("AdvertiseAddr", EngineMembership.ownAddress(record, addresses));
+          addresses.put("AdvertiseAddr", EngineMembership.advertiseAddress(record, addresses));
           host.skep().create(saved, addresses);
         }
         case CREATE_OBJECTS -> imported = createObjects(host, record, saved, logins);
         case LABEL_NODES ->
             imported =
-                requireDone(
-                    importOf(host, saved, logins).run(MigrateStartCommand::isLabel),
+                requireNoFailures(
+                    newImport(host, saved, logins).run(MigrateStartCommand::isLabelStep),
                     host.progress());
-        case RECORD_MOVED -> record = host.folder().write(record.at(Stage.MOVED));
-        case SETTLE_IN -> awaitServices(host, record, saved, imported, limit);
+        case RECORD_MOVED -> record = host.files().write(record.withStage(Stage.MOVED));
+        case COMPLETE -> awaitServices(host, record, saved, imported, serviceTimeout);
       }
     }
   }
 
   /** Pauses Docker Swarm and reads it again. Unpauses and fails if it can no longer migrate. */
   private static SavedSwarm pause(
-      MovingHost host, HostRecord record, SavedSwarm before, DockerSwarm docker)
+      MigratingHost host, HostRecord record, SavedSwarm before, DockerSwarm docker)
       throws IOException {
     docker.pause();
     SavedSwarm saved =
         before.with(SwarmReader.source(host.engine()).withNodes(before.inventory().nodes()));
     List<String> refusals = MigrationPlan.taskRefusals(saved.inventory(), saved.scope());
     if (!refusals.isEmpty()) {
-      docker.activate(saved.inventory());
-      host.folder().write(record.at(Stage.PLANNED));
+      docker.restoreAvailability(saved.inventory());
+      host.files().write(record.withStage(Stage.PLANNED));
       throw new CommandFailed(
           "nothing was stopped, as the swarm has just changed: " + String.join("; ", refusals));
     }
     return saved;
   }
 
-  private static SavedSwarm check(MovingHost host, SavedSwarm saved) throws IOException {
+  private static SavedSwarm check(MigratingHost host, SavedSwarm saved) throws IOException {
     host.check();
     PlanReport report = PlanReport.of(saved, host);
     report.printFindings(host.progress().out());
@@ -189,16 +193,16 @@ final class MigrateStartCommand implements Callable<Integer> {
   }
 
   /** Waits for the other hosts while the services still run, and reads the swarm again. */
-  private SavedSwarm awaitOthers(MovingHost host, SavedSwarmFile file, SavedSwarm planned)
+  private SavedSwarm awaitOthers(MigratingHost host, SavedSwarmFile file, SavedSwarm planned)
       throws IOException {
-    if (others(planned).isEmpty()) {
+    if (otherNodes(planned).isEmpty()) {
       return planned;
     }
     Progress progress = host.progress();
     PlanReport.of(planned, host).printCommands(progress.out());
-    WaitingHosts waiting = new WaitingHosts(host.engine());
-    waiting.await(planned, others(planned), progress);
-    waiting.dismiss(progress);
+    ReadySignals waiting = new ReadySignals(host.engine());
+    waiting.await(planned, otherNodes(planned), progress);
+    waiting.stopSignals(progress);
     SavedSwarm saved = reread(host, file, planned); // The swarm may have changed during the wait.
     PlanReport report = PlanReport.of(saved, host);
     if (report.isRefused()) {
@@ -208,17 +212,17 @@ final class MigrateStartCommand implements Callable<Integer> {
     return saved;
   }
 
-  private SavedSwarm reread(MovingHost host, SavedSwarmFile file, SavedSwarm earlier)
+  private SavedSwarm reread(MigratingHost host, SavedSwarmFile file, SavedSwarm previous)
       throws IOException {
-    SavedSwarm saved = survey.read(host, Optional.of(earlier));
-    if (!saved.id().equals(earlier.id())) {
+    SavedSwarm saved = capture.read(host, Optional.of(previous));
+    if (!saved.id().equals(previous.id())) {
       throw new CommandFailed("the plan is for another swarm; run 'skep migrate plan' again");
     }
     file.write(saved);
     return saved;
   }
 
-  private List<Inventory.Node> others(SavedSwarm saved) {
+  private List<Inventory.Node> otherNodes(SavedSwarm saved) {
     return saved.inventory().nodesUp().stream()
         .filter(node -> !node.id().equals(saved.manager()) && !without.contains(node.hostname()))
         .toList();
@@ -229,97 +233,106 @@ final class MigrateStartCommand implements Callable<Integer> {
     Map<String, String> logins = new TreeMap<>();
     RegistryLogins.of(
             saved.inventory().services().values().stream().map(it -> it.spec().image()),
-            line -> progress.say("warning: " + line))
+            line -> progress.print("warning: " + line))
         .forEachEntry((image, login) -> logins.put(image, login.asText()));
 
     return logins;
   }
 
-  private static SwarmImport importOf(
-      MovingHost host, SavedSwarm saved, Map<String, String> logins) {
+  private static SwarmImport newImport(
+      MigratingHost host, SavedSwarm saved, Map<String, String> logins) {
     return new SwarmImport(
         saved.inventory(), saved.secretValues(), saved.scope(), host.skep().api(), logins);
   }
 
-  private static boolean isLabel(ImportStep step) {
+  private static boolean isLabelStep(ImportStep step) {
     return step.action() == ImportStep.Action.LABEL;
   }
 
   /** Creates the objects in Skep, and returns a result row for each. */
   private ArrayNode createObjects(
-      MovingHost host, HostRecord record, SavedSwarm saved, Map<String, String> logins)
+      MigratingHost host, HostRecord record, SavedSwarm saved, Map<String, String> logins)
       throws IOException {
     Progress progress = host.progress();
     ApiClient skep = host.skep().api();
-    SwarmImport copy = importOf(host, saved, logins);
-    if (!(others(saved).isEmpty() && record.attachments().isEmpty())) {
-      copy.run(step -> !(step.work() instanceof ImportStep.CreateService));
+    SwarmImport swarmImport = newImport(host, saved, logins);
+    if (!(otherNodes(saved).isEmpty() && record.attachments().isEmpty())) {
+      swarmImport.run(step -> !(step.work() instanceof ImportStep.CreateService));
       // Services may need these containers. The wait below keeps replicas from all starting here.
       new PlainContainers(skep).attach(record.attachments());
-      Arrival arrival = new Arrival(saved.inventory(), skep);
-      Optional<String> _ = progress.await(JOIN_LIMIT, () -> arrival.absent(others(saved)));
+      MigrationStatus status = new MigrationStatus(saved.inventory(), skep);
+      Optional<String> _ =
+          progress.await(JOIN_TIMEOUT, () -> status.pendingJoins(otherNodes(saved)));
     }
-    ArrayNode steps = requireDone(copy.run(_ -> true), progress);
+    ArrayNode steps = requireNoFailures(swarmImport.run(_ -> true), progress);
     if (saved.settings().at("/Spec/EncryptionConfig/AutoLockManagers").asBoolean()) {
-      progress.say("The new key to unlock managers, which you must keep: " + host.skep().lock());
+      progress.print(
+          "The new key to unlock managers, which you must keep: "
+              + host.skep().enableAutolockAndGetKey());
     }
     return steps;
   }
 
   private void awaitServices(
-      MovingHost host, HostRecord moved, SavedSwarm saved, ArrayNode steps, Duration limit)
+      MigratingHost host,
+      HostRecord moved,
+      SavedSwarm saved,
+      ArrayNode steps,
+      Duration serviceTimeout)
       throws IOException {
     Progress progress = host.progress();
-    SwarmImport copy = importOf(host, saved, Map.of());
-    Arrival arrival = new Arrival(saved.inventory(), host.skep().api());
-    progress.say("Skep has all services");
+    SwarmImport swarmImport = newImport(host, saved, Map.of());
+    MigrationStatus status = new MigrationStatus(saved.inventory(), host.skep().api());
+    progress.print("Skep has all services");
     // Wait only briefly if data is on hosts that migrate later: those services cannot start.
-    List<String> later = new ArrayList<>(arrival.absentWithData());
-    others(saved).forEach(node -> later.remove(node.hostname()));
-    Optional<String> lacking =
+    List<String> lateHosts = new ArrayList<>(status.missingDataHosts());
+    otherNodes(saved).forEach(node -> lateHosts.remove(node.hostname()));
+    Optional<String> pending =
         progress.await(
-            later.isEmpty() || limit.compareTo(FIND_LIMIT) < 0 ? limit : FIND_LIMIT,
+            lateHosts.isEmpty() || serviceTimeout.compareTo(DATA_HOST_TIMEOUT) < 0
+                ? serviceTimeout
+                : DATA_HOST_TIMEOUT,
             () -> {
-              List<String> absent = arrival.absent(others(saved));
-              if (!absent.isEmpty() || arrival.hasPausedNode()) {
-                copy.run(MigrateStartCommand::isLabel);
+              List<String> absent = status.pendingJoins(otherNodes(saved));
+              if (!absent.isEmpty() || status.hasPausedNode()) {
+                swarmImport.run(MigrateStartCommand::isLabelStep);
               }
-              return absent.isEmpty() ? arrival.starting(without) : absent;
+              return absent.isEmpty() ? status.pendingServices(without) : absent;
             });
-    host.settleIn(moved);
+    host.complete(moved);
     // A node that has just joined may not have reported its volumes yet.
     progress
         .await(
-            FIND_LIMIT,
+            DATA_HOST_TIMEOUT,
             () -> {
-              if (!arrival.unplaced().isEmpty()) {
-                copy.run(MigrateStartCommand::isLabel);
+              if (!status.pendingDataHosts().isEmpty()) {
+                swarmImport.run(MigrateStartCommand::isLabelStep);
               }
-              return arrival.unplaced();
+              return status.pendingDataHosts();
             })
         .ifPresent(
             what ->
-                progress.say(
+                progress.print(
                     "warning: cannot tell "
                         + what
                         + "; name it with the label "
                         + DataHosts.LABEL));
     ObjectNode result =
-        PlainJson.MAPPER.createObjectNode().put("state", lacking.isEmpty() ? "moved" : "waiting");
+        PlainJson.MAPPER.createObjectNode().put("state", pending.isEmpty() ? "moved" : "waiting");
     options.api.print(spec, result.set("steps", steps), _ -> {});
-    if (lacking.isPresent()) {
+    if (pending.isPresent()) {
       throw new CommandFailed(
           "still waiting for %s%s. See 'skep why SERVICE' and run this again, or run 'skep migrate back'"
               .formatted(
-                  lacking.get(),
-                  later.isEmpty()
+                  pending.get(),
+                  lateHosts.isEmpty()
                       ? ""
-                      : "; data is on " + String.join(", ", later) + ", which has not moved"));
+                      : "; data is on " + String.join(", ", lateHosts) + ", which has not moved"));
     }
-    progress.say("The swarm has moved. When everything works, run 'skep migrate finish' here.");
+    progress.print("The swarm has moved. When everything works, run 'skep migrate finish' here.");
   }
 
-  private static ArrayNode requireDone(ArrayNode steps, Progress progress) {
+  private static ArrayNode requireNoFailures(ArrayNode steps, Progress progress) {
     ArrayNode failed = PlainJson.MAPPER.createArrayNode();
     for (JsonNode step : steps) {
       if (step.path("action").asText().equals("failed")) {

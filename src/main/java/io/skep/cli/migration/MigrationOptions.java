@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 
 /** The options that all {@code skep migrate} subcommands share, and the setup to run one. */
 final class MigrationOptions {
-  private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
+  private static final String DEFAULT_ENGINE = "unix:///var/run/docker.sock";
 
   @Mixin final ApiClientOptions api = new ApiClientOptions();
 
@@ -26,40 +26,40 @@ final class MigrationOptions {
       names = "--engine",
       paramLabel = "URI",
       description = "the socket of this host's Docker Engine (default: ${DEFAULT-VALUE})")
-  String engine = USUAL_ENGINE;
+  String engine = DEFAULT_ENGINE;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       description = "the daemon's data directory (default: ${DEFAULT-VALUE})")
-  Path data = MigrationFolder.DEFAULT.data();
+  Path dataDir = MigrationFiles.DEFAULT.dataDir();
 
   interface Step {
-    void on(MovingHost host) throws IOException;
+    void run(MigratingHost host) throws IOException;
   }
 
   /** Runs a step under this host's migration lock. With JSON, progress goes to stderr. */
   int run(CommandSpec command, Step step) {
     Endpoint daemon = api.onThisHost();
-    Endpoint ofEngine =
-        Endpoint.ofEngine(hasEngineMoved() ? SocketPaths.MOVED : engine, System.getenv());
-    if (ofEngine.tunnel().isPresent()) {
+    Endpoint engineEndpoint =
+        Endpoint.ofEngine(
+            isDockerSocketRedirected() ? SocketPaths.RELOCATED_ENGINE : engine, System.getenv());
+    if (engineEndpoint.tunnel().isPresent()) {
       throw new CommandFailed("--engine: " + engine + " (expected: this host's engine)");
     }
-    MigrationFolder folder = new MigrationFolder(data.toAbsolutePath());
+    MigrationFiles files = new MigrationFiles(dataDir.toAbsolutePath());
     Progress progress = new Progress(Terminal.text(command));
-    try (FileChannel _ = folder.lock();
-        ApiClient docker = ApiClient.at(ofEngine).ofEngine();
+    try (FileChannel _ = files.lock();
+        ApiClient docker = ApiClient.at(engineEndpoint).asEngineClient();
         ApiClient skep = api.connect()) {
       Path root = Path.of(engineInfo(docker).path("DockerRootDir").asText());
-      step.on(
-          new MovingHost(
+      step.run(
+          new MigratingHost(
               docker,
-              new EngineMembership(
-                  docker, new SwarmDirectory(root, folder.dockerSwarm()), progress),
+              new EngineMembership(docker, new SwarmDirectory(root, files.swarmBackup()), progress),
               new SkepMembership(skep, progress),
               new DockerContext(daemon.uri(), progress),
-              folder,
+              files,
               progress));
       return 0;
     } catch (AccessDeniedException e) {
@@ -70,9 +70,9 @@ final class MigrationOptions {
   }
 
   /** Whether Skep has taken over Docker's default socket, and the engine listens elsewhere. */
-  boolean hasEngineMoved() {
-    return engine.equals(USUAL_ENGINE)
-        && Files.exists(Path.of(SocketPaths.MOVED))
+  boolean isDockerSocketRedirected() {
+    return engine.equals(DEFAULT_ENGINE)
+        && Files.exists(Path.of(SocketPaths.RELOCATED_ENGINE))
         && Files.isSymbolicLink(Path.of("/run/docker.sock"));
   }
 

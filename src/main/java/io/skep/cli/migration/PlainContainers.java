@@ -8,7 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.model.EndpointOptions;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
-import io.skep.model.socket.LoneEngine;
+import io.skep.model.socket.EngineSocketMounts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,27 +27,31 @@ import java.util.stream.Stream;
  * @param api the engine's API, or Skep's to connect containers to Skep's networks
  */
 record PlainContainers(ApiClient api) {
-  static final String TASK = "com.docker.swarm.task.id";
-  private static final String NETWORKS = "/NetworkSettings/Networks";
+  static final String TASK_ID_LABEL = "com.docker.swarm.task.id";
+  private static final String NETWORKS_POINTER = "/NetworkSettings/Networks";
 
   /** A container's link to a swarm network; the endpoint has aliases, addresses and options. */
   record Attachment(String container, String name, String network, JsonNode endpoint) {
     /** Returns the endpoint as the user requested it; empty for one that Skep added itself. */
-    Optional<ObjectNode> wanted() {
-      ObjectNode wanted = endpoint.deepCopy();
-      if (wanted.get("DriverOpts") instanceof ObjectNode options
+    Optional<ObjectNode> requestedEndpoint() {
+      ObjectNode requested = endpoint.deepCopy();
+      if (requested.get("DriverOpts") instanceof ObjectNode options
           && options.has(EndpointOptions.ALIASES)) {
         String aliases = options.remove(EndpointOptions.ALIASES).asText();
-        EndpointOptions.splitAliases(aliases).forEach(wanted.putArray("Aliases")::add);
+        EndpointOptions.splitAliases(aliases).forEach(requested.putArray("Aliases")::add);
       }
-      return Optional.of(wanted).filter(it -> !it.path("DriverOpts").has(EndpointOptions.GATEWAY));
+      return Optional.of(requested)
+          .filter(it -> !it.path("DriverOpts").has(EndpointOptions.GATEWAY));
     }
   }
 
-  private Stream<JsonNode> all() {
+  private Stream<JsonNode> list() {
     return api.get("/containers/json?all=1")
         .valueStream()
-        .filter(it -> !it.path("Labels").has(TASK) && !it.path("Labels").has(HostPrograms.LABEL));
+        .filter(
+            it ->
+                !it.path("Labels").has(TASK_ID_LABEL)
+                    && !it.path("Labels").has(HostPrograms.LABEL));
   }
 
   private static String name(JsonNode container) {
@@ -55,16 +59,16 @@ record PlainContainers(ApiClient api) {
   }
 
   /** Returns a warning if containers mount the engine's socket, which will show no swarm. */
-  Stream<String> loneEngineWarning() {
+  Stream<String> engineSocketWarning() {
     String names =
-        all()
+        list()
             .filter(
                 container -> {
                   Map<String, String> labels = new TreeMap<>();
                   container
                       .path("Labels")
                       .forEachEntry((key, value) -> labels.put(key, value.asText()));
-                  return LoneEngine.isSeenBy(
+                  return EngineSocketMounts.mountsEngineSocket(
                       labels, container.path("Mounts").findValuesAsText("Source"));
                 })
             .map(PlainContainers::name)
@@ -92,9 +96,9 @@ record PlainContainers(ApiClient api) {
       }
     }
     List<Attachment> attachments = new ArrayList<>();
-    for (JsonNode container : all().toList()) {
+    for (JsonNode container : list().toList()) {
       String id = container.path("Id").asText();
-      for (Map.Entry<String, JsonNode> each : inspect(id).at(NETWORKS).properties()) {
+      for (Map.Entry<String, JsonNode> each : inspect(id).at(NETWORKS_POINTER).properties()) {
         if (!local.contains(each.getKey())) {
           ObjectNode endpoint = each.getValue().deepCopy();
           attachments.add(
@@ -115,7 +119,7 @@ record PlainContainers(ApiClient api) {
 
   /** A running container must have an endpoint: the engine also lists failed connections. */
   static boolean isConnected(JsonNode container, String network) {
-    JsonNode entry = container.at(NETWORKS).path(network);
+    JsonNode entry = container.at(NETWORKS_POINTER).path(network);
     return container.at("/State/Status").asText().matches("running|paused")
         ? !entry.path("EndpointID").asText().isEmpty()
         : !entry.isMissingNode();
@@ -137,25 +141,25 @@ record PlainContainers(ApiClient api) {
 
   /** Reconnects the containers, and describes each connection that failed. */
   List<String> attach(List<Attachment> attachments) {
-    Set<String> present = all().map(it -> it.path("Id").asText()).collect(Collectors.toSet());
-    List<String> lacking = new ArrayList<>();
+    Set<String> existing = list().map(it -> it.path("Id").asText()).collect(Collectors.toSet());
+    List<String> failures = new ArrayList<>();
     for (Attachment each : attachments) {
       try {
-        if (present.contains(each.container())
+        if (existing.contains(each.container())
             && !isConnected(inspect(each.container()), each.network())) {
-          each.wanted().ifPresent(endpoint -> connect(each, endpoint));
+          each.requestedEndpoint().ifPresent(endpoint -> connect(each, endpoint));
         }
       } catch (CommandFailed e) {
-        lacking.add(
+        failures.add(
             "container %s in network %s (%s)"
                 .formatted(each.name(), each.network(), e.getMessage()));
       }
     }
-    return lacking;
+    return failures;
   }
 
   /** Starts containers that failed for lack of their network after a reboot; returns errors. */
-  List<String> revive(List<Attachment> attachments) {
+  List<String> startFailed(List<Attachment> attachments) {
     List<String> failures = new ArrayList<>();
     for (String id : attachments.stream().map(Attachment::container).distinct().toList()) {
       try {

@@ -12,24 +12,24 @@ import java.io.PrintWriter;
 /** The plan of a migration from Docker Swarm, including this host's own checks, as JSON or text. */
 record PlanReport(ObjectNode json) {
 
-  static PlanReport of(SavedSwarm saved, MovingHost host) {
+  static PlanReport of(SavedSwarm saved, MigratingHost host) {
     MigrationPlan plan = saved.plan();
     ObjectNode json = PlainJson.MAPPER.createObjectNode().put("swarm", saved.id());
     ArrayNode hosts = json.putArray("hosts");
     for (Inventory.Node node : saved.inventory().nodes()) {
-      if (!node.down() || !saved.inventory().hasHost(node.hostname())) {
+      if (!node.down() || !saved.inventory().isHostUp(node.hostname())) {
         hosts
             .addObject()
             .put("host", node.hostname())
-            .put("role", node.manages() ? "manager" : "worker")
+            .put("role", node.hasManagerRole() ? "manager" : "worker")
             .put("state", node.down() ? "down" : node.availability())
-            .put("command", command(saved, node));
+            .put("command", commandFor(saved, node));
       }
     }
     ArrayNode steps = json.putArray("steps");
     plan.steps().forEach(step -> SwarmImport.addRow(steps, step));
     ArrayNode warnings = json.putArray("warnings");
-    new PlainContainers(host.engine()).loneEngineWarning().forEach(warnings::add);
+    new PlainContainers(host.engine()).engineSocketWarning().forEach(warnings::add);
     plan.warnings().forEach(warnings::add);
     if (!saved.settings().at("/Spec/CAConfig/ExternalCAs").isEmpty()) {
       warnings.add("The swarm gets a root CA of its own, in place of the external one");
@@ -40,11 +40,11 @@ record PlanReport(ObjectNode json) {
     return new PlanReport(json);
   }
 
-  static String command(SavedSwarm saved, Inventory.Node node) {
+  static String commandFor(SavedSwarm saved, Inventory.Node node) {
     return node.id().equals(saved.manager())
         ? "skep migrate start"
         : "skep migrate join --token %s %s"
-            .formatted(saved.token(node), saved.firstNode().manager());
+            .formatted(saved.joinToken(node), saved.firstManager().manager());
   }
 
   void print(PrintWriter out) {

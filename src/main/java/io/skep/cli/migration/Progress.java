@@ -10,15 +10,15 @@ import java.util.function.Supplier;
 
 /** Prints the progress of a migration command, and polls for conditions. */
 record Progress(PrintWriter out) {
-  static final Duration NO_LIMIT = ChronoUnit.YEARS.getDuration();
+  static final Duration NO_TIMEOUT = ChronoUnit.YEARS.getDuration();
 
   /** A shorter wait prints no "Waiting for" line. */
-  private static final Duration QUIET = Duration.ofSeconds(2);
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(2);
 
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+  private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(500);
 
-  void say(String line) {
+  void print(String line) {
     out.println(line);
     out.flush();
   }
@@ -29,39 +29,39 @@ record Progress(PrintWriter out) {
    *
    * @return what is still pending at the timeout; empty on success
    */
-  Optional<String> await(Duration limit, Supplier<? extends Collection<String>> lacking) {
-    long began = System.nanoTime();
-    String said = "";
+  Optional<String> await(Duration timeout, Supplier<? extends Collection<String>> pending) {
+    long startNanos = System.nanoTime();
+    String lastPrinted = "";
     while (true) {
-      String now;
+      String current;
       try {
-        now = String.join("; ", lacking.get());
+        current = String.join("; ", pending.get());
       } catch (CommandFailed e) {
-        now = "an answer (" + e.getMessage() + ")";
+        current = "an answer (" + e.getMessage() + ")";
       }
-      Duration waited = Duration.ofNanos(System.nanoTime() - began);
-      if (now.isEmpty() || waited.compareTo(limit) > 0) {
-        return Optional.of(now).filter(text -> !text.isEmpty());
+      Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+      if (current.isEmpty() || waited.compareTo(timeout) > 0) {
+        return Optional.of(current).filter(text -> !text.isEmpty());
       }
-      boolean isLong = waited.compareTo(QUIET) > 0;
-      if (isLong && !now.equals(said)) {
-        say("Waiting for " + now);
-        said = now;
+      boolean isLong = waited.compareTo(QUIET_PERIOD) > 0;
+      if (isLong && !current.equals(lastPrinted)) {
+        print("Waiting for " + current);
+        lastPrinted = current;
       }
-      pause(isLong ? LONGEST_PAUSE : SHORTEST_PAUSE);
+      sleep(isLong ? SLOW_POLL_INTERVAL : FAST_POLL_INTERVAL);
     }
   }
 
   /** Like {@link #await}, but fails at the timeout. */
-  void require(Duration limit, Supplier<? extends Collection<String>> lacking) {
-    Optional<String> left = await(limit, lacking);
-    if (left.isPresent()) {
+  void require(Duration timeout, Supplier<? extends Collection<String>> pending) {
+    Optional<String> remaining = await(timeout, pending);
+    if (remaining.isPresent()) {
       throw new CommandFailed(
-          "gave up waiting for " + left.get() + ". Run this command again to go on");
+          "gave up waiting for " + remaining.get() + ". Run this command again to go on");
     }
   }
 
-  static void pause(Duration time) {
+  static void sleep(Duration time) {
     try {
       Thread.sleep(time);
     } catch (InterruptedException e) {

@@ -65,13 +65,13 @@ record SavedSwarm(
     return MigrationPlan.of(inventory, secrets.keySet(), scope());
   }
 
-  Inventory.Node firstNode() {
+  Inventory.Node firstManager() {
     return inventory.node(manager).orElseThrow();
   }
 
-  String token(Inventory.Node node) {
+  String joinToken(Inventory.Node node) {
     return Objects.requireNonNull(identity)
-        .path(node.manages() ? "ManagerToken" : "WorkerToken")
+        .path(node.hasManagerRole() ? "ManagerToken" : "WorkerToken")
         .asText();
   }
 
@@ -86,7 +86,7 @@ record SavedSwarm(
         settings, manager, placed, secrets, sharedPaths, identity, hosts.doubts());
   }
 
-  SavedSwarm only(Set<String> names) {
+  SavedSwarm withOnlyServices(Set<String> names) {
     SortedMap<String, Inventory.Service> services = new TreeMap<>(inventory.services());
     services.keySet().retainAll(names);
     return with(inventory.withServices(services)).withoutSecrets();

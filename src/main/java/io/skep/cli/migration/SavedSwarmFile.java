@@ -81,7 +81,7 @@ record SavedSwarmFile(Path file, Path key) {
 
   private List<String> keys() {
     try {
-      return AgeKeys.secret(key);
+      return AgeKeys.secretKeys(key);
     } catch (IOException e) {
       throw new CommandFailed(
           Files.isReadable(key)

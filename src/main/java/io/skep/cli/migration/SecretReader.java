@@ -37,19 +37,19 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
   static final String SERVICE = "skep-secret-reader";
 
   /** Secrets per service. More of the largest size would not fit in one message to the node. */
-  private static final int AT_ONCE = 50;
+  private static final int BATCH_SIZE = 50;
 
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int FRAME_HEADER = 8;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int FRAME_HEADER_BYTES = 8;
 
   /** Reads the files in the directory that are named after these secrets, as Base64. */
-  static Map<String, String> fromFiles(@Nullable Path folder, Collection<String> names) {
+  static Map<String, String> fromFiles(@Nullable Path directory, Collection<String> names) {
     Map<String, String> values = new TreeMap<>();
-    if (folder == null) {
+    if (directory == null) {
       return values;
     }
     for (String name : names) {
-      Path file = folder.resolve(name);
+      Path file = directory.resolve(name);
       if (!name.contains("/") && Files.isRegularFile(file)) {
         // Read one byte over the limit, so that an oversized secret is rejected, not truncated.
         try (InputStream in = Files.newInputStream(file)) {
@@ -66,10 +66,10 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
   Map<String, String> read(Map<String, String> ids) {
     Map<String, String> values = new TreeMap<>();
     for (List<String> names :
-        ids.keySet().stream().gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
+        ids.keySet().stream().gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
       removeService();
       try {
-        String container = start(names, ids);
+        String container = startService(names, ids);
         names.forEach(name -> values.put(name, base64(cat(container, name, ids.get(name)))));
       } finally {
         removeService();
@@ -86,14 +86,14 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
       }
     }
     progress.require(
-        LIMIT,
+        TIMEOUT,
         () -> {
           new HostPrograms(engine).remove();
           return List.of();
         });
   }
 
-  private String start(List<String> names, Map<String, String> ids) {
+  private String startService(List<String> names, Map<String, String> ids) {
     ObjectNode spec = PlainJson.MAPPER.createObjectNode().put("Name", SERVICE);
     spec.withObject("/Labels").put(HostPrograms.LABEL, "1");
     ObjectNode task = spec.withObject("/TaskTemplate");
@@ -118,17 +118,18 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
           .put("Mode", 0400);
     }
     String id = engine.post("/services/create", spec).path("ID").asText();
-    List<JsonNode> seen = new ArrayList<>();
+    List<JsonNode> statuses = new ArrayList<>();
     Optional<String> _ =
         progress.await(
-            LIMIT,
+            TIMEOUT,
             () -> {
-              seen.addFirst(engine.get("/tasks?filters=" + filter("service", id)).at("/0/Status"));
-              return seen.getFirst().path("State").asText().matches("running|failed|rejected")
+              statuses.addFirst(
+                  engine.get("/tasks?filters=" + filter("service", id)).at("/0/Status"));
+              return statuses.getFirst().path("State").asText().matches("running|failed|rejected")
                   ? List.of()
                   : List.of("the service that reads the secrets");
             });
-    JsonNode status = seen.isEmpty() ? PlainJson.MAPPER.missingNode() : seen.getFirst();
+    JsonNode status = statuses.isEmpty() ? PlainJson.MAPPER.missingNode() : statuses.getFirst();
     if (!status.path("State").asText().equals("running")) {
       throw new CommandFailed(
           "the service that reads the secrets does not run (%s); give --secrets DIR instead"
@@ -145,16 +146,16 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
     ByteArrayOutputStream value = new ByteArrayOutputStream();
     try (Response response = engine.send(Method.POST, exec + "/start", "{}")) {
       InputStream frames = response.getBody();
-      for (byte[] header = frames.readNBytes(FRAME_HEADER);
-          header.length == FRAME_HEADER;
-          header = frames.readNBytes(FRAME_HEADER)) {
+      for (byte[] header = frames.readNBytes(FRAME_HEADER_BYTES);
+          header.length == FRAME_HEADER_BYTES;
+          header = frames.readNBytes(FRAME_HEADER_BYTES)) {
         value.write(frames.readNBytes(ByteBuffer.wrap(header).getInt(4)));
       }
     } catch (IOException e) {
       throw new CommandFailed("secret " + name + ": " + e);
     }
     progress.require(
-        LIMIT,
+        TIMEOUT,
         () -> engine.get(exec + "/json").path("Running").asBoolean() ? List.of("cat") : List.of());
     if (engine.get(exec + "/json").path("ExitCode").asInt(1) != 0 || value.size() == 0) {
       throw new CommandFailed("secret " + name + " cannot be read; give --secrets DIR instead");

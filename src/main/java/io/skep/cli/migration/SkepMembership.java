@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Makes this host's Skep daemon create, join or leave the new swarm during a migration. */
 record SkepMembership(ApiClient api, Progress progress) {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   static boolean isSkep(ApiClient api) {
     return api.get("/version").path("Components").findValuesAsText("Name").contains("Skep");
@@ -45,20 +45,20 @@ record SkepMembership(ApiClient api, Progress progress) {
   }
 
   /** Creates the swarm with the saved identity and settings, unless it already exists. */
-  void create(SavedSwarm saved, ObjectNode addresses) {
+  void create(SavedSwarm saved, ObjectNode nodeAddresses) {
     if (!isInSwarm()) {
-      api.post("/swarm/init", addresses.setAll(settings(saved)));
+      api.post("/swarm/init", nodeAddresses.setAll(initRequest(saved)));
     }
     progress.require(
-        LIMIT, () -> state().equals("active") ? List.of() : List.of("Skep, which is " + state()));
+        TIMEOUT, () -> state().equals("active") ? List.of() : List.of("Skep, which is " + state()));
     String id = api.get("/swarm").path("ID").asText();
     if (!id.equals(saved.id())) {
       throw new CommandFailed("Skep is in the swarm %s (expected: %s)".formatted(id, saved.id()));
     }
   }
 
-  String lock() {
-    Updates.spec(
+  String enableAutolockAndGetKey() {
+    SpecUpdates.update(
         api, "/swarm", it -> it.withObject("/EncryptionConfig").put("AutoLockManagers", true));
     return api.get("/swarm/unlockkey").path("UnlockKey").asText();
   }
@@ -67,21 +67,21 @@ record SkepMembership(ApiClient api, Progress progress) {
    * Returns the init request. It omits an external CA, which cannot sign for the new root CA, and
    * autolock, because a reboot before the unlock key is printed would lock everybody out.
    */
-  static ObjectNode settings(SavedSwarm saved) {
+  static ObjectNode initRequest(SavedSwarm saved) {
     ObjectNode request = saved.settings().deepCopy();
     request.retain("Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort");
     request.withObject("/Spec/CAConfig").retain("NodeCertExpiry");
     request.withObject("/Spec").remove("EncryptionConfig");
-    request.put("Availability", ImportPlan.JOINING);
+    request.put("Availability", ImportPlan.JOIN_AVAILABILITY);
     return request.set("SkepIdentity", saved.identity());
   }
 
   /** Joins the swarm and waits until the node is active. Safe to repeat. */
   void join(String manager, String token, ObjectNode addresses) {
-    addresses.put("JoinToken", token).put("Availability", ImportPlan.JOINING);
+    addresses.put("JoinToken", token).put("Availability", ImportPlan.JOIN_AVAILABILITY);
     addresses.putArray("RemoteAddrs").add(manager);
     progress.require(
-        LIMIT,
+        TIMEOUT,
         () -> {
           if (!isInSwarm()) {
             api.post("/swarm/join", addresses);
@@ -96,7 +96,7 @@ record SkepMembership(ApiClient api, Progress progress) {
   /** Leaves the swarm. The daemon stops the tasks first, and keeps the history on disk. */
   void leave() {
     progress.require(
-        LIMIT,
+        TIMEOUT,
         () -> {
           if (isInSwarm()) {
             api.call(Method.POST, "/swarm/leave?force=1", "");

@@ -20,93 +20,95 @@ import java.util.List;
  * The backup uses hard links, because a copy could miss the last entries of the Raft log.
  *
  * @param root the engine's data directory
- * @param kept where the backup is stored once the host has migrated
+ * @param backupDir where the backup is stored once the host has migrated
  */
-record SwarmDirectory(Path root, Path kept) {
-  private static final String OPTIONS = "docker-state.json";
-  private static final String CERTIFICATE = "certificates/swarm-node.crt";
+record SwarmDirectory(Path root, Path backupDir) {
+  private static final String STATE_FILE = "docker-state.json";
+  private static final String CERTIFICATE_FILE = "certificates/swarm-node.crt";
 
-  private Path live() {
+  private Path liveDir() {
     return root.resolve("swarm");
   }
 
-  private Path linked() {
+  private Path linkDir() {
     return root.resolve("swarm.skep");
   }
 
   /** Returns the backup if there is one, or else the live directory. */
-  private Path saved() {
-    if (Files.exists(kept)) {
-      return kept;
+  private Path stateDir() {
+    if (Files.exists(backupDir)) {
+      return backupDir;
     }
-    return Files.exists(linked()) ? linked() : live();
+    return Files.exists(linkDir()) ? linkDir() : liveDir();
   }
 
-  private static boolean isWhole(Path swarm) {
-    return Files.exists(swarm.resolve(OPTIONS)) && Files.exists(swarm.resolve(CERTIFICATE));
+  private static boolean isComplete(Path swarm) {
+    return Files.exists(swarm.resolve(STATE_FILE)) && Files.exists(swarm.resolve(CERTIFICATE_FILE));
   }
 
   /** Fails unless the backup or the live directory holds complete swarm state. */
-  void requireWhole() {
-    if (!isWhole(saved()) && !isWhole(live())) {
+  void requireComplete() {
+    if (!isComplete(stateDir()) && !isComplete(liveDir())) {
       throw new CommandFailed(
           "Docker Swarm's state is not in %s (expected: there, for root on the engine's host)"
-              .formatted(saved()));
+              .formatted(stateDir()));
     }
   }
 
   /** Reads the node's identity from its certificate; the engine omits it without a manager. */
   Identity node() throws IOException {
-    Path file = saved().resolve(CERTIFICATE);
-    return Identity.of(Pem.first(Files.readString(file)))
+    Path file = stateDir().resolve(CERTIFICATE_FILE);
+    return Identity.of(Pem.firstCertificate(Files.readString(file)))
         .orElseThrow(() -> new IOException(file + " names no node"));
   }
 
   String rootCertificate() throws IOException {
-    return Files.readString(saved().resolve("certificates/swarm-root-ca.crt"));
+    return Files.readString(stateDir().resolve("certificates/swarm-root-ca.crt"));
   }
 
   /** Returns the manager addresses that the engine last knew. */
   List<String> managers() throws IOException {
-    return json("state.json").findValuesAsText("addr");
+    return readJson("state.json").findValuesAsText("addr");
   }
 
   /** Whether the node's TLS key is encrypted by autolock. */
   boolean isLocked() throws IOException {
-    return Files.readString(saved().resolve("certificates/swarm-node.key")).contains("ENCRYPTED");
+    return Files.readString(stateDir().resolve("certificates/swarm-node.key"))
+        .contains("ENCRYPTED");
   }
 
   ObjectNode addresses() throws IOException {
-    return ((ObjectNode) json(OPTIONS)).retain("ListenAddr", "AdvertiseAddr", "DataPathAddr");
+    return ((ObjectNode) readJson(STATE_FILE))
+        .retain("ListenAddr", "AdvertiseAddr", "DataPathAddr");
   }
 
-  private JsonNode json(String file) throws IOException {
-    return PlainJson.MAPPER.readTree(saved().resolve(file).toFile());
+  private JsonNode readJson(String file) throws IOException {
+    return PlainJson.MAPPER.readTree(stateDir().resolve(file).toFile());
   }
 
   /** Hard-links the live files. An earlier backup stays if the engine is already deleting them. */
-  void keep() throws IOException {
+  void backUp() throws IOException {
     Path next = root.resolve("swarm.skep.new");
     Directories.delete(next);
-    for (Path file : Directories.walk(live()).reversed()) {
-      Path link = next.resolve(live().relativize(file));
+    for (Path file : Directories.walk(liveDir()).reversed()) {
+      Path link = next.resolve(liveDir().relativize(file));
       if (Files.isDirectory(file)) {
         Files.copy(file, link, StandardCopyOption.COPY_ATTRIBUTES);
       } else if (Files.isRegularFile(file)) {
         linkOrCopy(link, file);
       }
     }
-    if (isWhole(next) && isWhole(live())) {
+    if (isComplete(next) && isComplete(liveDir())) {
       for (Path each : Directories.walk(next)) {
         Directories.sync(each);
       }
-      Directories.delete(kept);
-      dropLinks();
-      Directories.move(next, linked());
+      Directories.delete(backupDir);
+      deleteLinks();
+      Directories.move(next, linkDir());
     }
     Directories.delete(next);
-    if (!isWhole(linked())) {
-      throw new CommandFailed("cannot keep " + live() + ", so the engine stays in Docker Swarm");
+    if (!isComplete(linkDir())) {
+      throw new CommandFailed("cannot keep " + liveDir() + ", so the engine stays in Docker Swarm");
     }
   }
 
@@ -121,42 +123,42 @@ record SwarmDirectory(Path root, Path kept) {
   }
 
   /** Moves the backup to where the Skep daemon can delete it; copies across file systems. */
-  void putAway() throws IOException {
-    if (Files.exists(linked()) && !Files.exists(kept)) {
+  void storeBackup() throws IOException {
+    if (Files.exists(linkDir()) && !Files.exists(backupDir)) {
       try {
-        Directories.move(linked(), kept);
+        Directories.move(linkDir(), backupDir);
       } catch (AtomicMoveNotSupportedException otherDisk) {
-        Path next = kept.resolveSibling(kept.getFileName() + ".new");
+        Path next = backupDir.resolveSibling(backupDir.getFileName() + ".new");
         Directories.delete(next);
-        copy(linked(), next);
-        Directories.move(next, kept);
+        copy(linkDir(), next);
+        Directories.move(next, backupDir);
       }
     }
-    dropLinks();
+    deleteLinks();
   }
 
-  void dropLinks() throws IOException {
-    Directories.delete(linked());
+  void deleteLinks() throws IOException {
+    Directories.delete(linkDir());
   }
 
   /** Restores by copying, because the engine deletes its directory if it cannot resume. */
   void restore() throws IOException {
-    if (!isWhole(live())) {
-      copy(saved(), live());
+    if (!isComplete(liveDir())) {
+      copy(stateDir(), liveDir());
     }
   }
 
   private static void copy(Path from, Path to) throws IOException {
-    Path options = from.resolve(OPTIONS);
+    Path stateFile = from.resolve(STATE_FILE);
     for (Path file : Directories.walk(from).reversed()) {
       Path copy = to.resolve(from.relativize(file));
-      if (!file.equals(options) && !Files.isDirectory(copy)) {
+      if (!file.equals(stateFile) && !Files.isDirectory(copy)) {
         Files.copy(
             file, copy, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
         Directories.sync(copy);
       }
     }
     // Written last, because a starting engine takes this file as the sign of a swarm.
-    AtomicFile.replace(to.resolve(OPTIONS), Files.readAllBytes(options), AtomicFile.PRIVATE);
+    AtomicFile.replace(to.resolve(STATE_FILE), Files.readAllBytes(stateFile), AtomicFile.PRIVATE);
   }
 }

@@ -45,20 +45,20 @@ record SwarmImport(
     Map<String, String> logins) {
 
   /** Returns a row for each step of the plan; executes the steps only if {@code apply}. */
-  ArrayNode run(boolean forReal) {
-    return run(_ -> forReal);
+  ArrayNode run(boolean apply) {
+    return run(_ -> apply);
   }
 
   /** Returns a row for each step of the plan, and executes only the selected steps. */
-  ArrayNode run(Predicate<ImportStep> chosen) {
+  ArrayNode run(Predicate<ImportStep> selected) {
     ImportPlan plan =
         new ImportPlan(source, SwarmReader.target(target, source), secrets.keySet(), scope);
     ArrayNode rows = PlainJson.MAPPER.createArrayNode();
-    for (ImportStep step : plan.steps(find(plan.questions()))) {
+    for (ImportStep step : plan.steps(findData(plan.dataToLocate()))) {
       ObjectNode row = addRow(rows, step);
       try {
-        if (step.work() != null && chosen.test(step)) {
-          carryOut(step.work());
+        if (step.work() != null && selected.test(step)) {
+          execute(step.work());
         }
       } catch (CommandFailed e) {
         row.put("action", "failed").put("note", e.getMessage());
@@ -80,31 +80,31 @@ record SwarmImport(
   }
 
   /** Asks the nodes who has these volumes and paths. On failure, the affected tasks wait. */
-  private FoundData find(List<String> sources) {
+  private FoundData findData(List<String> sources) {
     if (sources.isEmpty()) {
-      return FoundData.NOTHING;
+      return FoundData.EMPTY;
     }
     try {
-      List<String> asked = sources.stream().limit(InventoryQuery.MOST).toList();
+      List<String> batch = sources.stream().limit(InventoryQuery.MAX_ITEMS).toList();
       return SwarmReader.read(
           target.post(
               "/skep/v1/migration/find-data",
-              PlainJson.MAPPER.valueToTree(Map.of("sources", asked))),
+              PlainJson.MAPPER.valueToTree(Map.of("sources", batch))),
           FoundData.class);
     } catch (CommandFailed e) {
-      return FoundData.NOTHING;
+      return FoundData.EMPTY;
     }
   }
 
-  private void carryOut(ImportStep.Work work) {
+  private void execute(ImportStep.Work work) {
     switch (work) {
       case LabelNode node -> label(node);
       case ImportStep.LabelService(String id, String key, String value) ->
-          Updates.spec(
+          SpecUpdates.update(
               target, "/services/" + id, spec -> spec.withObject("/Labels").put(key, value));
       case CreateNetwork network -> create(network.spec());
       case ImportStep.ReplaceIngress ingress -> {
-        Optional.ofNullable(ingress.present())
+        Optional.ofNullable(ingress.existing())
             .ifPresent(name -> target.call(Method.DELETE, "/networks/" + UrlText.encode(name), ""));
         Optional.ofNullable(ingress.spec()).ifPresent(this::create);
       }
@@ -128,7 +128,8 @@ record SwarmImport(
     JsonNode body =
         SpecJson.tree(
             service.withPayloadIds(
-                (old, name) -> id("/secrets/", name), (old, name) -> id("/configs/", name)));
+                (old, name) -> lookUpId("/secrets/", name),
+                (old, name) -> lookUpId("/configs/", name)));
     String login = logins.get(service.image());
     target
         .send(
@@ -140,7 +141,7 @@ record SwarmImport(
   }
 
   private void label(LabelNode node) {
-    Updates.spec(
+    SpecUpdates.update(
         target,
         "/nodes/" + node.id(),
         spec -> {
@@ -150,8 +151,8 @@ record SwarmImport(
         });
   }
 
-  private String id(String objects, String name) {
-    return target.get(objects + UrlText.encode(name)).path("ID").asText();
+  private String lookUpId(String collectionPath, String name) {
+    return target.get(collectionPath + UrlText.encode(name)).path("ID").asText();
   }
 
   private static ObjectNode json(PayloadSpec spec) {

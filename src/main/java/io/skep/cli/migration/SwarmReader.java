@@ -94,16 +94,16 @@ final class SwarmReader {
   static Inventory source(ApiClient api) {
     Rollouts rollouts = new Rollouts(api.get("/services"));
     Inventory all = inventory(api, true, tasks(api, rollouts::add));
-    all.services().replaceAll((_, service) -> rollouts.addTo(service));
+    all.services().replaceAll((_, service) -> rollouts.withRollout(service));
     all.services().remove(SecretReader.SERVICE);
-    all.networks().keySet().removeIf(WaitingHosts::isOwnNetwork);
+    all.networks().keySet().removeIf(ReadySignals::isSignalNetwork);
     return all;
   }
 
-  static Inventory slots(ApiClient api) {
+  static Inventory servicesAndNodes(ApiClient api) {
     Map<String, List<Inventory.Task>> tasks = tasks(api);
     return new Inventory(
-        each(byName(api.get("/services"), "/Spec/Name"), service -> service(service, tasks)),
+        mapValues(byName(api.get("/services"), "/Spec/Name"), service -> service(service, tasks)),
         new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
@@ -113,19 +113,19 @@ final class SwarmReader {
   }
 
   /** Reads the hosts of Skep's tasks and volumes, for the return to Docker Swarm. */
-  static ReturnHosts.Skep data(ApiClient skep) {
+  static ReturnHosts.SkepState dataLocations(ApiClient skep) {
     // Read first, so that no volume move can finish unnoticed in between.
-    Set<String> moving = moving(skep);
+    Set<String> movingSlots = movingSlots(skep);
     List<ListedVolume> volumes =
         skep.get("/skep/v1/data")
             .path("volumes")
             .valueStream()
             .map(it -> read(it, ListedVolume.class))
             .toList();
-    return new ReturnHosts.Skep(slots(skep), volumes, moving);
+    return new ReturnHosts.SkepState(servicesAndNodes(skep), volumes, movingSlots);
   }
 
-  private static Set<String> moving(ApiClient skep) {
+  private static Set<String> movingSlots(ApiClient skep) {
     try {
       return skep.get("/skep/v1/moves")
           .path("moves")
@@ -149,15 +149,15 @@ final class SwarmReader {
     SwarmObjects all = objects(api);
     List<Inventory.Node> nodes = nodes(api);
     return new Inventory(
-        each(all.services(), service -> service(service, tasks)),
-        each(all.networks(), network -> read(network, NetworkRequest.class).spec()),
-        each(byName(api.get("/secrets"), "/Spec/Name"), SwarmReader::payload),
-        each(
+        mapValues(all.services(), service -> service(service, tasks)),
+        mapValues(all.networks(), network -> read(network, NetworkRequest.class).spec()),
+        mapValues(byName(api.get("/secrets"), "/Spec/Name"), SwarmReader::payload),
+        mapValues(
             all.configs(),
             config -> new Inventory.Config(payload(config), config.at("/Spec/Data").asText())),
         nodes,
         all.networkNames(),
-        withVolumes ? each(volumes(api), volume -> volume(volume, nodes)) : new TreeMap<>());
+        withVolumes ? mapValues(volumes(api), volume -> volume(volume, nodes)) : new TreeMap<>());
   }
 
   private static Inventory.Volume volume(JsonNode json, List<Inventory.Node> nodes) {
@@ -184,7 +184,7 @@ final class SwarmReader {
   }
 
   private static Map<String, List<Inventory.Task>> tasks(
-      ApiClient api, Consumer<JsonNode> running) {
+      ApiClient api, Consumer<JsonNode> onRunning) {
     record Dated(String service, Instant created, Inventory.Task task) {}
     List<Dated> all = new ArrayList<>();
     api.forEach(
@@ -195,7 +195,7 @@ final class SwarmReader {
             all.add(new Dated(json.path("ServiceID").asText(), created, task(json)));
             if (json.path("DesiredState").asText().equals("running")
                 && json.at("/Status/State").asText().equals("running")) {
-              running.accept(json);
+              onRunning.accept(json);
             }
           }
         });
@@ -279,7 +279,7 @@ final class SwarmReader {
     }
   }
 
-  private static <T> SortedMap<String, T> each(
+  private static <T> SortedMap<String, T> mapValues(
       SortedMap<String, JsonNode> objects, Function<JsonNode, T> read) {
     SortedMap<String, T> typed = new TreeMap<>();
     objects.forEach((name, json) -> typed.put(name, read.apply(json)));

@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.Table;
 import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
       PolicyCommand.class
     })
 public final class DataCommands {
-  private static final String MOVE = "its ID, or a service, slot or old node for the newest move";
+  private static final String MOVE_HELP =
+      "its ID, or a service, slot or old node for the newest move";
 
   @Option(
       names = {"-h", "--help"},
@@ -48,9 +49,9 @@ public final class DataCommands {
       description = "show this help")
   boolean help;
 
-  private static int ended(CommandSpec spec, ApiClientOptions options, JsonNode move) {
+  private static int reportResult(CommandSpec spec, ApiClientOptions options, JsonNode move) {
     options.print(spec, move, _ -> {});
-    MoveCourse.requireSuccess(move);
+    MoveClient.requireSuccess(move);
     return 0;
   }
 
@@ -70,7 +71,7 @@ public final class DataCommands {
         description = "such as db.1, or a service if all its slots share the data")
     String slot = "";
 
-    @Mixin private final MoveOptions how = new MoveOptions();
+    @Mixin private final MoveOptions moveOptions = new MoveOptions();
 
     @Option(
         names = {"-d", "--detach"},
@@ -80,10 +81,10 @@ public final class DataCommands {
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        MoveCourse course = new MoveCourse(api, Terminal.text(spec));
-        JsonNode plan = course.plan("slot=" + UrlText.encode(slot), how);
-        boolean refused = !MoveCourse.refused(plan).isEmpty();
-        if (refused || !consent.isGiven("Move?", InScript.ASKS_OR_FAILS)) {
+        MoveClient moves = new MoveClient(api, Terminal.text(spec));
+        JsonNode plan = moves.plan("slot=" + UrlText.encode(slot), moveOptions);
+        boolean refused = !MoveClient.refusedSlots(plan).isEmpty();
+        if (refused || !consent.isGiven("Move?", ScriptBehavior.ASKS_OR_FAILS)) {
           options.print(spec, plan, _ -> {});
           if (refused) {
             throw new CommandFailed("nothing was changed");
@@ -95,12 +96,12 @@ public final class DataCommands {
                 .createObjectNode()
                 .put("slot", slot)
                 .put("to", plan.at("/parts/0/to/id").asText());
-        String id = course.start(plan, body, how);
+        String id = moves.start(plan, body, moveOptions);
         if (detach) {
-          options.print(spec, course.get(id), _ -> {});
+          options.print(spec, moves.get(id), _ -> {});
           return 0;
         }
-        return ended(spec, options, course.follow(id));
+        return reportResult(spec, options, moves.follow(id));
       }
     }
   }
@@ -113,14 +114,14 @@ public final class DataCommands {
     @Override
     public void run() {
       try (ApiClient api = options.connect()) {
-        JsonNode answer = api.get("/skep/v1/moves");
-        options.print(spec, answer, out -> table(answer).print(out));
+        JsonNode response = api.get("/skep/v1/moves");
+        options.print(spec, response, out -> table(response).print(out));
       }
     }
 
-    private static Table table(JsonNode answer) {
+    private static Table table(JsonNode response) {
       Table table = new Table("ID", "SLOTS", "SIZE", "FROM", "TO", "STATE", "OLD COPY");
-      for (JsonNode move : answer.path("moves")) {
+      for (JsonNode move : response.path("moves")) {
         for (int i = 0; i < move.path("parts").size(); i++) {
           JsonNode part = move.path("parts").path(i);
           int order = Integer.compare(i, move.path("part").asInt());
@@ -155,13 +156,13 @@ public final class DataCommands {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "MOVE", description = MOVE)
+    @Parameters(paramLabel = "MOVE", description = MOVE_HELP)
     String move = "";
 
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        return ended(spec, options, new MoveCourse(api, Terminal.text(spec)).follow(move));
+        return reportResult(spec, options, new MoveClient(api, Terminal.text(spec)).follow(move));
       }
     }
   }
@@ -174,14 +175,14 @@ public final class DataCommands {
     @Mixin private final Consent consent = new Consent();
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "MOVE", description = MOVE)
+    @Parameters(paramLabel = "MOVE", description = MOVE_HELP)
     String move = "";
 
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        MoveCourse course = new MoveCourse(api, Terminal.text(spec));
-        JsonNode found = course.get(move);
+        MoveClient moves = new MoveClient(api, Terminal.text(spec));
+        JsonNode found = moves.get(move);
         String id = found.path("id").asText();
         if (!consent.allows("cancel the move " + id + " from " + found.at("/from/name").asText())) {
           return 0;
@@ -189,7 +190,7 @@ public final class DataCommands {
         api.post(
             "/skep/v1/nodes/" + found.at("/from/id").asText() + "/moves/" + id + "/cancel",
             PlainJson.MAPPER.createObjectNode());
-        options.print(spec, course.get(id), out -> out.println("Move " + id + " is cancelled."));
+        options.print(spec, moves.get(id), out -> out.println("Move " + id + " is cancelled."));
         return 0;
       }
     }

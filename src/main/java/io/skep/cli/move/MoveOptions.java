@@ -17,7 +17,7 @@ public final class MoveOptions {
           "move slots although bind mounts tie them to the host; the new one must have the paths")
   boolean leavePaths;
 
-  public boolean areGiven() {
+  public boolean isAnySet() {
     return !to.isEmpty() || leavePaths;
   }
 }

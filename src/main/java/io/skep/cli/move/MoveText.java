@@ -10,19 +10,19 @@ import java.util.stream.Collectors;
 
 /** Prints a volume move's plan and progress. A "part" is a group of slots that move together. */
 final class MoveText {
-  private static final int STEPS = 10;
+  private static final int PROGRESS_STEPS = 10;
 
   private final PrintWriter out;
-  private final Map<String, String> shown = new HashMap<>();
-  private final Map<Integer, Long> steps = new HashMap<>();
+  private final Map<String, String> lastStates = new HashMap<>();
+  private final Map<Integer, Long> maxStepByPart = new HashMap<>();
 
   MoveText(PrintWriter out) {
     this.out = out;
   }
 
-  void plan(JsonNode plan) {
+  void printPlan(JsonNode plan) {
     for (JsonNode part : plan.path("parts")) {
-      line(
+      printLine(
           part.has("refusal")
               ? slots(part) + " cannot move: " + part.path("refusal").asText()
               : "%s: from %s to %s, which will have %s left"
@@ -32,30 +32,33 @@ final class MoveText {
                       part.at("/to/name").asText(),
                       Sizes.text(part.path("freeAfter").asLong())));
       for (JsonNode volume : part.path("volumes")) {
-        line(
+        printLine(
             "  volume "
                 + volume.path("name").asText()
                 + ", "
                 + Sizes.text(volume.path("bytes").asLong()));
       }
       for (JsonNode volume : part.path("replaces")) {
-        line(
+        printLine(
             "  warning: %s has other data in its volume %s, from an earlier stay of the slot; they are set aside"
                 .formatted(part.at("/to/name").asText(), volume.asText()));
       }
-      part.path("paths").forEach(path -> line("  " + path.asText() + " is not copied"));
+      part.path("paths").forEach(path -> printLine("  " + path.asText() + " is not copied"));
     }
   }
 
   /** Prints a line for each part that has progressed since the last call. */
-  void changes(JsonNode move) {
+  void printChanges(JsonNode move) {
     JsonNode parts = move.path("parts");
     for (int i = 0; i <= move.path("part").asInt(); i++) {
       JsonNode part = parts.path(i);
       if (part.path("moved").asBoolean()) {
-        once("moved " + i, "", brief(part) + ": its data is on " + part.at("/to/name").asText());
+        printOnce(
+            "moved " + i,
+            "",
+            shortSlots(part) + ": its data is on " + part.at("/to/name").asText());
         for (JsonNode copy : part.path("replaced")) {
-          once(
+          printOnce(
               copy.asText(),
               "",
               "%s keeps what it had as volume %s"
@@ -63,33 +66,36 @@ final class MoveText {
         }
         for (JsonNode copy : part.path("oldCopies")) {
           String from = move.at("/from/name").asText();
-          once(
+          printOnce(
               copy.asText(),
               "",
-              "%s: %s keeps the old copy as volume %s".formatted(brief(part), from, copy.asText()));
+              "%s: %s keeps the old copy as volume %s"
+                  .formatted(shortSlots(part), from, copy.asText()));
         }
       } else if (move.path("problem").asText().isEmpty()) {
         JsonNode progress = move.path("progress");
-        boolean copies = move.path("phase").asText().equals("copying");
+        boolean isCopying = move.path("phase").asText().equals("copying");
         long step =
-            STEPS * progress.path("bytes").asLong() / Math.max(1, progress.path("total").asLong());
+            PROGRESS_STEPS
+                * progress.path("bytes").asLong()
+                / Math.max(1, progress.path("total").asLong());
         // Keep the maximum, because each incremental copy pass counts from 0 again.
-        long furthest = steps.merge(i, copies ? step : STEPS + 1, Math::max);
-        once("part " + i, "step " + furthest, brief(part) + ": " + state(move));
+        long furthest = maxStepByPart.merge(i, isCopying ? step : PROGRESS_STEPS + 1, Math::max);
+        printOnce("part " + i, "step " + furthest, shortSlots(part) + ": " + state(move));
       }
     }
     String waitsFor = move.path("waitsFor").asText();
     if (!waitsFor.isEmpty()
         && !waitsFor.endsWith(" stops")
         && move.path("problem").asText().isEmpty()) {
-      once("waits", waitsFor, "waiting: " + waitsFor);
+      printOnce("waits", waitsFor, "waiting: " + waitsFor);
     }
   }
 
   /** Prints a note if the source node has not yet renamed its old copy of the volume. */
-  void end(JsonNode move) {
+  void printEnd(JsonNode move) {
     if (move.path("phase").asText().equals("tidying")) {
-      line(
+      printLine(
           "The old copy still has its real name on %s. That node renames it as soon as it can, and gets no task with the volume until then."
               .formatted(move.at("/from/name").asText()));
     }
@@ -118,7 +124,7 @@ final class MoveText {
     };
   }
 
-  private static String brief(JsonNode part) {
+  private static String shortSlots(JsonNode part) {
     int more = part.path("slots").size() - 1;
     return more > 1 ? part.at("/slots/0").asText() + " and " + more + " more" : slots(part);
   }
@@ -128,14 +134,14 @@ final class MoveText {
   }
 
   /** Prints the message unless this subject was last printed with the same state. */
-  void once(String subject, String state, String words) {
-    if (!state.equals(shown.put(subject, state))) {
-      line(words);
+  void printOnce(String subject, String state, String message) {
+    if (!state.equals(lastStates.put(subject, state))) {
+      printLine(message);
     }
   }
 
-  void line(String words) {
-    out.println(PlainText.line(words));
+  void printLine(String message) {
+    out.println(PlainText.line(message));
     out.flush();
   }
 }

@@ -34,32 +34,32 @@ final class PolicyCommand implements Runnable {
 
   @Override
   public void run() {
-    String wanted = policy;
-    Optional.ofNullable(wanted)
-        .flatMap(DataPolicy::checkDefault)
+    String newPolicy = policy;
+    Optional.ofNullable(newPolicy)
+        .flatMap(DataPolicy::validateDefault)
         .ifPresent(
             fault -> {
               throw new CommandFailed(fault);
             });
     try (ApiClient api = options.connect()) {
-      if (wanted != null) {
+      if (newPolicy != null) {
         String effect =
-            wanted.equals("never")
+            newPolicy.equals("never")
                 ? "wait for their data without a time limit"
-                : "start without their data if their node is drained, or down for " + wanted;
+                : "start without their data if their node is drained, or down for " + newPolicy;
         if (!consent.allows("let the tasks of services without a policy of their own " + effect)) {
           return;
         }
         JsonNode swarm = api.get("/swarm");
         ObjectNode changed = swarm.path("Spec").deepCopy();
-        changed.withObjectProperty("Labels").put(DataPolicy.LABEL, wanted);
+        changed.withObjectProperty("Labels").put(DataPolicy.LABEL, newPolicy);
         api.post("/swarm/update?version=" + swarm.at("/Version/Index").asLong(), changed);
       }
-      String now = api.get("/skep/v1/data").path("defaultPolicy").asText();
+      String current = api.get("/skep/v1/data").path("defaultPolicy").asText();
       options.print(
           spec,
-          PlainJson.MAPPER.createObjectNode().put("defaultPolicy", now),
-          out -> out.println(now));
+          PlainJson.MAPPER.createObjectNode().put("defaultPolicy", current),
+          out -> out.println(current));
     }
   }
 }

@@ -41,26 +41,27 @@ final class PruneCommand implements Runnable {
     try (ApiClient api = options.connect()) {
       ObjectNode body = PlainJson.MAPPER.createObjectNode().put("service", service);
       JsonNode plan = api.post(PATH + "?dryRun=true", body);
-      ArrayNode shown = body.putArray("copies");
+      ArrayNode toRemove = body.putArray("copies");
       for (JsonNode copy : plan.path("copies")) {
-        consent.text().println(line(copy, isOutOfReach(copy) ? "Forgets" : "Deletes"));
+        consent.previewWriter().println(line(copy, isUnreachable(copy) ? "Forgets" : "Deletes"));
         if (!isKept(copy)) {
-          shown.add(copy.at("/node/id").asText() + "/" + copy.path("name").asText());
+          toRemove.add(copy.at("/node/id").asText() + "/" + copy.path("name").asText());
         }
       }
-      if (shown.isEmpty()) {
+      if (toRemove.isEmpty()) {
         options.print(spec, plan, out -> out.println("There is no old copy that can be removed."));
-      } else if (consent.isGiven("Delete for good?", Consent.InScript.ASKS_OR_FAILS)) {
-        JsonNode done = api.post(PATH, body);
+      } else if (consent.isGiven("Delete for good?", Consent.ScriptBehavior.ASKS_OR_FAILS)) {
+        JsonNode result = api.post(PATH, body);
         options.print(
             spec,
-            done,
+            result,
             out ->
-                done.path("copies")
+                result
+                    .path("copies")
                     .forEach(
                         copy ->
-                            out.println(line(copy, isOutOfReach(copy) ? "Forgot" : "Deleted"))));
-        if (done.path("copies").valueStream().anyMatch(PruneCommand::isKept)) {
+                            out.println(line(copy, isUnreachable(copy) ? "Forgot" : "Deleted"))));
+        if (result.path("copies").valueStream().anyMatch(PruneCommand::isKept)) {
           throw new CommandFailed("not all copies were removed");
         }
       } else {
@@ -73,7 +74,7 @@ final class PruneCommand implements Runnable {
     return !copy.path("kept").asText().isEmpty();
   }
 
-  private static boolean isOutOfReach(JsonNode copy) {
+  private static boolean isUnreachable(JsonNode copy) {
     return copy.at("/node/state").asText().equals("removed")
         || !copy.path("state").asText().matches("filled|empty|unknown");
   }
@@ -81,13 +82,13 @@ final class PruneCommand implements Runnable {
   private static String line(JsonNode copy, String verb) {
     String slots =
         copy.path("slots").valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
-    String what = " volume " + VolumeList.copy(copy) + ", an old copy of " + slots;
+    String what = " volume " + VolumeList.describeCopy(copy) + ", an old copy of " + slots;
     return PlainText.line(
         isKept(copy)
             ? "Keeps" + what + ": " + copy.path("kept").asText()
             : verb
                 + what
-                + (copy.path("unique").asBoolean() && !isOutOfReach(copy)
+                + (copy.path("unique").asBoolean() && !isUnreachable(copy)
                     ? ". WARNING: it has data that the current copy lacks"
                     : ""));
   }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import io.skep.model.json.PlainJson;
@@ -47,11 +47,11 @@ final class RepairCommands {
       try (ApiClient api = options.connect()) {
         JsonNode plan = api.post(path + "?dryRun=true", body);
         plan.path("effects")
-            .forEach(effect -> consent.text().println(PlainText.line(effect.asText())));
+            .forEach(effect -> consent.previewWriter().println(PlainText.line(effect.asText())));
         if (plan.path("effects").isEmpty()) {
           options.print(
               spec, plan, out -> out.println(PlainText.line(service + " has no loss to accept.")));
-        } else if (consent.isGiven(question, InScript.ASKS_OR_FAILS)) {
+        } else if (consent.isGiven(question, ScriptBehavior.ASKS_OR_FAILS)) {
           options.print(
               spec,
               api.post(path, body),

@@ -13,7 +13,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
 import io.skep.cli.client.ResumeHint;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.model.Feature;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
@@ -54,7 +54,7 @@ final class RestoreCommand implements Callable<Integer> {
   private static final Pattern SLOT = Pattern.compile("(.+)\\.(\\d{1,9})");
   private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
   private static final int MAX_START_ATTEMPTS = 4;
-  private static final int CONFLICT = 409;
+  private static final int HTTP_CONFLICT = 409;
   private static final int OUTPUT_LINES = 20;
   private static final int FRAME_HEADER_BYTES = 8;
 
@@ -86,13 +86,13 @@ final class RestoreCommand implements Callable<Integer> {
     String service = numbered.matches() ? numbered.group(1) : slot;
     String path = "/skep/v1/services/" + UrlText.encode(service) + "/data/restore";
     String query = "?slot=" + (numbered.matches() ? numbered.group(2) : "") + "&to=";
-    PrintWriter text = consent.text();
+    PrintWriter text = consent.previewWriter();
     try (ApiClient api = options.connect()) {
       api.require(Feature.VOLUME_BACKUPS);
       JsonNode plan = api.get(path + query + UrlText.encode(to));
       ArrayNode command = plan.path("command").deepCopy();
       arguments.forEach(command::add);
-      String run = plan.at("/run/id").asText();
+      String runId = plan.at("/run/id").asText();
       boolean resumes =
           plan.at("/run/command").equals(command)
               && (to.isEmpty() || plan.at("/run/node").equals(plan.path("node")));
@@ -101,18 +101,18 @@ final class RestoreCommand implements Callable<Integer> {
         text.println("An earlier restore is not finished, and this one goes on with it.");
       }
       plan.path("effects").forEach(effect -> text.println(effect.asText()));
-      text.println(whichBackup(plan));
-      if (!consent.isGiven("Restore?", InScript.ASKS_OR_FAILS)) {
+      text.println(describeBackup(plan));
+      if (!consent.isGiven("Restore?", ScriptBehavior.ASKS_OR_FAILS)) {
         options.print(spec, plan, _ -> {});
         return 0;
       }
       Target target = new Target(service, path, path + query, plan);
       try {
         if (resumes) {
-          return finish(api, target, run);
+          return finish(api, target, runId);
         }
       } catch (CommandFailed failure) {
-        if (failure.status() != CONFLICT) {
+        if (failure.status() != HTTP_CONFLICT) {
           throw failure;
         }
         text.println("It cannot be finished, and begins again: " + failure.getMessage());
@@ -121,19 +121,19 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private String whichBackup(JsonNode plan) {
-    String rest = " What was written after that backup is not in it.";
+  private String describeBackup(JsonNode plan) {
+    String caveat = " What was written after that backup is not in it.";
     if (!arguments.isEmpty()) {
       return "The backup is the one that you have named: "
           + PlainText.line(String.join(" ", arguments))
           + "."
-          + rest;
+          + caveat;
     }
     return plan.has("lastBackup")
         ? "The last backup began at "
             + Instant.parse(plan.path("lastBackup").asText()).truncatedTo(ChronoUnit.SECONDS)
             + "."
-            + rest
+            + caveat
         : "This swarm has no record of a backup of these data.";
   }
 
@@ -141,25 +141,27 @@ final class RestoreCommand implements Callable<Integer> {
   private record Target(String service, String path, String planPath, JsonNode plan) {}
 
   /** Waits for the task that fills the new volumes, and switches the slot over to them. */
-  private int finish(ApiClient api, Target target, String run) throws InterruptedException {
-    String name = target.plan().path("slot").asText();
-    consent.text().println("Restoring the volumes of " + name);
-    consent.text().flush();
-    try (ResumeHint _ = new ResumeHint(consent.text())) {
-      awaitFilled(api, run, name);
+  private int finish(ApiClient api, Target target, String runId) throws InterruptedException {
+    String slotName = target.plan().path("slot").asText();
+    consent.previewWriter().println("Restoring the volumes of " + slotName);
+    consent.previewWriter().flush();
+    try (ResumeHint _ = new ResumeHint(consent.previewWriter())) {
+      awaitFilled(api, runId, slotName);
     }
     if (!target.plan().path("setsDataAside").asBoolean()
         && Polling.get(api, target.planPath()).path("setsDataAside").asBoolean()) {
       throw new CommandFailed(
-          name
+          slotName
               + " has its own data again, which are newer, and keeps them; to use the backup"
               + " all the same, run this command again");
     }
-    Set<String> earlier = ids(tasks(api, target.service(), name));
-    JsonNode done = api.post(target.path(), PlainJson.MAPPER.createObjectNode().put("run", run));
+    Set<String> previousTaskIds = runningIds(activeSlotTasks(api, target.service(), slotName));
+    JsonNode result =
+        api.post(target.path(), PlainJson.MAPPER.createObjectNode().put("run", runId));
     String outcome =
-        awaitStart(api, target.service(), name, earlier, target.plan().path("node").asText());
-    options.print(spec, done, out -> out.println(outcome));
+        awaitStart(
+            api, target.service(), slotName, previousTaskIds, target.plan().path("node").asText());
+    options.print(spec, result, out -> out.println(outcome));
     return 0;
   }
 
@@ -189,9 +191,10 @@ final class RestoreCommand implements Callable<Integer> {
     return id;
   }
 
-  private void awaitFilled(ApiClient api, String run, String name) throws InterruptedException {
+  private void awaitFilled(ApiClient api, String runId, String slotName)
+      throws InterruptedException {
     while (true) {
-      JsonNode task = Polling.get(api, "/tasks/" + run);
+      JsonNode task = Polling.get(api, "/tasks/" + runId);
       String state = task.at("/Status/State").asText();
       if (state.equals("complete")) {
         printOutput(api, task);
@@ -202,7 +205,7 @@ final class RestoreCommand implements Callable<Integer> {
         printOutput(api, task);
         throw new CommandFailed(
             "the restore has failed (%s), and %s is as it was"
-                .formatted(task.at("/Status/Err").asText(state), name));
+                .formatted(task.at("/Status/Err").asText(state), slotName));
       }
       Polling.pause();
     }
@@ -221,25 +224,25 @@ final class RestoreCommand implements Callable<Integer> {
         int length = Math.clamp(ByteBuffer.wrap(header).getInt(Integer.BYTES), 0, 1 << 20);
         new String(frames.readNBytes(length), UTF_8)
             .lines()
-            .forEach(line -> consent.text().println("  | " + PlainText.line(line)));
+            .forEach(line -> consent.previewWriter().println("  | " + PlainText.line(line)));
       }
     } catch (IOException | CommandFailed _) {
-      consent.text().println("  (the output of the restore is not available)");
+      consent.previewWriter().println("  (the output of the restore is not available)");
     }
   }
 
-  private static List<JsonNode> tasks(ApiClient api, String service, String name)
+  private static List<JsonNode> activeSlotTasks(ApiClient api, String service, String slotName)
       throws InterruptedException {
     ObjectNode filters = PlainJson.MAPPER.createObjectNode();
     filters.putArray("service").add(service);
     return Polling.get(api, "/tasks?filters=" + UrlText.encode(filters.toString()))
         .valueStream()
-        .filter(task -> name.endsWith("." + task.path("Slot").asLong()))
+        .filter(task -> slotName.endsWith("." + task.path("Slot").asLong()))
         .filter(task -> task.path("DesiredState").asText().matches("ready|running"))
         .toList();
   }
 
-  private static Set<String> ids(List<JsonNode> tasks) {
+  private static Set<String> runningIds(List<JsonNode> tasks) {
     return tasks.stream()
         .filter(task -> task.at("/Status/State").asText().equals("running"))
         .map(task -> task.path("ID").asText())
@@ -248,26 +251,26 @@ final class RestoreCommand implements Callable<Integer> {
 
   /** Waits until a new task of the slot runs on the node; returns the message for the user. */
   private static String awaitStart(
-      ApiClient api, String service, String name, Set<String> earlier, String node)
+      ApiClient api, String service, String slotName, Set<String> previousTaskIds, String node)
       throws InterruptedException {
     JsonNode spec = Polling.get(api, "/services/" + UrlText.encode(service)).path("Spec");
     if (spec.path("Labels").path(StoppedLabel.LABEL).asBoolean()
         || spec.at("/Mode/Replicated/Replicas").asLong() == 0) {
-      return name + " is restored, and uses these data when you start it";
+      return slotName + " is restored, and uses these data when you start it";
     }
     Instant deadline = Instant.now().plus(START_TIMEOUT);
     Set<String> attempts = new HashSet<>();
     while (Instant.now().isBefore(deadline) && attempts.size() <= MAX_START_ATTEMPTS) {
-      List<JsonNode> there =
-          tasks(api, service, name).stream()
+      List<JsonNode> tasksOnNode =
+          activeSlotTasks(api, service, slotName).stream()
               .filter(task -> task.path("NodeID").asText().equals(node))
               .toList();
-      there.forEach(task -> attempts.add(task.path("ID").asText()));
-      if (!earlier.containsAll(ids(there))) {
-        return name + " runs with the restored data";
+      tasksOnNode.forEach(task -> attempts.add(task.path("ID").asText()));
+      if (!previousTaskIds.containsAll(runningIds(tasksOnNode))) {
+        return slotName + " runs with the restored data";
       }
       Polling.pause();
     }
-    throw new CommandFailed(name + " is restored, but does not run; see skep why " + service);
+    throw new CommandFailed(slotName + " is restored, but does not run; see skep why " + service);
   }
 }

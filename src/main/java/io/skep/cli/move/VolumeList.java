@@ -40,16 +40,16 @@ final class VolumeList implements Runnable {
   @Override
   public void run() {
     try (ApiClient api = options.connect()) {
-      JsonNode answer =
+      JsonNode response =
           api.get("/skep/v1/data?sizes=" + !noSizes + "&service=" + UrlText.encode(service));
-      options.print(spec, answer, out -> print(out, answer));
+      options.print(spec, response, out -> print(out, response));
     }
   }
 
-  private static void print(PrintWriter out, JsonNode answer) {
+  private static void print(PrintWriter out, JsonNode response) {
     Table table =
         new Table("VOLUME", "NODE", "STATE", "SIZE", "USERS", "POLICY", "BACKUP", "OLD COPIES");
-    for (JsonNode volume : answer.path("volumes")) {
+    for (JsonNode volume : response.path("volumes")) {
       table.add(
           volume.path("name").asText(),
           node(volume),
@@ -62,10 +62,10 @@ final class VolumeList implements Runnable {
                       + (user.path("exists").asBoolean() ? "" : " (removed)")),
           volume.path("policy").asText(),
           backup(volume),
-          joined(volume.path("oldCopies"), VolumeList::copy));
+          joined(volume.path("oldCopies"), VolumeList::describeCopy));
     }
     table.print(out);
-    for (JsonNode volume : answer.path("volumes")) {
+    for (JsonNode volume : response.path("volumes")) {
       if (!volume.path("problem").asText().isEmpty()) {
         out.println();
         out.println(PlainText.line(volume.path("problem").asText()));
@@ -91,7 +91,7 @@ final class VolumeList implements Runnable {
   }
 
   /** Describes a copy of a volume: its name, its node, and its size or else its state. */
-  static String copy(JsonNode copy) {
+  static String describeCopy(JsonNode copy) {
     String state = copy.path("state").asText("unknown");
     return copy.path("name").asText()
         + " on "

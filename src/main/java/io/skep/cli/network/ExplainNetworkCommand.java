@@ -28,30 +28,31 @@ public final class ExplainNetworkCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      JsonNode answer = apiClient.get("/skep/v1/networks/" + UrlText.encode(network) + "/explain");
+      JsonNode response =
+          apiClient.get("/skep/v1/networks/" + UrlText.encode(network) + "/explain");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
+        out.println(response.toPrettyString());
       } else {
-        print(out, answer);
+        print(out, response);
       }
       out.flush();
       return 0;
     }
   }
 
-  private static void print(PrintWriter out, JsonNode answer) {
-    for (JsonNode subnet : answer.path("subnets")) {
+  private static void print(PrintWriter out, JsonNode response) {
+    for (JsonNode subnet : response.path("subnets")) {
       out.printf(
           "%s: %s, gateway %s, %d addresses free%n",
-          answer.path("name").asText(),
+          response.path("name").asText(),
           subnet.path("subnet").asText(),
           subnet.path("gateway").asText(),
           subnet.path("free").asLong());
     }
-    answer.path("warnings").forEach(warning -> out.println("Warning: " + warning.asText()));
+    response.path("warnings").forEach(warning -> out.println("Warning: " + warning.asText()));
     Table table = new Table("ADDRESS", "USED BY");
-    for (JsonNode user : answer.path("users")) {
+    for (JsonNode user : response.path("users")) {
       table.add(user.path("address").asText(), user.path("user").asText());
     }
     table.print(out);

@@ -27,14 +27,14 @@ final class NetCheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      JsonNode answer = apiClient.get("/skep/v1/networks/check");
-      JsonNode faults = answer.path("faults");
-      JsonNode unchecked = answer.path("unchecked");
+      JsonNode response = apiClient.get("/skep/v1/networks/check");
+      JsonNode faults = response.path("faults");
+      JsonNode unchecked = response.path("unchecked");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
+        out.println(response.toPrettyString());
       } else if (faults.isEmpty() && unchecked.isEmpty()) {
-        int nodes = answer.path("nodes").asInt();
+        int nodes = response.path("nodes").asInt();
         out.println(
             nodes == 1
                 ? "All is well on the only node."

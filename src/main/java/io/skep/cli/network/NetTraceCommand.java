@@ -40,17 +40,17 @@ final class NetTraceCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      JsonNode answer =
+      JsonNode response =
           apiClient.get(
               "/skep/v1/networks/trace?from=" + UrlText.encode(from) + "&to=" + UrlText.encode(to));
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
+        out.println(response.toPrettyString());
       } else {
-        print(out, answer.path("steps"));
+        print(out, response.path("steps"));
       }
       out.flush();
-      return answer.path("works").asBoolean() ? 0 : 1;
+      return response.path("works").asBoolean() ? 0 : 1;
     }
   }
 

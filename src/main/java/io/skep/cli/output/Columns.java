@@ -9,15 +9,15 @@ final class Columns {
   /** Returns the text escaped as one line, and padded with spaces to the width. */
   static String padded(String text, int width) {
     String line = PlainText.line(text);
-    return line + " ".repeat(Math.max(0, width - of(line)));
+    return line + " ".repeat(Math.max(0, width - width(line)));
   }
 
   /** Returns how many columns a text takes once it is escaped. */
-  static int of(String text) {
-    return PlainText.line(text).codePoints().map(Columns::of).sum();
+  static int width(String text) {
+    return PlainText.line(text).codePoints().map(Columns::width).sum();
   }
 
-  private static int of(int character) {
+  private static int width(int character) {
     int type = Character.getType(character);
     if (type == Character.NON_SPACING_MARK
         || type == Character.ENCLOSING_MARK

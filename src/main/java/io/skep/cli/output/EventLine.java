@@ -8,14 +8,14 @@ public final class EventLine {
 
   /** Returns {@code INDEX TIME PRINCIPAL OBJECT CHANGE}. */
   public static String of(JsonNode event) {
-    JsonNode told = event.path("told");
+    JsonNode summary = event.path("told");
     return String.format(
             "%7s  %s  %s  %s  %s",
             event.path("index").asText(),
-            Moment.whole(event.path("time").asText()),
-            Columns.padded(told.path("by").asText(), 16),
-            Columns.padded(told.path("subject").asText(), 28),
-            Moment.inSentence(told.path("what").asText()))
+            TimeText.dateTime(event.path("time").asText()),
+            Columns.padded(summary.path("by").asText(), 16),
+            Columns.padded(summary.path("subject").asText(), 28),
+            TimeText.localizeTimes(summary.path("what").asText()))
         .stripTrailing();
   }
 }

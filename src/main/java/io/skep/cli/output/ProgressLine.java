@@ -5,29 +5,29 @@ import java.util.Locale;
 
 /** A progress line that is redrawn in place and erased at the end. Shown only on a terminal. */
 public final class ProgressLine implements AutoCloseable {
-  private static final long PAUSE_NANOS = 200_000_000;
-  private static final String EMPTY = "\r\u001b[K";
+  private static final long REDRAW_INTERVAL_NANOS = 200_000_000;
+  private static final String ERASE_LINE = "\r\u001b[K";
 
   private final PrintWriter err;
-  private final boolean isShown;
-  private long last = System.nanoTime();
+  private final boolean isEnabled;
+  private long lastDrawNanos = System.nanoTime();
 
   public ProgressLine(PrintWriter err) {
     this.err = Terminal.raw(err);
-    this.isShown = Terminal.isAttached();
+    this.isEnabled = Terminal.isAttached();
   }
 
   /** Shows progress such as "replayed 5 of 10 events". The total must be at least 1. */
-  public void events(String done, long events, long all) {
-    show("%s %,d of %,d events".formatted(done, events, all), (int) (100 * events / all));
+  public void showEvents(String verb, long events, long total) {
+    show("%s %,d of %,d events".formatted(verb, events, total), (int) (100 * events / total));
   }
 
   /** Shows a percentage, at most five times a second. */
-  public void show(String what, int percent) {
+  public void show(String label, int percent) {
     long now = System.nanoTime();
-    if (isShown && now - last > PAUSE_NANOS) {
-      last = now;
-      err.printf(Locale.ROOT, EMPTY + "%s: %d %%", what, percent);
+    if (isEnabled && now - lastDrawNanos > REDRAW_INTERVAL_NANOS) {
+      lastDrawNanos = now;
+      err.printf(Locale.ROOT, ERASE_LINE + "%s: %d %%", label, percent);
       err.flush();
     }
   }
@@ -38,8 +38,8 @@ public final class ProgressLine implements AutoCloseable {
   }
 
   public void clear() {
-    if (isShown) {
-      err.print(EMPTY);
+    if (isEnabled) {
+      err.print(ERASE_LINE);
       err.flush();
     }
   }

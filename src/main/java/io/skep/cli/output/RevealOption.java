@@ -9,7 +9,7 @@ public final class RevealOption {
   boolean reveal;
 
   /** Adds {@code reveal=true} to a request path if the option is set. */
-  public String in(String path) {
+  public String applyTo(String path) {
     return reveal ? path + (path.contains("?") ? "&" : "?") + "reveal=true" : path;
   }
 

@@ -40,7 +40,7 @@ public final class Table {
     int[] widths = new int[columns];
     for (List<String> row : rows) {
       for (int i = 0; i < columns; i++) {
-        widths[i] = Math.max(widths[i], Columns.of(row.get(i)));
+        widths[i] = Math.max(widths[i], Columns.width(row.get(i)));
       }
     }
     for (List<String> row : rows) {

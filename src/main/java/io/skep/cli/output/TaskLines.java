@@ -12,7 +12,7 @@ public final class TaskLines {
   private TaskLines() {}
 
   /** Prints a task's last lines up to the limit; returns whether all stored lines fit. */
-  public static boolean print(PrintWriter out, String indent, JsonNode task, int most) {
+  public static boolean print(PrintWriter out, String indent, JsonNode task, int maxLines) {
     List<String> lines =
         task.path("lines").valueStream().map(line -> line.path("text").asText()).toList();
     out.println(
@@ -21,21 +21,21 @@ public final class TaskLines {
                 indent,
                 name(task),
                 task.path("hostname").asText(),
-                Moment.brief(task.path("time").asText(), Instant.now(), ZoneId.systemDefault()),
+                TimeText.brief(task.path("time").asText(), Instant.now(), ZoneId.systemDefault()),
                 task.path("error").asText().isEmpty() ? "" : ", " + task.path("error").asText(),
                 lines.isEmpty() ? ": none, " + task.path("note").asText("it wrote nothing") : ":"));
-    OutputExcerpt excerpt = OutputExcerpt.of(lines, most);
+    OutputExcerpt excerpt = OutputExcerpt.of(lines, maxLines);
     excerpt.error().ifPresent(line -> quote(out, indent, line));
-    if (lines.size() > most || task.path("cut").asBoolean()) {
+    if (lines.size() > maxLines || task.path("cut").asBoolean()) {
       out.println(indent + "  ...");
     }
     excerpt.tail().forEach(line -> quote(out, indent, line));
-    List<String> check = task.path("healthCheck").asText("").lines().toList();
-    if (!check.isEmpty()) {
+    List<String> healthOutput = task.path("healthCheck").asText("").lines().toList();
+    if (!healthOutput.isEmpty()) {
       out.println(indent + "Its failing health check:");
-      check.stream().limit(most).forEach(line -> quote(out, indent, line));
+      healthOutput.stream().limit(maxLines).forEach(line -> quote(out, indent, line));
     }
-    return lines.size() <= most && check.size() <= most;
+    return lines.size() <= maxLines && healthOutput.size() <= maxLines;
   }
 
   /** Returns a name such as {@code web.1.x3k9v0q}, with the hostname in place of a node's ID. */

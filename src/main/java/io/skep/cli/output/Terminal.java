@@ -32,16 +32,16 @@ public final class Terminal extends PrintWriter {
   private final boolean isJson;
 
   private Terminal(PrintWriter raw, boolean isJson) {
-    super(new Escaping(raw), true);
+    super(new EscapingWriter(raw), true);
     this.raw = raw;
     this.isJson = isJson;
   }
 
   /** Prints the help if requested, or else runs the command with escaped output. */
   public static int run(ParseResult parsed) {
-    Integer helped = CommandLine.executeHelpRequest(parsed);
-    if (helped != null) {
-      return helped;
+    Integer helpExitCode = CommandLine.executeHelpRequest(parsed);
+    if (helpExitCode != null) {
+      return helpExitCode;
     }
     CommandLine skep = parsed.commandSpec().commandLine();
     boolean isJson =
@@ -120,10 +120,10 @@ public final class Terminal extends PrintWriter {
     return raw.checkError();
   }
 
-  private static final class Escaping extends Writer {
+  private static final class EscapingWriter extends Writer {
     private final PrintWriter raw;
 
-    Escaping(PrintWriter raw) {
+    EscapingWriter(PrintWriter raw) {
       this.raw = raw;
     }
 

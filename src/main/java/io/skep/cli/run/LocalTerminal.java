@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Controls the terminal on this process's standard input, through {@code stty}. */
 final class LocalTerminal {
-  private @Nullable String saved;
+  private @Nullable String savedSettings;
 
   /** Returns the rows and columns; nothing if the input is not a terminal. */
   static List<Integer> size() {
@@ -22,21 +22,21 @@ final class LocalTerminal {
 
   /** Enters raw mode, in which Control-C is plain input, until {@link #restore} or exit. */
   synchronized void makeRaw() {
-    saved = stty("-g").orElse(null);
-    if (saved != null) {
+    savedSettings = stty("-g").orElse(null);
+    if (savedSettings != null) {
       Runtime.getRuntime().addShutdownHook(new Thread(this::restore));
       var _ = stty("raw", "-echo", "-iexten");
     }
   }
 
   synchronized boolean isRaw() {
-    return saved != null;
+    return savedSettings != null;
   }
 
   synchronized void restore() {
-    if (saved != null) {
-      var _ = stty(saved);
-      saved = null;
+    if (savedSettings != null) {
+      var _ = stty(savedSettings);
+      savedSettings = null;
     }
   }
 
@@ -47,8 +47,8 @@ final class LocalTerminal {
               .redirectInput(ProcessBuilder.Redirect.INHERIT)
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
-      String said = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      return stty.onExit().join().exitValue() == 0 ? Optional.of(said.strip()) : Optional.empty();
+      String output = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      return stty.onExit().join().exitValue() == 0 ? Optional.of(output.strip()) : Optional.empty();
     } catch (IOException e) {
       throw new CommandFailed("a terminal needs stty, or use --no-tty: " + e.getMessage());
     }

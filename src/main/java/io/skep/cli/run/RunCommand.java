@@ -41,8 +41,8 @@ import picocli.CommandLine.Spec;
       "Ends with the command's exit code, or with 125 if Skep could not run it to its end."
     })
 public final class RunCommand implements Callable<Integer> {
-  private static final int NOT_RUN = 125;
-  private static final int BROKEN_PIPE = 141;
+  private static final int EXIT_NOT_RUN = 125;
+  private static final int EXIT_BROKEN_PIPE = 141;
 
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -118,31 +118,31 @@ public final class RunCommand implements Callable<Integer> {
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private final OutputStream err = new FileOutputStream(FileDescriptor.err);
-  private JsonNode created = PlainJson.MAPPER.createObjectNode();
+  private JsonNode createdEvent = PlainJson.MAPPER.createObjectNode();
 
   @Override
   public Integer call() {
-    requireClearArguments();
+    validateArguments();
     noInput |= detach;
     tty |= !noTty && !noInput && !options.json && Terminal.isAttached();
     // A client without a timeout, because sending input blocks until the command reads it.
     try (ApiClient api = options.connect();
-        ApiClient steps = options.stream()) {
-      inBackground(() -> follow(api, steps));
+        ApiClient controlApi = options.stream()) {
+      inBackground(() -> follow(api, controlApi));
       return exit.join();
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof CommandFailed failed)) {
         throw e;
       }
-      say(NameHints.message(failed, options));
-      return NOT_RUN;
+      printNotice(NameHints.message(failed, options));
+      return EXIT_NOT_RUN;
     } finally {
       terminal.restore();
     }
   }
 
   /** Rejects conflicting options, and {@code skep run web ls -d}, where -d would go to skep. */
-  private void requireClearArguments() {
+  private void validateArguments() {
     List<String> all = spec.commandLine().getParseResult().originalArgs();
     if (!all.subList(all.size() - command.size(), all.size()).equals(command)) {
       throw new CommandFailed(
@@ -177,10 +177,10 @@ public final class RunCommand implements Callable<Integer> {
     if (tty) {
       LocalTerminal.size().forEach(body.putArray("ConsoleSize")::add);
     }
-    String place = service.contains(".") ? service.split("\\.", 2)[1] : "";
-    boolean isSlot = place.matches("\\d{1,9}");
-    return body.put("Slot", isSlot ? Long.valueOf(place) : null)
-        .put("Node", isSlot || !node.isEmpty() ? node : place)
+    String slotOrNode = service.contains(".") ? service.split("\\.", 2)[1] : "";
+    boolean isSlot = slotOrNode.matches("\\d{1,9}");
+    return body.put("Slot", isSlot ? Long.valueOf(slotOrNode) : null)
+        .put("Node", isSlot || !node.isEmpty() ? node : slotOrNode)
         .put("User", user)
         .put("WorkingDir", directory)
         .put("Tty", tty)
@@ -190,9 +190,9 @@ public final class RunCommand implements Callable<Integer> {
         .put("NoInit", noInit);
   }
 
-  private void follow(ApiClient api, ApiClient steps) {
+  private void follow(ApiClient api, ApiClient controlApi) {
     String name = UrlText.encode(service.split("\\.", 2)[0]);
-    String lost =
+    String connectionLost =
         "lost the connection to the daemon, so the command is stopped and its outcome is unknown; see 'skep log --service "
             + name
             + "'";
@@ -203,49 +203,49 @@ public final class RunCommand implements Callable<Integer> {
       while (!exit.isDone()) {
         String line = lines.readLine();
         if (line == null) {
-          throw new CommandFailed(lost);
+          throw new CommandFailed(connectionLost);
         }
-        handle(PlainJson.MAPPER.readTree(line), steps);
+        handle(PlainJson.MAPPER.readTree(line), controlApi);
       }
     } catch (IOException e) {
-      throw new CommandFailed(lost);
+      throw new CommandFailed(connectionLost);
     }
   }
 
-  private void handle(JsonNode event, ApiClient steps) throws IOException {
+  private void handle(JsonNode event, ApiClient controlApi) throws IOException {
     if (options.json) {
       spec.commandLine().getOut().println(event);
     }
     switch (event.path("type").asText()) {
-      case "created" -> created = event;
-      case "notice" -> say(event.path("message").asText());
-      case "started" -> started(steps);
+      case "created" -> createdEvent = event;
+      case "notice" -> printNotice(event.path("message").asText());
+      case "started" -> onStarted(controlApi);
       case "stdout" -> write(out, event);
       case "stderr" -> write(err, event);
-      case "ended" -> ended(event);
+      case "ended" -> onEnded(event);
       default -> {}
     }
   }
 
-  private void started(ApiClient steps) {
+  private void onStarted(ApiClient controlApi) {
     if (detach) {
       if (!options.json) {
-        spec.commandLine().getOut().println(created.path("container").asText());
+        spec.commandLine().getOut().println(createdEvent.path("container").asText());
       }
       exit.complete(0);
       return;
     }
-    RunControl control = new RunControl(steps, created.path("id").asText(), exit);
+    RunControl control = new RunControl(controlApi, createdEvent.path("id").asText(), exit);
     if (tty) {
-      control.passSize();
+      control.forwardResizes();
     }
     if (tty && !noInput) {
       terminal.makeRaw();
     } else {
-      control.passSignals();
+      control.forwardSignals();
     }
     if (!noInput) {
-      inBackground(() -> control.passInput(System.in, tty));
+      inBackground(() -> control.forwardInput(System.in, tty));
     }
   }
 
@@ -263,23 +263,24 @@ public final class RunCommand implements Callable<Integer> {
       if (!"Broken pipe".equals(e.getMessage())) {
         throw new CommandFailed("cannot write the output: " + e.getMessage());
       }
-      exit.complete(BROKEN_PIPE);
+      exit.complete(EXIT_BROKEN_PIPE);
     }
   }
 
   /** Sets the exit code. A command that was aborted fails even if it exited with 0. */
-  private void ended(JsonNode event) {
-    int code = event.path("exitCode").asInt(NOT_RUN);
+  private void onEnded(JsonNode event) {
+    int code = event.path("exitCode").asInt(EXIT_NOT_RUN);
     boolean failed = event.hasNonNull("error");
     if (failed) {
-      say(event.path("error").asText() + (code == 0 ? " (the command's exit code was 0)" : ""));
+      printNotice(
+          event.path("error").asText() + (code == 0 ? " (the command's exit code was 0)" : ""));
     }
-    exit.complete(failed && code == 0 ? NOT_RUN : code);
+    exit.complete(failed && code == 0 ? EXIT_NOT_RUN : code);
   }
 
-  private void say(String words) {
+  private void printNotice(String message) {
     PrintWriter raw = Terminal.raw(spec.commandLine().getErr());
-    raw.print("skep: " + PlainText.line(words) + (terminal.isRaw() ? "\r\n" : "\n"));
+    raw.print("skep: " + PlainText.line(message) + (terminal.isRaw() ? "\r\n" : "\n"));
     raw.flush();
   }
 }

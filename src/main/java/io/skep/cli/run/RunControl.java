@@ -13,9 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Forwards this process's input, signals and terminal size to the task of {@code skep run}. */
 final class RunControl {
-  private static final int PIECE = 256 << 10;
-  private static final int SIGNALLED = 128;
-  private static final int ATTEMPTS = 30;
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final int SIGNAL_EXIT_BASE = 128;
+  private static final int MAX_ATTEMPTS = 30;
 
   private final ApiClient api;
   private final String path;
@@ -29,32 +29,32 @@ final class RunControl {
     this.exit = exit;
   }
 
-  void passSignals() {
+  void forwardSignals() {
     Signals.on("INT", () -> signal("INT", 2));
     Signals.on("TERM", () -> signal("TERM", 15));
   }
 
   /** Forwards the first signal. A second one ends this process, which also stops the task. */
   private void signal(String name, int number) {
-    if (signalled.getAndSet(true) || !offer("signal?signal=" + name)) {
-      exit.complete(SIGNALLED + number);
+    if (signalled.getAndSet(true) || !tryPost("signal?signal=" + name)) {
+      exit.complete(SIGNAL_EXIT_BASE + number);
     }
   }
 
-  void passSize() {
+  void forwardResizes() {
     Signals.on("WINCH", this::resize);
   }
 
   private synchronized void resize() {
     List<Integer> size = LocalTerminal.size();
     if (!size.isEmpty()) {
-      var _ = offer("resize?h=" + size.getFirst() + "&w=" + size.getLast());
+      var _ = tryPost("resize?h=" + size.getFirst() + "&w=" + size.getLast());
     }
   }
 
-  private boolean offer(String step) {
+  private boolean tryPost(String action) {
     try {
-      api.postBytes(path + step, new byte[0]);
+      api.postBytes(path + action, new byte[0]);
       return true;
     } catch (CommandFailed e) {
       return false;
@@ -62,32 +62,32 @@ final class RunControl {
   }
 
   /** Blocks until the input ends. With a TTY, the remote input may reopen after a disconnect. */
-  void passInput(InputStream in, boolean tty) {
-    byte[] piece = new byte[PIECE];
+  void forwardInput(InputStream in, boolean tty) {
+    byte[] buffer = new byte[BUFFER_BYTES];
     try {
-      for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-        if (!type("input", Arrays.copyOf(piece, count)) && !tty) {
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        if (!postInput("input", Arrays.copyOf(buffer, count)) && !tty) {
           return;
         }
       }
-      var _ = type("input?close=true", new byte[0]);
+      var _ = postInput("input?close=true", new byte[0]);
     } catch (IOException | CommandFailed e) {
       exit.completeExceptionally(new CommandFailed("cannot pass on the input: " + e.getMessage()));
     }
   }
 
   /** Returns false if the command no longer accepts input. */
-  private boolean type(String step, byte[] bytes) {
+  private boolean postInput(String action, byte[] bytes) {
     for (int attempt = 1; ; attempt++) {
       try {
-        api.postBytes(path + step, bytes);
+        api.postBytes(path + action, bytes);
         return true;
       } catch (CommandFailed e) {
         if (e.status() == 404 || e.status() == 409) {
           return false;
         }
         // After 503 or 429, as in an election, the daemon has not consumed the bytes: retry.
-        if ((e.status() != 503 && e.status() != 429) || attempt == ATTEMPTS) {
+        if ((e.status() != 503 && e.status() != 429) || attempt == MAX_ATTEMPTS) {
           throw e;
         }
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());

@@ -7,8 +7,8 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
-import io.skep.cli.move.MoveCourse;
+import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.move.MoveClient;
 import io.skep.cli.move.MoveOptions;
 import io.skep.model.Default;
 import io.skep.model.UrlText;
@@ -68,35 +68,35 @@ public final class DrainCommand implements Callable<Integer> {
           "first move the local volumes of the node's slots to other nodes, with their tasks")
   boolean moveData;
 
-  @Mixin private final MoveOptions how = new MoveOptions();
+  @Mixin private final MoveOptions moveOptions = new MoveOptions();
 
   @Override
   public Integer call() throws InterruptedException {
-    if (how.areGiven() && !moveData) {
+    if (moveOptions.isAnySet() && !moveData) {
       throw new CommandFailed("--to and --leave-paths need --move-data");
     }
     try (ApiClient api = options.connect()) {
       JsonNode plan = plan(api, node, deadline);
       String id = plan.path("node").asText();
       JsonNode move = null;
-      MoveCourse course = new MoveCourse(api, consent.text());
-      String moving = moveData ? course.draining(id).orElse("") : "";
-      JsonNode data = moveData && moving.isEmpty() ? planOfData(course, id) : null;
-      if ((moving.isEmpty() || consent.dryRun) && !isConfirmed(api, plan, data)) {
-        Optional.ofNullable(data).ifPresent(it -> ((ObjectNode) plan).set("move", it));
+      MoveClient moves = new MoveClient(api, consent.previewWriter());
+      String moveId = moveData ? moves.findDrainMove(id).orElse("") : "";
+      JsonNode movePlan = moveData && moveId.isEmpty() ? planMove(moves, id) : null;
+      if ((moveId.isEmpty() || consent.dryRun) && !isConfirmed(api, plan, movePlan)) {
+        Optional.ofNullable(movePlan).ifPresent(it -> ((ObjectNode) plan).set("move", it));
         options.print(spec, plan, _ -> {});
         return 0;
       }
-      if (data != null) {
+      if (movePlan != null) {
         ObjectNode body =
             PlainJson.MAPPER.createObjectNode().put("drain", true).put("leaveData", leaveData);
         Optional.ofNullable(deadline).ifPresent(it -> body.put("deadline", it));
-        moving = course.start(data, body, how);
+        moveId = moves.start(movePlan, body, moveOptions);
       }
-      if (moving.isEmpty()) {
-        begin(api, id);
+      if (moveId.isEmpty()) {
+        startDrain(api, id);
       } else {
-        move = detach ? course.get(moving) : course.follow(moving);
+        move = detach ? moves.get(moveId) : moves.follow(moveId);
       }
       follow(api, plan, move);
       return 0;
@@ -113,68 +113,68 @@ public final class DrainCommand implements Callable<Integer> {
     if (move != null && (detach || !move.path("problem").asText().isEmpty())) {
       options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
       if (!detach) {
-        MoveCourse.requireSuccess(move);
+        MoveClient.requireSuccess(move);
       }
       return;
     }
     while (!detach && progress.path("state").asText().equals("draining")) {
-      text.changes(progress);
+      text.printChanges(progress);
       Polling.pause();
       progress = progress(api, id);
     }
-    text.changes(progress);
+    text.printChanges(progress);
     options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
     if (!detach) {
       requireSuccess(progress);
-      Optional.ofNullable(move).ifPresent(MoveCourse::requireSuccess);
+      Optional.ofNullable(move).ifPresent(MoveClient::requireSuccess);
     }
-    text.end(progress);
+    text.printEnd(progress);
   }
 
   private DrainText text(boolean isShown) {
-    return new DrainText(isShown ? consent.text() : new PrintWriter(Writer.nullWriter()));
+    return new DrainText(isShown ? consent.previewWriter() : new PrintWriter(Writer.nullWriter()));
   }
 
   /** Prints and returns the plan for moving the node's volumes; null if none can move. */
-  private @Nullable JsonNode planOfData(MoveCourse course, String id) {
-    JsonNode plan = course.plan("node=" + id, how);
-    if (!leaveData && !MoveCourse.refused(plan).isEmpty()) {
+  private @Nullable JsonNode planMove(MoveClient moves, String id) {
+    JsonNode plan = moves.plan("node=" + id, moveOptions);
+    if (!leaveData && !MoveClient.refusedSlots(plan).isEmpty()) {
       throw new CommandFailed(
           "nothing was changed, as %s cannot move; --leave-data drains without those data"
-              .formatted(MoveCourse.refused(plan)));
+              .formatted(MoveClient.refusedSlots(plan)));
     }
     return plan.findValue("to") == null ? null : plan;
   }
 
   /** Prints the plan, and returns whether to carry it out. */
-  private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode data) {
-    InScript script =
-        data != null || (!detach && endsInOutage(plan) && api.has(Default.DRAIN_CONSENT))
-            ? InScript.ASKS_OR_FAILS
-            : InScript.ACTS;
-    DrainText text = text(!options.json || consent.needsPreview(script));
-    if (data != null) {
-      text.planAfter(plan, data);
-      return consent.isGiven("Move the data and drain?", script);
+  private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode movePlan) {
+    ScriptBehavior scriptMode =
+        movePlan != null || (!detach && causesOutage(plan) && api.hasDefault(Default.DRAIN_CONSENT))
+            ? ScriptBehavior.ASKS_OR_FAILS
+            : ScriptBehavior.ACTS;
+    DrainText text = text(!options.json || consent.needsPreview(scriptMode));
+    if (movePlan != null) {
+      text.printPlanAfterMove(plan, movePlan);
+      return consent.isGiven("Move the data and drain?", scriptMode);
     }
-    text.plan(plan);
-    JsonNode now = api.get("/nodes/" + plan.path("node").asText());
-    if (now.at("/Spec/Availability").asText().equals("drain")) {
+    text.printPlan(plan);
+    JsonNode current = api.get("/nodes/" + plan.path("node").asText());
+    if (current.at("/Spec/Availability").asText().equals("drain")) {
       return (deadline == null && !consent.dryRun)
-          || consent.isGiven("Change the deadline?", InScript.ACTS);
+          || consent.isGiven("Change the deadline?", ScriptBehavior.ACTS);
     }
     if (!leaveData) {
       requireNoDataLeft(plan);
     } else if (!servicesLeavingData(plan).isEmpty() && !options.json) {
       consent
-          .text()
+          .previewWriter()
           .println("the data of " + String.join(", ", servicesLeavingData(plan)) + " stay behind");
     }
-    return consent.isGiven("Drain?", script);
+    return consent.isGiven("Drain?", scriptMode);
   }
 
   /** Whether a service would go down. A script then needs consent before anything stops. */
-  private static boolean endsInOutage(JsonNode plan) {
+  private static boolean causesOutage(JsonNode plan) {
     return plan.path("services")
         .valueStream()
         .anyMatch(it -> it.path("goesDown").asBoolean() && !it.path("staysWithData").asBoolean());
@@ -188,15 +188,16 @@ public final class DrainCommand implements Callable<Integer> {
             + (deadline == null ? "" : "?deadline=" + UrlText.encode(deadline)));
   }
 
-  private void begin(ApiClient api, String id) {
-    JsonNode now = api.get("/nodes/" + id);
-    ObjectNode wanted = now.path("Spec").deepCopy();
-    wanted.put("Availability", "drain");
+  private void startDrain(ApiClient api, String id) {
+    JsonNode current = api.get("/nodes/" + id);
+    ObjectNode newSpec = current.path("Spec").deepCopy();
+    newSpec.put("Availability", "drain");
     if (deadline != null) {
-      wanted.withObjectProperty("Labels").put(DrainDeadline.ONCE, deadline);
+      newSpec.withObjectProperty("Labels").put(DrainDeadline.ONCE_LABEL, deadline);
     }
-    if (!wanted.equals(now.path("Spec"))) {
-      api.post("/nodes/" + id + "/update?version=" + now.at("/Version/Index").asLong(), wanted);
+    if (!newSpec.equals(current.path("Spec"))) {
+      api.post(
+          "/nodes/" + id + "/update?version=" + current.at("/Version/Index").asLong(), newSpec);
     }
   }
 

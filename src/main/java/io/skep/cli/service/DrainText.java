@@ -2,7 +2,7 @@ package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.cli.output.Moment;
+import io.skep.cli.output.TimeText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,16 +14,16 @@ import java.util.stream.Collectors;
 /** Prints the plan and the progress of a node's drain. */
 final class DrainText {
   private final PrintWriter out;
-  private final Map<String, String> shown = new HashMap<>();
+  private final Map<String, String> lastStatus = new HashMap<>();
 
   DrainText(PrintWriter out) {
     this.out = out;
   }
 
-  void plan(JsonNode plan) {
+  void printPlan(JsonNode plan) {
     for (JsonNode service : plan.path("services")) {
       out.println(service.at("/service/name").asText() + ":");
-      PlanText.effects(out, service);
+      PlanText.printEffects(out, service);
       if (service.path("tasks").findValues("node").contains(plan.path("node"))) {
         out.println("tasks stay on the node until they end or can be replaced");
       } else if (service.path("moves").isEmpty()) {
@@ -54,7 +54,7 @@ final class DrainText {
   }
 
   /** Prints the drain plan without the services whose tasks a volume move relocates first. */
-  void planAfter(JsonNode plan, JsonNode move) {
+  void printPlanAfterMove(JsonNode plan, JsonNode move) {
     Set<String> moved =
         move.path("parts")
             .valueStream()
@@ -67,17 +67,17 @@ final class DrainText {
         .removeIf(each -> moved.contains(each.at("/service/name").asText()));
     out.println("Then " + plan.path("name").asText() + " is drained.");
     if (!rest.path("services").isEmpty()) {
-      plan(rest);
+      printPlan(rest);
     }
     out.flush();
   }
 
   /** Prints a line for each task whose status has changed since the last call. */
-  void changes(JsonNode progress) {
+  void printChanges(JsonNode progress) {
     for (JsonNode task : progress.path("tasks")) {
-      String reason = Moment.inSentence(task.path("reason").asText());
+      String reason = TimeText.localizeTimes(task.path("reason").asText());
       String phase = task.path("phase").asText();
-      String words =
+      String status =
           switch (phase) {
             case "waiting" -> reason;
             case "moved" ->
@@ -86,14 +86,14 @@ final class DrainText {
             case "unreplaced" -> "stopped; " + reason;
             default -> phase + (reason.isEmpty() ? "" : "; " + reason);
           };
-      if (!words.equals(shown.put(task.path("task").asText(), words))) {
-        out.println(name(task) + ": " + words);
+      if (!status.equals(lastStatus.put(task.path("task").asText(), status))) {
+        out.println(name(task) + ": " + status);
       }
     }
     out.flush();
   }
 
-  void end(JsonNode progress) {
+  void printEnd(JsonNode progress) {
     String state = progress.path("state").asText();
     out.println(
         progress.path("name").asText() + " is " + (state.equals("none") ? "not drained" : state));

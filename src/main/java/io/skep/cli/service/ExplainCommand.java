@@ -5,8 +5,8 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.network.ExplainNetworkCommand;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.TimeText;
 import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -41,33 +41,36 @@ public final class ExplainCommand implements Callable<Integer> {
       throw new CommandFailed("explain: a task or service is missing (see 'skep explain --help')");
     }
     try (ApiClient apiClient = apiClientOptions.connect()) {
-      JsonNode answer = apiClient.get("/skep/v1/tasks/" + UrlText.encode(task) + "/explain");
+      JsonNode response = apiClient.get("/skep/v1/tasks/" + UrlText.encode(task) + "/explain");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
+        out.println(response.toPrettyString());
       } else {
-        print(out, answer);
+        print(out, response);
       }
       out.flush();
       return 0;
     }
   }
 
-  private static void print(PrintWriter out, JsonNode answer) {
+  private static void print(PrintWriter out, JsonNode response) {
     out.printf(
         "%s: %s%s%n",
-        answer.path("name").asText(),
-        answer.path("state").asText().toUpperCase(Locale.ROOT),
-        answer.has("error") ? "  " + Moment.inSentence(answer.path("error").asText()) : "");
-    if (answer.has("schedule")) {
-      out.println(nextRun(answer.path("schedule")));
+        response.path("name").asText(),
+        response.path("state").asText().toUpperCase(Locale.ROOT),
+        response.has("error")
+            ? "  " + TimeText.localizeTimes(response.path("error").asText())
+            : "");
+    if (response.has("schedule")) {
+      out.println(nextRun(response.path("schedule")));
     }
     out.println(
-        answer.path("source").asText().equals("journal")
-            ? "The nodes when it was placed, " + Moment.whole(answer.at("/decision/time").asText())
+        response.path("source").asText().equals("journal")
+            ? "The nodes when it was placed, "
+                + TimeText.dateTime(response.at("/decision/time").asText())
             : "The nodes now:");
-    printNodes(out, answer);
-    for (JsonNode network : answer.path("networks")) {
+    printNodes(out, response);
+    for (JsonNode network : response.path("networks")) {
       out.printf(
           "In network %s: %s%n",
           network.path("network").asText(),
@@ -81,19 +84,19 @@ public final class ExplainCommand implements Callable<Integer> {
     return "Next run: %s, by the schedule '%s' in %s%s"
         .formatted(
             schedule.hasNonNull("nextRun")
-                ? Moment.whole(schedule.path("nextRun").asText())
+                ? TimeText.dateTime(schedule.path("nextRun").asText())
                 : "never",
             schedule.path("cron").asText(),
             schedule.path("timezone").asText(),
             schedule.path("overdue").asBoolean() ? "; it waits for the present run" : "");
   }
 
-  private static void printNodes(PrintWriter out, JsonNode answer) {
+  private static void printNodes(PrintWriter out, JsonNode response) {
     Table table = new Table("NODE", "RANK", "SAME SERVICE", "ALL TASKS", "FAILURES", "WHY");
-    for (JsonNode node : answer.path("nodes")) {
+    for (JsonNode node : response.path("nodes")) {
       JsonNode ranking = node.path("ranking");
       table.add(
-          name(node, answer.path("nodes")),
+          name(node, response.path("nodes")),
           node.path("rank").asText("-"),
           ranking.path("tasksOfService").asText(),
           ranking.path("tasks").asText(),
@@ -103,7 +106,7 @@ public final class ExplainCommand implements Callable<Integer> {
     table.print(out);
   }
 
-  private static String brief(String id) {
+  private static String shortId(String id) {
     return id.substring(0, Math.min(7, id.length()));
   }
 
@@ -114,27 +117,27 @@ public final class ExplainCommand implements Callable<Integer> {
       same += each.path("hostname").equals(node.path("hostname")) ? 1 : 0;
     }
     String hostname = node.path("hostname").asText();
-    return same > 1 ? hostname + " (" + brief(node.path("id").asText()) + ")" : hostname;
+    return same > 1 ? hostname + " (" + shortId(node.path("id").asText()) + ")" : hostname;
   }
 
   private static String why(JsonNode node) {
-    List<String> words = new ArrayList<>();
+    List<String> reasons = new ArrayList<>();
     for (JsonNode check : node.path("filters")) {
       if (!check.path("passes").asBoolean()) {
-        words.add(check.path("reason").asText());
+        reasons.add(check.path("reason").asText());
       }
     }
-    if (words.isEmpty()) {
-      words.add(node.path("chosen").asBoolean() ? "chosen" : "fits");
+    if (reasons.isEmpty()) {
+      reasons.add(node.path("chosen").asBoolean() ? "chosen" : "fits");
     }
-    for (JsonNode branch : node.at("/ranking/spread")) {
-      words.add(
+    for (JsonNode spread : node.at("/ranking/spread")) {
+      reasons.add(
           "%s=%s has %s"
               .formatted(
-                  branch.path("preference").asText(),
-                  branch.path("value").asText(),
-                  branch.path("tasks").asText()));
+                  spread.path("preference").asText(),
+                  spread.path("value").asText(),
+                  spread.path("tasks").asText()));
     }
-    return String.join("; ", words);
+    return String.join("; ", reasons);
   }
 }

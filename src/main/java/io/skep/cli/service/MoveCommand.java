@@ -71,15 +71,15 @@ public final class MoveCommand implements Callable<Integer> {
             .put("address", address)
             .put("dataPathAddress", dataPath);
     managers.forEach(body.putArray("managers")::add);
-    String ask = body.toString();
+    String requestBody = body.toString();
     try (ApiClient apiClient = apiClientOptions.onlyFirstHost().connect();
-        Response moved = apiClient.send(Request.Method.POST, "/skep/v1/address", ask)) {
-      JsonNode answer = PlainJson.MAPPER.readTree(moved.getBody());
+        Response response = apiClient.send(Request.Method.POST, "/skep/v1/address", requestBody)) {
+      JsonNode result = PlainJson.MAPPER.readTree(response.getBody());
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           apiClientOptions.json
-              ? answer.toPrettyString()
-              : "This node advertises " + answer.path("address").asText() + " now.");
+              ? result.toPrettyString()
+              : "This node advertises " + result.path("address").asText() + " now.");
       if (!apiClientOptions.json && !managers.isEmpty()) {
         out.println(
             "It looks for managers at "

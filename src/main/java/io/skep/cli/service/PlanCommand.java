@@ -43,14 +43,14 @@ public final class PlanCommand {
   @Command(name = "create", description = "Plan a new service.")
   int create(
       @Mixin ApiClientOptions apiClientOptions,
-      @Option(names = "--spec", required = true, paramLabel = "FILE", description = SPEC)
+      @Option(names = "--spec", required = true, paramLabel = "FILE", description = SPEC_HELP)
           Path file) {
-    try (ApiClient apiClient = api(apiClientOptions)) {
-      return answer(apiClient, apiClientOptions, "/services/create?dryRun=true", read(file));
+    try (ApiClient apiClient = connect(apiClientOptions)) {
+      return postAndPrint(apiClient, apiClientOptions, "/services/create?dryRun=true", read(file));
     }
   }
 
-  private static final String SPEC =
+  private static final String SPEC_HELP =
       "a file with the service's spec, in the JSON format of Docker's API";
 
   @Command(name = "update", description = "Plan an update of a service.")
@@ -58,7 +58,7 @@ public final class PlanCommand {
       @Mixin ApiClientOptions apiClientOptions,
       @Mixin RevealOption reveal,
       @Parameters(paramLabel = "SERVICE", description = "the service's name or ID") String service,
-      @Option(names = "--spec", paramLabel = "FILE", description = SPEC) @Nullable Path file,
+      @Option(names = "--spec", paramLabel = "FILE", description = SPEC_HELP) @Nullable Path file,
       @Option(names = "--image", paramLabel = "IMAGE", description = "the new image")
           @Nullable String image,
       @Option(names = "--replicas", paramLabel = "N", description = "the new number of replicas")
@@ -74,26 +74,27 @@ public final class PlanCommand {
               description = "remove a placement constraint")
           @Nullable List<String> removed,
       @Option(names = "--force", description = "replace all tasks") boolean force) {
-    try (ApiClient apiClient = api(apiClientOptions)) {
-      JsonNode now = apiClient.get("/services/" + UrlText.encode(service));
-      ObjectNode wanted = file == null ? object(now.path("Spec")) : read(file);
+    try (ApiClient apiClient = connect(apiClientOptions)) {
+      JsonNode current = apiClient.get("/services/" + UrlText.encode(service));
+      ObjectNode newSpec = file == null ? object(current.path("Spec")) : read(file);
       if (image != null) {
-        wanted.withObject("/TaskTemplate/ContainerSpec").put("Image", image);
+        newSpec.withObject("/TaskTemplate/ContainerSpec").put("Image", image);
       }
       if (replicas != null) {
-        scale(wanted, replicas);
+        scale(newSpec, replicas);
       }
       if (added != null || removed != null) {
-        constrain(
-            wanted,
+        editConstraints(
+            newSpec,
             Objects.requireNonNullElse(added, List.of()),
             Objects.requireNonNullElse(removed, List.of()));
       }
       if (force) {
-        ObjectNode task = wanted.withObject("/TaskTemplate");
+        ObjectNode task = newSpec.withObject("/TaskTemplate");
         task.put("ForceUpdate", task.path("ForceUpdate").asLong() + 1);
       }
-      return answer(apiClient, apiClientOptions, reveal.in(update(now)), wanted);
+      return postAndPrint(
+          apiClient, apiClientOptions, reveal.applyTo(dryRunUpdatePath(current)), newSpec);
     }
   }
 
@@ -105,20 +106,24 @@ public final class PlanCommand {
               arity = "1..*",
               description = "a service and its new number of replicas")
           List<String> targets) {
-    try (ApiClient apiClient = api(apiClientOptions)) {
-      int worst = 0;
+    try (ApiClient apiClient = connect(apiClientOptions)) {
+      int exitCode = 0;
       for (String target : targets) {
         int equals = target.lastIndexOf('=');
         if (equals < 1 || !target.substring(equals + 1).matches("[0-9]{1,18}")) {
           throw new ParameterException(
               spec.commandLine(), target + " (expected: SERVICE=REPLICAS)");
         }
-        JsonNode now = apiClient.get("/services/" + UrlText.encode(target.substring(0, equals)));
-        ObjectNode wanted = object(now.path("Spec"));
-        scale(wanted, Long.parseLong(target.substring(equals + 1)));
-        worst = Math.max(worst, answer(apiClient, apiClientOptions, update(now), wanted));
+        JsonNode current =
+            apiClient.get("/services/" + UrlText.encode(target.substring(0, equals)));
+        ObjectNode newSpec = object(current.path("Spec"));
+        scale(newSpec, Long.parseLong(target.substring(equals + 1)));
+        exitCode =
+            Math.max(
+                exitCode,
+                postAndPrint(apiClient, apiClientOptions, dryRunUpdatePath(current), newSpec));
       }
-      return worst;
+      return exitCode;
     }
   }
 
@@ -133,10 +138,10 @@ public final class PlanCommand {
               paramLabel = "N",
               description = "the revision to go back to")
           long revision) {
-    try (ApiClient apiClient = api(apiClientOptions)) {
+    try (ApiClient apiClient = connect(apiClientOptions)) {
       String path =
           "/skep/v1/services/" + UrlText.encode(service) + "/rollback?dryRun=true&revision=";
-      return answer(apiClient, apiClientOptions, reveal.in(path + revision), null);
+      return postAndPrint(apiClient, apiClientOptions, reveal.applyTo(path + revision), null);
     }
   }
 
@@ -151,13 +156,13 @@ public final class PlanCommand {
               paramLabel = "DURATION",
               description = "plan with this deadline, as in skep drain")
           @Nullable String deadline) {
-    try (ApiClient apiClient = api(apiClientOptions)) {
+    try (ApiClient apiClient = connect(apiClientOptions)) {
       JsonNode plan = DrainCommand.plan(apiClient, node, deadline);
       apiClientOptions.print(
           spec,
           plan,
           out -> {
-            new DrainText(out).plan(plan);
+            new DrainText(out).printPlan(plan);
             out.println("nothing was changed");
           });
       return 0;
@@ -165,26 +170,27 @@ public final class PlanCommand {
   }
 
   /** As in {@code docker service update}, only an exact match removes a constraint. */
-  private static void constrain(ObjectNode wanted, List<String> added, List<String> removed) {
-    ArrayNode constraints = wanted.withArray("/TaskTemplate/Placement/Constraints");
+  private static void editConstraints(
+      ObjectNode newSpec, List<String> added, List<String> removed) {
+    ArrayNode constraints = newSpec.withArray("/TaskTemplate/Placement/Constraints");
     constraints.removeIf(each -> removed.contains(each.asText()) || added.contains(each.asText()));
     added.forEach(constraints::add);
   }
 
-  private static ApiClient api(ApiClientOptions apiClientOptions) {
+  private static ApiClient connect(ApiClientOptions apiClientOptions) {
     return apiClientOptions.connect();
   }
 
-  private static void scale(ObjectNode wanted, long replicas) {
-    if (!wanted.at("/Mode/Replicated").isObject()) {
+  private static void scale(ObjectNode newSpec, long replicas) {
+    if (!newSpec.at("/Mode/Replicated").isObject()) {
       throw new CommandFailed("scale can only be used with replicated mode");
     }
-    wanted.withObject("/Mode/Replicated").put("Replicas", replicas);
+    newSpec.withObject("/Mode/Replicated").put("Replicas", replicas);
   }
 
-  private static String update(JsonNode now) {
+  private static String dryRunUpdatePath(JsonNode current) {
     return "/services/%s/update?dryRun=true&version=%d"
-        .formatted(now.path("ID").asText(), now.at("/Version/Index").asLong());
+        .formatted(current.path("ID").asText(), current.at("/Version/Index").asLong());
   }
 
   private ObjectNode read(Path file) {
@@ -198,7 +204,7 @@ public final class PlanCommand {
     throw new CommandFailed("the spec is not a JSON object");
   }
 
-  private int answer(
+  private int postAndPrint(
       ApiClient apiClient,
       ApiClientOptions apiClientOptions,
       String path,

@@ -2,7 +2,7 @@ package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.output.ApprovalNote;
-import io.skep.cli.output.Moment;
+import io.skep.cli.output.TimeText;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 
@@ -23,10 +23,10 @@ final class PlanText {
                     plan.at("/revision/from").asText(),
                     plan.at("/revision/to").asText())
             : name + ": a new service");
-    long kept = effects(out, plan);
+    long unchanged = printEffects(out, plan);
     out.printf(
         "%d tasks stay; %s after %ss, if %s%n",
-        kept,
+        unchanged,
         plan.path("whole").asBoolean()
             ? plan.path("updateStatus").asText("settled")
             : "not settled",
@@ -37,12 +37,12 @@ final class PlanText {
     ApprovalNote.print(out, plan);
   }
 
-  private static String mark(JsonNode task) {
+  private static String canarySuffix(JsonNode task) {
     return task.path("canary").asBoolean() ? " (canary)" : "";
   }
 
   /** Prints what happens to the tasks of a service, and returns how many stay. */
-  static int effects(PrintWriter out, JsonNode plan) {
+  static int printEffects(PrintWriter out, JsonNode plan) {
     if (!plan.path("moves").isEmpty()) {
       out.printf(ROW, "AFTER", "DO", "SLOT", "NODE");
     }
@@ -52,24 +52,24 @@ final class PlanText {
           move.path("after").asText() + "s",
           move.path("action").asText(),
           move.path("slot").asText(),
-          move.path("name").asText("-") + mark(move));
+          move.path("name").asText("-") + canarySuffix(move));
     }
     for (JsonNode move : plan.path("moves")) {
       if (move.has("warning")) {
         out.printf("slot %s %s%n", move.path("slot"), move.path("warning").asText());
       }
     }
-    int kept = 0;
+    int unchanged = 0;
     for (JsonNode task : plan.path("tasks")) {
       if (task.path("action").asText().equals("wait")) {
         out.printf(
             "slot %s waits: %s%n",
-            task.path("slot") + mark(task),
-            Moment.inSentence(task.path("error").asText())
+            task.path("slot") + canarySuffix(task),
+            TimeText.localizeTimes(task.path("error").asText())
                 + (task.has("canary") ? "; it would be rolled back" : ""));
       }
-      kept += task.path("action").asText().equals("keep") ? 1 : 0;
+      unchanged += task.path("action").asText().equals("keep") ? 1 : 0;
     }
-    return kept;
+    return unchanged;
   }
 }

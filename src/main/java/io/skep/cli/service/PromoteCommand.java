@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.ApprovalNote;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -56,13 +56,13 @@ public final class PromoteCommand implements Runnable {
     String path =
         "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision);
     try (ApiClient api = options.stream()) {
-      if (consent.needsPreview(InScript.ACTS)) {
+      if (consent.needsPreview(ScriptBehavior.ACTS)) {
         JsonNode plan =
             api.post(
                 path + (revision == null ? "?" : "&") + "dryRun=true",
                 PlainJson.MAPPER.createObjectNode());
-        print(consent.text(), plan, "would replace the old tasks");
-        if (!consent.isGiven("Promote?", InScript.ACTS)) {
+        print(consent.previewWriter(), plan, "would replace the old tasks");
+        if (!consent.isGiven("Promote?", ScriptBehavior.ACTS)) {
           options.print(spec, plan, _ -> {});
           return;
         }
@@ -72,12 +72,12 @@ public final class PromoteCommand implements Runnable {
     }
   }
 
-  private static void print(PrintWriter out, JsonNode answer, String effect) {
-    for (JsonNode each : answer.path("promoted")) {
+  private static void print(PrintWriter out, JsonNode response, String effect) {
+    for (JsonNode each : response.path("promoted")) {
       out.printf(
           "%s: revision %s %s%n",
           each.path("name").asText(), each.path("revision").asText(), effect);
     }
-    ApprovalNote.print(out, answer);
+    ApprovalNote.print(out, response);
   }
 }

@@ -35,16 +35,16 @@ public final class PsCommand implements Runnable {
   public void run() {
     try (ApiClient api = options.connect()) {
       JsonNode rows = api.get("/skep/v1/overview").path("rows");
-      ArrayNode shown = PlainJson.MAPPER.createArrayNode();
+      ArrayNode tasks = PlainJson.MAPPER.createArrayNode();
       rows.valueStream()
           .filter(
               row -> row.has("container") && (all || row.path("state").asText().equals("running")))
           .sorted(Comparator.comparing(row -> row.path("name").asText()))
-          .forEach(shown::add);
+          .forEach(tasks::add);
       options.print(
           spec,
-          shown,
-          Table.of(withNodeStates(shown, rows), "container", "name", "image", "host", "state")
+          tasks,
+          Table.of(withNodeStates(tasks, rows), "container", "name", "image", "host", "state")
               ::print);
     }
   }

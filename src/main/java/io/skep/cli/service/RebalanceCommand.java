@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.ApprovalNote;
 import io.skep.cli.output.Table;
 import io.skep.model.json.PlainJson;
@@ -41,10 +41,11 @@ public final class RebalanceCommand implements Runnable {
   public void run() {
     JsonNode body = PlainJson.MAPPER.createObjectNode().putPOJO("services", services);
     try (ApiClient api = options.stream()) {
-      if (!plan && consent.needsPreview(InScript.ACTS)) {
+      if (!plan && consent.needsPreview(ScriptBehavior.ACTS)) {
         JsonNode moves = api.post("/skep/v1/rebalance?dryRun=true", body);
-        print(consent.text(), moves);
-        if (moves.path("moves").isEmpty() || !consent.isGiven("Move these tasks?", InScript.ACTS)) {
+        print(consent.previewWriter(), moves);
+        if (moves.path("moves").isEmpty()
+            || !consent.isGiven("Move these tasks?", ScriptBehavior.ACTS)) {
           options.print(spec, moves, _ -> {});
           return;
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * page. With {@code fold}, consecutive scheduled runs or scalings are merged into one line.
  */
 record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
-  static final int LARGEST = 1_000;
+  static final int MAX_PAGE_SIZE = 1_000;
 
   /** Returns the request path of a page; with no parameter set, that of all revisions. */
   String path(@Nullable Long before, @Nullable Integer limit, boolean fold) {
@@ -29,7 +29,7 @@ record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
     if (fold) {
       query.add("fold=true");
     }
-    return reveal.in("/skep/v1/services/" + UrlText.encode(service) + "/revisions" + query);
+    return reveal.applyTo("/skep/v1/services/" + UrlText.encode(service) + "/revisions" + query);
   }
 
   /** Emits a page's lines, oldest first; returns the next {@code before}, or null at the end. */

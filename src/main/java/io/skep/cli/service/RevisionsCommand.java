@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.ArchiveEnd;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.TimeText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     name = "revisions",
     description = "List the revisions of a service: who changed what and when, and the outcome.")
 public final class RevisionsCommand implements Callable<Integer> {
-  private static final int USUAL = 50;
+  private static final int DEFAULT_PAGE_SIZE = 50;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
@@ -59,7 +59,7 @@ public final class RevisionsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (all && (limit != null || before != null || (apiClientOptions.json && folds()))) {
+    if (all && (limit != null || before != null || (apiClientOptions.json && shouldFold()))) {
       throw new ParameterException(
           spec.commandLine(), "--all does not go with --limit, --before or --json --fold");
     }
@@ -67,61 +67,63 @@ public final class RevisionsCommand implements Callable<Integer> {
       RevisionPages pages = new RevisionPages(apiClient, service, reveal);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        apiClient.print(pages.path(before, limit, folds()), out);
+        apiClient.print(pages.path(before, limit, shouldFold()), out);
       } else {
         printTable(pages, out);
       }
       out.flush();
-      apiClient.noteNamesakes(service, spec.commandLine().getErr());
+      apiClient.printSameNameHint(service, spec.commandLine().getErr());
       return 0;
     }
   }
 
   /** Whether to merge consecutive runs or scalings; by default not in JSON. */
-  private boolean folds() {
+  private boolean shouldFold() {
     return fold == null ? !apiClientOptions.json : fold;
   }
 
   private void printTable(RevisionPages pages, PrintWriter out) {
-    int size = all ? RevisionPages.LARGEST : Objects.requireNonNullElse(limit, USUAL);
+    int size =
+        all ? RevisionPages.MAX_PAGE_SIZE : Objects.requireNonNullElse(limit, DEFAULT_PAGE_SIZE);
     List<String[]> rows = new ArrayList<>();
     Long next = before;
     do {
       List<String[]> page = new ArrayList<>();
-      next = pages.read(next, size, folds(), revision -> page.add(row(revision)));
+      next = pages.read(next, size, shouldFold(), revision -> page.add(row(revision)));
       rows.addAll(0, page);
     } while (all && next != null);
     Table table = new Table("REVISION", "TIME", "BY", "HOW", "ROLLOUT", "WHAT CHANGED");
     rows.forEach(table::add);
     table.print(out);
     out.flush();
-    if (next != null && pages.hasAny(next, USUAL, folds())) {
+    if (next != null && pages.hasAny(next, DEFAULT_PAGE_SIZE, shouldFold())) {
       PrintWriter err = spec.commandLine().getErr();
       err.println("There are earlier revisions; list them with --before " + next + " or --all.");
       err.flush();
     } else if (rows.isEmpty() || !rows.getFirst()[0].matches("1(-.*)?")) {
-      ArchiveEnd.of(pages.apiClient()).ifPresent(end -> end.note(spec.commandLine().getErr()));
+      ArchiveEnd.of(pages.apiClient())
+          .ifPresent(end -> end.warnIncomplete(spec.commandLine().getErr()));
     }
   }
 
   private static String[] row(JsonNode revision) {
     JsonNode first = revision.at("/folded/firstRevision");
-    JsonNode begun = revision.at("/folded/firstTime");
+    JsonNode firstTime = revision.at("/folded/firstTime");
     return new String[] {
       (first.isNumber() ? first.asText() + "-" : "") + revision.path("revision").asText(),
-      Moment.whole(revision.path("time").asText()),
-      who(revision.path("principal").asText())
+      TimeText.dateTime(revision.path("time").asText()),
+      principalName(revision.path("principal").asText())
           + (revision.has("approver")
               ? " (approved by " + revision.path("approver").asText() + ")"
               : ""),
-      how(revision),
-      rollout(revision),
+      describeOrigin(revision),
+      rolloutOutcome(revision),
       revision.path("changed").asText()
-          + (begun.isTextual() ? ", since " + Moment.whole(begun.asText()) : "")
+          + (firstTime.isTextual() ? ", since " + TimeText.dateTime(firstTime.asText()) : "")
     };
   }
 
-  private static String rollout(JsonNode revision) {
+  private static String rolloutOutcome(JsonNode revision) {
     JsonNode mode = revision.at("/spec/Mode");
     if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {
       return "-"; // A job has no rollout, though its rollback stays "started" forever.
@@ -135,11 +137,11 @@ public final class RevisionsCommand implements Callable<Integer> {
   }
 
   /** The name within a principal: {@code root} for {@code user:root(0)@ID}. */
-  private static String who(String principal) {
+  private static String principalName(String principal) {
     return principal.replaceFirst("^[a-z]+:", "").replaceFirst("@[^@.]*$", "").replace("(0)", "");
   }
 
-  private static String how(JsonNode revision) {
+  private static String describeOrigin(JsonNode revision) {
     if (revision.has("sameAs")) {
       return "back to " + revision.path("sameAs").asText();
     }

@@ -9,7 +9,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.KnownServices;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
     name = "rollback",
     description = "Roll a service back to any earlier revision; 'skep revisions' lists them.")
 public final class RollbackCommand implements Callable<Integer> {
-  private static final int LINES = 5;
-  private static final int NOT_FOUND = 404;
+  private static final int PAGE_SIZE = 5;
+  private static final int HTTP_NOT_FOUND = 404;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final Consent consent = new Consent();
@@ -56,17 +56,17 @@ public final class RollbackCommand implements Callable<Integer> {
           revision == null
               ? lastChange(new RevisionPages(apiClient, service, new RevealOption())) - 1
               : revision;
-      if (consent.needsPreview(InScript.ACTS)) {
+      if (consent.needsPreview(ScriptBehavior.ACTS)) {
         JsonNode plan =
             apiClient.call(
                 Request.Method.POST, path + "/rollback?dryRun=true&revision=" + target, "");
-        PlanText.print(consent.text(), plan);
-        if (!consent.isGiven("Roll back to revision " + target + "?", InScript.ACTS)) {
+        PlanText.print(consent.previewWriter(), plan);
+        if (!consent.isGiven("Roll back to revision " + target + "?", ScriptBehavior.ACTS)) {
           apiClientOptions.print(spec, plan, _ -> {});
           return 0;
         }
       }
-      try (Response done =
+      try (Response response =
           apiClient.send(Request.Method.POST, path + "/rollback?revision=" + target, "")) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(
@@ -77,20 +77,20 @@ public final class RollbackCommand implements Callable<Integer> {
                     .put("revision", target)
                 : service + ": rolling back to revision " + target);
         out.flush();
-        return done.getStatusCode() < 300 ? 0 : 1;
+        return response.getStatusCode() < 300 ? 0 : 1;
       }
     } catch (CommandFailed failure) {
-      if (failure.status() == NOT_FOUND && namesOnlyAStack()) {
+      if (failure.status() == HTTP_NOT_FOUND && isStackName()) {
         throw new CommandFailed(
             "%s is a stack, not a service; to revert its last deployment, run 'skep undo --stack %s'"
                 .formatted(service, service),
-            NOT_FOUND);
+            HTTP_NOT_FOUND);
       }
       throw failure;
     }
   }
 
-  private boolean namesOnlyAStack() {
+  private boolean isStackName() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
       KnownServices known = KnownServices.of(apiClient);
       return !known.ofStack(service).isEmpty()
@@ -108,7 +108,7 @@ public final class RollbackCommand implements Callable<Integer> {
       next =
           pages.read(
               next,
-              LINES,
+              PAGE_SIZE,
               true,
               line -> {
                 if (line.path("changesApplication").asBoolean(true)) {

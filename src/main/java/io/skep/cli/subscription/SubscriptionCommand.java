@@ -52,18 +52,18 @@ public final class SubscriptionCommand {
     @Override
     public Integer call() {
       try (ApiClient apiClient = apiClientOptions.connect()) {
-        JsonNode answer = apiClient.get(PATH);
+        JsonNode response = apiClient.get(PATH);
         PrintWriter out = spec.commandLine().getOut();
         if (apiClientOptions.json) {
-          out.println(answer.toPrettyString());
+          out.println(response.toPrettyString());
         } else {
           Table table = new Table("NAME", "UP TO", "UNDELIVERED", "WEBHOOK", "STATE");
-          for (JsonNode each : answer.path("subscriptions")) {
+          for (JsonNode each : response.path("subscriptions")) {
             table.add(
                 each.path("name").asText(),
                 each.path("cursor").asText(),
                 Integer.toString(each.path("undelivered").size()),
-                reveal.masking().webhook(each.path("webhook").path("url").asText("-")),
+                reveal.masking().maskWebhook(each.path("webhook").path("url").asText("-")),
                 each.has("stopped") ? "stopped: " + each.path("stopped").asText() : "active");
           }
           table.print(out);

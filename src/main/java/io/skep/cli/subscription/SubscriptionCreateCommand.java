@@ -94,9 +94,9 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect();
-        Response made =
+        Response response =
             apiClient.send(Request.Method.POST, SubscriptionCommand.PATH, body().toString())) {
-      JsonNode subscription = PlainJson.MAPPER.readTree(made.getBody());
+      JsonNode subscription = PlainJson.MAPPER.readTree(response.getBody());
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           apiClientOptions.json

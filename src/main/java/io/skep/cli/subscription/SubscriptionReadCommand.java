@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     name = "read",
     description = "Print the unacknowledged events of a subscription, and acknowledge them.")
 final class SubscriptionReadCommand implements Callable<Integer> {
-  private static final int TOGETHER = 100;
+  private static final int ACK_BATCH_SIZE = 100;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
@@ -43,15 +43,16 @@ final class SubscriptionReadCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private String last = "";
-  private int printed;
+  private String lastEventId = "";
+  private int printedCount;
 
   @Override
   public Integer call() {
     String query = "?told=true" + (follow ? "&follow=true" : "");
     try (ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.open(SubscriptionCommand.path(name) + "/events" + query)) {
-      last = ServerSentEvents.read(response.getBody(), (id, data) -> print(apiClient, id, data));
+      lastEventId =
+          ServerSentEvents.read(response.getBody(), (id, data) -> print(apiClient, id, data));
       acknowledge(apiClient);
       return 0;
     } catch (IOException e) {
@@ -70,16 +71,16 @@ final class SubscriptionReadCommand implements Callable<Integer> {
       throw new CommandFailed("not an event: " + id + " " + data);
     }
     out.flush();
-    last = id;
-    printed++;
-    if (follow || printed % TOGETHER == 0) {
+    lastEventId = id;
+    printedCount++;
+    if (follow || printedCount % ACK_BATCH_SIZE == 0) {
       acknowledge(apiClient);
     }
   }
 
   private void acknowledge(ApiClient apiClient) {
-    if (!peek && !last.isEmpty()) {
-      String path = SubscriptionCommand.path(name) + "/ack?index=" + last;
+    if (!peek && !lastEventId.isEmpty()) {
+      String path = SubscriptionCommand.path(name) + "/ack?index=" + lastEventId;
       apiClient.send(Request.Method.POST, path, "").close();
     }
   }

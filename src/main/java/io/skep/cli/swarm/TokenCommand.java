@@ -63,13 +63,13 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
-      ObjectNode ask = PlainJson.MAPPER.createObjectNode();
-      ask.put("role", role)
+      ObjectNode body = PlainJson.MAPPER.createObjectNode();
+      body.put("role", role)
           .put("ttlSeconds", Lifetime.of("ttl", ttl).toSeconds())
           .put("uses", uses);
       try (ApiClient apiClient = apiClientOptions.connect();
-          Response made = apiClient.send(Request.Method.POST, PATH, ask.toString())) {
-        JsonNode token = PlainJson.MAPPER.readTree(made.getBody());
+          Response response = apiClient.send(Request.Method.POST, PATH, body.toString())) {
+        JsonNode token = PlainJson.MAPPER.readTree(response.getBody());
         print(spec, apiClientOptions.json ? token.toPrettyString() : token.path("token").asText());
         return 0;
       } catch (IOException e) {
@@ -90,20 +90,20 @@ public final class TokenCommand {
     @Override
     public Integer call() {
       try (ApiClient apiClient = apiClientOptions.connect()) {
-        JsonNode answer = apiClient.get(PATH);
+        JsonNode response = apiClient.get(PATH);
         if (apiClientOptions.json) {
-          print(spec, answer.toPrettyString());
+          print(spec, response.toPrettyString());
           return 0;
         }
         PrintWriter out = spec.commandLine().getOut();
         out.printf(ROW, "ID", "ROLE", "USED", "EXPIRES", "OPEN");
-        for (JsonNode token : answer.path("tokens")) {
+        for (JsonNode token : response.path("tokens")) {
           out.printf(
               ROW,
               token.path("id").asText(),
               token.path("role").asText(),
               token.path("usedBy").size() + "/" + token.path("uses").asText(),
-              seconds(token.path("expiresAt").asText()),
+              truncateToSeconds(token.path("expiresAt").asText()),
               token.path("open").asBoolean() ? "yes" : "no");
         }
         out.flush();
@@ -111,7 +111,7 @@ public final class TokenCommand {
       }
     }
 
-    private static String seconds(String time) {
+    private static String truncateToSeconds(String time) {
       return time.length() > 19 ? time.substring(0, 19) + "Z" : time;
     }
   }
@@ -132,14 +132,14 @@ public final class TokenCommand {
         return 0;
       }
       try (ApiClient apiClient = apiClientOptions.connect();
-          Response done =
+          Response response =
               apiClient.send(Request.Method.DELETE, PATH + "/" + UrlText.encode(id), "")) {
         print(
             spec,
             apiClientOptions.json
                 ? PlainJson.MAPPER.createObjectNode().put("id", id).toString()
                 : id);
-        return done.getStatusCode() < 300 ? 0 : 1;
+        return response.getStatusCode() < 300 ? 0 : 1;
       }
     }
   }

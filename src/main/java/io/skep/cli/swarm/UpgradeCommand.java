@@ -6,10 +6,10 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.InScript;
+import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.hosts.MaintenanceOptions;
 import io.skep.cli.hosts.NodeUpgrades;
 import io.skep.cli.hosts.PackageOptions;
-import io.skep.cli.hosts.UpkeepOptions;
 import io.skep.cli.output.Table;
 import io.skep.model.Release;
 import io.skep.model.UrlText;
@@ -34,7 +34,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Mixin private final Consent consent = new Consent();
 
   @Mixin private final PackageOptions packages = new PackageOptions();
-  @Mixin private final UpkeepOptions upkeep = new UpkeepOptions();
+  @Mixin private final MaintenanceOptions upkeep = new MaintenanceOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -67,16 +67,16 @@ public final class UpgradeCommand implements Callable<Integer> {
     if (step.equals("nodes")) {
       return new NodeUpgrades(spec, options, consent, packages, upkeep).run(nodes);
     }
-    if (packages.isGiven() || !nodes.isEmpty()) {
+    if (packages.hasAnyOption() || !nodes.isEmpty()) {
       throw new CommandFailed(
           "a package or a node with " + step + " (expected: skep upgrade nodes)");
     }
     try (ApiClient api = options.connect()) {
       if (step.equals("defaults")) {
-        return adopt(api);
+        return adoptDefaults(api);
       }
-      if (step.equals("finish") && consent.needsPreview(InScript.ACTS)) {
-        print(api.get("/skep/v1/upgrade"), consent.text());
+      if (step.equals("finish") && consent.needsPreview(ScriptBehavior.ACTS)) {
+        print(api.get("/skep/v1/upgrade"), consent.previewWriter());
         if (!consent.allows("turn the new features on, after which no node can be downgraded")) {
           return 0;
         }
@@ -94,7 +94,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
   }
 
-  private int adopt(ApiClient api) {
+  private int adoptDefaults(ApiClient api) {
     JsonNode status = api.get("/skep/v1/upgrade");
     if (!status.has("defaults")) {
       throw new CommandFailed(
@@ -102,7 +102,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
     String path = "/skep/v1/upgrade/defaults?release=" + UrlText.encode(release);
     JsonNode plan = api.call(Request.Method.POST, path + "&dryRun=true", "");
-    PrintWriter text = consent.text();
+    PrintWriter text = consent.previewWriter();
     for (JsonNode change : plan.path("changes")) {
       text.println(change.path("subject").asText());
       text.println("  now:   " + change.path("now").asText());
@@ -114,7 +114,7 @@ public final class UpgradeCommand implements Callable<Integer> {
       options.print(
           spec, plan, out -> out.println("This would " + action + ". Nothing was changed."));
     } else if (plan.path("from").asText().equals(to)
-        || consent.allows(action, InScript.ASKS_OR_FAILS)) {
+        || consent.allows(action, ScriptBehavior.ASKS_OR_FAILS)) {
       options.print(
           spec,
           api.call(Request.Method.POST, path, ""),
@@ -129,7 +129,9 @@ public final class UpgradeCommand implements Callable<Integer> {
     out.printf(
         "The swarm writes format %d. %s%n",
         format,
-        format < status.path("newest").asInt() ? wayBack(status) : "The upgrade is finished.");
+        format < status.path("newest").asInt()
+            ? describeDowngrade(status)
+            : "The upgrade is finished.");
     status.path("suspended").forEach(each -> out.println(each.asText()));
     if (!status.path("newerDefaults").isEmpty()) {
       out.printf(
@@ -138,7 +140,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
   }
 
-  private static String wayBack(JsonNode status) {
+  private static String describeDowngrade(JsonNode status) {
     String oldest = status.path("oldestVersion").asText();
     JsonNode closedBy = status.path("closedBy");
     if (oldest.isEmpty()) {

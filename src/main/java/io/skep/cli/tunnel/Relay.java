@@ -13,24 +13,24 @@ import java.nio.channels.SocketChannel;
 
 /** A proxy that relays each connection to a local socket over its own upstream connection. */
 final class Relay {
-  private static final int PIECE = 64 << 10;
+  private static final int BUFFER_BYTES = 64 << 10;
 
   /** An upstream connection: its streams, how to half-close it, and how to close it. */
-  record Peer(InputStream in, OutputStream out, Closeable endOutput, Closeable end) {
+  record Peer(InputStream in, OutputStream out, Closeable outputCloser, Closeable closer) {
     static Peer of(Process process) {
       OutputStream out = process.getOutputStream();
       return new Peer(process.getInputStream(), out, out, process::destroy);
     }
   }
 
-  interface Starter {
-    Peer start() throws IOException;
+  interface Connector {
+    Peer connect() throws IOException;
   }
 
   private Relay() {}
 
   /** Listens on the address until the returned channel is closed. */
-  static ServerSocketChannel listen(SocketAddress address, Starter starter) throws IOException {
+  static ServerSocketChannel listen(SocketAddress address, Connector connector) throws IOException {
     ServerSocketChannel server =
         ServerSocketChannel.open(
             address instanceof UnixDomainSocketAddress
@@ -42,30 +42,30 @@ final class Relay {
       server.close();
       throw new IOException("cannot listen on " + address + ": " + e.getMessage(), e);
     }
-    Thread.ofPlatform().daemon().start(() -> accept(server, starter));
+    Thread.ofPlatform().daemon().start(() -> accept(server, connector));
     return server;
   }
 
-  private static void accept(ServerSocketChannel server, Starter starter) {
+  private static void accept(ServerSocketChannel server, Connector connector) {
     try (server) {
       while (server.isOpen()) {
         SocketChannel client = server.accept();
-        Thread.ofPlatform().daemon().start(() -> serve(client, starter));
+        Thread.ofPlatform().daemon().start(() -> serve(client, connector));
       }
     } catch (IOException _) {
       // The channel was closed.
     }
   }
 
-  private static void serve(SocketChannel client, Starter starter) {
+  private static void serve(SocketChannel client, Connector connector) {
     try (client) {
-      Peer peer = starter.start();
+      Peer peer = connector.connect();
       Thread.ofPlatform().daemon().start(() -> send(client, peer));
-      try (Closeable _ = peer.end()) {
+      try (Closeable _ = peer.closer()) {
         InputStream in = peer.in();
-        byte[] piece = new byte[PIECE];
-        for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-          ByteBuffer rest = ByteBuffer.wrap(piece, 0, count);
+        byte[] bytes = new byte[BUFFER_BYTES];
+        for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+          ByteBuffer rest = ByteBuffer.wrap(bytes, 0, count);
           while (rest.hasRemaining()) {
             client.write(rest);
           }
@@ -78,12 +78,12 @@ final class Relay {
 
   /** Copies client to peer, then only half-closes, as the client may still await a response. */
   private static void send(SocketChannel client, Peer peer) {
-    try (Closeable _ = peer.endOutput()) {
+    try (Closeable _ = peer.outputCloser()) {
       OutputStream out = peer.out();
-      byte[] piece = new byte[PIECE];
-      ByteBuffer buffer = ByteBuffer.wrap(piece);
+      byte[] bytes = new byte[BUFFER_BYTES];
+      ByteBuffer buffer = ByteBuffer.wrap(bytes);
       while (client.read(buffer.clear()) >= 0) {
-        out.write(piece, 0, buffer.position());
+        out.write(bytes, 0, buffer.position());
         out.flush();
       }
     } catch (IOException _) {

@@ -2,7 +2,7 @@ package io.skep.cli.tunnel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skep.cli.tunnel.SshProcesses.Started;
+import io.skep.cli.tunnel.SshProcesses.SshProcess;
 import io.skep.files.Directories;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,24 +28,24 @@ import org.jspecify.annotations.Nullable;
 public final class RootShell implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_OUTPUT_BYTES = 1 << 20;
-  private static final String MARK = "skep-login";
+  private static final String MARKER = "skep-login";
 
   /** Prints the user and the connection's addresses, and keeps the SSH connection open. */
-  private static final String GREETING =
-      "sh -c 'echo " + MARK + " $(id -un) $(id -u) $SSH_CONNECTION; exec cat >/dev/null'";
+  private static final String LOGIN_COMMAND =
+      "sh -c 'echo " + MARKER + " $(id -un) $(id -u) $SSH_CONNECTION; exec cat >/dev/null'";
 
-  private static final String DIAL =
+  private static final String DIAL_COMMAND =
       "exec docker --host unix:///run/skep/skep.sock system dial-stdio";
 
   private final SshAddress address;
-  private final Path folder;
+  private final Path tempDir;
   private final SshProcesses ssh;
   private final ServerSocketChannel listener;
-  private volatile @Nullable Started login;
+  private volatile @Nullable SshProcess login;
   private volatile String user = "";
   private volatile String serverAddress = "";
   private volatile int serverPort = 22;
-  private volatile String sudo = "";
+  private volatile String sudoPrefix = "";
   private volatile String password = "";
 
   /** The exit code of a script, its standard output, and its standard error as one line. */
@@ -54,20 +54,21 @@ public final class RootShell implements AutoCloseable {
   /** Does not log in yet. A shutdown hook closes the shell. */
   public RootShell(SshAddress address, Map<String, String> environment) throws IOException {
     this.address = address;
-    this.folder = Files.createTempDirectory("skep");
-    this.ssh = new SshProcesses(address, environment, folder.resolve("c"), CONNECT_TIMEOUT);
+    this.tempDir = Files.createTempDirectory("skep");
+    this.ssh = new SshProcesses(address, environment, tempDir.resolve("c"), CONNECT_TIMEOUT);
     this.listener =
         Relay.listen(
-            UnixDomainSocketAddress.of(socket()), () -> Relay.Peer.of(start(DIAL).process()));
+            UnixDomainSocketAddress.of(socket()),
+            () -> Relay.Peer.of(start(DIAL_COMMAND).process()));
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
   /** Returns the local socket that is proxied to the remote daemon. */
   public Path socket() {
-    return folder.resolve("s");
+    return tempDir.resolve("s");
   }
 
-  public String user() {
+  public String loginUser() {
     return user;
   }
 
@@ -86,69 +87,70 @@ public final class RootShell implements AutoCloseable {
    * @param askPassword prompts for the sudo password if one is needed; empty if it cannot prompt
    */
   public synchronized void open(Supplier<Optional<String>> askPassword) throws IOException {
-    Started present = login;
-    if (present != null && present.process().isAlive()) {
+    SshProcess current = login;
+    if (current != null && current.process().isAlive()) {
       return;
     }
-    Started started = ssh.login(GREETING);
+    SshProcess started = ssh.login(LOGIN_COMMAND);
     String line = Objects.requireNonNullElse(started.process().inputReader(UTF_8).readLine(), "");
-    List<String> words = List.of(line.split(" ", -1));
-    if (!words.getFirst().equals(MARK) || words.size() < 3) {
+    List<String> fields = List.of(line.split(" ", -1));
+    if (!fields.getFirst().equals(MARKER) || fields.size() < 3) {
       started.process().destroy();
       throw new IOException(
           line.isEmpty()
-              ? started.words()
+              ? started.errorMessage()
               : "the login prints '" + line + "' (expected: a shell that prints nothing)");
     }
     login = started;
-    user = words.get(1);
-    serverAddress = words.size() > 5 ? words.get(5) : "";
-    if (words.size() > 6 && words.get(6).matches("\\d{1,5}")) {
-      serverPort = Integer.parseInt(words.get(6));
+    user = fields.get(1);
+    serverAddress = fields.size() > 5 ? fields.get(5) : "";
+    if (fields.size() > 6 && fields.get(6).matches("\\d{1,5}")) {
+      serverPort = Integer.parseInt(fields.get(6));
     }
-    if (!words.get(2).equals("0") && sudo.isEmpty()) {
+    if (!fields.get(2).equals("0") && sudoPrefix.isEmpty()) {
       becomeRoot(askPassword);
     }
   }
 
   /** With -k, sudo prompts always or never, so the password never reaches a script's input. */
   private void becomeRoot(Supplier<Optional<String>> askPassword) throws IOException {
-    sudo = "sudo -k -n ";
-    Result trial = run("true", InputStream.nullInputStream());
-    Optional<String> given =
-        trial.exit() == 1 ? askPassword.get().filter(it -> !it.isEmpty()) : Optional.empty();
-    if (given.isPresent()) {
-      sudo = "sudo -k -S -p '' ";
-      password = given.get() + "\n";
-      trial = run("true", InputStream.nullInputStream());
+    sudoPrefix = "sudo -k -n ";
+    Result probe = run("true", InputStream.nullInputStream());
+    Optional<String> entered =
+        probe.exit() == 1 ? askPassword.get().filter(it -> !it.isEmpty()) : Optional.empty();
+    if (entered.isPresent()) {
+      sudoPrefix = "sudo -k -S -p '' ";
+      password = entered.get() + "\n";
+      probe = run("true", InputStream.nullInputStream());
     }
-    if (trial.exit() != 0) {
-      sudo = "";
+    if (probe.exit() != 0) {
+      sudoPrefix = "";
       password = "";
       disconnect();
       throw new IOException(
           "%s cannot become root: %s (expected: root, or a user with sudo; a password needs a terminal)"
-              .formatted(user, trial.err()));
+              .formatted(user, probe.err()));
     }
   }
 
   /** Closes the SSH connection, as before a reboot. {@link #open} reconnects. */
   public synchronized void disconnect() {
-    Started present = login;
-    if (present != null) {
-      present.process().destroy();
-      var _ = present.status();
+    SshProcess current = login;
+    if (current != null) {
+      current.process().destroy();
+      var _ = current.exitCode();
     }
   }
 
   /** Sends the script in Base64, because the login shell may quote differently from sh. */
-  private Started start(String script) throws IOException {
-    Started present = login;
-    if (present == null || !present.process().isAlive()) {
+  private SshProcess start(String script) throws IOException {
+    SshProcess current = login;
+    if (current == null || !current.process().isAlive()) {
       throw new IOException("the connection to " + address.login() + " is lost");
     }
     String encoded = Base64.getEncoder().encodeToString(script.getBytes(UTF_8));
-    Started started = ssh.session(sudo + "sh -c 'eval \"$(echo " + encoded + " | base64 -d)\"'");
+    SshProcess started =
+        ssh.session(sudoPrefix + "sh -c 'eval \"$(echo " + encoded + " | base64 -d)\"'");
     started.process().getOutputStream().write(password.getBytes(UTF_8));
     started.process().getOutputStream().flush();
     return started;
@@ -156,7 +158,7 @@ public final class RootShell implements AutoCloseable {
 
   /** Runs an sh script with this input. Other users of both hosts can see the script's text. */
   public Result run(String script, InputStream input) throws IOException {
-    Started started = start(script);
+    SshProcess started = start(script);
     Process process = started.process();
     Thread.ofPlatform()
         .daemon()
@@ -172,7 +174,7 @@ public final class RootShell implements AutoCloseable {
       String text = new String(out.readNBytes(MAX_OUTPUT_BYTES), UTF_8);
       out.transferTo(OutputStream.nullOutputStream());
       int exit = process.onExit().join().exitValue();
-      return new Result(exit, text, exit == 0 ? "" : started.words());
+      return new Result(exit, text, exit == 0 ? "" : started.errorMessage());
     }
   }
 
@@ -180,8 +182,8 @@ public final class RootShell implements AutoCloseable {
   public void close() {
     try {
       listener.close();
-      ssh.endAll();
-      Directories.delete(folder);
+      ssh.stopAll();
+      Directories.delete(tempDir);
     } catch (IOException _) {
       // Only a temporary directory is left behind.
     }

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
  * {@link java.net.URI}, which rejects the underscores that ssh host aliases may contain.
  */
 public record SshAddress(String user, String host, String port, String socket) {
-  public static final String FORM = "ssh://[USER@]HOST[:PORT][/SOCKET]";
+  public static final String SYNTAX = "ssh://[USER@]HOST[:PORT][/SOCKET]";
 
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final Pattern ADDRESS =
       Pattern.compile(
           "ssh://(?:([^/:?#]*)@)?(?:\\[([\\w:.%]+)]|(\\w[\\w.+-]*))(?::(\\d{0,5}))?(/[^?#]*)?");
@@ -63,32 +63,32 @@ public record SshAddress(String user, String host, String port, String socket) {
   private boolean isValid() {
     return USER.matcher(user).matches()
         && host.matches("[\\w:][\\w:.%+-]*")
-        && (port.isEmpty() || (Integer.parseInt(port) > 0 && Integer.parseInt(port) <= LAST_PORT))
+        && (port.isEmpty() || (Integer.parseInt(port) > 0 && Integer.parseInt(port) <= MAX_PORT))
         && socket.chars().noneMatch(Character::isISOControl);
   }
 
   /** Returns the arguments of ssh that name the user, the port and the host. */
   List<String> destination() {
-    List<String> words = new ArrayList<>();
+    List<String> arguments = new ArrayList<>();
     if (!user.isEmpty()) {
-      words.addAll(List.of("-l", user));
+      arguments.addAll(List.of("-l", user));
     }
     if (!port.isEmpty()) {
-      words.addAll(List.of("-p", port));
+      arguments.addAll(List.of("-p", port));
     }
-    words.addAll(List.of("--", host));
-    return words;
+    arguments.addAll(List.of("--", host));
+    return arguments;
   }
 
   /** Returns the remote shell command that connects its stdin and stdout to the socket. */
-  String dial() {
+  String dialCommand() {
     String path = socket.matches("[\\w/.-]*") ? socket : "'" + socket.replace("'", "'\\''") + "'";
     return "docker "
         + (socket.isEmpty() ? "" : "--host unix://" + path + " ")
         + "system dial-stdio";
   }
 
-  SshAddress at(String otherSocket) {
+  SshAddress withSocket(String otherSocket) {
     return new SshAddress(user, host, port, otherSocket);
   }
 }

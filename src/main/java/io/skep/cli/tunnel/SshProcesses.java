@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class SshProcesses {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final int MOST_WORDS = 4096;
+  private static final int MAX_STDERR_LENGTH = 4096;
 
   /** Ignores SIGINT: Control-C reaches ssh too, but {@code skep run} still needs the connection. */
-  private static final String LOGIN = "trap '' INT; exec ssh \"$@\"";
+  private static final String LOGIN_SCRIPT = "trap '' INT; exec ssh \"$@\"";
 
   /** A session's ssh handles SIGINT even if it is ignored, so it leaves the process group. */
-  private static final String SESSION =
+  private static final String SESSION_SCRIPT =
       """
       command -v setsid >/dev/null && exec setsid ssh "$@"
       command -v perl >/dev/null && exec perl -MPOSIX -e 'setsid; exec @ARGV' ssh "$@"
@@ -39,22 +39,22 @@ final class SshProcesses {
 
   private final SshAddress address;
   private final Map<String, String> environment;
-  private final Path control;
+  private final Path controlSocket;
   private final Duration connectTimeout;
   private final Set<Process> running = ConcurrentHashMap.newKeySet();
-  private @Nullable Boolean userShares;
-  private boolean ended;
+  private @Nullable Boolean userMultiplexes;
+  private boolean stopped;
 
   /** An ssh process, and its standard error, which is complete when the process ends. */
-  record Started(Process process, CompletableFuture<String> said) {
+  record SshProcess(Process process, CompletableFuture<String> stderr) {
     /** Waits briefly for a failed process to end, and returns its standard error as one line. */
-    String words() {
-      String words = said.copy().completeOnTimeout("", 5, TimeUnit.SECONDS).join();
-      return words.isEmpty() ? "ssh has ended without a message" : words;
+    String errorMessage() {
+      String message = stderr.copy().completeOnTimeout("", 5, TimeUnit.SECONDS).join();
+      return message.isEmpty() ? "ssh has ended without a message" : message;
     }
 
     /** Waits briefly for the process to end, and returns the exit code; -1 if it still runs. */
-    int status() {
+    int exitCode() {
       return process
           .onExit()
           .thenApply(Process::exitValue)
@@ -64,37 +64,44 @@ final class SshProcesses {
   }
 
   SshProcesses(
-      SshAddress address, Map<String, String> environment, Path control, Duration connectTimeout) {
+      SshAddress address,
+      Map<String, String> environment,
+      Path controlSocket,
+      Duration connectTimeout) {
     this.connectTimeout = connectTimeout;
     this.address = address;
     this.environment = environment;
-    this.control = control;
+    this.controlSocket = controlSocket;
   }
 
   /** Logs in, with ssh's prompts on the terminal, and runs a command. */
-  Started login(String command) throws IOException {
+  SshProcess login(String command) throws IOException {
     List<String> options = new ArrayList<>();
-    if (!userShares()) {
-      Files.deleteIfExists(control);
+    if (!userMultiplexes()) {
+      Files.deleteIfExists(controlSocket);
       options.addAll(List.of("-o", "ControlMaster=yes", "-o", "ControlPersist=no"));
     }
-    return start(LOGIN, shared(options), List.of(command));
+    return start(LOGIN_SCRIPT, withCommonOptions(options), List.of(command));
   }
 
   /** Runs a command over the login's connection. */
-  Started session(String command) throws IOException {
-    return start(SESSION, shared(List.of("-o", "ControlMaster=no")), List.of(command));
+  SshProcess session(String command) throws IOException {
+    return start(
+        SESSION_SCRIPT, withCommonOptions(List.of("-o", "ControlMaster=no")), List.of(command));
   }
 
   /** Connects to {@code HOST:PORT} from the remote host, over the login's connection. */
-  Started forward(String target) throws IOException {
-    return start(SESSION, shared(List.of("-o", "ControlMaster=no", "-W", target)), List.of());
+  SshProcess forward(String target) throws IOException {
+    return start(
+        SESSION_SCRIPT,
+        withCommonOptions(List.of("-o", "ControlMaster=no", "-W", target)),
+        List.of());
   }
 
-  private List<String> shared(List<String> options) throws IOException {
+  private List<String> withCommonOptions(List<String> options) throws IOException {
     List<String> all = new ArrayList<>(options);
-    if (!userShares()) {
-      all.addAll(List.of("-S", control.toString()));
+    if (!userMultiplexes()) {
+      all.addAll(List.of("-S", controlSocket.toString()));
     }
     // Override ssh settings that are meant for the user's interactive shells.
     for (String setting :
@@ -111,24 +118,24 @@ final class SshProcesses {
   }
 
   /** Whether the user's ssh settings already provide a persistent shared connection. */
-  private synchronized boolean userShares() throws IOException {
-    if (userShares == null) {
-      Process query = start(LOGIN, List.of("-G"), List.of()).process();
+  private synchronized boolean userMultiplexes() throws IOException {
+    if (userMultiplexes == null) {
+      Process query = start(LOGIN_SCRIPT, List.of("-G"), List.of()).process();
       query.getOutputStream().close();
       List<String> settings =
           new String(query.getInputStream().readAllBytes(), UTF_8).lines().toList();
       boolean persists =
           !settings.contains("controlmaster false") && !settings.contains("controlpersist no");
-      userShares =
+      userMultiplexes =
           settings.stream()
               .filter(line -> line.startsWith("controlpath "))
               .map(line -> Path.of(line.substring(line.indexOf(' ') + 1)))
               .anyMatch(path -> Files.exists(path) || persists);
     }
-    return userShares;
+    return userMultiplexes;
   }
 
-  private Started start(String script, List<String> options, List<String> command)
+  private SshProcess start(String script, List<String> options, List<String> command)
       throws IOException {
     ProcessBuilder ssh = new ProcessBuilder("/bin/sh", "-c", script, "sh");
     ssh.command().addAll(options);
@@ -139,27 +146,27 @@ final class SshProcesses {
     }
     Process process;
     synchronized (running) {
-      if (ended) {
+      if (stopped) {
         throw new IOException("this command is ending");
       }
       process = ssh.start();
       running.add(process);
     }
     var _ = process.onExit().thenAccept(running::remove);
-    return new Started(
+    return new SshProcess(
         process,
         CompletableFuture.supplyAsync(
-            () -> words(process), work -> Thread.ofPlatform().daemon().start(work)));
+            () -> readStderr(process), work -> Thread.ofPlatform().daemon().start(work)));
   }
 
   /** Returns the end of standard error as one line, because the error follows any banner. */
-  private static String words(Process process) {
+  private static String readStderr(Process process) {
     StringBuilder text = new StringBuilder();
     try (InputStream err = process.getErrorStream()) {
-      byte[] piece = new byte[MOST_WORDS];
-      for (int count = err.read(piece); count >= 0; count = err.read(piece)) {
-        text.append(new String(piece, 0, count, UTF_8));
-        text.delete(0, Math.max(0, text.length() - MOST_WORDS));
+      byte[] buffer = new byte[MAX_STDERR_LENGTH];
+      for (int count = err.read(buffer); count >= 0; count = err.read(buffer)) {
+        text.append(new String(buffer, 0, count, UTF_8));
+        text.delete(0, Math.max(0, text.length() - MAX_STDERR_LENGTH));
       }
     } catch (IOException _) {
       // This process has killed ssh.
@@ -172,9 +179,9 @@ final class SshProcesses {
   }
 
   /** Stops all ssh processes. If the JVM is killed instead, they exit when their input closes. */
-  void endAll() {
+  void stopAll() {
     synchronized (running) {
-      ended = true;
+      stopped = true;
     }
     List<Process> all = List.copyOf(running);
     all.forEach(process -> process.toHandle().destroy());

@@ -2,7 +2,7 @@ package io.skep.cli.tunnel;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.skep.cli.tunnel.SshProcesses.Started;
+import io.skep.cli.tunnel.SshProcesses.SshProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -12,12 +12,12 @@ final class SshRoute {
   private static final int MAX_HEAD_LENGTH = 8192;
 
   /** The exit codes of a shell that cannot start docker, and of a failure of ssh itself. */
-  private static final List<Integer> NOT_STARTED = List.of(126, 127, 255);
+  private static final List<Integer> NOT_STARTED_EXIT_CODES = List.of(126, 127, 255);
 
-  private final SshAddress given;
+  private final SshAddress configured;
   private final String skepSocket;
   private final SshProcesses ssh;
-  private volatile SshAddress reached;
+  private volatile SshAddress resolved;
   private boolean wasFound;
 
   /**
@@ -26,7 +26,7 @@ final class SshRoute {
    * @param login the ssh process that found it, which keeps the connection open while it runs
    * @param head the status line and headers of the response
    */
-  record Found(Started login, String head) {
+  record FoundDaemon(SshProcess login, String head) {
     /** Returns the value of a header; empty if there is none. */
     String header(String name) {
       return head.lines()
@@ -44,14 +44,14 @@ final class SshRoute {
    *     Skep; empty to accept a Docker Engine
    */
   SshRoute(SshAddress address, String skepSocket, SshProcesses ssh) {
-    this.given = address;
-    this.reached = address;
+    this.configured = address;
+    this.resolved = address;
     this.skepSocket = skepSocket;
     this.ssh = ssh;
   }
 
   String name() {
-    return given.login();
+    return configured.login();
   }
 
   SshProcesses ssh() {
@@ -59,45 +59,49 @@ final class SshRoute {
   }
 
   /** Opens another connection to the daemon that {@link #find} found. */
-  Started dial() throws IOException {
-    return ssh.session(reached.dial());
+  SshProcess dial() throws IOException {
+    return ssh.session(resolved.dialCommand());
   }
 
   /** Logs in and finds the daemon. After one success, no other socket is tried again. */
-  Found find() throws IOException {
-    Started first = ssh.login(reached.dial());
+  FoundDaemon find() throws IOException {
+    SshProcess first = ssh.login(resolved.dialCommand());
     String head = ping(first);
     if (isSkep(head) || (skepSocket.isEmpty() && isHttp(head))) {
       wasFound = true;
-      return new Found(first, head);
+      return new FoundDaemon(first, head);
     }
     try {
       String problem = problem(first, head);
-      boolean dockerRan = isHttp(head) || (head.isEmpty() && !NOT_STARTED.contains(first.status()));
-      if (wasFound || !dockerRan || skepSocket.isEmpty() || !given.socket().isEmpty()) {
+      boolean dockerRan =
+          isHttp(head) || (head.isEmpty() && !NOT_STARTED_EXIT_CODES.contains(first.exitCode()));
+      if (wasFound || !dockerRan || skepSocket.isEmpty() || !configured.socket().isEmpty()) {
         throw new IOException(problem);
       }
-      SshAddress usual = given.at(skepSocket);
-      Started second = isHttp(head) ? ssh.session(usual.dial()) : ssh.login(usual.dial());
-      String other = ping(second);
-      if (!isSkep(other)) {
-        String also = problem(second, other);
+      SshAddress fallback = configured.withSocket(skepSocket);
+      SshProcess second =
+          isHttp(head) ? ssh.session(fallback.dialCommand()) : ssh.login(fallback.dialCommand());
+      String secondHead = ping(second);
+      if (!isSkep(secondHead)) {
+        String secondProblem = problem(second, secondHead);
         second.process().destroy();
         throw new IOException(
-            (also.equals(problem) ? also : problem + "; at " + skepSocket + ": " + also)
+            (secondProblem.equals(problem)
+                    ? secondProblem
+                    : problem + "; at " + skepSocket + ": " + secondProblem)
                 + ". If Skep runs on that host, root there can let you in by: skep context --user "
-                + (given.user().isEmpty() ? "USER" : given.user()));
+                + (configured.user().isEmpty() ? "USER" : configured.user()));
       }
-      reached = usual;
+      resolved = fallback;
       wasFound = true;
-      return new Found(second, other);
+      return new FoundDaemon(second, secondHead);
     } finally {
-      endInput(first);
+      closeInput(first);
     }
   }
 
   /** Closes the input. The ssh process stays alive while other sessions use its connection. */
-  static void endInput(Started started) {
+  static void closeInput(SshProcess started) {
     try {
       started.process().getOutputStream().close();
     } catch (IOException _) {
@@ -105,9 +109,9 @@ final class SshRoute {
     }
   }
 
-  private static String problem(Started started, String head) {
+  private static String problem(SshProcess started, String head) {
     if (head.isEmpty()) {
-      return started.words();
+      return started.errorMessage();
     }
     return isHttp(head)
         ? "a Docker Engine answers there, not Skep"
@@ -117,7 +121,7 @@ final class SshRoute {
   }
 
   /** Returns the headers of the response to a ping, or whatever came instead; "" if nothing. */
-  static String ping(Started started) {
+  static String ping(SshProcess started) {
     StringBuilder head = new StringBuilder();
     try {
       Process process = started.process();

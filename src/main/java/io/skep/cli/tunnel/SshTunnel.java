@@ -1,6 +1,6 @@
 package io.skep.cli.tunnel;
 
-import io.skep.cli.tunnel.SshProcesses.Started;
+import io.skep.cli.tunnel.SshProcesses.SshProcess;
 import io.skep.files.Directories;
 import io.skep.model.SwarmHeader;
 import java.io.IOException;
@@ -25,31 +25,31 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SshTunnel implements AutoCloseable {
   /** Keeps under the SSH rate limit of ufw, which blocks the sixth connection in 30 seconds. */
-  private static final Duration BETWEEN_LOGINS = Duration.ofSeconds(8);
+  private static final Duration LOGIN_RETRY_DELAY = Duration.ofSeconds(8);
 
   /** Short, because a host that is off never responds, and another manager can be tried. */
-  private static final Duration CONNECT_TIMEOUT_WITH_OTHERS = Duration.ofSeconds(6);
+  private static final Duration FAILOVER_CONNECT_TIMEOUT = Duration.ofSeconds(6);
 
-  private final Path folder;
+  private final Path tempDir;
   private final List<SshRoute> routes = new ArrayList<>();
-  private final Others others;
+  private final Fallbacks fallbacks;
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
   private volatile SshRoute route;
 
   /** The ssh process that found the daemon. It keeps the SSH connection open. */
-  private volatile @Nullable Started held;
+  private volatile @Nullable SshProcess loginProcess;
 
   private @Nullable IOException failure;
-  private long failedAt;
+  private long failedAtNanos;
 
   /**
    * The hosts to try if the first one is not a responding manager of the swarm.
    *
    * @param swarm the ID of that swarm; empty to accept any daemon on the first host
-   * @param note receives a message that says which host is used instead, and why
+   * @param onFailover receives a message that says which host is used instead, and why
    */
-  public record Others(String swarm, List<SshAddress> hosts, Consumer<String> note) {
-    public static final Others NONE = new Others("", List.of(), _ -> {});
+  public record Fallbacks(String swarm, List<SshAddress> hosts, Consumer<String> onFailover) {
+    public static final Fallbacks NONE = new Fallbacks("", List.of(), _ -> {});
   }
 
   /**
@@ -59,15 +59,15 @@ public final class SshTunnel implements AutoCloseable {
    *     Skep; empty to accept a Docker Engine
    */
   public SshTunnel(
-      SshAddress address, Others others, String skepSocket, Map<String, String> environment)
+      SshAddress address, Fallbacks fallbacks, String skepSocket, Map<String, String> environment)
       throws IOException {
-    this.others = others;
+    this.fallbacks = fallbacks;
     // A private directory, with short file names because a socket's path length is limited.
-    this.folder = Files.createTempDirectory("skep");
+    this.tempDir = Files.createTempDirectory("skep");
     Duration timeout =
-        others.hosts().isEmpty() ? SshProcesses.CONNECT_TIMEOUT : CONNECT_TIMEOUT_WITH_OTHERS;
-    for (SshAddress host : Stream.concat(Stream.of(address), others.hosts().stream()).toList()) {
-      Path control = folder.resolve("c" + routes.size());
+        fallbacks.hosts().isEmpty() ? SshProcesses.CONNECT_TIMEOUT : FAILOVER_CONNECT_TIMEOUT;
+    for (SshAddress host : Stream.concat(Stream.of(address), fallbacks.hosts().stream()).toList()) {
+      Path control = tempDir.resolve("c" + routes.size());
       routes.add(
           new SshRoute(host, skepSocket, new SshProcesses(host, environment, control, timeout)));
     }
@@ -83,23 +83,23 @@ public final class SshTunnel implements AutoCloseable {
   }
 
   public Path socket() {
-    return folder.resolve("s");
+    return tempDir.resolve("s");
   }
 
   /** Logs in unless already logged in; throws with the error of ssh or the remote command. */
   public synchronized void open() throws IOException {
-    Started present = held;
-    if (present != null && present.process().isAlive()) {
+    SshProcess current = loginProcess;
+    if (current != null && current.process().isAlive()) {
       return;
     }
-    if (failure != null && System.nanoTime() - failedAt < BETWEEN_LOGINS.toNanos()) {
+    if (failure != null && System.nanoTime() - failedAtNanos < LOGIN_RETRY_DELAY.toNanos()) {
       throw failure;
     }
     try {
-      held = others.swarm().isEmpty() ? route.find().login() : findManager();
+      loginProcess = fallbacks.swarm().isEmpty() ? route.find().login() : findManager();
     } catch (IOException e) {
       failure = e;
-      failedAt = System.nanoTime();
+      failedAtNanos = System.nanoTime();
       throw e;
     }
   }
@@ -108,29 +108,29 @@ public final class SshTunnel implements AutoCloseable {
    * Finds a manager of the swarm, starting with the host last used. Falls back to a daemon that is
    * locked or in no swarm, so that its errors explain the problem, but never to another swarm.
    */
-  private Started findManager() throws IOException {
+  private SshProcess findManager() throws IOException {
     List<String> problems = new ArrayList<>();
     SshRoute lastResort = null;
     for (SshRoute next : Stream.concat(Stream.of(route), routes.stream()).distinct().toList()) {
       try {
-        SshRoute.Found found = next.find();
+        SshRoute.FoundDaemon found = next.find();
         String swarm = found.header(SwarmHeader.NAME);
-        boolean isOther = !swarm.isEmpty() && !swarm.equals(others.swarm());
-        if (!isOther && found.header("Swarm").equals("active/manager")) {
+        boolean isOtherSwarm = !swarm.isEmpty() && !swarm.equals(fallbacks.swarm());
+        if (!isOtherSwarm && found.header("Swarm").equals("active/manager")) {
           if (!problems.isEmpty()) {
-            others.note().accept(problems.getFirst() + "; using " + next.name());
+            fallbacks.onFailover().accept(problems.getFirst() + "; using " + next.name());
           }
           route = next;
           return found.login();
         }
         problems.add(
             next.name()
-                + (isOther
+                + (isOtherSwarm
                     ? " belongs to another swarm than this context"
                     : " is no manager at present (" + found.header("Swarm") + ")"));
-        SshRoute.endInput(found.login());
-        var _ = found.login().status();
-        lastResort = lastResort == null && !isOther ? next : lastResort;
+        SshRoute.closeInput(found.login());
+        var _ = found.login().exitCode();
+        lastResort = lastResort == null && !isOtherSwarm ? next : lastResort;
       } catch (IOException e) {
         problems.add(next.name() + " does not answer: " + e.getMessage());
       }
@@ -143,20 +143,21 @@ public final class SshTunnel implements AutoCloseable {
   }
 
   /** Returns ssh's error output if the connection has ended. */
-  public Optional<String> lastWords() {
-    return Optional.ofNullable(held)
-        .map(started -> started.said().getNow(""))
-        .filter(words -> !words.isEmpty());
+  public Optional<String> exitMessage() {
+    return Optional.ofNullable(loginProcess)
+        .map(started -> started.stderr().getNow(""))
+        .filter(message -> !message.isEmpty());
   }
 
   /** Forwards a local port, which it returns, to the HTTP server at a remote ADDRESS:PORT. */
   public int forward(InetSocketAddress local, String target) throws IOException {
     open();
-    Started trial = route.ssh().forward(target);
-    if (SshRoute.ping(trial).isEmpty()) {
-      throw new IOException(trial.words() + " (expected: an SSH server that forwards ports)");
+    SshProcess probe = route.ssh().forward(target);
+    if (SshRoute.ping(probe).isEmpty()) {
+      throw new IOException(
+          probe.errorMessage() + " (expected: an SSH server that forwards ports)");
     }
-    trial.process().destroy();
+    probe.process().destroy();
     ServerSocketChannel listener =
         Relay.listen(
             local,
@@ -169,8 +170,8 @@ public final class SshTunnel implements AutoCloseable {
   }
 
   /** Blocks until the SSH connection ends; returns false if {@link #close} ended it. */
-  public boolean awaitLoss() {
-    Optional.ofNullable(held).ifPresent(started -> started.said().join());
+  public boolean awaitDisconnect() {
+    Optional.ofNullable(loginProcess).ifPresent(started -> started.stderr().join());
     return listeners.getFirst().isOpen();
   }
 
@@ -180,8 +181,8 @@ public final class SshTunnel implements AutoCloseable {
       for (ServerSocketChannel listener : listeners) {
         listener.close();
       }
-      routes.forEach(each -> each.ssh().endAll());
-      Directories.delete(folder);
+      routes.forEach(each -> each.ssh().stopAll());
+      Directories.delete(tempDir);
     } catch (IOException _) {
       // Only a temporary directory is left behind.
     }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * request. The HTTP headers in Docker's config cannot do that, because buildx does not send them.
  */
 public final class TokenRelay {
-  private static final int CONNECT_MILLIS = 10_000;
-  private static final int LONGEST_HEAD = 1 << 20;
+  private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
+  private static final int MAX_HEADER_BYTES = 1 << 20;
   private static final Pattern UPGRADE = Pattern.compile("(?im)^Upgrade:");
 
   private TokenRelay() {}
@@ -42,9 +42,9 @@ public final class TokenRelay {
               ? peer
               : new Relay.Peer(
                   peer.in(),
-                  new Authorized(peer.out(), authorization),
-                  peer.endOutput(),
-                  peer.end());
+                  new AuthorizingStream(peer.out(), authorization),
+                  peer.outputCloser(),
+                  peer.closer());
         });
   }
 
@@ -61,7 +61,7 @@ public final class TokenRelay {
     int port = daemon.getPort() > 0 ? daemon.getPort() : tls == null ? 80 : 443;
     Socket socket = new Socket();
     socket.setTcpNoDelay(true);
-    socket.connect(new InetSocketAddress(daemon.getHost(), port), CONNECT_MILLIS);
+    socket.connect(new InetSocketAddress(daemon.getHost(), port), CONNECT_TIMEOUT_MILLIS);
     if (tls != null) {
       SSLSocket secure =
           (SSLSocket) tls.getSocketFactory().createSocket(socket, daemon.getHost(), port, true);
@@ -75,33 +75,33 @@ public final class TokenRelay {
   }
 
   /** Adds the token to the first request, and "Connection: close" so that no other follows. */
-  private static final class Authorized extends FilterOutputStream {
+  private static final class AuthorizingStream extends FilterOutputStream {
     private final String authorization;
-    private final StringBuilder start = new StringBuilder();
-    private boolean isPassing;
+    private final StringBuilder buffered = new StringBuilder();
+    private boolean isHeaderSent;
 
-    Authorized(OutputStream out, String authorization) {
+    AuthorizingStream(OutputStream out, String authorization) {
       super(out);
       this.authorization = authorization;
     }
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      if (isPassing) {
+      if (isHeaderSent) {
         out.write(bytes, offset, length);
         return;
       }
-      int end = start.append(new String(bytes, offset, length, ISO_8859_1)).indexOf("\r\n\r\n");
+      int end = buffered.append(new String(bytes, offset, length, ISO_8859_1)).indexOf("\r\n\r\n");
       if (end >= 0) {
-        String head = start.substring(0, end).replaceAll("(?i)\r\nAuthorization:[^\r]*", "");
+        String head = buffered.substring(0, end).replaceAll("(?i)\r\nAuthorization:[^\r]*", "");
         if (!UPGRADE.matcher(head).find()) {
           head = head.replaceAll("(?i)\r\nConnection:[^\r]*", "") + "\r\nConnection: close";
         }
         out.write(
-            (head + "\r\nAuthorization: " + authorization + start.substring(end))
+            (head + "\r\nAuthorization: " + authorization + buffered.substring(end))
                 .getBytes(ISO_8859_1));
-        isPassing = true;
-      } else if (start.length() > LONGEST_HEAD) {
+        isHeaderSent = true;
+      } else if (buffered.length() > MAX_HEADER_BYTES) {
         throw new IOException("the head of a request is too long");
       }
     }

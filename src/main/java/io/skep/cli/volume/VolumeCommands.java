@@ -39,8 +39,9 @@ public final class VolumeCommands {
     @Override
     public Integer call() {
       try (ApiClient apiClient = apiClientOptions.connect()) {
-        JsonNode answer = apiClient.get(PATH);
-        apiClientOptions.print(spec, answer, out -> VolumeText.list(out, answer.path("volumes")));
+        JsonNode response = apiClient.get(PATH);
+        apiClientOptions.print(
+            spec, response, out -> VolumeText.printList(out, response.path("volumes")));
         return 0;
       }
     }
@@ -85,8 +86,8 @@ public final class VolumeCommands {
       ObjectNode body =
           PlainJson.MAPPER.createObjectNode().put("node", node).put("withoutDriver", withoutDriver);
       try (ApiClient apiClient = apiClientOptions.connect()) {
-        JsonNode answer = apiClient.post(PATH + "/" + UrlText.encode(volume) + "/release", body);
-        apiClientOptions.print(spec, answer, out -> VolumeText.released(out, answer));
+        JsonNode response = apiClient.post(PATH + "/" + UrlText.encode(volume) + "/release", body);
+        apiClientOptions.print(spec, response, out -> VolumeText.printReleased(out, response));
         return 0;
       }
     }

@@ -1,8 +1,8 @@
 package io.skep.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.TimeText;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ final class VolumeText {
   private VolumeText() {}
 
   /** Prints the volumes as a table, and below it their problems, which are too long for a cell. */
-  static void list(PrintWriter out, JsonNode volumes) {
+  static void printList(PrintWriter out, JsonNode volumes) {
     Table table = new Table("NAME", "GROUP", "DRIVER", "ACCESS", "AVAILABILITY", "STATE", "NODES");
     List<String> problems = new ArrayList<>();
     for (JsonNode volume : volumes) {
@@ -34,7 +34,9 @@ final class VolumeText {
       volume
           .path("problems")
           .forEach(
-              each -> problems.add(name + ": " + PlainText.line(Moment.inSentence(each.asText()))));
+              each ->
+                  problems.add(
+                      name + ": " + PlainText.line(TimeText.localizeTimes(each.asText()))));
     }
     table.print(out);
     if (!problems.isEmpty()) {
@@ -52,12 +54,12 @@ final class VolumeText {
             tasks.isEmpty() ? "" : ": " + tasks);
   }
 
-  static void released(PrintWriter out, JsonNode answer) {
+  static void printReleased(PrintWriter out, JsonNode response) {
     out.println(
         "Released volume "
-            + answer.path("name").asText()
+            + response.path("name").asText()
             + " from "
-            + PlainText.line(String.join(", ", answer.path("nodes").findValuesAsText("name")))
+            + PlainText.line(String.join(", ", response.path("nodes").findValuesAsText("name")))
             + ".");
   }
 }

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 
 /** A number of identical nodes, with the CPUs and memory of each, written as {@code 3:4cpu:8g}. */
 record NodeSize(int count, long nanoCpus, long memoryBytes) {
-  private static final Pattern FORM =
+  private static final Pattern SYNTAX =
       Pattern.compile("(?i)([1-9]\\d{0,3}):(\\d{1,4}(?:\\.\\d{1,9})?)(?: ?v?cpus?)?:(.+)");
 
   static NodeSize parse(String text) {
-    Matcher parts = FORM.matcher(text.strip());
+    Matcher parts = SYNTAX.matcher(text.strip());
     OptionalLong memory = parts.matches() ? SizeText.parse(parts.group(3)) : OptionalLong.empty();
     if (memory.isEmpty()) {
       throw new CommandFailed("add-nodes: " + text + " (expected: COUNT:CPUS:MEMORY as 3:4cpu:8g)");

@@ -39,11 +39,11 @@ import picocli.CommandLine.Spec;
           + " differs from what happened."
     })
 public final class WhatIfCommand implements Callable<Integer> {
-  private static final String WHEN = "the start: " + PastMoment.FORMS;
+  private static final String FROM_HELP = "the start: " + PastMoment.FORMS;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Option(names = "--from", paramLabel = "WHEN", required = true, description = WHEN)
+  @Option(names = "--from", paramLabel = "WHEN", required = true, description = FROM_HELP)
   String from = "";
 
   @Option(
@@ -78,7 +78,7 @@ public final class WhatIfCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JsonNode report = ask(question());
+    JsonNode report = fetchReport(buildRequest());
     PrintWriter out = spec.commandLine().getOut();
     if (apiClientOptions.json) {
       out.println(report.toPrettyString());
@@ -89,30 +89,30 @@ public final class WhatIfCommand implements Callable<Integer> {
     return 0;
   }
 
-  private ObjectNode question() {
-    ObjectNode question = PlainJson.MAPPER.createObjectNode();
-    question.put("from", PastMoment.from(from, clock));
+  private ObjectNode buildRequest() {
+    ObjectNode request = PlainJson.MAPPER.createObjectNode();
+    request.put("from", PastMoment.from(from, clock));
     if (to != null) {
-      question.put("to", PastMoment.of(to, clock));
+      request.put("to", PastMoment.of(to, clock));
     }
-    without.forEach(question.putArray("withoutNodes")::add);
-    ArrayNode nodes = question.putArray("addNodes");
+    without.forEach(request.putArray("withoutNodes")::add);
+    ArrayNode nodes = request.putArray("addNodes");
     for (String size : added) {
       nodes.add(PlainJson.MAPPER.<JsonNode>valueToTree(NodeSize.parse(size)));
     }
-    ObjectNode all = question.putObject("specs");
+    ObjectNode all = request.putObject("specs");
     specs.forEach(
         (service, file) -> all.set(service, SpecFile.read(file, spec.commandLine().getErr())));
-    return question;
+    return request;
   }
 
   /** Sends the request, shows progress while the replay runs, and returns the report. */
-  private JsonNode ask(ObjectNode question) {
+  private JsonNode fetchReport(ObjectNode request) {
     AtomicReference<@Nullable JsonNode> report = new AtomicReference<>();
     try (ApiClient apiClient = apiClientOptions.stream();
         ProgressLine line = new ProgressLine(spec.commandLine().getErr());
         Response response =
-            apiClient.send(Request.Method.POST, "/skep/v1/what-if", question.toString())) {
+            apiClient.send(Request.Method.POST, "/skep/v1/what-if", request.toString())) {
       ServerSentEvents.read(
           response.getBody(),
           (id, data) -> {

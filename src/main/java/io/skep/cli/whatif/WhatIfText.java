@@ -1,8 +1,8 @@
 package io.skep.cli.whatif;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.cli.output.TimeText;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -10,87 +10,89 @@ import java.time.Duration;
 
 /** Prints the report of {@code skep what-if}, which compares a simulation with what happened. */
 final class WhatIfText {
-  private static final int GIGA = 30;
+  private static final int GIB_SHIFT = 30;
 
   private WhatIfText() {}
 
   static void print(PrintWriter out, JsonNode report) {
     out.printf(
         "From %s to %s: %d events.%n",
-        Moment.whole(report.path("from").asText()),
-        Moment.whole(report.path("to").asText()),
+        TimeText.dateTime(report.path("from").asText()),
+        TimeText.dateTime(report.path("to").asText()),
         report.path("events").asLong());
     out.printf(
         "Without changes, the replay places %d of %d tasks as recorded.%n",
         report.at("/fidelity/same").asLong(), report.at("/fidelity/placements").asLong());
     out.println();
-    totals(out, report.path("was"), report.path("would"));
-    moved(out, report.path("moved"));
-    waits(out, report.path("waits"));
-    shortages(out, report.path("shortages"));
-    loads(out, report.path("nodes"));
+    printTotals(out, report.path("was"), report.path("would"));
+    printMoved(out, report.path("moved"));
+    printWaits(out, report.path("waits"));
+    printShortages(out, report.path("shortages"));
+    printLoads(out, report.path("nodes"));
     if (report.path("omitted").asLong() > 0) {
       out.printf("%n%d more differences are not shown.%n", report.path("omitted").asLong());
     }
   }
 
-  private static void totals(PrintWriter out, JsonNode was, JsonNode would) {
+  private static void printTotals(PrintWriter out, JsonNode actual, JsonNode simulated) {
     Table table = new Table("", "WAS", "WOULD BE");
-    count(table, "nodes at the end", "nodes", was, would);
-    count(table, "tasks placed", "placements", was, would);
-    time(table, "tasks waited for a node", "waited", was, would);
-    count(table, "tasks wait at the end", "waiting", was, would);
-    time(table, "services had too few tasks", "shortage", was, would);
+    addCountRow(table, "nodes at the end", "nodes", actual, simulated);
+    addCountRow(table, "tasks placed", "placements", actual, simulated);
+    addTimeRow(table, "tasks waited for a node", "waited", actual, simulated);
+    addCountRow(table, "tasks wait at the end", "waiting", actual, simulated);
+    addTimeRow(table, "services had too few tasks", "shortage", actual, simulated);
     table.print(out);
   }
 
-  private static void count(Table table, String what, String field, JsonNode was, JsonNode would) {
-    table.add(what, was.path(field).asText(), would.path(field).asText());
+  private static void addCountRow(
+      Table table, String label, String field, JsonNode actual, JsonNode simulated) {
+    table.add(label, actual.path(field).asText(), simulated.path(field).asText());
   }
 
-  private static void time(Table table, String what, String field, JsonNode was, JsonNode would) {
-    table.add(what, time(was.path(field)), time(would.path(field)));
+  private static void addTimeRow(
+      Table table, String label, String field, JsonNode actual, JsonNode simulated) {
+    table.add(label, formatDuration(actual.path(field)), formatDuration(simulated.path(field)));
   }
 
-  private static void moved(PrintWriter out, JsonNode moved) {
+  private static void printMoved(PrintWriter out, JsonNode moved) {
     Table table = new Table("TASK", "WAS ON", "WOULD BE ON", "FOR");
     for (JsonNode task : moved) {
       table.add(
           task.path("task").asText(),
           task.path("was").asText(),
           task.path("would").asText(),
-          time(task.path("seconds")));
+          formatDuration(task.path("seconds")));
     }
     print(out, table, moved);
   }
 
-  private static void waits(PrintWriter out, JsonNode waits) {
+  private static void printWaits(PrintWriter out, JsonNode waits) {
     Table table = new Table("TASK", "WAITED", "WOULD WAIT", "AT THE END", "REASON");
     for (JsonNode task : waits) {
       table.add(
           task.path("task").asText(),
-          time(task.path("was")),
-          time(task.path("would")),
+          formatDuration(task.path("was")),
+          formatDuration(task.path("would")),
           task.path("open").asBoolean() ? "waits" : "placed",
           task.path("reason").asText());
     }
     print(out, table, waits);
   }
 
-  private static void shortages(PrintWriter out, JsonNode shortages) {
+  private static void printShortages(PrintWriter out, JsonNode shortages) {
     Table table =
         new Table("SERVICE", "HAD TOO FEW TASKS FOR", "WOULD HAVE FOR", "MISSING AT MOST");
     for (JsonNode service : shortages) {
       table.add(
           service.path("service").asText(),
-          time(service.path("was")),
-          time(service.path("would")),
+          formatDuration(service.path("was")),
+          formatDuration(service.path("would")),
           service.path("missing").asText());
     }
     print(out, table, shortages);
   }
 
-  private static void loads(PrintWriter out, JsonNode nodes) {
+  private static void printLoads(PrintWriter out, JsonNode nodes) {
     Table table =
         new Table("NODE", "CPUS", "RESERVED", "WOULD BE", "MEMORY", "RESERVED", "WOULD BE");
     for (JsonNode node : nodes) {
@@ -120,7 +122,7 @@ final class WhatIfText {
   private static String memory(JsonNode bytes) {
     return rounded(
             BigDecimal.valueOf(bytes.asLong())
-                .divide(BigDecimal.valueOf(1L << GIGA), 2, RoundingMode.HALF_UP))
+                .divide(BigDecimal.valueOf(1L << GIB_SHIFT), 2, RoundingMode.HALF_UP))
         + "g";
   }
 
@@ -130,7 +132,7 @@ final class WhatIfText {
   }
 
   /** Formats seconds with the two largest units, such as {@code 2h 5m}. */
-  static String time(JsonNode seconds) {
+  static String formatDuration(JsonNode seconds) {
     Duration time = Duration.ofSeconds(Math.round(seconds.asDouble()));
     if (time.toDays() > 0) {
       return time.toDays() + "d " + time.toHoursPart() + "h";

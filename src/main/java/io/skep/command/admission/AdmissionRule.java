@@ -26,7 +26,7 @@ public record AdmissionRule(
   }
 
   /** Returns why the command must be refused in this swarm; empty if it is allowed. */
-  public Optional<Rejection> against(SwarmView view) {
+  public Optional<Rejection> check(SwarmView view) {
     return verdict.apply(view);
   }
 }

@@ -33,40 +33,40 @@ public final class CanaryRules {
   private CanaryRules() {}
 
   /** Returns why a command to a service must be refused; empty if it is allowed. */
-  static Optional<Rejection> against(
+  static Optional<Rejection> check(
       SwarmView view, ServiceId id, ServiceCommand command, ServiceSpec next) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
-    boolean declares = command instanceof CreateService || command instanceof UpdateService;
-    if (!declares || CanaryPolicy.of(next).isEmpty()) {
+    boolean setsUserSpec = command instanceof CreateService || command instanceof UpdateService;
+    if (!setsUserSpec || CanaryPolicy.of(next).isEmpty()) {
       return Optional.empty();
     }
     if (view.cluster() != null && !view.allows(Feature.CANARIES)) {
       return before != null && CanaryPolicy.of(before.spec()).isPresent()
           ? Optional.empty()
-          : Optional.of(SpecFault.unreadable(Feature.CANARIES.refusal().message()));
+          : Optional.of(SpecFault.malformed(Feature.CANARIES.refusal().message()));
     }
     CanaryStep step = before == null ? null : CanaryStep.of(before, next);
     if (before == null) {
-      return unshared(view, next, next);
+      return checkVolumeSharing(view, next, next);
     }
     if (step == null || step == CanaryStep.END) {
       return Optional.empty();
     }
-    return lost(view, before.stable().spec(), next)
+    return findRemovedEndpoint(view, before.stable().spec(), next)
         .<Rejection>map(
-            what ->
-                SpecFault.unreadable(
+            removed ->
+                SpecFault.malformed(
                     ("canaries cannot try a change of %s, as the old tasks would lose it at once"
                             + " (expected: %s=0 for this update)")
-                        .formatted(what, CanaryPolicy.LABEL)))
-        .or(() -> unshared(view, before.stable().spec(), next));
+                        .formatted(removed, CanaryPolicy.LABEL)))
+        .or(() -> checkVolumeSharing(view, before.stable().spec(), next));
   }
 
   /**
    * Refuses a cluster volume that a canary cannot share with an old task. A volume group does not
    * help, because a canary has the old task's slot and so gets the same volume.
    */
-  private static Optional<Rejection> unshared(
+  private static Optional<Rejection> checkVolumeSharing(
       SwarmView view, ServiceSpec stable, ServiceSpec next) {
     Volumes volumes = view.shared().volumes();
     for (ClusterMount mount : ClusterMount.of(next.taskTemplate())) {
@@ -78,7 +78,7 @@ public final class CanaryRules {
                     old.selects(volume.spec())
                         && !volume.mode().allows(mount.writes(), old.writes()))) {
           return Optional.of(
-              SpecFault.unreadable(
+              SpecFault.malformed(
                   ("a canary cannot use volume %s beside the old task, as it has sharing %s"
                           + " (expected: %s=0)")
                       .formatted(volume.name(), volume.mode().sharing(), CanaryPolicy.LABEL)));
@@ -93,7 +93,8 @@ public final class CanaryRules {
    * immediately, because the routing mesh and virtual IPs follow the service's spec, not the
    * tasks'.
    */
-  private static Optional<String> lost(SwarmView view, ServiceSpec stable, ServiceSpec next) {
+  private static Optional<String> findRemovedEndpoint(
+      SwarmView view, ServiceSpec stable, ServiceSpec next) {
     Set<PortConfig> ports = Set.copyOf(Endpoints.ports(next));
     List<NetworkId> networks = networks(view, next);
     return Stream.concat(
@@ -118,12 +119,12 @@ public final class CanaryRules {
   }
 
   /** Refuses a promotion that would replace old tasks with canaries that are not ready. */
-  public static Optional<Rejection> againstPromotion(SwarmView view, ServiceId id) {
+  public static Optional<Rejection> checkPromotion(SwarmView view, ServiceId id) {
     return CanaryProgress.of(view, id)
         .filter(progress -> !progress.isReady())
         .map(
             progress ->
                 new ServiceRejection.NotPromotable(
-                    view.service(id).orElseThrow().value().name(), progress.words()));
+                    view.service(id).orElseThrow().value().name(), progress.describe()));
   }
 }

@@ -20,10 +20,10 @@ public final class DataRules {
                 "local volume " + it.target().host().id() + "/" + it.target().volume(),
                 event.toString())
             : Map.of();
-    return new AdmissionRule(locks, view -> against(view, event));
+    return new AdmissionRule(locks, view -> check(view, event));
   }
 
-  private static Optional<Rejection> against(SwarmView view, DataEvent event) {
+  private static Optional<Rejection> check(SwarmView view, DataEvent event) {
     if (!view.allows(Feature.VOLUME_RECORDS)) {
       return Optional.of(Feature.VOLUME_RECORDS.refusal());
     }

@@ -24,11 +24,11 @@ public final class DeploymentRules {
         view ->
             view.shared().deployments().all().containsKey(id)
                 ? Optional.empty()
-                : againstStart(view, stack));
+                : checkStart(view, stack));
   }
 
   /** Returns why a deployment of the stack cannot start; empty if it can. */
-  public static Optional<Rejection> againstStart(SwarmView view, String stack) {
+  public static Optional<Rejection> checkStart(SwarmView view, String stack) {
     return view.cluster() != null && !view.allows(Feature.DEPLOYMENTS)
         ? Optional.of(Feature.DEPLOYMENTS.refusal())
         : view.shared()

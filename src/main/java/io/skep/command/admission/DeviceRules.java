@@ -25,19 +25,20 @@ final class DeviceRules {
   private DeviceRules() {}
 
   /** Checks a spec that takes effect, including by rollback. An unchanged label is accepted. */
-  static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
-    String wanted = DeviceLabel.text(spec.taskTemplate());
-    if (wanted.isEmpty()
-        || (before != null && wanted.equals(DeviceLabel.text(before.spec().taskTemplate())))) {
+  static Optional<Rejection> check(SwarmView view, @Nullable Service before, ServiceSpec spec) {
+    String requested = DeviceLabel.labelValue(spec.taskTemplate());
+    if (requested.isEmpty()
+        || (before != null
+            && requested.equals(DeviceLabel.labelValue(before.spec().taskTemplate())))) {
       return Optional.empty();
     }
     return view.allows(Feature.DEVICES)
-        ? DeviceLabel.fault(wanted).map(Rejection.class::cast)
+        ? DeviceLabel.validate(requested).map(Rejection.class::cast)
         : Optional.of(Feature.DEVICES.refusal());
   }
 
   /** Refuses to finish an upgrade by which services would gain devices. */
-  static Optional<Rejection> againstFormat(SwarmView view, int format) {
+  static Optional<Rejection> checkUpgrade(SwarmView view, int format) {
     if (view.allows(Feature.DEVICES) || !Feature.DEVICES.isIn(format)) {
       return Optional.empty();
     }
@@ -45,8 +46,8 @@ final class DeviceRules {
         view.services().entrySet().stream()
             .filter(
                 each ->
-                    mayStart(view, each.getKey(), each.getValue().value())
-                        .anyMatch(DeviceLabel::isAsked))
+                    startableSpecs(view, each.getKey(), each.getValue().value())
+                        .anyMatch(DeviceLabel::isRequested))
             .map(each -> each.getValue().value().name())
             .sorted()
             .collect(Collectors.joining(", "));
@@ -60,7 +61,7 @@ final class DeviceRules {
   }
 
   /** Returns the specs from which a container may be created without another permission check. */
-  static Stream<TaskSpec> mayStart(SwarmView view, ServiceId id, Service service) {
+  static Stream<TaskSpec> startableSpecs(SwarmView view, ServiceId id, Service service) {
     return Stream.concat(
         Stream.concat(Stream.of(service.spec()), Stream.ofNullable(service.previousSpec()))
             .flatMap(spec -> Stream.ofNullable(spec.taskTemplate())),

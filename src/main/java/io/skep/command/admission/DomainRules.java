@@ -20,20 +20,21 @@ final class DomainRules {
   private DomainRules() {}
 
   static void lock(ServiceSpec spec, LockSet locks) {
-    TraefikRouters.domains(spec).forEach(domain -> locks.alone("domain " + domain.name()));
+    TraefikRouters.domains(spec).forEach(domain -> locks.exclusive("domain " + domain.name()));
   }
 
   /** Refuses a spec that adds a domain which a service of another stack has. */
-  static Optional<Rejection> against(
-      SwarmView view, ServiceId self, @Nullable Service before, ServiceSpec spec) {
-    List<Domain> present = before == null ? List.of() : TraefikRouters.domains(before.spec());
+  static Optional<Rejection> check(
+      SwarmView view, ServiceId id, @Nullable Service before, ServiceSpec spec) {
+    List<Domain> currentDomains =
+        before == null ? List.of() : TraefikRouters.domains(before.spec());
     Optional<String> stack = spec.label(ServiceSpec.STACK_LABEL);
     return TraefikRouters.domains(spec).stream()
-        .filter(domain -> !present.contains(domain))
+        .filter(domain -> !currentDomains.contains(domain))
         .flatMap(
             domain ->
                 view.services().entrySet().stream()
-                    .filter(other -> !other.getKey().equals(self))
+                    .filter(other -> !other.getKey().equals(id))
                     .map(other -> other.getValue().value())
                     .filter(
                         other ->

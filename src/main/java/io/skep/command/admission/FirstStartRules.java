@@ -19,13 +19,13 @@ final class FirstStartRules {
   private FirstStartRules() {}
 
   /** An unchanged label is accepted, because an earlier release may have stored it. */
-  static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
-    return tooNew(view, before, spec, DataHosts.LABEL, Feature.DATA_HOSTS)
-        .or(() -> tooNew(view, before, spec, StartAfter.LABEL, Feature.START_AFTER))
-        .or(() -> tooNew(view, before, spec, StoppedLabel.LABEL, Feature.STOPPED_SERVICES));
+  static Optional<Rejection> check(SwarmView view, @Nullable Service before, ServiceSpec spec) {
+    return checkSupported(view, before, spec, DataHosts.LABEL, Feature.DATA_HOSTS)
+        .or(() -> checkSupported(view, before, spec, StartAfter.LABEL, Feature.START_AFTER))
+        .or(() -> checkSupported(view, before, spec, StoppedLabel.LABEL, Feature.STOPPED_SERVICES));
   }
 
-  private static Optional<Rejection> tooNew(
+  private static Optional<Rejection> checkSupported(
       SwarmView view, @Nullable Service before, ServiceSpec spec, String label, Feature feature) {
     return spec.label(label)
         .filter(_ -> view.cluster() != null && !view.allows(feature))

@@ -11,8 +11,8 @@ import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
 import io.skep.model.Feature;
 import io.skep.model.Rejection;
 import io.skep.model.spec.DataPolicy;
+import io.skep.state.DowngradeCheck;
 import io.skep.state.SwarmView;
-import io.skep.state.WayBack;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,18 +21,18 @@ import java.util.stream.Stream;
  * Refuses commands that the swarm's storage format does not allow.
  *
  * <p>A swarm of format 1 stays readable for Skep 0.1.0. But Skep 0.2.0 wrote the events of the
- * features in {@link #feature} in any format, so a swarm that uses one of them already cannot be
- * downgraded, and may use them all.
+ * features in {@link #secondFormatFeature} in any format, so a swarm that uses one of them already
+ * cannot be downgraded, and may use them all.
  */
 public final class FormatRules {
   private FormatRules() {}
 
   /** Returns why a command to any entity must be refused; empty if the format allows it. */
-  public static Optional<Rejection> against(SwarmView view, Object command) {
+  public static Optional<Rejection> check(SwarmView view, Object command) {
     if (command instanceof FinishUpgrade(int format)) {
-      return DeviceRules.againstFormat(view, format)
-          .or(() -> OptionRules.againstFormat(view, format))
-          .or(() -> PinnedImageRules.againstFormat(view, format));
+      return DeviceRules.checkUpgrade(view, format)
+          .or(() -> OptionRules.checkUpgrade(view, format))
+          .or(() -> PinnedImageRules.checkUpgrade(view, format));
     }
     if (command instanceof ClusterCommand.AdoptDefaults && !view.allows(Feature.ADOPTED_DEFAULTS)) {
       return Optional.of(Feature.ADOPTED_DEFAULTS.refusal());
@@ -47,14 +47,14 @@ public final class FormatRules {
         && !view.allows(Feature.DEFAULT_DATA_POLICY)) {
       return Optional.of(Feature.DEFAULT_DATA_POLICY.refusal());
     }
-    return feature(command).filter(_ -> keepsFirstFormat(view)).map(Feature::refusal);
+    return secondFormatFeature(command).filter(_ -> keepsFirstFormat(view)).map(Feature::refusal);
   }
 
-  private static Optional<Feature> feature(Object command) {
+  private static Optional<Feature> secondFormatFeature(Object command) {
     return switch (command) {
       case CreateSubscription _ -> Optional.of(Feature.SUBSCRIPTIONS);
       case AttachContainer _ -> Optional.of(Feature.PLAIN_CONTAINERS);
-      case CreateNetwork create when WayBack.hasNewFields(create.spec()) ->
+      case CreateNetwork create when DowngradeCheck.hasNewFields(create.spec()) ->
           Optional.of(Feature.NETWORK_OPTIONS);
       case ReportRepairs _ -> Optional.of(Feature.REPAIR_RECORDS);
       case HistoryRemoved _ -> Optional.of(Feature.RETENTION);
@@ -73,12 +73,12 @@ public final class FormatRules {
   }
 
   /** Describes the features that are silently inactive until the upgrade is finished. */
-  public static List<String> suspended(SwarmView view) {
+  public static List<String> inactiveFeatureNotices(SwarmView view) {
     return Stream.of(Feature.EXEC_RECORDS, Feature.APPROVAL_ENDS, Feature.RETENTION)
         .filter(feature -> view.cluster() != null && !view.allows(feature))
         .filter(feature -> feature != Feature.APPROVAL_ENDS || view.policy().ca() != null)
         .filter(feature -> feature != Feature.RETENTION || keepsFirstFormat(view))
-        .map(feature -> "Until you run 'skep upgrade finish', " + feature.untilThen() + ".")
+        .map(feature -> "Until you run 'skep upgrade finish', " + feature.fallback() + ".")
         .toList();
   }
 }

@@ -51,7 +51,7 @@ public final class LimitRules {
   /** Returns the claim of a command; empty if it changes no spec and removes nothing. */
   public static Optional<Claim> claim(
       Limits limits, SwarmView view, EntityKind kind, String id, Object command) {
-    Supplier<Optional<Object>> before = () -> spec(view, kind, id);
+    Supplier<Optional<Object>> currentSpec = () -> spec(view, kind, id);
     return Optional.ofNullable(
         switch (command) {
           // Always allowed: the orchestrator has checked the spec, and could not react to a full
@@ -61,22 +61,27 @@ public final class LimitRules {
           case ServiceCommand.PromoteCanaries promote -> null;
           case ServiceCommand other -> {
             ServiceSpec spec = ServiceRules.specAfter(view, new ServiceId(id), other);
-            yield spec == null ? Claim.NOTHING : service(limits, view, new ServiceId(id), spec);
+            yield spec == null
+                ? Claim.NOTHING
+                : serviceClaim(limits, view, new ServiceId(id), spec);
           }
           case PayloadCommand.CreatePayload create ->
-              object(limits, before, create.spec(), create.sealed().bytes().length);
+              objectClaim(limits, currentSpec, create.spec(), create.sealed().bytes().length);
           case PayloadCommand.UpdatePayload update ->
-              object(limits, before, update.spec(), data(view, kind, id));
-          case NetworkCommand.CreateNetwork create -> object(limits, before, create.spec(), 0);
-          case VolumeCommand.CreateVolume create -> object(limits, before, create.spec(), 0);
-          case NodeCommand.UpdateNode update -> object(limits, before, update.spec(), 0);
+              objectClaim(limits, currentSpec, update.spec(), payloadBytes(view, kind, id));
+          case NetworkCommand.CreateNetwork create ->
+              objectClaim(limits, currentSpec, create.spec(), 0);
+          case VolumeCommand.CreateVolume create ->
+              objectClaim(limits, currentSpec, create.spec(), 0);
+          case NodeCommand.UpdateNode update -> objectClaim(limits, currentSpec, update.spec(), 0);
           case SubscriptionCommand.CreateSubscription create ->
               new Claim(
-                  tooLarge(limits, before, Size.of(create.spec())),
+                  checkSpecSize(limits, currentSpec, Size.of(create.spec())),
                   Demand.ofSubscription(Size.of(create.spec())));
-          case ClusterCommand.UpdateSwarm update -> sized(limits, before, update.spec());
-          case AccessEvent change -> sized(limits, before, change);
-          case ContainerEntered entered -> sized(limits, before, entered);
+          case ClusterCommand.UpdateSwarm update ->
+              sizeOnlyClaim(limits, currentSpec, update.spec());
+          case AccessEvent change -> sizeOnlyClaim(limits, currentSpec, change);
+          case ContainerEntered entered -> sizeOnlyClaim(limits, currentSpec, entered);
           case PayloadCommand.RemovePayload remove -> Claim.NOTHING;
           case NetworkCommand.RemoveNetwork remove -> Claim.NOTHING;
           case VolumeCommand.RemoveVolume remove -> Claim.NOTHING;
@@ -91,11 +96,11 @@ public final class LimitRules {
   }
 
   /** Returns the limit that these specs would exceed together. Measures the whole swarm. */
-  public static Optional<Exceeded> against(
+  public static Optional<Exceeded> checkTogether(
       Limits limits, SwarmView view, Map<ServiceId, ServiceSpec> specs) {
     Usage usage = new Usage(limits, view);
     for (Map.Entry<ServiceId, ServiceSpec> each : specs.entrySet()) {
-      Claim claim = service(limits, view, each.getKey(), each.getValue());
+      Claim claim = serviceClaim(limits, view, each.getKey(), each.getValue());
       Optional<Exceeded> refusal =
           claim
               .refusal()
@@ -108,14 +113,14 @@ public final class LimitRules {
   }
 
   /** Returns the limit that this spec alone would exceed, regardless of the rest of the swarm. */
-  public static Optional<Exceeded> against(
+  public static Optional<Exceeded> checkAlone(
       Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
     return ServiceLimits.check(
         limits, view.service(id).map(entry -> entry.value().spec()).orElse(null), spec);
   }
 
-  private static Claim service(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
-    return new Claim(against(limits, view, id, spec), demand(limits, view, id, spec));
+  private static Claim serviceClaim(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
+    return new Claim(checkAlone(limits, view, id, spec), demand(limits, view, id, spec));
   }
 
   /**
@@ -126,34 +131,37 @@ public final class LimitRules {
     boolean global = spec.isGlobal();
     long tasks = global ? view.nodes().size() : ServiceLimits.tasks(spec);
     Size size = Size.of(spec);
-    Demand asked = Demand.ofService(size, tasks);
-    Limit count = spec.runsToCompletion() ? Limit.COMPLETIONS : Limit.REPLICAS;
-    boolean above = tasks > limits.most(count) || asked.check(limits, Demand.NONE).isPresent();
-    return above && !global && view.services().containsKey(id)
+    Demand requested = Demand.ofService(size, tasks);
+    Limit countLimit = spec.runsToCompletion() ? Limit.COMPLETIONS : Limit.REPLICAS;
+    boolean overLimit =
+        tasks > limits.max(countLimit) || requested.check(limits, Demand.NONE).isPresent();
+    return overLimit && !global && view.services().containsKey(id)
         ? Demand.ofService(size, Math.min(tasks, view.tasksOf(id).size()))
-        : asked;
+        : requested;
   }
 
-  private static Claim object(
-      Limits limits, Supplier<Optional<Object>> before, Object spec, long data) {
+  private static Claim objectClaim(
+      Limits limits, Supplier<Optional<Object>> currentSpec, Object spec, long payloadBytes) {
     Size size = Size.of(spec);
-    return new Claim(tooLarge(limits, before, size), Demand.ofObject(size.memory() + data));
+    return new Claim(
+        checkSpecSize(limits, currentSpec, size), Demand.ofObject(size.memory() + payloadBytes));
   }
 
-  private static Claim sized(Limits limits, Supplier<Optional<Object>> before, Object spec) {
-    return new Claim(tooLarge(limits, before, Size.of(spec)), Demand.NONE);
+  private static Claim sizeOnlyClaim(
+      Limits limits, Supplier<Optional<Object>> currentSpec, Object spec) {
+    return new Claim(checkSpecSize(limits, currentSpec, Size.of(spec)), Demand.NONE);
   }
 
-  private static Optional<Exceeded> tooLarge(
-      Limits limits, Supplier<Optional<Object>> before, Size size) {
+  private static Optional<Exceeded> checkSpecSize(
+      Limits limits, Supplier<Optional<Object>> currentSpec, Size size) {
     return limits.checkGrowth(
         Limit.SPEC_BYTES,
         "bytes of the spec",
         size.bytes(),
-        () -> before.get().map(spec -> Size.of(spec).bytes()).orElse(0L));
+        () -> currentSpec.get().map(spec -> Size.of(spec).bytes()).orElse(0L));
   }
 
-  static Demand present(Limits limits, SwarmView view, EntityKind kind, String id) {
+  static Demand currentDemand(Limits limits, SwarmView view, EntityKind kind, String id) {
     return spec(view, kind, id)
         .map(
             spec ->
@@ -161,7 +169,7 @@ public final class LimitRules {
                   case ServiceSpec service -> demand(limits, view, new ServiceId(id), service);
                   case SubscriptionSpec subscription -> Demand.ofSubscription(Size.of(spec));
                   case SwarmSpec swarm -> Demand.NONE;
-                  default -> Demand.ofObject(Size.of(spec).memory() + data(view, kind, id));
+                  default -> Demand.ofObject(Size.of(spec).memory() + payloadBytes(view, kind, id));
                 })
         .orElse(Demand.NONE);
   }
@@ -185,7 +193,7 @@ public final class LimitRules {
     };
   }
 
-  private static long data(SwarmView view, EntityKind kind, String id) {
+  private static long payloadBytes(SwarmView view, EntityKind kind, String id) {
     return view.shared()
         .payload(kind, id)
         .map(payload -> payload.sealed().bytes().length)

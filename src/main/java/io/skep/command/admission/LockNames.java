@@ -11,7 +11,7 @@ final class LockNames {
   static final String SUBNETS = "the subnets of networks";
 
   /** Guards the published ports that the swarm assigns automatically. */
-  static final String PICKED_PORTS = "the ports that the swarm picks";
+  static final String AUTO_ASSIGNED_PORTS = "the ports that the swarm picks";
 
   static final String MANAGERS = "the number of managers";
 

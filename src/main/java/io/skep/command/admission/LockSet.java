@@ -5,26 +5,26 @@ import java.util.TreeMap;
 
 /** Collects the locks of one command. Lock names appear in messages to users. */
 final class LockSet {
-  private final String self;
+  private final String objectId;
   private final Map<String, String> modes = new TreeMap<>();
 
-  LockSet(String self) {
-    this.self = self;
+  LockSet(String objectId) {
+    this.objectId = objectId;
   }
 
   /** Adds an exclusive lock. Commands to the same object share it; their entity serializes them. */
-  LockSet alone(String name) {
-    modes.put(name, self);
+  LockSet exclusive(String name) {
+    modes.put(name, objectId);
     return this;
   }
 
   /** Adds a lock that commands share if they take it in the same mode. */
-  LockSet together(String name, String mode) {
-    modes.merge(name, mode, (one, other) -> one.equals(other) ? one : self);
+  LockSet shared(String name, String mode) {
+    modes.merge(name, mode, (one, other) -> one.equals(other) ? one : objectId);
     return this;
   }
 
-  Map<String, String> all() {
+  Map<String, String> toMap() {
     return modes;
   }
 }

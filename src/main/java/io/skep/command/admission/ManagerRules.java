@@ -22,7 +22,7 @@ public final class ManagerRules {
             && !NodeRole.MANAGER.is(update.spec().role())
             && isManager(view, id)
         ? new AdmissionRule(
-            Map.of(LockNames.MANAGERS, id.value()), now -> demotion(now, id, quorum))
+            Map.of(LockNames.MANAGERS, id.value()), latest -> checkDemotion(latest, id, quorum))
         : AdmissionRule.NONE;
   }
 
@@ -34,7 +34,7 @@ public final class ManagerRules {
     return NodeRole.MANAGER.is(node.value().spec().role());
   }
 
-  private static Optional<Rejection> demotion(SwarmView view, NodeId id, Quorum quorum) {
+  private static Optional<Rejection> checkDemotion(SwarmView view, NodeId id, Quorum quorum) {
     if (!isManager(view, id)) {
       return Optional.empty();
     }
@@ -42,9 +42,9 @@ public final class ManagerRules {
       return Optional.of(new LastManager());
     }
     // A node that was just demoted is still a member of the Raft group, but must not count.
-    boolean kept =
+    boolean keepsQuorum =
         quorum.isHeldBy(
             each -> !each.equals(id) && view.node(each).map(ManagerRules::isManager).orElse(true));
-    return kept ? Optional.empty() : Optional.of(new QuorumLoss());
+    return keepsQuorum ? Optional.empty() : Optional.of(new QuorumLoss());
   }
 }

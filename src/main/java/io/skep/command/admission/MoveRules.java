@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Checks that a local volume takes part in only one move between nodes at a time. */
 public final class MoveRules {
   /** The limit on active moves, including those that only wait for old copies to be renamed. */
-  static final int MOST = 200;
+  static final int MAX_ACTIVE_MOVES = 200;
 
   private MoveRules() {}
 
@@ -24,24 +24,25 @@ public final class MoveRules {
     }
     return new AdmissionRule(
         Map.of("the start of a move", id.value()),
-        view -> view.shared().moves().get(id).isPresent() ? Optional.empty() : against(view, spec));
+        view -> view.shared().moves().get(id).isPresent() ? Optional.empty() : check(view, spec));
   }
 
-  private static Optional<Rejection> against(SwarmView view, MoveSpec spec) {
+  private static Optional<Rejection> check(SwarmView view, MoveSpec spec) {
     if (!view.allows(Feature.DATA_MOVES)) {
       return Optional.of(Feature.DATA_MOVES.refusal());
     }
     Moves moves = view.shared().moves();
-    if (moves.underWay().size() >= MOST) {
+    if (moves.underWay().size() >= MAX_ACTIVE_MOVES) {
       return Optional.of(
-          new MoveRejection("moves under way: " + MOST + " (expected: fewer); see skep data ls"));
+          new MoveRejection(
+              "moves under way: " + MAX_ACTIVE_MOVES + " (expected: fewer); see skep data ls"));
     }
     for (MoveSpec.Part part : spec.parts()) {
       for (String volume : part.volumes()) {
         Optional<MoveId> other =
             moves
-                .claiming(spec.from().id(), volume)
-                .or(() -> moves.claiming(part.to().id(), volume));
+                .claimingMove(spec.from().id(), volume)
+                .or(() -> moves.claimingMove(part.to().id(), volume));
         if (other.isPresent()) {
           return Optional.of(
               new MoveRejection("volume " + volume + " is part of the move " + other.get()));

@@ -36,40 +36,40 @@ public final class NetworkRules {
 
   public static AdmissionRule of(SwarmView view, NetworkId id, NetworkCommand command) {
     return switch (command) {
-      case CreateNetwork create -> creation(id, create.spec());
-      case RemoveNetwork remove -> removal(view, id);
+      case CreateNetwork create -> creationRule(id, create.spec());
+      case RemoveNetwork remove -> removalRule(view, id);
       case AttachContainer attach ->
           new AdmissionRule(
               new LockSet(attach.endpoint().container())
-                  .together(LockNames.object(EntityKind.NETWORK, id.value()), LockNames.USED)
-                  .all(),
-              now -> Optional.empty());
+                  .shared(LockNames.object(EntityKind.NETWORK, id.value()), LockNames.USED)
+                  .toMap(),
+              latest -> Optional.empty());
       case DetachContainer _, ObserveContainer _ ->
-          new AdmissionRule(new LockSet(id.value()).all(), now -> Optional.empty());
+          new AdmissionRule(new LockSet(id.value()).toMap(), latest -> Optional.empty());
     };
   }
 
-  private static AdmissionRule creation(NetworkId id, NetworkSpec spec) {
-    LockSet locks = new LockSet(id.value()).alone(LockNames.name(EntityKind.NETWORK, name(spec)));
+  private static AdmissionRule creationRule(NetworkId id, NetworkSpec spec) {
+    LockSet locks =
+        new LockSet(id.value()).exclusive(LockNames.name(EntityKind.NETWORK, name(spec)));
     if (spec.ingress()) {
-      locks.alone(LockNames.INGRESS);
+      locks.exclusive(LockNames.INGRESS);
     }
-    if (isCut(spec)) {
-      locks.alone(LockNames.SUBNETS);
+    if (needsSubnet(spec)) {
+      locks.exclusive(LockNames.SUBNETS);
     }
-    return new AdmissionRule(locks.all(), view -> againstCreation(view, id, spec));
+    return new AdmissionRule(locks.toMap(), view -> checkCreation(view, id, spec));
   }
 
   private static String name(NetworkSpec spec) {
     return Objects.requireNonNullElse(spec.name(), "");
   }
 
-  private static boolean isCut(NetworkSpec spec) {
-    return !spec.predefined() && spec.spans();
+  private static boolean needsSubnet(NetworkSpec spec) {
+    return !spec.predefined() && spec.spansSwarm();
   }
 
-  private static Optional<Rejection> againstCreation(
-      SwarmView view, NetworkId id, NetworkSpec spec) {
+  private static Optional<Rejection> checkCreation(SwarmView view, NetworkId id, NetworkSpec spec) {
     if (view.shared().networks().containsKey(id)) {
       return Optional.empty();
     }
@@ -81,17 +81,16 @@ public final class NetworkRules {
     if (view.shared().named(EntityKind.NETWORK, name(spec)).isPresent()) {
       return Optional.of(new NameTaken(EntityKind.NETWORK, name(spec)));
     }
-    return isCut(spec) ? againstSubnets(view, id, spec) : Optional.empty();
+    return needsSubnet(spec) ? checkSubnets(view, id, spec) : Optional.empty();
   }
 
   /**
    * Checks the VXLAN ids and subnets. Uses the Docker engine's messages, because Docker Swarm's
    * managers have none: they create a network that does not work.
    */
-  private static Optional<Rejection> againstSubnets(
-      SwarmView view, NetworkId id, NetworkSpec spec) {
+  private static Optional<Rejection> checkSubnets(SwarmView view, NetworkId id, NetworkSpec spec) {
     Optional<Long> taken =
-        spec.askedVxlans().stream().filter(view.shared().addresses()::isVxlanTaken).findFirst();
+        spec.requestedVxlans().stream().filter(view.shared().addresses()::isVxlanTaken).findFirst();
     if (taken.isPresent()) {
       return Optional.of(
           new SpecFault(
@@ -99,7 +98,7 @@ public final class NetworkRules {
               Rejection.Code.PERMISSION_DENIED,
               "VXLAN ID " + taken.get() + " is in use by another network"));
     }
-    if (!view.shared().addresses().isFree(id, spec)) {
+    if (!view.shared().addresses().hasFreeSubnets(id, spec)) {
       return Optional.of(
           new SpecFault(
               false,
@@ -107,7 +106,7 @@ public final class NetworkRules {
               "Pool overlaps with other one on this address space"));
     }
     List<NetworkSpec.IpamPool> pools = spec.pools();
-    if (pools != null && pools.stream().anyMatch(NetworkSpec.IpamPool::ofIpv4)) {
+    if (pools != null && pools.stream().anyMatch(NetworkSpec.IpamPool::hasIpv4Subnet)) {
       return Optional.empty();
     }
     return view.shared().addresses().hasSubnetLeft(view.cluster())
@@ -120,18 +119,18 @@ public final class NetworkRules {
                     + " to assign to the network"));
   }
 
-  private static AdmissionRule removal(SwarmView view, NetworkId id) {
+  private static AdmissionRule removalRule(SwarmView view, NetworkId id) {
     LockSet locks =
         new LockSet(id.value())
-            .together(LockNames.object(EntityKind.NETWORK, id.value()), LockNames.REMOVED);
+            .shared(LockNames.object(EntityKind.NETWORK, id.value()), LockNames.REMOVED);
     Versioned<Network> network = view.shared().networks().get(id);
     if (network == null || network.value().spec().ingress()) {
-      locks.together(LockNames.INGRESS, LockNames.REMOVED);
+      locks.shared(LockNames.INGRESS, LockNames.REMOVED);
     }
-    return new AdmissionRule(locks.all(), now -> againstRemoval(now, id));
+    return new AdmissionRule(locks.toMap(), latest -> checkRemoval(latest, id));
   }
 
-  private static Optional<Rejection> againstRemoval(SwarmView view, NetworkId id) {
+  private static Optional<Rejection> checkRemoval(SwarmView view, NetworkId id) {
     Versioned<Network> network = view.shared().networks().get(id);
     if (network == null) {
       return Optional.empty();
@@ -151,7 +150,7 @@ public final class NetworkRules {
       if (ingress && Endpoints.usesIngress(spec)) {
         return Optional.of(new NetworkRejection.IngressInUse(each.getKey().value()));
       }
-      if (isNamed(id, Endpoints.networks(spec), view)) {
+      if (isReferenced(id, Endpoints.networks(spec), view)) {
         return Optional.of(new NetworkRejection.InUse(id.value(), each.getKey().value()));
       }
     }
@@ -164,7 +163,7 @@ public final class NetworkRules {
   }
 
   /** Whether one of the attachments refers to this network. */
-  static boolean isNamed(NetworkId id, List<NetworkAttachment> networks, SwarmView view) {
+  static boolean isReferenced(NetworkId id, List<NetworkAttachment> networks, SwarmView view) {
     return networks.stream()
         .anyMatch(each -> id.equals(Endpoints.idOf(each.target(), view.shared())));
   }
@@ -179,6 +178,6 @@ public final class NetworkRules {
         && !task.desired().isAfter(TaskState.RUNNING)
         && !task.state().isAfter(TaskState.RUNNING)
         && view.services().containsKey(task.serviceId())
-        && isNamed(id, networks, view);
+        && isReferenced(id, networks, view);
   }
 }

@@ -26,48 +26,48 @@ final class OptionRules {
   private OptionRules() {}
 
   /** Checks a spec that takes effect, including by rollback. */
-  static Optional<Rejection> against(
+  static Optional<Rejection> check(
       SwarmView view, ServiceId id, @Nullable Service before, ServiceSpec spec) {
-    Map<ContainerOption, String> wanted = ContainerOption.of(spec.taskTemplate());
-    if (wanted.isEmpty()) {
+    Map<ContainerOption, String> requested = ContainerOption.of(spec.taskTemplate());
+    if (requested.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Feature> lacking =
-        wanted.keySet().stream()
+    Optional<Feature> unsupported =
+        requested.keySet().stream()
             .map(ContainerOption::feature)
             .filter(feature -> !view.allows(feature))
             .findFirst();
-    if (lacking.isPresent()) {
-      return before != null && wanted.equals(ContainerOption.of(before.spec().taskTemplate()))
+    if (unsupported.isPresent()) {
+      return before != null && requested.equals(ContainerOption.of(before.spec().taskTemplate()))
           ? Optional.empty()
-          : lacking.map(Feature::refusal);
+          : unsupported.map(Feature::refusal);
     }
-    return ContainerOption.fault(wanted)
-        .or(() -> secondNetwork(wanted, spec))
+    return ContainerOption.validate(requested)
+        .or(() -> checkNoOtherNetwork(requested, spec))
         .or(
             () ->
-                FixedAddresses.asked(spec.taskTemplate()).stream()
-                    .flatMap(ip -> unavailable(view, id, spec, ip).stream())
+                FixedAddresses.requestedBy(spec.taskTemplate()).stream()
+                    .flatMap(ip -> checkFixedAddress(view, id, spec, ip).stream())
                     .findFirst())
         .map(Rejection.class::cast);
   }
 
   /** Refuses networks and ports for a container that is isolated or shares another's network. */
-  private static Optional<SpecFault> secondNetwork(
+  private static Optional<SpecFault> checkNoOtherNetwork(
       Map<ContainerOption, String> options, ServiceSpec spec) {
     return Optional.ofNullable(options.get(ContainerOption.NETWORK))
         .filter(
             _ ->
-                !Endpoints.needsNothing(spec)
+                !Endpoints.hasNoPortsOrNetworks(spec)
                     || options.containsKey(ContainerOption.LOCAL_NETWORKS))
         .map(
             value ->
-                SpecFault.unreadable(
+                SpecFault.malformed(
                     "label %s: %s (expected: no networks and no published ports beside it)"
                         .formatted(ContainerOption.NETWORK.label(), value)));
   }
 
-  private static Optional<SpecFault> unavailable(
+  private static Optional<SpecFault> checkFixedAddress(
       SwarmView view, ServiceId id, ServiceSpec spec, String ip) {
     List<String> reserved =
         FixedAddresses.of(view.shared(), spec).stream().map(AllocatedAddress::ip).toList();
@@ -76,7 +76,7 @@ final class OptionRules {
             ? view.services().entrySet().stream()
                 .filter(other -> !other.getKey().equals(id))
                 .map(other -> other.getValue().value().spec().taskTemplate())
-                .filter(other -> FixedAddresses.asked(other).contains(ip))
+                .filter(other -> FixedAddresses.requestedBy(other).contains(ip))
                 .findAny()
                 .map(_ -> "one that no other service has")
             : Optional.of(
@@ -85,11 +85,12 @@ final class OptionRules {
                     + ip
                     + " unless the stack declares it");
     return expected.map(
-        words -> SpecFault.unreadable("fixed address: %s (expected: %s)".formatted(ip, words)));
+        expectation ->
+            SpecFault.malformed("fixed address: %s (expected: %s)".formatted(ip, expectation)));
   }
 
   /** Refuses to finish an upgrade by which services would gain options. */
-  static Optional<Rejection> againstFormat(SwarmView view, int format) {
+  static Optional<Rejection> checkUpgrade(SwarmView view, int format) {
     if (view.allows(Feature.CONTAINER_OPTIONS) || !Feature.CONTAINER_OPTIONS.isIn(format)) {
       return Optional.empty();
     }
@@ -97,7 +98,7 @@ final class OptionRules {
         view.services().entrySet().stream()
             .filter(
                 each ->
-                    DeviceRules.mayStart(view, each.getKey(), each.getValue().value())
+                    DeviceRules.startableSpecs(view, each.getKey(), each.getValue().value())
                         .anyMatch(task -> !ContainerOption.of(task).isEmpty()))
             .map(each -> each.getValue().value().name())
             .sorted()

@@ -49,7 +49,7 @@ public final class PayloadUseRules {
 
   /** Finds a secret or config in a view. */
   private interface Finder {
-    @Nullable Versioned<SealedPayload> in(SwarmView view);
+    @Nullable Versioned<SealedPayload> find(SwarmView view);
   }
 
   private static AdmissionRule rule(
@@ -62,27 +62,28 @@ public final class PayloadUseRules {
       case CreatePayload create -> {
         String name = Objects.requireNonNullElse(create.spec().name(), "");
         yield new AdmissionRule(
-            Map.of(LockNames.name(kind, name), id), view -> taken(view, kind, id, name));
+            Map.of(LockNames.name(kind, name), id), view -> checkNameFree(view, kind, id, name));
       }
       case RemovePayload remove ->
           new AdmissionRule(
               Map.of(LockNames.object(kind, id), LockNames.REMOVED),
               view ->
-                  inUse(view, kind, finder.in(view), isUsedBy)
-                      .or(() -> VolumeRules.needs(view, id)));
+                  checkUnused(view, kind, finder.find(view), isUsedBy)
+                      .or(() -> VolumeRules.checkSecretUnused(view, id)));
       case UpdatePayload update -> AdmissionRule.NONE;
     };
   }
 
   /** Refuses a name that another object of this kind has. */
-  static Optional<Rejection> taken(SwarmView view, EntityKind kind, String id, String name) {
+  static Optional<Rejection> checkNameFree(
+      SwarmView view, EntityKind kind, String id, String name) {
     return view.shared()
         .named(kind, name)
         .filter(other -> !other.equals(id))
         .map(other -> new NameTaken(kind, name));
   }
 
-  private static Optional<Rejection> inUse(
+  private static Optional<Rejection> checkUnused(
       SwarmView view,
       EntityKind kind,
       @Nullable Versioned<SealedPayload> entry,

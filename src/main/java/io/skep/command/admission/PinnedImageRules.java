@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PinnedImageRules {
   private PinnedImageRules() {}
 
-  static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
+  static Optional<Rejection> check(SwarmView view, @Nullable Service before, ServiceSpec spec) {
     return PinnedImage.of(spec.image())
         .filter(_ -> !view.allows(Feature.IMAGE_SENDING))
         .filter(_ -> before == null || !before.spec().image().equals(spec.image()))
@@ -26,14 +26,14 @@ final class PinnedImageRules {
   }
 
   /** Refuses to finish an upgrade by which services would gain access to other nodes' images. */
-  static Optional<Rejection> againstFormat(SwarmView view, int format) {
+  static Optional<Rejection> checkUpgrade(SwarmView view, int format) {
     if (view.allows(Feature.IMAGE_SENDING) || !Feature.IMAGE_SENDING.isIn(format)) {
       return Optional.empty();
     }
     return view.services().entrySet().stream()
         .filter(
             each ->
-                DeviceRules.mayStart(view, each.getKey(), each.getValue().value())
+                DeviceRules.startableSpecs(view, each.getKey(), each.getValue().value())
                     .anyMatch(task -> PinnedImage.in(task).isPresent()))
         .map(each -> each.getValue().value().name())
         .sorted()

@@ -24,51 +24,52 @@ import org.jspecify.annotations.Nullable;
  * share ports that are published in host mode.
  */
 final class PublishedPortRules {
-  private static final String NAMED = "named";
-  private static final String ON_HOSTS = "published on hosts";
+  private static final String EXPLICIT_PORT_MODE = "named";
+  private static final String HOST_MODE = "published on hosts";
 
   private PublishedPortRules() {}
 
   /** Refuses new labels that bind ports to host addresses while a node may not support them. */
-  static Optional<Rejection> tooNew(SwarmView view, @Nullable Service before, ServiceSpec spec) {
-    PublishLabels wanted = PublishLabels.of(spec.labels());
-    return wanted.equals(PublishLabels.NONE)
+  static Optional<Rejection> checkSupported(
+      SwarmView view, @Nullable Service before, ServiceSpec spec) {
+    PublishLabels requested = PublishLabels.of(spec.labels());
+    return requested.equals(PublishLabels.NONE)
             || view.allows(Feature.PUBLISH_ADDRESSES)
-            || (before != null && wanted.equals(PublishLabels.of(before.spec().labels())))
+            || (before != null && requested.equals(PublishLabels.of(before.spec().labels())))
         ? Optional.empty()
         : Optional.of(Feature.PUBLISH_ADDRESSES.refusal());
   }
 
   static void lock(ServiceSpec spec, LockSet locks) {
     for (PortConfig port : Endpoints.ports(spec)) {
-      if (Endpoints.isOpen(port)) {
-        locks.alone(LockNames.PICKED_PORTS);
+      if (Endpoints.isDynamic(port)) {
+        locks.exclusive(LockNames.AUTO_ASSIGNED_PORTS);
       } else if (port.publishedPort() != 0) {
         if (Endpoints.isIngress(port)) {
-          locks.alone(LockNames.port(port));
+          locks.exclusive(LockNames.port(port));
         } else {
-          locks.together(LockNames.port(port), ON_HOSTS);
+          locks.shared(LockNames.port(port), HOST_MODE);
         }
-        if (Endpoints.mayBePicked(port)) {
-          locks.together(LockNames.PICKED_PORTS, NAMED);
+        if (Endpoints.isInDynamicRange(port)) {
+          locks.shared(LockNames.AUTO_ASSIGNED_PORTS, EXPLICIT_PORT_MODE);
         }
       }
     }
   }
 
   /** Refuses a spec that publishes a port of another service. */
-  static Optional<Rejection> taken(SwarmView view, ServiceId self, ServiceSpec spec) {
-    Map<Long, List<PortConfig>> wanted =
+  static Optional<Rejection> checkPortsFree(SwarmView view, ServiceId id, ServiceSpec spec) {
+    Map<Long, List<PortConfig>> requested =
         Endpoints.ports(spec).stream()
             .filter(port -> port.publishedPort() != 0)
             .collect(Collectors.groupingBy(PortConfig::publishedPort));
-    if (!wanted.isEmpty()) {
+    if (!requested.isEmpty()) {
       for (Map.Entry<ServiceId, Versioned<Service>> other : view.services().entrySet()) {
-        if (!other.getKey().equals(self)) {
+        if (!other.getKey().equals(id)) {
           Service service = other.getValue().value();
           for (PortConfig port : ports(view, other.getKey(), service)) {
-            if (wanted.getOrDefault(port.publishedPort(), List.of()).stream()
-                .anyMatch(mine -> clash(mine, port))) {
+            if (requested.getOrDefault(port.publishedPort(), List.of()).stream()
+                .anyMatch(own -> conflicts(own, port))) {
               return Optional.of(
                   new PortTaken(
                       port.publishedPort(),
@@ -80,20 +81,20 @@ final class PublishedPortRules {
         }
       }
     }
-    return view.shared().addresses().hasPortsFor(self, spec)
+    return view.shared().addresses().hasPortsFor(id, spec)
         ? Optional.empty()
         : Optional.of(new NoPortLeft());
   }
 
   /** The ports of a service, including those that the swarm assigned. */
   private static List<PortConfig> ports(SwarmView view, ServiceId id, Service service) {
-    List<PortConfig> named = Endpoints.ports(service.spec());
-    return named.isEmpty()
-        ? named
-        : view.shared().addresses().of(id).map(ServiceAddresses::ports).orElse(named);
+    List<PortConfig> declared = Endpoints.ports(service.spec());
+    return declared.isEmpty()
+        ? declared
+        : view.shared().addresses().of(id).map(ServiceAddresses::ports).orElse(declared);
   }
 
-  private static boolean clash(PortConfig a, PortConfig b) {
+  private static boolean conflicts(PortConfig a, PortConfig b) {
     return a.publishedPort() == b.publishedPort()
         && String.valueOf(a.protocol()).equals(b.protocol())
         && (Endpoints.isIngress(a) || Endpoints.isIngress(b));

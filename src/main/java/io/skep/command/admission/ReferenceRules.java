@@ -22,20 +22,20 @@ final class ReferenceRules {
     secrets(spec)
         .forEach(
             each ->
-                locks.together(
+                locks.shared(
                     LockNames.object(EntityKind.SECRET, String.valueOf(each.secretId())),
                     LockNames.USED));
     configs(spec)
         .forEach(
             each ->
-                locks.together(
+                locks.shared(
                     LockNames.object(EntityKind.CONFIG, String.valueOf(each.configId())),
                     LockNames.USED));
   }
 
   /** Refuses references whose name and id do not belong to an existing secret or config. */
-  static Optional<Rejection> missing(SwarmView view, ServiceSpec spec) {
-    return missing(
+  static Optional<Rejection> checkExist(SwarmView view, ServiceSpec spec) {
+    return checkExist(
             view,
             EntityKind.SECRET,
             secrets(spec),
@@ -43,7 +43,7 @@ final class ReferenceRules {
             SecretReference::secretId)
         .or(
             () ->
-                missing(
+                checkExist(
                     view,
                     EntityKind.CONFIG,
                     configs(spec),
@@ -51,7 +51,7 @@ final class ReferenceRules {
                     ConfigReference::configId));
   }
 
-  private static <R> Optional<Rejection> missing(
+  private static <R> Optional<Rejection> checkExist(
       SwarmView view,
       EntityKind kind,
       List<R> references,
@@ -63,7 +63,7 @@ final class ReferenceRules {
                 each ->
                     view.shared()
                         .named(kind, String.valueOf(name.apply(each)))
-                        .filter(there -> there.equals(id.apply(each)))
+                        .filter(existingId -> existingId.equals(id.apply(each)))
                         .isEmpty())
             .map(each -> String.valueOf(name.apply(each)))
             .toList();

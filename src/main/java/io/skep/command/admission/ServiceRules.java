@@ -46,26 +46,26 @@ public final class ServiceRules {
   public static AdmissionRule of(SwarmView view, ServiceId id, ServiceCommand command) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
     if (command instanceof ServiceCommand.PromoteCanaries promote && !promote.needless()) {
-      return new AdmissionRule(Map.of(), now -> CanaryRules.againstPromotion(now, id));
+      return new AdmissionRule(Map.of(), latest -> CanaryRules.checkPromotion(latest, id));
     }
-    ServiceSpec next = next(before, command);
+    ServiceSpec next = nextSpec(before, command);
     AdmissionRule rule = of(view, id, before, next, command instanceof CreateService);
     return next == null
         ? rule
         : new AdmissionRule(
             rule.locks(),
-            now -> rule.against(now).or(() -> CanaryRules.against(now, id, command, next)));
+            latest -> rule.check(latest).or(() -> CanaryRules.check(latest, id, command, next)));
   }
 
   /** Wraps the command, if necessary, so that it writes only events of the swarm's format. */
-  public static ServiceCommand inFormat(SwarmView view, ServiceCommand command) {
+  public static ServiceCommand forStorageFormat(SwarmView view, ServiceCommand command) {
     return view.allows(Feature.AUTOMATIC_UPDATES) ? command : new Plain(command);
   }
 
   /** Returns the rule for a service that rolls back after a failed update. */
-  public static AdmissionRule goingBack(SwarmView view, ServiceId id) {
+  public static AdmissionRule forFallback(SwarmView view, ServiceId id) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
-    return of(view, id, before, fallback(before), false);
+    return of(view, id, before, fallbackSpec(before), false);
   }
 
   private static AdmissionRule of(
@@ -79,71 +79,73 @@ public final class ServiceRules {
     }
     LockSet locks = new LockSet(id.value());
     if (creates) {
-      locks.alone(LockNames.name(EntityKind.SERVICE, name(spec)));
+      locks.exclusive(LockNames.name(EntityKind.SERVICE, name(spec)));
     }
-    boolean publishes = before == null || !sameEndpoint(before, spec);
-    if (publishes) {
+    boolean endpointChanges = before == null || !sameEndpoint(before, spec);
+    if (endpointChanges) {
       PublishedPortRules.lock(spec, locks);
     }
     if (Endpoints.usesIngress(spec)) {
-      locks.together(LockNames.INGRESS, LockNames.USED);
+      locks.shared(LockNames.INGRESS, LockNames.USED);
     }
     Endpoints.networks(spec)
         .forEach(
             each -> {
-              NetworkId there = Endpoints.idOf(each.target(), view.shared());
-              String network = there == null ? target(each) : there.value();
-              locks.together(LockNames.object(EntityKind.NETWORK, network), LockNames.USED);
+              NetworkId existing = Endpoints.idOf(each.target(), view.shared());
+              String network = existing == null ? target(each) : existing.value();
+              locks.shared(LockNames.object(EntityKind.NETWORK, network), LockNames.USED);
             });
     ReferenceRules.lock(spec, locks);
     DomainRules.lock(spec, locks);
     return new AdmissionRule(
-        locks.all(),
-        now ->
-            against(now, id, spec, publishes)
-                .or(() -> PublishedPortRules.tooNew(now, before, spec))
-                .or(() -> DomainRules.against(now, id, before, spec))
-                .or(() -> DeviceRules.against(now, before, spec))
-                .or(() -> OptionRules.against(now, id, before, spec))
-                .or(() -> PinnedImageRules.against(now, before, spec))
-                .or(() -> FirstStartRules.against(now, before, spec))
-                .or(() -> creates ? nameTaken(now, id, name(spec)) : Optional.empty()));
+        locks.toMap(),
+        latest ->
+            check(latest, id, spec, endpointChanges)
+                .or(() -> PublishedPortRules.checkSupported(latest, before, spec))
+                .or(() -> DomainRules.check(latest, id, before, spec))
+                .or(() -> DeviceRules.check(latest, before, spec))
+                .or(() -> OptionRules.check(latest, id, before, spec))
+                .or(() -> PinnedImageRules.check(latest, before, spec))
+                .or(() -> FirstStartRules.check(latest, before, spec))
+                .or(() -> creates ? checkNameFree(latest, id, name(spec)) : Optional.empty()));
   }
 
   /** Returns the spec that takes effect with this command; null if it changes none. */
   public static @Nullable ServiceSpec specAfter(
       SwarmView view, ServiceId id, ServiceCommand command) {
-    return next(view.service(id).map(Versioned::value).orElse(null), command);
+    return nextSpec(view.service(id).map(Versioned::value).orElse(null), command);
   }
 
-  private static @Nullable ServiceSpec next(@Nullable Service before, ServiceCommand command) {
+  private static @Nullable ServiceSpec nextSpec(@Nullable Service before, ServiceCommand command) {
     return switch (command) {
-      case CreateService create -> AutomatedSpecs.bounded(create.spec());
+      case CreateService create -> AutomatedSpecs.clampReplicas(create.spec());
       case UpdateService update ->
           before == null ? update.spec() : AutomatedSpecs.updated(before, update);
-      case ChangeAutomatically change -> AutomatedSpecs.bounded(change.spec());
-      case RevertService revert -> restored(before, revert.spec());
-      case RollBackService back -> previous(before);
-      case FallBackService back -> fallback(before);
-      case Plain plain -> next(before, plain.command());
-      case Addressed addressed -> next(before, addressed.command());
+      case ChangeAutomatically change -> AutomatedSpecs.clampReplicas(change.spec());
+      case RevertService revert -> restoredSpec(before, revert.spec());
+      case RollBackService back -> previousSpec(before);
+      case FallBackService back -> fallbackSpec(before);
+      case Plain plain -> nextSpec(before, plain.command());
+      case Addressed addressed -> nextSpec(before, addressed.command());
       case SetUpdateStatus set -> null;
       case ServiceCommand.PromoteCanaries promote -> null;
       case RemoveService remove -> null;
     };
   }
 
-  private static @Nullable ServiceSpec fallback(@Nullable Service before) {
+  private static @Nullable ServiceSpec fallbackSpec(@Nullable Service before) {
     return before == null ? null : AutomatedSpecs.fallback(before);
   }
 
-  private static @Nullable ServiceSpec previous(@Nullable Service before) {
-    return restored(before, before == null ? null : before.previousSpec());
+  private static @Nullable ServiceSpec previousSpec(@Nullable Service before) {
+    return restoredSpec(before, before == null ? null : before.previousSpec());
   }
 
-  private static @Nullable ServiceSpec restored(
+  private static @Nullable ServiceSpec restoredSpec(
       @Nullable Service before, @Nullable ServiceSpec earlier) {
-    return before == null || earlier == null ? earlier : AutomatedSpecs.restored(before, earlier);
+    return before == null || earlier == null
+        ? earlier
+        : AutomatedSpecs.forRollback(before, earlier);
   }
 
   /** Whether the service has the same endpoint already, so that its ports need no check. */
@@ -159,21 +161,25 @@ public final class ServiceRules {
     return Objects.requireNonNullElse(network.target(), "");
   }
 
-  private static Optional<Rejection> against(
-      SwarmView view, ServiceId id, ServiceSpec spec, boolean publishes) {
-    return againstNetworks(view, spec)
-        .or(() -> publishes ? PublishedPortRules.taken(view, id, spec) : Optional.empty())
-        .or(() -> againstMesh(view, spec))
-        .or(() -> ReferenceRules.missing(view, spec));
+  private static Optional<Rejection> check(
+      SwarmView view, ServiceId id, ServiceSpec spec, boolean endpointChanges) {
+    return checkNetworks(view, spec)
+        .or(
+            () ->
+                endpointChanges
+                    ? PublishedPortRules.checkPortsFree(view, id, spec)
+                    : Optional.empty())
+        .or(() -> checkIngressExists(view, spec))
+        .or(() -> ReferenceRules.checkExist(view, spec));
   }
 
-  private static Optional<Rejection> againstNetworks(SwarmView view, ServiceSpec spec) {
+  private static Optional<Rejection> checkNetworks(SwarmView view, ServiceSpec spec) {
     for (NetworkAttachment each : Endpoints.networks(spec)) {
       NetworkId id = Endpoints.idOf(each.target(), view.shared());
       if (id == null) {
         // The Docker engine's message for an unknown network.
-        String words = "network " + target(each) + " not found";
-        return Optional.of(new SpecFault(false, Rejection.Code.UNKNOWN, words));
+        String message = "network " + target(each) + " not found";
+        return Optional.of(new SpecFault(false, Rejection.Code.UNKNOWN, message));
       }
       Network network = Objects.requireNonNull(view.shared().networks().get(id)).value();
       if (network.spec().ingress()) {
@@ -183,13 +189,13 @@ public final class ServiceRules {
     return Optional.empty();
   }
 
-  private static Optional<Rejection> againstMesh(SwarmView view, ServiceSpec spec) {
+  private static Optional<Rejection> checkIngressExists(SwarmView view, ServiceSpec spec) {
     return Endpoints.usesIngress(spec) && view.shared().ingress().isEmpty()
         ? Optional.of(new NoIngressNetwork())
         : Optional.empty();
   }
 
-  private static Optional<Rejection> nameTaken(SwarmView view, ServiceId id, String name) {
+  private static Optional<Rejection> checkNameFree(SwarmView view, ServiceId id, String name) {
     return view.serviceNamed(name)
         .filter(other -> !other.equals(id))
         .map(other -> new NameTaken(name));

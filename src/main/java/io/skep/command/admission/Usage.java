@@ -52,7 +52,7 @@ public final class Usage {
 
   /** Records what an object demands in this view. */
   public void measure(SwarmView view, EntityKind kind, String id) {
-    set(kind.persistenceId(id), LimitRules.present(limits, view, kind, id));
+    set(kind.persistenceId(id), LimitRules.currentDemand(limits, view, kind, id));
   }
 
   private void set(String key, Demand demand) {

@@ -19,11 +19,11 @@ import java.util.Optional;
 public final class VolumeAdvice {
   private VolumeAdvice() {}
 
-  public static List<String> of(SwarmView view, ServiceSpec spec) {
+  public static List<String> warnings(SwarmView view, ServiceSpec spec) {
     Volumes volumes = view.shared().volumes();
     List<String> warnings = new ArrayList<>();
     for (ClusterMount mount : ClusterMount.of(spec.taskTemplate())) {
-      against(view, mount, spec.replicas().orElse(1L))
+      findProblem(view, mount, spec.replicas().orElse(1L))
           .ifPresent(why -> warnings.add("mount " + mount.target() + ": " + why));
     }
     Optional.ofNullable(spec.taskTemplate())
@@ -42,29 +42,32 @@ public final class VolumeAdvice {
     return warnings;
   }
 
-  private static Optional<String> against(SwarmView view, ClusterMount mount, long replicas) {
+  private static Optional<String> findProblem(SwarmView view, ClusterMount mount, long replicas) {
     Volumes volumes = view.shared().volumes();
-    List<Volume> offered =
+    List<Volume> selected =
         volumes.selectedBy(mount).stream().map(id -> volumes.get(id).orElseThrow()).toList();
-    if (offered.isEmpty()) {
-      return Optional.of(Volumes.missing(view, mount) + "; the tasks wait until there is one");
+    if (selected.isEmpty()) {
+      return Optional.of(
+          Volumes.notFoundMessage(view, mount) + "; the tasks wait until there is one");
     }
-    List<Volume> fitting =
-        offered.stream().filter(volume -> !(mount.writes() && volume.mode().onlyReads())).toList();
-    if (fitting.isEmpty()) {
+    List<Volume> usable =
+        selected.stream()
+            .filter(volume -> !(mount.writes() && volume.mode().forbidsWrites()))
+            .toList();
+    if (usable.isEmpty()) {
       return Optional.of(
           "volume "
-              + offered.getFirst().name()
+              + selected.getFirst().name()
               + " has sharing readonly, so the mount must be too");
     }
-    if (fitting.size() < replicas
-        && fitting.stream().noneMatch(it -> it.mode().allows(mount.writes(), mount.writes()))) {
+    if (usable.size() < replicas
+        && usable.stream().noneMatch(it -> it.mode().allows(mount.writes(), mount.writes()))) {
       return Optional.of(
           "only %d of %d replicas can run, as %s cannot be shared so (sharing %s)"
               .formatted(
-                  fitting.size(), replicas, mount.source(), fitting.getFirst().mode().sharing()));
+                  usable.size(), replicas, mount.source(), usable.getFirst().mode().sharing()));
     }
-    return fitting.stream()
+    return usable.stream()
         .filter(volume -> volume.info() == null && volume.faultOn(null).isPresent())
         .findFirst()
         .flatMap(

@@ -30,47 +30,51 @@ public sealed interface VolumeRelease {
     if (volume.suspended()) {
       return new Refused(new VolumeRejection.Suspended(volume.name()).message());
     }
-    List<Attachment> named = named(volume.attached(), node);
-    List<Attachment> lost =
-        named.stream()
+    List<Attachment> matching = matching(volume.activeAttachments(), node);
+    List<Attachment> onDownNodes =
+        matching.stream()
             .filter(each -> view.node(each.node()).map(it -> it.value().isDown()).orElse(true))
             .toList();
     // Prefers down nodes, because a host that has rejoined has the same name as its old node.
-    List<Attachment> meant =
+    List<Attachment> selected =
         node.isEmpty()
-            ? lost.stream().filter(each -> Volumes.speaker(view, volume, each).isEmpty()).toList()
-            : lost.isEmpty() ? named : lost;
-    if (meant.isEmpty()) {
+            ? onDownNodes.stream()
+                .filter(each -> Volumes.unmountingNode(view, volume, each).isEmpty())
+                .toList()
+            : onDownNodes.isEmpty() ? matching : onDownNodes;
+    if (selected.isEmpty()) {
       return new Refused(
           "volume %s is %s (it is attached to %s)"
               .formatted(
                   volume.name(),
                   node.isEmpty() ? "on no node that is down or removed" : "not attached to " + node,
-                  volume.attached().isEmpty() ? "no node" : hosts(volume.attached())));
+                  volume.activeAttachments().isEmpty()
+                      ? "no node"
+                      : hosts(volume.activeAttachments())));
     }
-    if (!node.isEmpty() && meant.size() > 1) {
+    if (!node.isEmpty() && selected.size() > 1) {
       return new Refused(
           "node %s is ambiguous (expected: one of the IDs %s)"
               .formatted(
                   node,
-                  meant.stream()
+                  selected.stream()
                       .map(each -> each.node().value())
                       .collect(Collectors.joining(", "))));
     }
-    List<Attachment> open =
-        meant.stream()
+    List<Attachment> releasable =
+        selected.stream()
             .filter(
                 each -> withoutDriver || each.phase().compareTo(Attachment.Phase.UNMOUNTING) <= 0)
             .toList();
-    return open.isEmpty()
+    return releasable.isEmpty()
         ? new Refused(
             ("volume %s is already being detached from %s; if its driver cannot do that, detach it"
                     + " at the storage and add --without-driver")
-                .formatted(volume.name(), hosts(meant)))
-        : new Planned(open);
+                .formatted(volume.name(), hosts(selected)))
+        : new Planned(releasable);
   }
 
-  private static List<Attachment> named(List<Attachment> all, String node) {
+  private static List<Attachment> matching(List<Attachment> all, String node) {
     List<Attachment> byName =
         all.stream().filter(each -> each.host().hostname().equals(node)).toList();
     return node.isEmpty() || byName.isEmpty()

@@ -31,41 +31,42 @@ public final class VolumeRules {
   private VolumeRules() {}
 
   public static AdmissionRule of(VolumeId id, VolumeCommand command) {
-    Map<String, String> self = Map.of(LockNames.object(EntityKind.VOLUME, id.value()), id.value());
+    Map<String, String> ownLock =
+        Map.of(LockNames.object(EntityKind.VOLUME, id.value()), id.value());
     return switch (command) {
       case VolumeCommand.CreateVolume(VolumeSpec spec) ->
-          new AdmissionRule(locks(id, spec), view -> againstCreation(view, id, spec));
+          new AdmissionRule(locks(id, spec), view -> checkCreation(view, id, spec));
       case VolumeCommand.UpdateVolume update ->
-          new AdmissionRule(self, view -> outdated(view, id, update.version()));
+          new AdmissionRule(ownLock, view -> checkVersion(view, id, update.version()));
       case VolumeCommand.ReleaseVolume release ->
-          new AdmissionRule(self, view -> againstRelease(view, id, release.released().node()));
+          new AdmissionRule(ownLock, view -> checkRelease(view, id, release.released().node()));
       case VolumeCommand.RemoveVolume(boolean force) when !force ->
-          new AdmissionRule(self, view -> againstDeletion(view.shared().volumes(), id));
+          new AdmissionRule(ownLock, view -> checkDeletion(view.shared().volumes(), id));
       default -> AdmissionRule.NONE;
     };
   }
 
   /** Refuses the deletion while a force-removed volume with the same data is still attached. */
-  private static Optional<Rejection> againstDeletion(Volumes volumes, VolumeId id) {
-    return volumes.twins(id).stream()
-            .anyMatch(twin -> !volumes.get(twin).orElseThrow().attached().isEmpty())
+  private static Optional<Rejection> checkDeletion(Volumes volumes, VolumeId id) {
+    return volumes.predecessorsWithSameData(id).stream()
+            .anyMatch(twin -> !volumes.get(twin).orElseThrow().activeAttachments().isEmpty())
         ? Optional.of(new VolumeRejection.StillInUse())
         : Optional.empty();
   }
 
   private static Map<String, String> locks(VolumeId id, VolumeSpec spec) {
     String name = spec.name().toLowerCase(Locale.ROOT);
-    LockSet locks = new LockSet(id.value()).alone(LockNames.name(EntityKind.VOLUME, name));
+    LockSet locks = new LockSet(id.value()).exclusive(LockNames.name(EntityKind.VOLUME, name));
     for (ClusterVolumeSpec.Credential each : spec.clusterVolumeSpec().secrets()) {
-      locks.together(LockNames.object(EntityKind.SECRET, each.secret()), LockNames.USED);
+      locks.shared(LockNames.object(EntityKind.SECRET, each.secret()), LockNames.USED);
     }
-    return locks.all();
+    return locks.toMap();
   }
 
   /** Returns the spec with secret names replaced by ids. Docker Swarm accepts only ids. */
-  public static VolumeSpec resolved(SwarmView view, VolumeSpec spec) {
+  public static VolumeSpec resolveSecrets(SwarmView view, VolumeSpec spec) {
     ClusterVolumeSpec cluster = spec.clusterVolumeSpec();
-    return spec.with(
+    return spec.withClusterSpec(
         cluster.withSecrets(
             cluster.secrets().stream()
                 .map(
@@ -86,21 +87,21 @@ public final class VolumeRules {
         : Optional.ofNullable(view.shared().secrets().get(new SecretId(id))).map(Versioned::value);
   }
 
-  private static Optional<Rejection> againstCreation(SwarmView view, VolumeId id, VolumeSpec spec) {
+  private static Optional<Rejection> checkCreation(SwarmView view, VolumeId id, VolumeSpec spec) {
     if (view.cluster() != null && !view.allows(Feature.CLUSTER_VOLUMES)) {
       return Optional.of(Feature.CLUSTER_VOLUMES.refusal());
     }
-    Volume namesake =
+    Volume sameName =
         view.shared().volumes().names().entrySet().stream()
             .filter(it -> it.getKey().equalsIgnoreCase(spec.name()) && !it.getValue().equals(id))
             .findFirst()
             .flatMap(it -> view.shared().volumes().get(it.getValue()))
             .orElse(null);
-    if (namesake != null) {
+    if (sameName != null) {
       return Optional.of(
           SpecFault.unknown(
               "name conflicts with an existing object"
-                  + (namesake.stage() == Volume.Stage.DELETING
+                  + (sameName.stage() == Volume.Stage.DELETING
                       ? ": its driver has not deleted that volume yet"
                       : "")));
     }
@@ -124,16 +125,16 @@ public final class VolumeRules {
    * Accepts any version since the last user change, because driver calls also raise the version and
    * must not make an update fail.
    */
-  private static Optional<Rejection> outdated(SwarmView view, VolumeId id, long version) {
+  private static Optional<Rejection> checkVersion(SwarmView view, VolumeId id, long version) {
     Versioned<Volume> entry = view.shared().volumes().all().get(id);
     return entry != null && (version < entry.desiredIndex() || version > entry.index())
         ? Optional.of(new ObjectRejection.OutOfSequence())
         : Optional.empty();
   }
 
-  private static Optional<Rejection> againstRelease(SwarmView view, VolumeId id, NodeId node) {
+  private static Optional<Rejection> checkRelease(SwarmView view, VolumeId id, NodeId node) {
     Volume volume = view.shared().volumes().get(id).orElse(null);
-    Attachment attachment = volume == null ? null : volume.on(node).orElse(null);
+    Attachment attachment = volume == null ? null : volume.attachmentOn(node).orElse(null);
     if (volume == null
         || attachment == null
         || view.node(node).filter(each -> !each.value().isDown()).isEmpty()) {
@@ -144,19 +145,19 @@ public final class VolumeRules {
         .findFirst()
         .map(
             grant ->
-                new VolumeRejection.NodeUsesIt(
+                new VolumeRejection.InUseOnNode(
                     volume.name(), attachment.host().hostname(), grant.name()));
   }
 
   /** Refuses the removal of a secret that is passed to the driver of a volume. */
-  static Optional<Rejection> needs(SwarmView view, String secret) {
+  static Optional<Rejection> checkSecretUnused(SwarmView view, String secretId) {
     List<String> volumes =
         view.shared().volumes().all().values().stream()
             .map(each -> each.value().spec())
             .filter(
                 spec ->
                     spec.clusterVolumeSpec().secrets().stream()
-                        .anyMatch(each -> each.secret().equals(secret)))
+                        .anyMatch(each -> each.secret().equals(secretId)))
             .map(VolumeSpec::name)
             .sorted()
             .toList();
@@ -166,7 +167,7 @@ public final class VolumeRules {
             SpecFault.invalid(
                 "secret '%s' is in use by the following %s: %s"
                     .formatted(
-                        view.shared().nameOf(EntityKind.SECRET, secret).orElse(secret),
+                        view.shared().nameOf(EntityKind.SECRET, secretId).orElse(secretId),
                         volumes.size() == 1 ? "volume" : "volumes",
                         String.join(", ", volumes))));
   }

@@ -55,12 +55,12 @@ final class ArchiveApi {
     }
 
     @Override
-    public String open(Sealed sealed) {
+    public String decrypt(Sealed sealed) {
       return "";
     }
 
     @Override
-    public Optional<byte[]> payload(String object, SealedBytes sealed) {
+    public Optional<byte[]> decryptPayload(String object, SealedBytes sealed) {
       return Optional.empty();
     }
   }
@@ -78,17 +78,17 @@ final class ArchiveApi {
     }
 
     @Override
-    public RequestHead request(RequestHead head, RequestTarget target) {
+    public RequestHead adaptRequest(RequestHead head, RequestTarget target) {
       throw new ApiException(400, READ_ONLY);
     }
 
     @Override
-    public ResponseHead response(ResponseHead head) {
+    public ResponseHead adaptResponse(ResponseHead head) {
       return head;
     }
 
     @Override
-    public ApiException unreachable(Throwable cause) {
+    public ApiException unreachableError(Throwable cause) {
       return new ApiException(400, READ_ONLY);
     }
   }

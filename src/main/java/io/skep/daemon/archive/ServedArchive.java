@@ -35,35 +35,35 @@ import org.jspecify.annotations.Nullable;
  * temporary directory, which it deletes afterwards.
  */
 public final class ServedArchive implements ArchiveServer {
-  private static final int PAGE = 1_000;
+  private static final int BATCH_SIZE = 1_000;
 
   private final ActorSystem<Void> actors =
       ActorSystem.create(Behaviors.empty(), "skep", Settings.load(null).all());
   private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
-  private final Path folder;
+  private final Path tempDir;
   private @Nullable ArchivedLog log;
   private @Nullable ApiServer server;
 
   /** Called by the service loader. */
   public ServedArchive() throws IOException {
-    folder = Files.createTempDirectory("skep");
-    Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
+    tempDir = Files.createTempDirectory("skep");
+    Runtime.getRuntime().addShutdownHook(new Thread(this::deleteTempDir));
   }
 
   @Override
   public Served serve(Archive archive, Piece piece, String moment) {
-    Path socket = folder.resolve("s");
+    Path socket = tempDir.resolve("s");
     try {
       stop();
-      Directories.delete(folder.resolve("piece"));
-      ArchivedLog opened = ArchivedLog.open(archive, piece, moment, folder.resolve("piece"));
+      Directories.delete(tempDir.resolve("piece"));
+      ArchivedLog opened = ArchivedLog.open(archive, piece, moment, tempDir.resolve("piece"));
       log = opened;
-      EngineProxy engine = EngineProxy.at(new ListenAddress.Unix(folder.resolve("none")));
+      EngineProxy engine = EngineProxy.at(new ListenAddress.Unix(tempDir.resolve("none")));
       server =
           ApiServer.start(
               actors,
               List.of(new ListenAddress.Unix(socket)),
-              ArchiveApi.of(opened, view(opened), engine, readers),
+              ArchiveApi.of(opened, buildView(opened), engine, readers),
               new ArchiveApi.NoEngine(),
               RequestFilter.NONE);
       return new Served(socket, opened.lastIndex());
@@ -78,14 +78,14 @@ public final class ServedArchive implements ArchiveServer {
   }
 
   /** Builds the view from the piece's initial state, if it has one, and its events. */
-  private static LiveView view(EventLog log) {
+  private static LiveView buildView(EventLog log) {
     LiveView view = new LiveView();
     EventHistory history = new EventHistory(log);
-    if (log.archived() > 0) {
-      view.feed(List.of(ArchiveRecord.in(log, log.archived()).standIn()));
+    if (log.lastArchivedIndex() > 0) {
+      view.feed(List.of(ArchiveRecord.read(log, log.lastArchivedIndex()).placeholder()));
     }
     while (view.current().index() < log.lastIndex()) {
-      view.feed(history.after(view.current().index(), PAGE));
+      view.feed(history.after(view.current().index(), BATCH_SIZE));
     }
     return view;
   }
@@ -97,9 +97,9 @@ public final class ServedArchive implements ArchiveServer {
     log = null;
   }
 
-  private void delete() {
+  private void deleteTempDir() {
     try {
-      Directories.delete(folder);
+      Directories.delete(tempDir);
     } catch (IOException _) {
       // Leftovers are harmless: only this user can enter the directory, and the key that encrypts
       // them is not stored.
@@ -111,6 +111,6 @@ public final class ServedArchive implements ArchiveServer {
     stop();
     readers.shutdownNow();
     actors.terminate();
-    delete();
+    deleteTempDir();
   }
 }

@@ -14,14 +14,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a manager requests from agents over their sessions: logs, and checks of the network. */
 record AgentRequests(LogBroker logs, NetworkCheck networkCheck) {
-  private static final Duration LOGS_BEGIN = Duration.ofSeconds(5);
+  private static final Duration LOG_START_TIMEOUT = Duration.ofSeconds(5);
 
   static AgentRequests open(
       NodeContext context,
       NodeSystem node,
       ManagerSystem system,
-      ActorRef<SessionServer.Message> gate,
-      LeaderParts leader,
+      ActorRef<SessionServer.Message> sessions,
+      LeaderComponents leader,
       IdSource ids,
       ExecutorService readers) {
     LogBroker logs =
@@ -30,14 +30,15 @@ record AgentRequests(LogBroker logs, NetworkCheck networkCheck) {
             new ContainerLogs(context.engine(), context.calls()),
             system.view(),
             node.actors(),
-            gate,
+            sessions,
             ids,
             readers,
-            LOGS_BEGIN);
+            LOG_START_TIMEOUT);
     leader.questions.complete(
-        new SessionQuestions(context.state().nodeId(), context.agent(), gate, node.actors()));
+        new SessionQuestions(context.state().nodeId(), context.agent(), sessions, node.actors()));
     return new AgentRequests(
         logs,
-        new NetworkCheck(system.view(), leader.agentQuestions(), leader.clocks::apart, readers));
+        new NetworkCheck(
+            system.view(), leader.agentQuestions(), leader.clocks::skewedClocks, readers));
   }
 }

@@ -22,16 +22,16 @@ final class ClockFile {
 
   private ClockFile() {}
 
-  static SwarmClock open(Path swarm, InstantSource wall) {
-    Path file = swarm.resolve("clock");
-    return new SwarmClock(wall, System::nanoTime, read(file), base -> write(file, base));
+  static SwarmClock open(Path swarmDir, InstantSource wallClock) {
+    Path file = swarmDir.resolve("clock");
+    return new SwarmClock(wallClock, System::nanoTime, read(file), base -> write(file, base));
   }
 
   private static OptionalLong read(Path file) {
     try {
-      String[] words = Files.readString(file).strip().split(" ", 2);
-      return words.length == 2 && words[0].equals(bootId())
-          ? OptionalLong.of(Long.parseLong(words[1]))
+      String[] fields = Files.readString(file).strip().split(" ", 2);
+      return fields.length == 2 && fields[0].equals(bootId())
+          ? OptionalLong.of(Long.parseLong(fields[1]))
           : OptionalLong.empty();
     } catch (IOException | NumberFormatException e) {
       return OptionalLong.empty();

@@ -5,7 +5,7 @@ import io.skep.api.control.SwarmJoinService;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.dispatcher.NodeClocks;
-import io.skep.dispatcher.PolicyMark;
+import io.skep.dispatcher.PolicyFingerprint;
 import io.skep.dispatcher.SessionServer;
 import io.skep.leader.Agents;
 import io.skep.model.EntityKind;
@@ -29,88 +29,89 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderAnnouncer implements Agents, AutoCloseable {
   /** Changes are announced as they happen; polling catches those without a notification. */
-  private static final Duration PERIOD = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private final ManagerSystem system;
   private final NodeGossip gossip;
-  private final ManagerConnections links;
-  private final ActorRef<SessionServer.Message> gate;
+  private final ManagerConnections connections;
+  private final ActorRef<SessionServer.Message> sessions;
   private final NodeClocks clocks;
   private final Leadership.Subscription subscription;
   private final Cancellable timer;
   private final ViewListener listener =
-      ViewListener.of(EnumSet.of(EntityKind.NODE, EntityKind.SWARM), (view, events) -> say());
+      ViewListener.of(EnumSet.of(EntityKind.NODE, EntityKind.SWARM), (view, events) -> announce());
 
   /** The last announced fingerprint of the certificate policy; empty unless leading. */
-  private String policy = "";
+  private String policyFingerprint = "";
 
-  private Frame.@Nullable Managers said;
+  private Frame.@Nullable Managers announced;
 
   LeaderAnnouncer(
       ActorSystem<?> actors,
       ManagerSystem system,
       NodeGossip gossip,
-      ManagerConnections links,
-      ActorRef<SessionServer.Message> gate,
+      ManagerConnections connections,
+      ActorRef<SessionServer.Message> sessions,
       NodeClocks clocks) {
     this.system = system;
     this.gossip = gossip;
-    this.links = links;
-    this.gate = gate;
+    this.connections = connections;
+    this.sessions = sessions;
     this.clocks = clocks;
-    system.view().listen(listener);
-    gossip.whenStarted(this::say);
-    this.subscription = system.managers().subscribe(this::say);
+    system.view().addListener(listener);
+    gossip.whenStarted(this::announce);
+    this.subscription = system.managers().subscribe(this::announce);
     this.timer =
         actors
             .scheduler()
-            .scheduleWithFixedDelay(PERIOD, PERIOD, this::say, actors.executionContext());
+            .scheduleWithFixedDelay(
+                POLL_INTERVAL, POLL_INTERVAL, this::announce, actors.executionContext());
   }
 
   @Override
   public void lead(ActorRef<DispatcherMessage> dispatcher) {
     gossip.lead();
-    gate.tell(new SessionServer.Lead(dispatcher));
-    links.tell(new AgentLink.Lead(dispatcher));
-    say();
+    sessions.tell(new SessionServer.Lead(dispatcher));
+    connections.tell(new AgentLink.Lead(dispatcher));
+    announce();
   }
 
   @Override
   public void follow() {
-    gate.tell(new SessionServer.Follow());
-    links.tell(new AgentLink.Follow());
-    gossip.lose();
-    forgetClocks();
-    say();
+    sessions.tell(new SessionServer.Follow());
+    connections.tell(new AgentLink.Follow());
+    gossip.onLeaderLost();
+    clearClocks();
+    announce();
   }
 
   /** Clears the list of wrong clocks, because the next leader sends its own. */
-  private synchronized void forgetClocks() {
+  private synchronized void clearClocks() {
     clocks.clear();
-    links.clocks(List.of());
+    connections.clocks(List.of());
   }
 
   @Override
-  public synchronized void wrongClocks(List<Frame.Clock> wrong) {
-    gate.tell(new SessionServer.Clocks(new Frame.Clocks(wrong)));
-    links.clocks(wrong);
+  public synchronized void broadcastWrongClocks(List<Frame.Clock> wrong) {
+    sessions.tell(new SessionServer.Clocks(new Frame.Clocks(wrong)));
+    connections.clocks(wrong);
   }
 
-  private synchronized void say() {
-    Frame.Managers now = now();
-    if (!now.equals(said)) {
-      said = now;
-      gate.tell(new SessionServer.Where(now));
-      links.see(now);
+  private synchronized void announce() {
+    Frame.Managers current = currentManagers();
+    if (!current.equals(announced)) {
+      announced = current;
+      sessions.tell(new SessionServer.ManagersChanged(current));
+      connections.updateManagers(current);
     }
-    String mark = system.leads() ? PolicyMark.of(system.view()) : "";
-    if (!mark.equals(policy)) {
-      policy = mark;
-      links.policy(mark.isEmpty() ? null : mark);
+    String fingerprint = system.leads() ? PolicyFingerprint.of(system.view()) : "";
+    if (!fingerprint.equals(policyFingerprint)) {
+      policyFingerprint = fingerprint;
+      connections.policy(fingerprint.isEmpty() ? null : fingerprint);
     }
   }
 
-  private Frame.Managers now() {
+  private Frame.Managers currentManagers() {
     List<ManagerAddress> managers = SwarmJoinService.managers(system.view());
     String self = system.managers().self();
     String leader =
@@ -125,13 +126,13 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
                         .map(ManagerAddress::address)
                         .findFirst())
             .orElse(null);
-    List<ManagerAddress> named = system.knowsTheManagers() ? managers : List.of();
+    List<ManagerAddress> knownManagers = system.hasCurrentManagerList() ? managers : List.of();
     return new Frame.Managers(
         system.journal().leadership().term(),
         leader,
         system.leads() ? gossip.address().orElse(null) : null,
-        named.stream().map(ManagerAddress::address).toList(),
-        named.stream()
+        knownManagers.stream().map(ManagerAddress::address).toList(),
+        knownManagers.stream()
             .collect(
                 Collectors.toMap(
                     ManagerAddress::address, ManagerAddress::node, (first, second) -> first)),
@@ -141,7 +142,7 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
   @Override
   public void close() {
     subscription.close();
-    system.view().unlisten(listener);
+    system.view().removeListener(listener);
     timer.cancel();
   }
 }

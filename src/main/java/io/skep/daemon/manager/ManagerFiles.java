@@ -3,7 +3,7 @@ package io.skep.daemon.manager;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.journal.SwarmJournal;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmSecretBox;
 import io.skep.state.checkpoint.ViewCheckpoints;
@@ -14,36 +14,36 @@ import java.nio.file.Path;
 final class ManagerFiles {
   private ManagerFiles() {}
 
-  static SwarmSecretBox box(NodeContext context) {
+  static SwarmSecretBox openSecretBox(NodeContext context) {
     try {
-      return context.keys().box();
+      return context.keys().secretBox();
     } catch (IOException e) {
       throw new StartupException("the keys of secrets and configs cannot be read: " + e, e);
     }
   }
 
-  static ViewCheckpoints checkpoints(
-      NodeContext context, SwarmJournal journal, SwarmSecretBox box) {
-    Path views = JournalPlace.folder(context.folder()).resolve("views");
+  static ViewCheckpoints openCheckpoints(
+      NodeContext context, SwarmJournal journal, SwarmSecretBox secretBox) {
+    Path directory = JournalLocation.journalDir(context.directory()).resolve("views");
     try {
       return ViewCheckpoints.open(
-          views,
+          directory,
           journal.log(),
           journal.cipher(),
           ViewCheckpoints.Limits.of(context.settings().all().getConfig("skep.checkpoints")),
-          box::isSettled);
+          secretBox::areRemovedKeysDestroyed);
     } catch (IOException e) {
-      throw new StartupException("the directory " + views + " cannot be used: " + e, e);
+      throw new StartupException("the directory " + directory + " cannot be used: " + e, e);
     }
   }
 
-  static EventTree tree(NodeContext context, SwarmJournal journal) {
-    Path folder = context.folder().resolve("tree");
+  static EventTree openEventTree(NodeContext context, SwarmJournal journal) {
+    Path directory = context.directory().resolve("tree");
     try {
-      return EventTree.of(
-          journal.log(), folder, context.keys().signer("skep/" + context.state().clusterId()));
+      return EventTree.open(
+          journal.log(), directory, context.keys().signer("skep/" + context.state().clusterId()));
     } catch (IOException e) {
-      throw new StartupException("the tree of events in " + folder + " does not open: " + e, e);
+      throw new StartupException("the tree of events in " + directory + " does not open: " + e, e);
     }
   }
 }

@@ -20,8 +20,8 @@ record ManagerHistory(
     EventHistory events,
     EventTree tree,
     LiveBackup backups,
-    GrowthWatch growth) {
-  static ManagerHistory open(NodeContext context, ManagerSystem system, LeaderParts leader) {
+    LogGrowthMeter growth) {
+  static ManagerHistory open(NodeContext context, ManagerSystem system, LeaderComponents leader) {
     SwarmJournal journal = system.journal();
     LastOutput output =
         new LastOutput(
@@ -32,20 +32,20 @@ record ManagerHistory(
                 new OutputExchange(context.client()),
                 OutputSettings.of(context.settings().all().getConfig("skep")),
                 context.clock()),
-            new OutputFiles(context.folder(), context.keys().vault()));
+            new OutputFiles(context.directory(), context.keys().vault()));
     leader.output.complete(output);
-    EventTree tree = ManagerFiles.tree(context, journal);
+    EventTree tree = ManagerFiles.openEventTree(context, journal);
     leader.tree.complete(tree);
     return new ManagerHistory(
         output,
         new EventHistory(journal.log()),
         tree,
         new LiveBackup(
-            new StoredSwarm(context.folder(), context.state(), context.keys()),
+            new StoredSwarm(context.directory(), context.state(), context.keys()),
             context.settings().all(),
             system.view(),
             journal,
             output.store()),
-        new GrowthWatch(journal, context));
+        new LogGrowthMeter(journal, context));
   }
 }

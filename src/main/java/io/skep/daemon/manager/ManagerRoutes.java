@@ -23,7 +23,7 @@ import io.skep.dispatcher.SessionServer;
 import io.skep.journal.SwarmJournal;
 import io.skep.membership.admission.CertificateIssuer;
 import io.skep.model.IdSource;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.transport.ControlRoutes;
 import io.skep.transport.JoinRoutes;
 import java.util.concurrent.ExecutorService;
@@ -36,10 +36,10 @@ record ManagerRoutes(
     ManagerSystem system,
     IdSource ids,
     ExecutorService readers) {
-  ControlRoutes all(
-      ManagerConnections links,
-      LeaderRoute route,
-      ActorRef<SessionServer.Message> gate,
+  ControlRoutes build(
+      ManagerConnections connections,
+      LeaderRoute leaderRoute,
+      ActorRef<SessionServer.Message> sessions,
       EngineTunnels tunnels,
       AgentRequests requests,
       LastOutput output) {
@@ -47,24 +47,24 @@ record ManagerRoutes(
     SwarmJoinService joinService =
         new SwarmJoinService(
             system,
-            route::leader,
-            () -> route.stale().isEmpty() && system.knowsTheManagers(),
+            leaderRoute::leader,
+            () -> leaderRoute.staleReason().isEmpty() && system.hasCurrentManagerList(),
             new CertificateIssuer(
                 context.keys().vault(),
                 ExternalAuthorities.of(context.credentials()),
                 context.clock()),
             context.clock(),
             ids);
-    links.issueBy(
-        ask ->
+    connections.setFallbackIssuer(
+        request ->
             system
                 .view()
-                .reached(system.length())
+                .whenReached(system.length())
                 .thenComposeAsync(
-                    _ -> joinService.renewOwn(context.state().nodeId(), ask), readers));
+                    _ -> joinService.renewOwn(context.state().nodeId(), request), readers));
     AbandonedRequests abandoned = new AbandonedRequests();
     return JoinRoutes.of(joinService, context.client())
-        .and(SessionRoutes.of(node.actors(), gate, requests.logs()))
+        .and(SessionRoutes.of(node.actors(), sessions, requests.logs()))
         .and(tunnels.routes())
         .and(context.relay().routes())
         .and(OutputExchange.routes(output.store(), readers))
@@ -74,11 +74,11 @@ record ManagerRoutes(
             new ManagerPromotion(
                     system,
                     context.keys(),
-                    JournalPlace.place(context.settings().all()),
+                    JournalLocation.configured(context.settings().all()),
                     context.clock(),
                     ids)
                 .routes())
-        .and(AddressControl.routes(context, system, links, node.actors(), gate, ids))
+        .and(AddressChangeRoutes.routes(context, system, connections, node.actors(), sessions, ids))
         .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
         .and(new RecordsRoute(system, context.clock()).routes())
         .and(new NeededImagesRoute(system.view(), journal, readers).routes())

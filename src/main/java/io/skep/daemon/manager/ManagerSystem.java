@@ -50,13 +50,13 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** How long a new leader waits for the results of its own writes from earlier terms. */
-  private static final Duration SETTLED = Duration.ofSeconds(30);
+  private static final Duration PENDING_WRITES_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration HAND_OVER = Duration.ofSeconds(2);
-  private static final Duration ACTORS_STOP = Duration.ofSeconds(2);
-  private static final long MOST_UNREAD = 1_000;
+  private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration ACTORS_STOP_TIMEOUT = Duration.ofSeconds(2);
+  private static final long MAX_UNAPPLIED_EVENTS = 1_000;
 
-  private final String swarm;
+  private final String swarmName;
   private final SwarmJournal journal;
   private final Managers managers;
   private final LiveView view;
@@ -66,29 +66,30 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   private final ActorRef<Leader.Message> leader;
   private final Leadership.Subscription leadership;
   private final Elections elections = new Elections(Instant.now());
-  private final AtomicBoolean handsOver = new AtomicBoolean();
+  private final AtomicBoolean handOverStarted = new AtomicBoolean();
   private volatile @Nullable RunningDuties duties;
 
   /**
    * Starts to read the log, and to lead whenever this manager is elected.
    *
-   * @param swarm the name of the swarm in log messages
+   * @param swarmName the name of the swarm in log messages
    * @param archive provides the initial view
-   * @param follower receives all events after the initial view, in order, before the live view does
+   * @param eventListener receives all events after the initial view, in order, before the live view
+   *     does
    * @param factory creates the dependencies of the leader's actors
    */
   public ManagerSystem(
       ActorSystem<Void> actors,
-      String swarm,
+      String swarmName,
       SwarmJournal journal,
       ViewArchive archive,
-      Consumer<List<LoggedEvent>> follower,
+      Consumer<List<LoggedEvent>> eventListener,
       Function<LiveView, TermActors.Dependencies> factory) {
-    this.swarm = swarm;
+    this.swarmName = swarmName;
     this.journal = journal;
     this.managers = journal.managers();
     this.view = new LiveView(archive);
-    this.events = new ViewFeed(journal.log(), follower, view, elections);
+    this.events = new ViewFeed(journal.log(), eventListener, view, elections);
     this.feed = journal.log().subscribe(view.current().index(), events);
     this.leader =
         actors.systemActorOf(
@@ -97,20 +98,20 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
                     TermActors.create(
                         factory.apply(view), view, term, commands, running -> duties = running),
                 commands,
-                this::written),
+                this::whenWritesApplied),
             "leader",
             Props.empty());
-    this.leadership = journal.leadership().subscribe(new Announcer());
+    this.leadership = journal.leadership().subscribe(new LeadershipHandler());
   }
 
   /** The status of the leader's control loops; empty unless this manager is the leader. */
   public List<DutyStatus> duties() {
-    RunningDuties now = duties;
-    return now == null ? List.of() : now.status();
+    RunningDuties running = duties;
+    return running == null ? List.of() : running.status();
   }
 
   /** Why this manager's view has stopped following the log; empty if it has not. */
-  public Optional<String> stuck() {
+  public Optional<String> viewFailure() {
     return events.failure();
   }
 
@@ -118,13 +119,13 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
    * Whether the view is recent enough to tell nodes, including this one, who the managers are.
    * Nodes would forget and reject any manager that is missing from a stale list.
    */
-  boolean knowsTheManagers() {
-    return leads() || unreadEvents() <= MOST_UNREAD;
+  boolean hasCurrentManagerList() {
+    return leads() || unappliedEvents() <= MAX_UNAPPLIED_EVENTS;
   }
 
   /** The number of events in this manager's log that the view has not applied yet. */
-  private long unreadEvents() {
-    return length() - Math.max(view.current().index(), journal.log().archived());
+  private long unappliedEvents() {
+    return length() - Math.max(view.current().index(), journal.log().lastArchivedIndex());
   }
 
   /** The terms that have begun since this manager started. */
@@ -133,49 +134,52 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   /** Completes when this manager's writes have finished and the view has all committed events. */
-  private CompletionStage<?> written() {
+  private CompletionStage<?> whenWritesApplied() {
     return journal
-        .settled()
+        .awaitPendingWrites()
         .toCompletableFuture()
         .copy()
-        .orTimeout(SETTLED.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((settled, late) -> heard(late))
-        .thenCompose(settled -> view.reached(journal.log().lastIndex()));
+        .orTimeout(PENDING_WRITES_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((settled, timeout) -> warnIfTimedOut(timeout))
+        .thenCompose(settled -> view.whenReached(journal.log().lastIndex()));
   }
 
-  private static @Nullable Void heard(@Nullable Throwable late) {
-    if (late != null) {
-      LOG.warn("writes of an earlier term still have no result after {}", SETTLED);
+  private static @Nullable Void warnIfTimedOut(@Nullable Throwable timeout) {
+    if (timeout != null) {
+      LOG.warn("writes of an earlier term still have no result after {}", PENDING_WRITES_TIMEOUT);
     }
     return null;
   }
 
-  private final class Announcer implements LeadershipListener {
+  private final class LeadershipHandler implements LeadershipListener {
     private final LaggingLeader lagging = new LaggingLeader();
 
     @Override
     public void ready(long term) {
-      LOG.info("leads {} in term {}", swarm, term);
+      LOG.info("leads {} in term {}", swarmName, term);
       leader.tell(new Leader.Lead(term));
-      long unread = unreadEvents();
-      lagging.elected(unread, managers.successors()).ifPresent(other -> passOn(other, unread));
+      long unapplied = unappliedEvents();
+      lagging
+          .chooseSuccessor(unapplied, managers.successors())
+          .ifPresent(successor -> transferLeadership(successor, unapplied));
     }
 
-    private void passOn(String other, long unread) {
-      LOG.info("has {} events left to read, and hands leadership to {}", unread, other);
+    private void transferLeadership(String successor, long unapplied) {
+      LOG.info("has {} events left to read, and hands leadership to {}", unapplied, successor);
       var _ =
           managers
-              .transferLeadership(other)
+              .transferLeadership(successor)
               .exceptionally(
                   failure -> {
-                    LOG.info("{} has not taken the leadership: {}", other, failure.getMessage());
+                    LOG.info(
+                        "{} has not taken the leadership: {}", successor, failure.getMessage());
                     return null;
                   });
     }
 
     @Override
     public void lost(long term) {
-      LOG.info("leads {} no longer, since term {} ended for it", swarm, term);
+      LOG.info("leads {} no longer, since term {} ended for it", swarmName, term);
       leader.tell(new Leader.StepDown(term));
     }
   }
@@ -186,73 +190,73 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   /** Whether this manager is the leader, or knows the leader and has applied its whole log. */
-  public boolean isSettled() {
+  public boolean isCaughtUp() {
     boolean follows = managers.leader().filter(id -> !id.equals(managers.self())).isPresent();
     return leads()
-        || (follows && knowsItsSwarm() && view.current().index() >= journal.log().lastIndex());
+        || (follows && hasSwarmObject() && view.current().index() >= journal.log().lastIndex());
   }
 
   /** Completes when this manager becomes the leader for the first time. */
-  CompletionStage<Void> led() {
-    return commands.led();
+  CompletionStage<Void> whenFirstLeading() {
+    return commands.firstLeadership();
   }
 
   /** Blocks until this manager leads; throws {@link StartupException} on timeout or fatal error. */
-  public void awaitLed(Duration limit) {
-    CompletableFuture<Void> led = led().toCompletableFuture();
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (!led.isDone()) {
-      Optional<JournalUnavailableException> why = journal.unavailable();
+  public void awaitLeadership(Duration timeout) {
+    CompletableFuture<Void> leading = whenFirstLeading().toCompletableFuture();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!leading.isDone()) {
+      Optional<JournalUnavailableException> cause = journal.unavailable();
       if (System.nanoTime() > deadline
-          || why.filter(JournalUnavailableException::isForGood).isPresent()) {
+          || cause.filter(JournalUnavailableException::isPermanent).isPresent()) {
         throw new StartupException(
-            why.map(Throwable::getMessage).orElse("nobody leads the swarm after " + limit));
+            cause.map(Throwable::getMessage).orElse("nobody leads the swarm after " + timeout));
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
   /** Waits for a stage; throws {@link StartupException} if it fails or times out. */
-  public static void await(CompletionStage<?> stage, Duration limit) {
+  public static void await(CompletionStage<?> stage, Duration timeout) {
     try {
-      stage.toCompletableFuture().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
+      stage.toCompletableFuture().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
       throw new StartupException("the swarm did not start: " + e.getCause(), e);
     }
   }
 
   /** Whether the view includes the swarm object, without which most requests cannot be answered. */
-  public boolean knowsItsSwarm() {
+  public boolean hasSwarmObject() {
     return view.current().cluster() != null;
   }
 
   /** Why the swarm's data is not available yet; empty if it is. */
-  public Optional<String> unread() {
-    return knowsItsSwarm()
+  public Optional<String> notLoadedReason() {
+    return hasSwarmObject()
         ? Optional.empty()
         : Optional.of(
-            LocalNodeStatus.UNREAD_WORDS
-                + stuck().or(this::trouble).map(why -> ": " + why).orElse(""));
+            LocalNodeStatus.LOG_UNREAD_ERROR
+                + viewFailure().or(this::writeProblem).map(cause -> ": " + cause).orElse(""));
   }
 
   @Override
-  public Optional<String> trouble() {
-    return journal.databaseTrouble().or(this::stoppedByDisk);
+  public Optional<String> writeProblem() {
+    return journal.databaseProblem().or(this::diskFullError);
   }
 
   /** Returns the error if a full disk has stopped the Raft member, which then knows no members. */
-  private Optional<String> stoppedByDisk() {
+  private Optional<String> diskFullError() {
     return journal
         .unavailable()
         .filter(
-            why ->
-                why.reason() == JournalUnavailableException.Reason.DISK_FULL
+            cause ->
+                cause.reason() == JournalUnavailableException.Reason.DISK_FULL
                     && managers.members().isEmpty())
         .map(Throwable::getMessage);
   }
 
   @Override
-  public boolean writes() {
+  public boolean canWrite() {
     return journal.unavailable().isEmpty();
   }
 
@@ -263,7 +267,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
 
   @Override
   public CompletionStage<OptionalLong> lengthIfLeading() {
-    return journal.lengthIfLeading();
+    return journal.lastIndexIfLeader();
   }
 
   @Override
@@ -295,7 +299,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
    * wait for an election.
    */
   public void handOver() {
-    if (handsOver.getAndSet(true)) {
+    if (handOverStarted.getAndSet(true)) {
       return;
     }
     var _ =
@@ -303,7 +307,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
             .handOver()
             .toCompletableFuture()
             .copy()
-            .completeOnTimeout(null, HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(null, HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .join();
   }
 
@@ -316,9 +320,9 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     handOver();
     leadership.close();
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    leader.tell(new Leader.End(ended));
-    ended.completeOnTimeout(null, ACTORS_STOP.toMillis(), TimeUnit.MILLISECONDS).join();
+    leader.tell(new Leader.Shutdown(ended));
+    ended.completeOnTimeout(null, ACTORS_STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
     feed.close();
-    view.end();
+    view.close();
   }
 }

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 /** Closes this manager's connections to nodes that were removed or demoted. */
 final class NodeDisconnector {
   /** Leaves time to notify the node over its open session. */
-  private static final long LAST_WORDS = 1;
+  private static final long DISCONNECT_DELAY_SECONDS = 1;
 
   private final Credentials credentials;
   private final NodeGossip gossip;
@@ -30,23 +30,25 @@ final class NodeDisconnector {
     this.isManager = isManager;
   }
 
-  void at(ControlServer open) {
-    server.complete(open);
+  void setServer(ControlServer controlServer) {
+    server.complete(controlServer);
   }
 
   /** Rejects the certificates of nodes that are already removed, and drops them from the gossip. */
-  void begin(RemovedNodes removed) {
-    credentials.shutOut(removed.all());
+  void banRemovedNodes(RemovedNodes removed) {
+    credentials.block(removed.all());
     removed.all().forEach(gossip::forget);
   }
 
-  /** Handles new events. Must receive every event after the view passed to {@link #begin}. */
-  void follow(List<LoggedEvent> events) {
+  /**
+   * Handles new events. Must receive every event after the view passed to {@link #banRemovedNodes}.
+   */
+  void onEvents(List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       switch (event.recorded().event()) {
         case NodeEvent.NodeRemoved removed -> {
           NodeId node = new NodeId(event.id());
-          credentials.shutOut(Set.of(node));
+          credentials.block(Set.of(node));
           gossip.forget(node);
           disconnect(node);
         }
@@ -59,7 +61,7 @@ final class NodeDisconnector {
 
   /** Handles a jump to an archived state; the skipped events may have affected any node. */
   private void jumpTo(SwarmView view) {
-    begin(view.removedNodes());
+    banRemovedNodes(view.removedNodes());
     view.removedNodes().all().forEach(this::disconnect);
     view.nodes().keySet().forEach(this::disconnect);
   }
@@ -68,11 +70,11 @@ final class NodeDisconnector {
   private void disconnect(NodeId node) {
     var _ =
         server.thenAcceptAsync(
-            open -> {
+            controlServer -> {
               if (!isManager.test(node)) {
-                open.disconnect(node);
+                controlServer.disconnect(node);
               }
             },
-            CompletableFuture.delayedExecutor(LAST_WORDS, TimeUnit.SECONDS));
+            CompletableFuture.delayedExecutor(DISCONNECT_DELAY_SECONDS, TimeUnit.SECONDS));
   }
 }

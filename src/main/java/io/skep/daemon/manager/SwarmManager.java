@@ -5,7 +5,7 @@ import io.skep.api.forwarding.ForwardedRequest;
 import io.skep.api.forwarding.LeaderRoute;
 import io.skep.api.forwarding.ReadIndexWait;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.history.EventHistory;
@@ -19,7 +19,7 @@ import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.daemon.peers.NodeSystem;
-import io.skep.diagnosis.health.DiskOutlook;
+import io.skep.diagnosis.health.DiskForecast;
 import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.SessionServer;
@@ -58,12 +58,12 @@ import org.slf4j.LoggerFactory;
 public final class SwarmManager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmManager.class);
 
-  private static final Duration POLL = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /** How long a response waits for the view to catch up with the leader. */
-  private static final Duration CATCH_UP = Duration.ofMillis(500);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
 
-  private final SwarmSecretBox box;
+  private final SwarmSecretBox secretBox;
   private final LeaderAnnouncer leaderAnnouncer;
   private final Autolock autolock;
   private final EngineTunnels tunnels;
@@ -76,10 +76,10 @@ public final class SwarmManager implements AutoCloseable {
   private final ActiveSwarm active;
   private final ManagerHistory history;
   private final Webhooks.Context webhooks;
-  private final LeaderRoute route;
+  private final LeaderRoute leaderRoute;
   private final NodeAuthorizer nodeAuthorizer;
   private final NodeDisconnector nodeDisconnector;
-  private final LeaderParts leader;
+  private final LeaderComponents leader;
   private final SwarmClock clock;
   private final IdSource ids = new IdSource(new SecureRandom());
 
@@ -93,34 +93,36 @@ public final class SwarmManager implements AutoCloseable {
       NodeContext context,
       NodeSystem node,
       NodeGossip gossip,
-      ManagerConnections links,
-      Duties.Outside outside,
+      ManagerConnections connections,
+      Duties.DaemonContext daemonDependencies,
       GroupConfig.Start start) {
-    this.box = ManagerFiles.box(context);
-    this.clock = ClockFile.open(context.folder(), context.clock());
-    this.leader = new LeaderParts(context, outside, ids, this::system);
+    this.secretBox = ManagerFiles.openSecretBox(context);
+    this.clock = ClockFile.open(context.directory(), context.clock());
+    this.leader = new LeaderComponents(context, daemonDependencies, ids, this::system);
     this.nodeAuthorizer = new NodeAuthorizer(context.credentials());
-    this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::hasManager);
+    this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::isManager);
     SwarmJournal journal =
-        JournalOpening.open(
+        JournalOpener.open(
             node.actors(),
             context.state(),
-            context.folder(),
+            context.directory(),
             context.keys(),
             context.credentials(),
             nodeAuthorizer,
             start);
-    this.checkpoints = ManagerFiles.checkpoints(context, journal, box);
+    this.checkpoints = ManagerFiles.openCheckpoints(context, journal, secretBox);
     this.system =
         new ManagerSystem(
             node.actors(),
             "the swarm",
             journal,
             checkpoints,
-            events -> follow(events, journal.log().lastIndex()),
-            view -> leader.forTerms(journal, clock, box, () -> gossip.missing(view.current())));
-    nodeDisconnector.begin(system.view().current().removedNodes());
-    ActorRef<SessionServer.Message> gate =
+            events -> onEvents(events, journal.log().lastIndex()),
+            view ->
+                leader.termDependencies(
+                    journal, clock, secretBox, () -> gossip.missing(view.current())));
+    nodeDisconnector.banRemovedNodes(system.view().current().removedNodes());
+    ActorRef<SessionServer.Message> sessions =
         node.actors()
             .systemActorOf(
                 SessionServer.create(
@@ -131,16 +133,17 @@ public final class SwarmManager implements AutoCloseable {
                 "gate",
                 Props.empty());
     this.leaderAnnouncer =
-        new LeaderAnnouncer(node.actors(), system, gossip, links, gate, leader.clocks);
-    this.tunnels = new EngineTunnels(context, node.actors(), gate);
+        new LeaderAnnouncer(node.actors(), system, gossip, connections, sessions, leader.clocks);
+    this.tunnels = new EngineTunnels(context, node.actors(), sessions);
     this.autolock = new Autolock(context.keys(), system.view());
-    AgentRequests requests = AgentRequests.open(context, node, system, gate, leader, ids, readers);
+    AgentRequests requests =
+        AgentRequests.open(context, node, system, sessions, leader, ids, readers);
     this.history = ManagerHistory.open(context, system, leader);
     this.webhooks =
         new Webhooks.Context(
-            system.view(), history.events(), system.commands(), box, context.clock(), ids);
-    ReadIndexWait readIndexWait = new ReadIndexWait(system.view(), CATCH_UP);
-    this.route =
+            system.view(), history.events(), system.commands(), secretBox, context.clock(), ids);
+    ReadIndexWait readIndexWait = new ReadIndexWait(system.view(), CATCH_UP_TIMEOUT);
+    this.leaderRoute =
         new LeaderRoute(
             journal.managers(),
             system.view(),
@@ -157,9 +160,9 @@ public final class SwarmManager implements AutoCloseable {
         new ReplayCheck(
             journal.log(),
             checkpoints,
-            index -> ViewDigests.ofLeader(context.client(), route::leader, index));
-    checkpoints.listen(replayCheck);
-    nodeAuthorizer.follow(system.view(), system::leads);
+            index -> ViewDigests.ofLeader(context.client(), leaderRoute::leader, index));
+    checkpoints.setListener(replayCheck);
+    nodeAuthorizer.setView(system.view(), system::leads);
     this.active =
         new ActiveSwarm(
             system.view(),
@@ -167,40 +170,40 @@ public final class SwarmManager implements AutoCloseable {
             requests.logs(),
             requests.networkCheck(),
             SwarmHistory.of(history.events()),
-            box,
+            secretBox,
             ExternalAuthorities.of(context.credentials()),
             leader.refusals,
-            route,
+            leaderRoute,
             ids,
-            outside.secretDrivers(),
-            new Questions(Limits.of(context.settings().all())),
+            daemonDependencies.secretDrivers(),
+            new QueryPools(Limits.of(context.settings().all())),
             Optional.of(history.output()),
             leader.agentQuestions(),
-            outside.logins(),
+            daemonDependencies.logins(),
             leader.progress);
     this.routes =
         new ManagerRoutes(context, node, system, ids, readers)
-            .all(links, route, gate, tunnels, requests, history.output());
-    this.server = ControlOpening.open(node.actors(), context, nodeAuthorizer, routes);
-    nodeDisconnector.at(server);
+            .build(connections, leaderRoute, sessions, tunnels, requests, history.output());
+    this.server = ControlPortOpener.open(node.actors(), context, nodeAuthorizer, routes);
+    nodeDisconnector.setServer(server);
     leader.announcer.complete(leaderAnnouncer);
   }
 
   /** Handles new events before the view does, to destroy keys and close connections first. */
-  private void follow(List<LoggedEvent> events, long length) {
-    clock.observe(events, length);
-    box.follow(events);
-    nodeDisconnector.follow(events);
+  private void onEvents(List<LoggedEvent> events, long lastIndex) {
+    clock.observe(events, lastIndex);
+    secretBox.destroyRemovedKeys(events);
+    nodeDisconnector.onEvents(events);
   }
 
   /** The state of this manager, for the health checks. */
-  public ExaminedManager examined() {
+  public ExaminedManager healthSnapshot() {
     return new ExaminedManager(
         system.view().current(),
         system.journal(),
-        system.stuck(),
-        history.tree().trouble(),
-        replay().difference(),
+        system.viewFailure(),
+        history.tree().error(),
+        replayStatus().difference(),
         system.elections(),
         active.limits(),
         system.duties(),
@@ -208,18 +211,18 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   /** The last measured growth of the log; does not block. */
-  public DiskOutlook outlook() {
+  public DiskForecast diskOutlook() {
     return history.growth().latest();
   }
 
   /** The results of the comparison of this manager's view with its log. */
-  public ReplayCheck.Status replay() {
+  public ReplayCheck.Status replayStatus() {
     return replayCheck.status();
   }
 
   /** Saves the webhooks' delivery positions and transfers leadership. Called early in shutdown. */
   public void handOver() {
-    Webhooks.store(webhooks, CATCH_UP);
+    Webhooks.flushCursors(webhooks, CATCH_UP_TIMEOUT);
     system.handOver();
   }
 
@@ -228,31 +231,31 @@ public final class SwarmManager implements AutoCloseable {
     return leader.clocks;
   }
 
-  public ControlRoutes routes() {
+  public ControlRoutes controlRoutes() {
     return routes;
   }
 
-  public NodeAuthorizer admission() {
+  public NodeAuthorizer nodeAuthorizer() {
     return nodeAuthorizer;
   }
 
   /** Whether the given node is a manager in this manager's view. */
-  public boolean hasManager(NodeId id) {
+  public boolean isManager(NodeId id) {
     var node = system.view().current().node(id);
     return node.isPresent() && node.get().value().managerStatus() != null;
   }
 
   /** Waits until this manager is the leader or has caught up with it, or until the timeout. */
-  public void awaitLeader(Duration limit) {
-    long deadline = System.nanoTime() + limit.toNanos();
-    boolean known = route.isUpToDate(limit);
-    while (known && !system.isSettled() && System.nanoTime() < deadline) {
-      LockSupport.parkNanos(POLL.toNanos());
+  public void awaitLeader(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    boolean upToDate = leaderRoute.isUpToDate(timeout);
+    while (upToDate && !system.isCaughtUp() && System.nanoTime() < deadline) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 
   /** Completes when this manager has been removed from the Raft group. */
-  public CompletionStage<Void> removed() {
+  public CompletionStage<Void> whenRemoved() {
     return system.managers().removed();
   }
 
@@ -261,7 +264,7 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   /** Queries the agents; works only while this manager is the leader. */
-  public AgentQuestions questions() {
+  public AgentQuestions agentQuestions() {
     return leader.agentQuestions();
   }
 
@@ -297,8 +300,8 @@ public final class SwarmManager implements AutoCloseable {
     system.close();
     history.output().close();
     checkpoints.close();
-    route.close();
-    box.close();
+    leaderRoute.close();
+    secretBox.close();
     readers.shutdownNow();
     try {
       stopped.join();

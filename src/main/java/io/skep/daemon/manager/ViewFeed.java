@@ -18,14 +18,15 @@ import org.jspecify.annotations.Nullable;
 /** Applies the log's events to this manager's view, and records the error if that fails. */
 final class ViewFeed implements EventListener {
   private final HistoryReader reader;
-  private final Consumer<List<LoggedEvent>> follower;
+  private final Consumer<List<LoggedEvent>> eventListener;
   private final LiveView view;
   private final Elections elections;
   private volatile @Nullable String failure;
 
-  ViewFeed(EventLog log, Consumer<List<LoggedEvent>> follower, LiveView view, Elections elections) {
+  ViewFeed(
+      EventLog log, Consumer<List<LoggedEvent>> eventListener, LiveView view, Elections elections) {
     this.reader = new HistoryReader(log);
-    this.follower = follower;
+    this.eventListener = eventListener;
     this.view = view;
     this.elections = elections;
   }
@@ -36,10 +37,10 @@ final class ViewFeed implements EventListener {
       // Skip archived events: a view that is behind the archive jumps to the state at its end.
       List<LoggedEvent> logged =
           reader.read(events.stream().filter(event -> event.place() == EventPlace.LIVE).toList());
-      follower.accept(logged);
+      eventListener.accept(logged);
       view.feed(logged);
-    } catch (JournalUnavailableException retried) {
-      throw retried;
+    } catch (JournalUnavailableException retryable) {
+      throw retryable;
     } catch (RuntimeException e) {
       failure =
           "it cannot apply the events after " + view.current().index() + ": " + e.getMessage();
@@ -47,7 +48,7 @@ final class ViewFeed implements EventListener {
     }
     for (StoredEvent event : events) {
       if (event.persistenceId().equals(TermOpened.PERSISTENCE_ID)) {
-        elections.opened(event.writtenAt());
+        elections.recordTermStart(event.writtenAt());
       }
     }
   }

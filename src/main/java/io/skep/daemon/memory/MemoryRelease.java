@@ -11,43 +11,43 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * little that it would stay at its peak size for hours, while containers need the memory.
  */
 public final class MemoryRelease implements AutoCloseable {
-  private static final Duration LOOK = Duration.ofSeconds(4);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(4);
 
   /** A larger heap is left to the collector, because a full GC would pause for too long. */
-  private static final long LARGEST_HEAP = 192L << 20;
+  private static final long MAX_HEAP_BYTES = 192L << 20;
 
   /** The number of runnable threads per core above which the host counts as overloaded. */
   private static final int MAX_LOAD = 4;
 
-  private final QuietMoments moments = new QuietMoments();
+  private final IdleDetector idleDetector = new IdleDetector();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("skep-memory").unstarted(this::run);
-  private final long began = System.nanoTime();
-  private final AtomicBoolean expected = new AtomicBoolean();
+  private final long startNanos = System.nanoTime();
+  private final AtomicBoolean releaseRequested = new AtomicBoolean();
 
   private MemoryRelease() {}
 
-  public static MemoryRelease begin() {
+  public static MemoryRelease start() {
     MemoryRelease release = new MemoryRelease();
     release.thread.start();
     return release;
   }
 
   /** Requests a release when the process is next idle, even if it has done little work. */
-  public void soon() {
-    expected.set(true);
+  public void requestRelease() {
+    releaseRequested.set(true);
   }
 
   private void run() {
     try {
       while (true) {
-        Thread.sleep(LOOK);
-        if (expected.getAndSet(false) || isHostOverloaded()) {
-          moments.expect();
+        Thread.sleep(POLL_INTERVAL);
+        if (releaseRequested.getAndSet(false) || isHostOverloaded()) {
+          idleDetector.recordWork();
         }
-        if (moments.look(Duration.ofNanos(System.nanoTime() - began), cpu())) {
+        if (idleDetector.sample(Duration.ofNanos(System.nanoTime() - startNanos), cpuTime())) {
           release();
-          moments.discount(cpu());
+          idleDetector.ignoreCpuUpTo(cpuTime());
         }
       }
     } catch (InterruptedException closed) {
@@ -57,7 +57,7 @@ public final class MemoryRelease implements AutoCloseable {
 
   private static void release() {
     Runtime jvm = Runtime.getRuntime();
-    if (jvm.totalMemory() - jvm.freeMemory() <= LARGEST_HEAP) {
+    if (jvm.totalMemory() - jvm.freeMemory() <= MAX_HEAP_BYTES) {
       System.gc();
       NativeMemory.release();
     }
@@ -76,7 +76,7 @@ public final class MemoryRelease implements AutoCloseable {
     }
   }
 
-  private static Duration cpu() {
+  private static Duration cpuTime() {
     return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 

@@ -28,7 +28,7 @@ final class NativeMemory {
    * Matches read-only mappings of files that stay mapped as long as the JVM runs. Any other mapping
    * could be replaced by live data between reading {@code smaps} and calling {@code madvise}.
    */
-  private static final Pattern LASTING =
+  private static final Pattern PERMANENT_MAPPING =
       Pattern.compile(
           "(\\p{XDigit}+)-(\\p{XDigit}+) r-[-x][ps]"
               + " .*(\\.jsa|/libjvm\\.so|/librocksdbjni[^/]*\\.so|/lib/modules)( \\(deleted\\))?");
@@ -45,11 +45,11 @@ final class NativeMemory {
   static void release() {
     try (Stream<String> lines =
         Files.lines(Path.of("/proc/self/smaps"), StandardCharsets.ISO_8859_1)) {
-      MethodHandle advise = function("madvise", JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
-      for (Range range : unchanged(lines.iterator())) {
+      MethodHandle madvise = function("madvise", JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
+      for (Range range : cleanMappings(lines.iterator())) {
         // Without this, the next access to any byte would map a whole 2 MB page again.
-        var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_NOHUGEPAGE);
-        var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_DONTNEED);
+        var _ = (int) madvise.invokeExact(range.start(), range.bytes(), MADV_NOHUGEPAGE);
+        var _ = (int) madvise.invokeExact(range.start(), range.bytes(), MADV_DONTNEED);
       }
       var _ = (int) function("malloc_trim", JAVA_INT, JAVA_LONG).invokeExact(0L);
     } catch (Throwable e) {
@@ -58,7 +58,7 @@ final class NativeMemory {
   }
 
   /** Returns the permanent mappings in {@code smaps} that have no modified pages. */
-  static List<Range> unchanged(Iterator<String> smaps) {
+  static List<Range> cleanMappings(Iterator<String> smaps) {
     List<Range> ranges = new ArrayList<>();
     Range range = null;
     boolean anonymous = false;
@@ -73,14 +73,14 @@ final class NativeMemory {
         range = null;
         anonymous = false;
       } else if (!line.isEmpty() && !Character.isUpperCase(line.charAt(0))) {
-        range = lasting(line);
+        range = parseIfPermanent(line);
       }
     }
     return ranges;
   }
 
-  private static @Nullable Range lasting(String header) {
-    Matcher mapping = LASTING.matcher(header);
+  private static @Nullable Range parseIfPermanent(String header) {
+    Matcher mapping = PERMANENT_MAPPING.matcher(header);
     if (!mapping.matches()) {
       return null;
     }

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /** An encrypted byte stream between a node and a manager. Uses the host's OpenSSL for speed. */
 final class EncryptedDuplex implements Duplex {
   private static final Logger LOG = LoggerFactory.getLogger(EncryptedDuplex.class);
-  private static final Duration QUIET = Duration.ofSeconds(20);
-  private static final Duration SILENCE = Duration.ofSeconds(90);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(20);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(90);
 
   private final Socket socket;
   private final EncryptedStreams streams;
@@ -32,14 +32,14 @@ final class EncryptedDuplex implements Duplex {
   EncryptedDuplex(KeyedSocket keyed, boolean isOwner) throws IOException {
     this.socket = keyed.socket();
     this.isOwner = isOwner;
-    socket.setSoTimeout((int) SILENCE.toMillis());
+    socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
     this.streams = new EncryptedStreams(socket, keyed.key(), isOwner);
   }
 
   /** Sends keep-alives until {@link #close} is called, and then closes the socket. Blocks. */
-  void hold() {
+  void keepAliveUntilClosed() {
     try (socket) {
-      while (!closed.await(QUIET.toSeconds(), TimeUnit.SECONDS)) {
+      while (!closed.await(KEEP_ALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
         streams.keepAlive();
       }
       if (!isOwner) {

@@ -43,17 +43,17 @@ public final class EngineTunnels {
   private static final String PATH = "/control/v1/engine/";
 
   /** The route for nodes and managers of earlier releases. */
-  private static final String WEB_SOCKET = "/control/v1/tunnel/";
+  private static final String WEB_SOCKET_PATH = "/control/v1/tunnel/";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(10);
 
   /** The route at which the leader accepts tunnel requests from other managers. */
-  public static final String ASK = InternalRequest.PREFIX + "tunnel";
+  public static final String REQUEST_PATH = InternalRequest.PATH_PREFIX + "tunnel";
 
   /** A request that {@code node} connect to the address {@code manager} for tunnel {@code id}. */
   private record Wanted(NodeId node, String id, String manager) {}
 
-  private final Map<Wanted, CompletableFuture<Duplex>> waiting = new ConcurrentHashMap<>();
+  private final Map<Wanted, CompletableFuture<Duplex>> pending = new ConcurrentHashMap<>();
   private final NodeContext context;
   private final ActorSystem<?> actors;
   private final ActorRef<SessionServer.Message> sessions;
@@ -68,51 +68,54 @@ public final class EngineTunnels {
   public ControlRoutes routes() {
     return ControlRoutes.none()
         .with("GET", PATH + "{id}", Access.MEMBER, this::accept)
-        .with("GET", WEB_SOCKET + "{id}", Access.MEMBER, this::acceptWebSocket);
+        .with("GET", WEB_SOCKET_PATH + "{id}", Access.MEMBER, this::acceptWebSocket);
   }
 
   /** Connects to a node's engine; throws a 503 error if the node does not call back. */
   public Duplex open(Gate gate, NodeId node) {
-    Wanted wanted = new Wanted(node, gate.manager().ids().next(), context.state().advertised());
-    CompletableFuture<Duplex> called = new CompletableFuture<>();
-    waiting.put(wanted, called);
+    Wanted tunnelRequest =
+        new Wanted(node, gate.manager().ids().next(), context.state().advertised());
+    CompletableFuture<Duplex> connection = new CompletableFuture<>();
+    pending.put(tunnelRequest, connection);
     try {
       ApiException.await(
-          InternalRequest.send(gate, Principal.system("tunnel"), ASK, wanted, this::ask));
-      return called.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
-    } catch (CompletionException late) {
+          InternalRequest.send(
+              gate, Principal.system("tunnel"), REQUEST_PATH, tunnelRequest, this::notifyNode));
+      return connection.orTimeout(CALLBACK_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    } catch (CompletionException timeout) {
       throw new ApiException(
           503,
           "node %s did not connect to %s: run 'skep doctor' there"
-              .formatted(node, wanted.manager()));
+              .formatted(node, tunnelRequest.manager()));
     } finally {
-      waiting.remove(wanted);
-      called.cancel(false);
+      pending.remove(tunnelRequest);
+      connection.cancel(false);
     }
   }
 
   /** On the leader: passes a tunnel request on to its node. */
-  public CompletionStage<ApiResponse> ask(ApiRequest request) {
-    Wanted wanted = InternalRequest.read(request, Wanted.class);
-    Frame.Tunnel frame = new Frame.Tunnel(wanted.id(), wanted.manager());
-    if (wanted.node().equals(context.state().nodeId())) {
-      call(context, frame);
+  public CompletionStage<ApiResponse> notifyNode(ApiRequest request) {
+    Wanted tunnelRequest = InternalRequest.read(request, Wanted.class);
+    Frame.Tunnel frame = new Frame.Tunnel(tunnelRequest.id(), tunnelRequest.manager());
+    if (tunnelRequest.node().equals(context.state().nodeId())) {
+      callBack(context, frame);
       return CompletableFuture.completedFuture(ApiResponse.empty(204));
     }
     return AskPattern.ask(
             sessions,
-            (ActorRef<Boolean> replyTo) -> new SessionServer.Tell(wanted.node(), frame, replyTo),
-            PATIENCE,
+            (ActorRef<Boolean> replyTo) ->
+                new SessionServer.SendFrame(tunnelRequest.node(), frame, replyTo),
+            CALLBACK_TIMEOUT,
             actors.scheduler())
         .thenApply(
-            told ->
-                told
+            delivered ->
+                delivered
                     ? ApiResponse.empty(204)
-                    : ApiResponse.error(503, "node " + wanted.node() + " is not available"));
+                    : ApiResponse.error(503, "node " + tunnelRequest.node() + " is not available"));
   }
 
   /** On the node: connects to the manager and serves the engine to it. Does not block. */
-  public static void call(NodeContext node, Frame.Tunnel wanted) {
+  public static void callBack(NodeContext node, Frame.Tunnel tunnelRequest) {
     Thread.ofVirtual()
         .name("tunnel")
         .start(
@@ -121,11 +124,15 @@ public final class EngineTunnels {
               try {
                 keyed =
                     node.client()
-                        .takeOver(ControlClient.address(wanted.manager()), PATH + wanted.id());
+                        .takeOver(
+                            ControlClient.address(tunnelRequest.manager()),
+                            PATH + tunnelRequest.id());
               } catch (IOException | ControlException e) {
                 LOG.debug(
-                    "manager {} may know only WebSockets: {}", wanted.manager(), e.toString());
-                callByWebSocket(node, wanted);
+                    "manager {} may know only WebSockets: {}",
+                    tunnelRequest.manager(),
+                    e.toString());
+                callBackByWebSocket(node, tunnelRequest);
                 return;
               }
               serve(node, keyed);
@@ -143,18 +150,18 @@ public final class EngineTunnels {
                   node.api().serveEngine(tunnel);
                 }
               });
-      tunnel.hold();
+      tunnel.keepAliveUntilClosed();
     } catch (IOException e) {
       LOG.debug("the manager has not begun its tunnel", e);
     }
   }
 
-  private static void callByWebSocket(NodeContext node, Frame.Tunnel wanted) {
+  private static void callBackByWebSocket(NodeContext node, Frame.Tunnel tunnelRequest) {
     CompletableFuture<Duplex> opened = new CompletableFuture<>();
     node.client()
         .webSocket(
-            ControlClient.address(wanted.manager()),
-            WEB_SOCKET + wanted.id(),
+            ControlClient.address(tunnelRequest.manager()),
+            WEB_SOCKET_PATH + tunnelRequest.id(),
             WebSocketDuplex.flow(false, opened::complete))
         .first()
         .whenComplete(
@@ -166,48 +173,48 @@ public final class EngineTunnels {
               } else {
                 LOG.warn(
                     "no tunnel to manager {}: {}",
-                    wanted.manager(),
+                    tunnelRequest.manager(),
                     failure == null ? upgrade.invalidationReason() : failure.getMessage());
               }
             });
   }
 
   private CompletionStage<HttpResponse> accept(ControlRequest request) {
-    CompletableFuture<Duplex> called = asked(request);
+    CompletableFuture<Duplex> connection = takePending(request);
     return CompletableFuture.completedFuture(
         request.handOver(
             keyed -> {
               try {
                 EncryptedDuplex tunnel = new EncryptedDuplex(keyed, true);
-                if (!called.complete(tunnel)) {
+                if (!connection.complete(tunnel)) {
                   tunnel.close();
                 }
-                tunnel.hold();
+                tunnel.keepAliveUntilClosed();
               } catch (IOException e) {
-                called.completeExceptionally(e);
+                connection.completeExceptionally(e);
               }
             }));
   }
 
-  private CompletableFuture<Duplex> asked(ControlRequest request) {
-    CompletableFuture<Duplex> called =
-        waiting.remove(
+  private CompletableFuture<Duplex> takePending(ControlRequest request) {
+    CompletableFuture<Duplex> connection =
+        pending.remove(
             new Wanted(
                 request.identity().node(), request.parameter("id"), context.state().advertised()));
-    if (called == null) {
+    if (connection == null) {
       throw new ControlException(404, "no such tunnel was asked of this node");
     }
-    return called;
+    return connection;
   }
 
   private CompletionStage<HttpResponse> acceptWebSocket(ControlRequest request) {
-    CompletableFuture<Duplex> called = asked(request);
+    CompletableFuture<Duplex> connection = takePending(request);
     return CompletableFuture.completedFuture(
         request.upgrade(
             WebSocketDuplex.flow(
                 true,
                 tunnel -> {
-                  if (!called.complete(tunnel)) {
+                  if (!connection.complete(tunnel)) {
                     tunnel.close();
                   }
                 })));

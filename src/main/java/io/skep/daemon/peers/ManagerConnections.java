@@ -38,24 +38,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagerConnections {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerConnections.class);
-  private static final String REMOVED_WORDS =
+  private static final String REMOVED_MESSAGE =
       "this node was removed from the swarm; its containers keep running until \"docker swarm"
           + " leave\" is run here, and after that it can join again";
 
-  private static final String STRANDED =
+  private static final String NO_KNOWN_MANAGER_MESSAGE =
       "this node knows no manager of its swarm: run \"docker swarm leave\" here, and join again";
 
-  private static final String WAY =
+  private static final String UNREACHABLE_ADVICE =
       ": start the managers, or see to it that this host reaches them. "
           + ManagerHints.ADVICE
           + " Containers here run on";
 
-  private static final String SHUT_OUT =
+  private static final String MAYBE_REMOVED_ADVICE =
       ". This node may also have been removed from the swarm: only if \"docker node ls\" on a"
           + " manager lacks it, run \"docker swarm leave\" here, which removes its containers,"
           + " and join again";
 
-  private static final String INVALID =
+  private static final String INVALID_CERTIFICATE_ADVICE =
       ", as this node's certificate is not valid: \"skep health\" here names the remedy";
 
   private final NodeContext context;
@@ -71,10 +71,10 @@ public final class ManagerConnections {
   private volatile boolean removed;
   private volatile String failure = "";
   private volatile List<Frame.Clock> clocks = List.of();
-  private volatile Frame.Managers heard = new Frame.Managers(0, null, null, List.of());
+  private volatile Frame.Managers lastReceived = new Frame.Managers(0, null, null, List.of());
 
   /**
-   * Creates the connections; the session starts in {@link #begin}.
+   * Creates the connections; the session starts in {@link #start}.
    *
    * @param logs reads the logs of this node's tasks
    * @param saveManagers stores the managers' addresses for the next start; called when they change
@@ -89,12 +89,12 @@ public final class ManagerConnections {
     this.gossip = gossip;
     this.discovery = new ManagerDiscovery(context.settings().discovery());
     this.saveManagers = saveManagers;
-    this.defaults = new StoredDefaults(context.folder());
+    this.defaults = new StoredDefaults(context.directory());
     this.managers = context.state().managers();
     SecureRandom random = new SecureRandom();
     this.renewal =
         actors.systemActorOf(
-            restarting(
+            restartOnFailure(
                 CertificateRenewer.create(
                     context.credentials(),
                     renewalClient(),
@@ -126,17 +126,17 @@ public final class ManagerConnections {
   }
 
   /** Sets the issuer that signs this manager's certificate when the leader cannot. */
-  public void issueBy(SelfRenewalClient.Issuer own) {
-    issuer.complete(own);
+  public void setFallbackIssuer(SelfRenewalClient.Issuer fallback) {
+    issuer.complete(fallback);
   }
 
-  private static <M> Behavior<M> restarting(Behavior<M> behavior) {
+  private static <M> Behavior<M> restartOnFailure(Behavior<M> behavior) {
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
   }
 
   private List<InetSocketAddress> addresses() {
     Set<String> all = new LinkedHashSet<>();
-    String leader = heard.leader();
+    String leader = lastReceived.leader();
     if (leader != null) {
       all.add(leader);
     }
@@ -148,21 +148,28 @@ public final class ManagerConnections {
   }
 
   /** Connects to the managers that were known when this node stopped. */
-  public void begin() {
-    link.tell(new AgentLink.Know(new Frame.Managers(0, null, null, managers)));
+  public void start() {
+    link.tell(new AgentLink.ManagersKnown(new Frame.Managers(0, null, null, managers)));
   }
 
   /**
    * Updates the managers' addresses from this node's own view. While a new manager has not joined
    * the Raft group yet, its view may be outdated, so the previously known addresses are kept too.
    */
-  public void see(Frame.Managers seen) {
+  public void updateManagers(Frame.Managers update) {
     List<String> all =
-        context.state().member() ? seen.managers() : context.state().managersWith(seen.managers());
+        context.state().member()
+            ? update.managers()
+            : context.state().managersWith(update.managers());
     link.tell(
-        new AgentLink.Know(
+        new AgentLink.ManagersKnown(
             new Frame.Managers(
-                seen.term(), seen.leader(), seen.gossip(), all, Map.of(), seen.defaults())));
+                update.term(),
+                update.leader(),
+                update.gossip(),
+                all,
+                Map.of(),
+                update.defaults())));
   }
 
   /** The addresses at which managers may be, besides the known ones. */
@@ -171,8 +178,8 @@ public final class ManagerConnections {
   }
 
   /** Adds operator-supplied addresses, which are tried when the known managers fail. */
-  public void tryManagers(List<String> given) {
-    hints.give(given);
+  public void tryManagers(List<String> addresses) {
+    hints.setGiven(addresses);
     link.tell(new AgentLink.Discovered(hints.all()));
   }
 
@@ -181,8 +188,8 @@ public final class ManagerConnections {
   }
 
   /** The managers' addresses as last received from a manager. */
-  public Frame.Managers heard() {
-    return heard;
+  public Frame.Managers lastReceived() {
+    return lastReceived;
   }
 
   /** The format number of the release whose defaults the swarm uses, as last received. */
@@ -191,8 +198,8 @@ public final class ManagerConnections {
   }
 
   /** Sets the clocks that the leader reports as wrong. */
-  public void clocks(List<Frame.Clock> apart) {
-    clocks = apart;
+  public void clocks(List<Frame.Clock> wrongClocks) {
+    clocks = wrongClocks;
   }
 
   /** The wrong clocks as last reported by the leader. */
@@ -201,33 +208,39 @@ public final class ManagerConnections {
   }
 
   /** An error message if this node cannot reach the managers or was removed; otherwise empty. */
-  public String trouble() {
-    boolean stranded = managers.isEmpty() && !context.state().isManager();
-    return removed ? REMOVED_WORDS : failure.isEmpty() && stranded ? STRANDED : failure;
+  public String errorMessage() {
+    boolean knowsNoManager = managers.isEmpty() && !context.state().isManager();
+    return removed
+        ? REMOVED_MESSAGE
+        : failure.isEmpty() && knowsNoManager ? NO_KNOWN_MANAGER_MESSAGE : failure;
   }
 
-  private static String unreached(String why, List<String> managers) {
-    return "no manager is reached at " + String.join(", ", managers) + " (" + why + ")";
+  private static String unreachableMessage(String reason, List<String> managers) {
+    return "no manager is reached at " + String.join(", ", managers) + " (" + reason + ")";
   }
 
   /** Returns advice. Never tells a manager to leave, as it may hold the swarm's only copy. */
-  private String remedy(String why) {
+  private String remedy(String reason) {
     if (!context.credentials().isValidAt(context.clock().instant())) {
-      return INVALID;
+      return INVALID_CERTIFICATE_ADVICE;
     }
-    return context.state().isManager() && context.state().member() ? WAY : advice(why);
+    return context.state().isManager() && context.state().member()
+        ? UNREACHABLE_ADVICE
+        : advice(reason);
   }
 
   /** Also mentions removal if the error could mean that a manager rejects this node. */
-  static String advice(String why) {
-    return why.contains("certificate") || why.contains(ManagerCalls.HUNG_UP) ? WAY + SHUT_OUT : WAY;
+  static String advice(String reason) {
+    return reason.contains("certificate") || reason.contains(ManagerCalls.HUNG_UP)
+        ? UNREACHABLE_ADVICE + MAYBE_REMOVED_ADVICE
+        : UNREACHABLE_ADVICE;
   }
 
-  static String plain(String why) {
-    return why.replaceFirst("(?s).*(Exception|Error): ", "").replaceFirst("\\.$", "");
+  static String stripExceptionNames(String reason) {
+    return reason.replaceFirst("(?s).*(Exception|Error): ", "").replaceFirst("\\.$", "");
   }
 
-  void renew() {
+  void renewCertificateNow() {
     renewal.tell(new CertificateRenewer.RenewNow());
   }
 
@@ -235,32 +248,34 @@ public final class ManagerConnections {
    * Passes the fingerprint of the certificate policy in this manager's view to the renewer. Other
    * nodes receive it over their sessions, but the leader's own agent has no such session.
    *
-   * @param mark null when this manager is no longer the leader
+   * @param fingerprint null when this manager is no longer the leader
    */
-  public void policy(@Nullable String mark) {
-    renewal.tell(new CertificateRenewer.Announced(mark));
+  public void policy(@Nullable String fingerprint) {
+    renewal.tell(new CertificateRenewer.PolicyAnnounced(fingerprint));
   }
 
   private final class Listener implements LinkListener {
     /** Whether a manager has accepted the session, as shown by its sending the manager list. */
-    private boolean greeted;
+    private boolean sessionAccepted;
 
     @Override
-    public void managers(Frame.Managers said) {
-      greeted = true;
-      heard = said;
-      if (said.defaults() != 0) {
-        defaults.set(said.defaults());
-      } else if (!context.state().isManager() && said.leader() != null && said.ids().isEmpty()) {
+    public void managers(Frame.Managers received) {
+      sessionAccepted = true;
+      lastReceived = received;
+      if (received.defaults() != 0) {
+        defaults.set(received.defaults());
+      } else if (!context.state().isManager()
+          && received.leader() != null
+          && received.ids().isEmpty()) {
         defaults.setToThirdRelease(); // Only newer leaders send manager IDs.
       }
       failure = "";
-      if (said.gossip() != null) {
-        gossip.follow(said.gossip());
+      if (received.gossip() != null) {
+        gossip.follow(received.gossip());
       }
-      if (!said.managers().isEmpty() && !said.managers().equals(managers)) {
-        managers = said.managers();
-        saveManagers.accept(said.managers());
+      if (!received.managers().isEmpty() && !received.managers().equals(managers)) {
+        managers = received.managers();
+        saveManagers.accept(received.managers());
       }
     }
 
@@ -268,66 +283,68 @@ public final class ManagerConnections {
     public void role(String role) {
       removed = Frame.Role.REMOVED.equals(role);
       if (removed) {
-        LOG.error("{}", REMOVED_WORDS);
+        LOG.error("{}", REMOVED_MESSAGE);
       } else if (!context.credentials().identity().role().is(role)) {
-        renew();
+        renewCertificateNow();
       }
     }
 
     @Override
     public void cell(Frame.Cell cell) {
-      gossip.join(cell, seen -> link.tell(new AgentLink.Report(seen)));
+      gossip.join(cell, update -> link.tell(new AgentLink.Report(update)));
     }
 
     @Override
-    public void policy(@Nullable String mark) {
+    public void policy(@Nullable String fingerprint) {
       renewal.tell(
-          mark == null
-              ? new CertificateRenewer.AskPolicy()
-              : new CertificateRenewer.Announced(mark));
+          fingerprint == null
+              ? new CertificateRenewer.FetchPolicy()
+              : new CertificateRenewer.PolicyAnnounced(fingerprint));
     }
 
     @Override
-    public void clocks(List<Frame.Clock> apart) {
-      clocks = apart;
+    public void clocks(List<Frame.Clock> wrongClocks) {
+      clocks = wrongClocks;
     }
 
     @Override
     public void pace(Frame.Pace pace) {
 
       renewal.tell(
-          new CertificateRenewer.AskEvery(
-              pace.times(context.settings().renewal().policyInterval())));
+          new CertificateRenewer.SetPollInterval(
+              pace.scale(context.settings().renewal().policyInterval())));
     }
 
     @Override
-    public void notReached(String why) {
+    public void notReached(String reason) {
       discovery.search(
           found -> {
-            hints.discover(found);
+            hints.setDiscovered(found);
             link.tell(new AgentLink.Discovered(hints.all()));
           });
-      String now = unreached(plain(why), managers) + remedy(why);
-      if (!removed && (failure.isEmpty() || (now.endsWith(SHUT_OUT) && !now.equals(failure)))) {
-        LOG.warn("{}", now);
+      String message = unreachableMessage(stripExceptionNames(reason), managers) + remedy(reason);
+      if (!removed
+          && (failure.isEmpty()
+              || (message.endsWith(MAYBE_REMOVED_ADVICE) && !message.equals(failure)))) {
+        LOG.warn("{}", message);
       }
-      failure = now;
+      failure = message;
     }
 
     @Override
-    public void tunnel(Frame.Tunnel wanted) {
-      EngineTunnels.call(context, wanted);
+    public void tunnel(Frame.Tunnel request) {
+      EngineTunnels.callBack(context, request);
     }
 
     @Override
     public void disconnected() {
-      gossip.lose();
-      renewal.tell(new CertificateRenewer.Announced(null));
+      gossip.onLeaderLost();
+      renewal.tell(new CertificateRenewer.PolicyAnnounced(null));
       clocks = List.of();
-      if (!greeted) {
+      if (!sessionAccepted) {
         notReached(ManagerCalls.HUNG_UP);
       }
-      greeted = false;
+      sessionAccepted = false;
     }
   }
 }

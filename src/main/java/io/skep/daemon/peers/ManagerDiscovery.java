@@ -24,26 +24,26 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagerDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerDiscovery.class);
-  private static final Executor LATER =
+  private static final Executor AFTER_COOLDOWN =
       CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Thread::startVirtualThread);
 
   private final AtomicBoolean searching = new AtomicBoolean();
-  private final Set<String> reported = ConcurrentHashMap.newKeySet();
-  private final List<Discovery> places;
+  private final Set<String> loggedErrors = ConcurrentHashMap.newKeySet();
+  private final List<Discovery> sources;
 
-  public ManagerDiscovery(List<Discovery> places) {
-    this.places = places;
+  public ManagerDiscovery(List<Discovery> sources) {
+    this.sources = sources;
   }
 
   /** Resolves a join's discovery URLs; throws {@link ApiException} if none has an address. */
   public SwarmJoin resolve(SwarmJoin join) {
     List<String> managers = new ArrayList<>();
     try {
-      for (String given : join.managers()) {
+      for (String address : join.managers()) {
         managers.addAll(
-            given.startsWith(Discovery.SCHEME)
-                ? find(given.equals(Discovery.SCHEME) ? places : List.of(Discovery.of(given)))
-                : List.of(given));
+            address.startsWith(Discovery.SCHEME)
+                ? find(address.equals(Discovery.SCHEME) ? sources : List.of(Discovery.of(address)))
+                : List.of(address));
       }
     } catch (IOException | IllegalArgumentException e) {
       throw new ApiException(e instanceof IOException ? 503 : 400, String.valueOf(e.getMessage()));
@@ -60,33 +60,33 @@ public final class ManagerDiscovery {
         join.interfaces());
   }
 
-  private static List<String> find(List<Discovery> places) throws IOException {
-    return Discovery.findAll(places).stream()
+  private static List<String> find(List<Discovery> sources) throws IOException {
+    return Discovery.findAll(sources).stream()
         .map(ControlClient::address)
         .map(each -> new AdvertiseAddress.HostPort(each.getHostString(), each.getPort()).toString())
         .toList();
   }
 
   /** Searches in the background, unless a search ran within the last five seconds. */
-  void search(Consumer<List<String>> found) {
-    if (places.isEmpty() || searching.getAndSet(true)) {
+  void search(Consumer<List<String>> onFound) {
+    if (sources.isEmpty() || searching.getAndSet(true)) {
       return;
     }
     Thread.startVirtualThread(
         () -> {
           try {
-            found.accept(find(places));
+            onFound.accept(find(sources));
           } catch (IOException | IllegalArgumentException e) {
-            report(e);
+            warnOnce(e);
           } finally {
-            LATER.execute(() -> searching.set(false));
+            AFTER_COOLDOWN.execute(() -> searching.set(false));
           }
         });
   }
 
-  private void report(Exception trouble) {
-    if (reported.add(String.valueOf(trouble.getMessage()))) {
-      LOG.warn("{}; will retry", trouble.getMessage());
+  private void warnOnce(Exception error) {
+    if (loggedErrors.add(String.valueOf(error.getMessage()))) {
+      LOG.warn("{}; will retry", error.getMessage());
     }
   }
 }

@@ -18,15 +18,15 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * The dependencies that both workers and managers need while they are in a swarm.
  *
- * @param folder the swarm's data directory
- * @param founded completes when the swarm has stored this node, so that its agent can connect
+ * @param directory the swarm's data directory
+ * @param registered completes when the swarm has stored this node, so that its agent can connect
  * @param client sends requests to managers
  * @param relay on a manager, relays image and volume transfers between nodes
  * @param api executes requests that other managers forward
  */
 public record NodeContext(
     SwarmState state,
-    Path folder,
+    Path directory,
     NodeKeys keys,
     Credentials credentials,
     Settings settings,
@@ -34,7 +34,7 @@ public record NodeContext(
     EngineCalls calls,
     InstantSource clock,
     ActorRef<AgentMessage> agent,
-    CompletionStage<Void> founded,
+    CompletionStage<Void> registered,
     ControlClient client,
     Relay relay,
     ForwardedApi api) {}

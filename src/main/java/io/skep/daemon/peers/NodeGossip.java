@@ -36,24 +36,24 @@ import org.slf4j.LoggerFactory;
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
 
-  private static final Duration REGISTRATION = Duration.ofSeconds(2);
-  private static final Duration LONGEST_START = Duration.ofSeconds(15);
-  private static final int MOST_MISSING = 4 * GossipCells.SIZE;
+  private static final Duration REGISTRATION_POLL_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
+  private static final int MAX_REPORTED_MISSING = 4 * GossipCells.MAX_CELL_SIZE;
 
   private @Nullable Gossip gossip;
 
   /** The latest change of seed, kept so that it can be applied once the gossip has started. */
-  private @Nullable Consumer<Gossip> request;
+  private @Nullable Consumer<Gossip> seedChange;
 
   private final GossipCells cells = new GossipCells();
 
   /** The cell that this node was last assigned to; negative before the first assignment. */
   private int cell = -1;
 
-  private @Nullable Consumer<Frame.Neighbours> reports;
-  private Frame.@Nullable Neighbours reported;
+  private @Nullable Consumer<Frame.Neighbours> reportListener;
+  private Frame.@Nullable Neighbours lastReport;
   private boolean closed;
-  private final Lock opening = new ReentrantLock();
+  private final Lock startLock = new ReentrantLock();
   private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
   /**
@@ -67,49 +67,49 @@ public final class NodeGossip implements AutoCloseable {
     SwarmState state = context.state();
     GossipSettings settings = context.settings().membership().gossip();
     startWhen(
-        state.member() ? Duration.ZERO : REGISTRATION,
-        settings.patience(),
+        state.member() ? Duration.ZERO : REGISTRATION_POLL_INTERVAL,
+        settings.seedTimeout(),
         () -> state.member() || isReady.getAsBoolean(),
         () ->
             Gossip.start(
                 new GossipAddress(state.bindHost(), state.gossipPort()),
                 state.advertiseAddress(),
                 state.nodeId(),
-                context.credentials().guardedContext(peer -> allowed.test(peer.asWorker())),
+                context.credentials().revocableContext(peer -> allowed.test(peer.asWorker())),
                 settings));
   }
 
   /** Polls {@code isDue} at the given interval, and starts the gossip once it returns true. */
   private void startWhen(
-      Duration interval, Duration pause, BooleanSupplier isDue, Callable<Gossip> starter) {
-    after(
+      Duration interval, Duration retryDelay, BooleanSupplier isDue, Callable<Gossip> starter) {
+    runAfter(
         interval,
         () -> {
           if (isDue.getAsBoolean()) {
-            openAlone(pause, starter);
+            openUnderLock(retryDelay, starter);
           } else if (!isClosed()) {
-            startWhen(interval, pause, isDue, starter);
+            startWhen(interval, retryDelay, isDue, starter);
           }
         });
   }
 
   /** Starts the gossip after a delay, and retries until that succeeds. */
-  void startAfter(Duration delay, Duration pause, Callable<Gossip> starter) {
-    after(delay, () -> openAlone(pause, starter));
+  void startAfter(Duration delay, Duration retryDelay, Callable<Gossip> starter) {
+    runAfter(delay, () -> openUnderLock(retryDelay, starter));
   }
 
-  private static void after(Duration delay, Runnable action) {
+  private static void runAfter(Duration delay, Runnable action) {
     CompletableFuture.delayedExecutor(
             delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
         .execute(action);
   }
 
-  private void openAlone(Duration pause, Callable<Gossip> starter) {
-    opening.lock();
+  private void openUnderLock(Duration retryDelay, Callable<Gossip> starter) {
+    startLock.lock();
     try {
-      open(pause, starter);
+      open(retryDelay, starter);
     } finally {
-      opening.unlock();
+      startLock.unlock();
     }
   }
 
@@ -117,7 +117,7 @@ public final class NodeGossip implements AutoCloseable {
     return closed;
   }
 
-  private void open(Duration pause, Callable<Gossip> starter) {
+  private void open(Duration retryDelay, Callable<Gossip> starter) {
     if (isClosed()) {
       return;
     }
@@ -125,11 +125,11 @@ public final class NodeGossip implements AutoCloseable {
     try {
       started = starter.call();
     } catch (Exception e) {
-      LOG.warn("could not start the gossip; will retry in {} s", pause.toSeconds(), e);
-      startAfter(pause, pause, starter);
+      LOG.warn("could not start the gossip; will retry in {} s", retryDelay.toSeconds(), e);
+      startAfter(retryDelay, retryDelay, starter);
       return;
     }
-    if (!take(started)) {
+    if (!adopt(started)) {
       started.close();
     }
     listening.complete(null);
@@ -140,60 +140,60 @@ public final class NodeGossip implements AutoCloseable {
     var _ = listening.thenRun(action);
   }
 
-  private synchronized boolean take(Gossip started) {
+  private synchronized boolean adopt(Gossip started) {
     if (closed) {
       return false;
     }
     gossip = started;
     started.listen(nodes -> report());
-    if (request != null) {
-      request.accept(started);
+    if (seedChange != null) {
+      seedChange.accept(started);
     }
     return true;
   }
 
   /** Makes this node, as the leader, the seed through which the other nodes join the gossip. */
   public void lead() {
-    request(0, Gossip::becomeSeed);
+    changeSeed(0, Gossip::becomeSeed);
   }
 
   /** Joins the gossip of the leader at this address. */
   void follow(String leader) {
     GossipAddress address = GossipAddress.parse(leader);
-    request(0, running -> running.joinSeed(address));
+    changeSeed(0, running -> running.joinSeed(address));
   }
 
   /** Joins a cell other than the leader's, and reports each change of its missing nodes. */
-  synchronized void join(Frame.Cell told, Consumer<Frame.Neighbours> to) {
-    String seed = told.seed();
-    request(
-        told.number(),
-        seed == null ? Gossip::seedLost : running -> running.joinSeed(GossipAddress.parse(seed)));
-    reports = to;
-    reported = null; // Report again, because the leader may be new.
+  synchronized void join(Frame.Cell assignment, Consumer<Frame.Neighbours> listener) {
+    String seed = assignment.seed();
+    changeSeed(
+        assignment.number(),
+        seed == null ? Gossip::forgetSeed : running -> running.joinSeed(GossipAddress.parse(seed)));
+    reportListener = listener;
+    lastReport = null; // Report again, because the leader may be new.
     report();
   }
 
   private synchronized void report() {
     Gossip running = gossip;
-    if (running == null || reports == null || cell <= 0) {
+    if (running == null || reportListener == null || cell <= 0) {
       return;
     }
-    List<NodeId> missing = running.missing().stream().sorted().limit(MOST_MISSING).toList();
-    Frame.Neighbours now =
+    List<NodeId> missing = running.missing().stream().sorted().limit(MAX_REPORTED_MISSING).toList();
+    Frame.Neighbours current =
         new Frame.Neighbours(cell, running.address().toString(), reachable().size() <= 1, missing);
-    if (!now.equals(reported)) {
-      reported = now;
-      reports.accept(now);
+    if (!current.equals(lastReport)) {
+      lastReport = current;
+      reportListener.accept(current);
     }
   }
 
-  private synchronized void request(int in, Consumer<Gossip> next) {
-    if (cell >= 0 && cell != in && gossip != null && !closed) {
-      gossip.startOver();
+  private synchronized void changeSeed(int newCell, Consumer<Gossip> next) {
+    if (cell >= 0 && cell != newCell && gossip != null && !closed) {
+      gossip.reset();
     }
-    cell = in;
-    request(next);
+    cell = newCell;
+    changeSeed(next);
   }
 
   /** The reports from the other cells; filled while this node is the leader. */
@@ -202,12 +202,12 @@ public final class NodeGossip implements AutoCloseable {
   }
 
   /** Called when the leader's gossip address is no longer known. */
-  public void lose() {
-    request(Gossip::seedLost);
+  public void onLeaderLost() {
+    changeSeed(Gossip::forgetSeed);
   }
 
-  private synchronized void request(Consumer<Gossip> next) {
-    request = next;
+  private synchronized void changeSeed(Consumer<Gossip> next) {
+    seedChange = next;
     if (gossip != null && !closed) {
       next.accept(gossip);
     }
@@ -224,12 +224,12 @@ public final class NodeGossip implements AutoCloseable {
    * take longer to reconnect than the gossip takes to detect a failure.
    */
   public synchronized Set<NodeId> missing(SwarmView view) {
-    return cells.missing(view, gossip == null ? Set.of() : gossip.missing());
+    return cells.unreachableNodes(view, gossip == null ? Set.of() : gossip.missing());
   }
 
   /** The nodes that have no gossip contact with their cell, as far as this node knows. */
-  public Set<NodeId> apart(SwarmView view) {
-    return cells.apart(view, reachable());
+  public Set<NodeId> isolatedNodes(SwarmView view) {
+    return cells.isolatedNodes(view, reachable());
   }
 
   /** Removes a node that has permanently left the swarm from the gossip. */
@@ -241,32 +241,32 @@ public final class NodeGossip implements AutoCloseable {
 
   @Override
   public void close() {
-    end(Gossip::close);
+    stop(Gossip::close);
   }
 
   /**
    * Stops without leaving the gossip, as in a crash, for a restart that is over before other nodes
    * detect it. Waits for a start in progress, because the next gossip needs the same port.
    */
-  public void vanish() {
-    end(Gossip::kill);
+  public void kill() {
+    stop(Gossip::kill);
     try {
-      if (opening.tryLock(LONGEST_START.toMillis(), TimeUnit.MILLISECONDS)) {
-        opening.unlock();
+      if (startLock.tryLock(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        startLock.unlock();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void end(Consumer<Gossip> how) {
+  private void stop(Consumer<Gossip> stopAction) {
     Gossip running;
     synchronized (this) {
       closed = true;
       running = gossip;
     }
     if (running != null) {
-      how.accept(running);
+      stopAction.accept(running);
     }
   }
 

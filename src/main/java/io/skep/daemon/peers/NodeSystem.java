@@ -33,20 +33,20 @@ public final class NodeSystem implements AutoCloseable {
    * Returns a worker's config, with a single thread. Its actors have little to do, and with more
    * threads each heartbeat would wake one thread after another as it passes between actors.
    */
-  public static Config ofWorker(Config all) {
+  public static Config workerConfig(Config base) {
     return ConfigFactory.parseMap(
             Map.of(
                 "pekko.actor.default-dispatcher.fork-join-executor.parallelism-min", 1,
                 "pekko.actor.default-dispatcher.fork-join-executor.parallelism-max", 1,
                 "pekko.actor.internal-dispatcher", "pekko.actor.default-dispatcher"))
-        .withFallback(all);
+        .withFallback(base);
   }
 
   /**
    * Returns a manager's config, with a FIFO thread pool. A fork-join pool prefers work submitted by
    * its own threads, so under load a heartbeat from the network would wait for seconds.
    */
-  public static Config ofManager(Config all) {
+  public static Config managerConfig(Config base) {
     return ConfigFactory.parseString(
             """
             pekko.actor.default-dispatcher {
@@ -54,10 +54,10 @@ public final class NodeSystem implements AutoCloseable {
               thread-pool-executor { core-pool-size-min = 3, core-pool-size-factor = 1.0 }
             }
             """)
-        .withFallback(all);
+        .withFallback(base);
   }
 
-  public ActorRef<AgentMessage> agent(Behavior<AgentMessage> agent) {
+  public ActorRef<AgentMessage> spawnAgent(Behavior<AgentMessage> agent) {
     return actors.systemActorOf(
         Behaviors.supervise(agent)
             .onFailure(
@@ -75,7 +75,7 @@ public final class NodeSystem implements AutoCloseable {
    * Waits after {@link #close} until the journal can be opened again. Connections to a manager that
    * has just stopped responding can keep it open beyond the stop timeout.
    */
-  public void awaitEnd() {
+  public void awaitTermination() {
     actors
         .getWhenTerminated()
         .toCompletableFuture()
@@ -93,7 +93,7 @@ public final class NodeSystem implements AutoCloseable {
           .getWhenTerminated()
           .toCompletableFuture()
           .get(stopTimeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException late) {
+    } catch (TimeoutException timeout) {
       LOG.warn("the actor system did not terminate within {} ms", stopTimeout.toMillis());
     } catch (ExecutionException e) {
       LOG.warn("the actor system terminated with an error", e);

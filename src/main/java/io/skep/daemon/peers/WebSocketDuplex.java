@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * message marks the end of the output. Empty binary messages are keep-alives.
  */
 final class WebSocketDuplex implements Duplex {
-  private static final Duration QUIET = Duration.ofSeconds(20);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(20);
 
   private final SinkQueueWithCancel<ByteString> in;
   private final SourceQueueWithComplete<Message> out;
-  private final Runnable closing;
+  private final Runnable closeAction;
   private ByteString unread = ByteString.emptyByteString();
-  private boolean ended;
+  private boolean inputEnded;
   private final AtomicBoolean outputEnded = new AtomicBoolean();
 
   private WebSocketDuplex(
@@ -46,12 +46,12 @@ final class WebSocketDuplex implements Duplex {
       @Nullable SharedKillSwitch kill) {
     this.in = in;
     this.out = out;
-    this.closing = kill == null ? this::shutdownOutput : kill::shutdown;
+    this.closeAction = kill == null ? this::shutdownOutput : kill::shutdown;
     // Cancel the input a while after the output ends, or unread data would keep the stream alive.
     out.watchCompletion()
         .whenComplete(
             (done, failure) ->
-                CompletableFuture.delayedExecutor(QUIET.toSeconds(), TimeUnit.SECONDS)
+                CompletableFuture.delayedExecutor(KEEP_ALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS)
                     .execute(in::cancel));
   }
 
@@ -61,7 +61,7 @@ final class WebSocketDuplex implements Duplex {
    * @param owner whether this end closes the WebSocket. The other end only shuts down its output,
    *     because a slow reader would lose data otherwise
    */
-  static Flow<Message, Message, NotUsed> flow(boolean owner, Consumer<Duplex> opened) {
+  static Flow<Message, Message, NotUsed> flow(boolean owner, Consumer<Duplex> onOpen) {
     SharedKillSwitch kill = KillSwitches.shared("tunnel");
     Sink<Message, SinkQueueWithCancel<ByteString>> received =
         Flow.of(Message.class)
@@ -70,13 +70,14 @@ final class WebSocketDuplex implements Duplex {
             .toMat(Sink.queue(), Keep.right());
     Source<Message, SourceQueueWithComplete<Message>> sent =
         Source.<Message>queue(1, OverflowStrategy.backpressure(), 4)
-            .keepAlive(QUIET, () -> BinaryMessage.create(ByteString.emptyByteString()))
+            .keepAlive(
+                KEEP_ALIVE_INTERVAL, () -> BinaryMessage.create(ByteString.emptyByteString()))
             .via(kill.flow());
     return Flow.fromSinkAndSourceCoupledMat(
         received,
         sent,
         (in, out) -> {
-          opened.accept(new WebSocketDuplex(in, out, owner ? kill : null));
+          onOpen.accept(new WebSocketDuplex(in, out, owner ? kill : null));
           return NotUsed.getInstance();
         });
   }
@@ -90,13 +91,13 @@ final class WebSocketDuplex implements Duplex {
 
   @Override
   public int read(ByteBuffer into) throws IOException {
-    if (unread.isEmpty() && !ended) {
+    if (unread.isEmpty() && !inputEnded) {
       unread = join(in.pull()).orElseThrow(() -> new IOException("the tunnel is closed"));
-      ended = unread.isEmpty();
+      inputEnded = unread.isEmpty();
     }
     int read = unread.copyToBuffer(into);
     unread = unread.drop(read);
-    return ended ? -1 : read;
+    return inputEnded ? -1 : read;
   }
 
   @Override
@@ -127,6 +128,6 @@ final class WebSocketDuplex implements Duplex {
 
   @Override
   public void close() {
-    closing.run();
+    closeAction.run();
   }
 }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
   /** Creates a swarm with a single manager, no agents and no external CA. */
   public static FixedSwarm of(
-      LiveView view, Commands commands, EventLog log, SecretBox box, IdSource ids) {
+      LiveView view, Commands commands, EventLog log, SecretBox secretBox, IdSource ids) {
     return new FixedSwarm(
         new ActiveSwarm(
             view,
@@ -35,17 +35,17 @@ public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
             (task, options, sink) -> () -> {},
             NetworkCheck.withoutAgents(view),
             SwarmHistory.of(new EventHistory(log)),
-            box,
+            secretBox,
             (root, request) -> {
               throw new IllegalStateException("this swarm uses no external CA");
             },
             (meta, kind, id, reason) -> {},
-            LeaderClient.ALONE,
+            LeaderClient.SINGLE_MANAGER,
             ids));
   }
 
   @Override
-  public CompletionStage<?> settled() {
+  public CompletionStage<?> membershipKnown() {
     return CompletableFuture.completedFuture(true);
   }
 
@@ -60,44 +60,44 @@ public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
   }
 
   @Override
-  public void listen(Consumer<ActiveSwarm> newcomers) {
-    newcomers.accept(active);
+  public void addListener(Consumer<ActiveSwarm> listener) {
+    listener.accept(active);
   }
 
   @Override
-  public void unlisten(Consumer<ActiveSwarm> newcomers) {}
+  public void removeListener(Consumer<ActiveSwarm> listener) {}
 
   @Override
   public LocalNodeStatus localStatus() {
-    return LocalNodeStatus.OUTSIDE;
+    return LocalNodeStatus.NOT_IN_SWARM;
   }
 
   @Override
   public CompletionStage<NodeId> init(SwarmInit request, Meta meta) {
-    return stays();
+    return unsupported();
   }
 
   @Override
   public CompletionStage<NodeId> forceNewCluster(SwarmInit request, Meta meta) {
-    return stays();
+    return unsupported();
   }
 
   @Override
   public CompletionStage<Void> join(SwarmJoin request, Meta meta) {
-    return stays();
+    return unsupported();
   }
 
   @Override
   public CompletionStage<Void> unlock(UnlockKey key) {
-    return stays();
+    return unsupported();
   }
 
   @Override
   public CompletionStage<Void> leave(boolean force, Meta meta) {
-    return stays();
+    return unsupported();
   }
 
-  private static <T> CompletionStage<T> stays() {
+  private static <T> CompletionStage<T> unsupported() {
     return CompletableFuture.failedFuture(
         new IllegalStateException("this swarm has no way in or out"));
   }

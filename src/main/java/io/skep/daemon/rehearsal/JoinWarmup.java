@@ -23,33 +23,39 @@ import org.slf4j.LoggerFactory;
 public final class JoinWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWarmup.class);
 
-  private static final Duration END = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Engine containers;
   private final EngineProxy engine;
   private final ActorSystem<?> system;
-  private final BooleanSupplier isOutside;
+  private final BooleanSupplier isOutsideSwarm;
   private final Thread thread =
       Thread.ofPlatform().daemon().name("skep-warmup").unstarted(this::run);
   private volatile boolean closed;
-  private volatile Optional<Path> temporary = Optional.empty();
+  private volatile Optional<Path> tempDir = Optional.empty();
 
   private JoinWarmup(
-      Engine containers, EngineProxy engine, ActorSystem<?> system, BooleanSupplier isOutside) {
+      Engine containers,
+      EngineProxy engine,
+      ActorSystem<?> system,
+      BooleanSupplier isOutsideSwarm) {
     this.containers = containers;
     this.engine = engine;
     this.system = system;
-    this.isOutside = isOutside;
+    this.isOutsideSwarm = isOutsideSwarm;
   }
 
   /**
    * Runs in the background for a few seconds. It only reads from the engine and the kernel.
    *
-   * @param isOutside false once the daemon enters a swarm, which then needs the CPU
+   * @param isOutsideSwarm false once the daemon enters a swarm, which then needs the CPU
    */
-  public static JoinWarmup begin(
-      Engine containers, EngineProxy engine, ActorSystem<?> system, BooleanSupplier isOutside) {
-    JoinWarmup warmup = new JoinWarmup(containers, engine, system, isOutside);
+  public static JoinWarmup start(
+      Engine containers,
+      EngineProxy engine,
+      ActorSystem<?> system,
+      BooleanSupplier isOutsideSwarm) {
+    JoinWarmup warmup = new JoinWarmup(containers, engine, system, isOutsideSwarm);
     warmup.thread.start();
     return warmup;
   }
@@ -58,33 +64,33 @@ public final class JoinWarmup implements AutoCloseable {
     try {
       var _ = containers.describe();
       NodeNetworks.prepare(containers);
-      if (isWanted()) {
-        rehearse();
+      if (shouldContinue()) {
+        simulateJoin();
       }
-    } catch (EngineException notYet) {
-      LOG.debug("the engine did not answer the warm-up", notYet);
+    } catch (EngineException engineNotReady) {
+      LOG.debug("the engine did not answer the warm-up", engineNotReady);
     } catch (IOException | RuntimeException e) {
       LOG.info("the warm-up failed, so a join will take longer: {}", e.toString());
     }
   }
 
-  private boolean isWanted() {
-    return !closed && isOutside.getAsBoolean();
+  private boolean shouldContinue() {
+    return !closed && isOutsideSwarm.getAsBoolean();
   }
 
-  private void rehearse() throws IOException {
+  private void simulateJoin() throws IOException {
     LOG.info(
         "warming up with a temporary node; its lines (node warmup, 127.0.0.1) do not concern this one");
     // Use the defaults, because the real settings may name volume drivers and discovery services.
     Settings defaults = Settings.load(null);
-    Path folder = Files.createTempDirectory("skep-warmup");
-    temporary = Optional.of(folder);
-    try (PracticeManager manager = new PracticeManager(folder, system, defaults.control())) {
-      if (isWanted()) {
-        new PracticeWorker(system, defaults, engine).join(manager, folder.resolve("worker"));
+    Path directory = Files.createTempDirectory("skep-warmup");
+    tempDir = Optional.of(directory);
+    try (WarmupManager manager = new WarmupManager(directory, system, defaults.control())) {
+      if (shouldContinue()) {
+        new WarmupWorker(system, defaults, engine).join(manager, directory.resolve("worker"));
       }
     } finally {
-      Directories.delete(folder);
+      Directories.delete(directory);
     }
     LOG.info("the warm-up has ended");
   }
@@ -93,8 +99,8 @@ public final class JoinWarmup implements AutoCloseable {
   public void close() throws IOException {
     closed = true;
     try {
-      if (!thread.join(END) && temporary.isPresent()) {
-        Directories.delete(temporary.get());
+      if (!thread.join(STOP_TIMEOUT) && tempDir.isPresent()) {
+        Directories.delete(tempDir.get());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -48,16 +48,16 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWarmup.class);
-  private static final Duration LED = Duration.ofSeconds(20);
-  private static final Duration ANSWER = Duration.ofSeconds(10);
-  private static final Duration SETTLING = Duration.ofMillis(200);
-  private static final String SERVICES = "/v1.41/services";
+  private static final Duration LEADERSHIP_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final String SERVICES_PATH = "/v1.41/services";
 
-  private final Path folder;
+  private final Path directory;
   private final ActorSystem<Void> actors;
 
-  private LeaderWarmup(Path folder, Config config) {
-    this.folder = folder;
+  private LeaderWarmup(Path directory, Config config) {
+    this.directory = directory;
     this.actors =
         ActorSystem.create(
             Behaviors.empty(),
@@ -65,7 +65,7 @@ final class LeaderWarmup implements AutoCloseable {
             ConfigFactory.parseMap(
                     Map.of(
                         "skep.raft-journal.dir",
-                        folder.toString(),
+                        directory.toString(),
                         "skep.raft-journal.node",
                         "warmup",
                         "pekko.persistence.journal.plugin",
@@ -78,23 +78,24 @@ final class LeaderWarmup implements AutoCloseable {
   /**
    * Runs the warm-up, which takes a few seconds, and cleans up.
    *
-   * @param folder is created and deleted
+   * @param directory is created and deleted
    * @param engineProxy is not used for any request
    * @param writes how many services to create and remove
    * @return how many were created
    * @throws IOException if the directory cannot be written
    */
-  static int run(Path folder, Settings settings, SecretBox box, EngineProxy engineProxy, int writes)
+  static int run(
+      Path directory, Settings settings, SecretBox secretBox, EngineProxy engineProxy, int writes)
       throws IOException, InterruptedException {
-    Directories.delete(folder); // left behind if the process ended during a warm-up
-    try (LeaderWarmup leaderWarmup = new LeaderWarmup(folder, settings.all())) {
-      return leaderWarmup.lead(settings, box, engineProxy, writes);
+    Directories.delete(directory); // left behind if the process ended during a warm-up
+    try (LeaderWarmup leaderWarmup = new LeaderWarmup(directory, settings.all())) {
+      return leaderWarmup.lead(settings, secretBox, engineProxy, writes);
     } finally {
-      Directories.delete(folder);
+      Directories.delete(directory);
     }
   }
 
-  private int lead(Settings settings, SecretBox box, EngineProxy engineProxy, int writes)
+  private int lead(Settings settings, SecretBox secretBox, EngineProxy engineProxy, int writes)
       throws InterruptedException {
     SwarmJournal journal = RaftJournalExtension.get(actors).journal();
     IdSource ids = new IdSource(new SecureRandom());
@@ -105,69 +106,71 @@ final class LeaderWarmup implements AutoCloseable {
             journal,
             ViewArchive.NONE,
             events -> {},
-            view -> dependencies(settings, journal, box, ids))) {
-      system.awaitLed(LED);
+            view -> dependencies(settings, journal, secretBox, ids))) {
+      system.awaitLeadership(LEADERSHIP_TIMEOUT);
       Router.Builder routes = Router.builder();
-      FixedSwarm swarm = FixedSwarm.of(system.view(), system.commands(), journal.log(), box, ids);
-      SwarmApi.addTo(routes, engineProxy, swarm, settings.keyMemory());
-      int made = write(new ForwardedApi(routes.build(), actors), writes);
+      FixedSwarm swarm =
+          FixedSwarm.of(system.view(), system.commands(), journal.log(), secretBox, ids);
+      SwarmApi.addTo(routes, engineProxy, swarm, settings.idempotencyKeyTtl());
+      int created = createAndRemoveServices(new ForwardedApi(routes.build(), actors), writes);
       awaitNoTasks(system);
-      return made;
+      return created;
     }
   }
 
   /** Waits for the tasks' removal, because stopping the leader mid-plan would log warnings. */
   private static void awaitNoTasks(ManagerSystem system) throws InterruptedException {
-    long deadline = System.nanoTime() + ANSWER.toNanos();
+    long deadline = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
     do {
-      Thread.sleep(SETTLING);
+      Thread.sleep(POLL_INTERVAL);
     } while (!system.view().current().tasks().isEmpty() && System.nanoTime() - deadline < 0);
   }
 
   /** The leader's dependencies, with no agents to notify. */
   private static TermActors.Dependencies dependencies(
-      Settings settings, SwarmJournal journal, SecretBox box, IdSource ids) {
+      Settings settings, SwarmJournal journal, SecretBox secretBox, IdSource ids) {
     NodeMonitoring monitoring =
-        NodeMonitoring.gossip(Set::of, settings.membership().failureDetector(), new NodeClocks());
+        NodeMonitoring.withGossip(
+            Set::of, settings.membership().failureDetector(), new NodeClocks());
     return new TermActors.Dependencies(
         settings.leader(),
         journal,
         new SwarmClock(InstantSource.system(), System::nanoTime),
         ids,
-        box,
+        secretBox,
         term -> Duties.orchestration(term, monitoring, dispatcher -> {}));
   }
 
-  private int write(ForwardedApi api, int writes) throws InterruptedException {
-    int made = 0;
-    for (int at = 0; at < writes; at++) {
+  private int createAndRemoveServices(ForwardedApi api, int writes) throws InterruptedException {
+    int created = 0;
+    for (int index = 0; index < writes; index++) {
       HttpRequest create =
-          HttpRequest.POST(SERVICES + "/create")
-              .withEntity(ContentTypes.APPLICATION_JSON, service(at));
-      if (status(api, create) == 201) {
-        made++;
+          HttpRequest.POST(SERVICES_PATH + "/create")
+              .withEntity(ContentTypes.APPLICATION_JSON, serviceJson(index));
+      if (send(api, create) == 201) {
+        created++;
       }
-      status(api, HttpRequest.DELETE(SERVICES + "/warmup-" + at));
+      send(api, HttpRequest.DELETE(SERVICES_PATH + "/warmup-" + index));
     }
-    return made;
+    return created;
   }
 
-  private static String service(int at) {
+  private static String serviceJson(int index) {
     return """
     {"Name":"warmup-%d","TaskTemplate":{"ContainerSpec":{"Image":"warmup"}},\
     "Mode":{"Replicated":{"Replicas":%d}}}\
     """
-        .formatted(at, at % 2);
+        .formatted(index, index % 2);
   }
 
-  private int status(ForwardedApi api, HttpRequest request) throws InterruptedException {
+  private int send(ForwardedApi api, HttpRequest request) throws InterruptedException {
     try {
-      HttpResponse answer =
+      HttpResponse response =
           api.handle(request, Principal.system("warmup"))
               .toCompletableFuture()
-              .get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
-      answer.discardEntityBytes(actors);
-      return answer.status().intValue();
+              .get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      response.discardEntityBytes(actors);
+      return response.status().intValue();
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException(request.getUri() + " was not answered", e);
     }
@@ -177,9 +180,12 @@ final class LeaderWarmup implements AutoCloseable {
   public void close() {
     actors.terminate();
     try {
-      actors.getWhenTerminated().toCompletableFuture().get(LED.toMillis(), TimeUnit.MILLISECONDS);
+      actors
+          .getWhenTerminated()
+          .toCompletableFuture()
+          .get(LEADERSHIP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("the warm-up in {} did not end cleanly", folder, e);
+      LOG.warn("the warm-up in {} did not end cleanly", directory, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -16,35 +16,35 @@ public final class WarmupRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmupRunner.class);
 
   /** Also delays the warm-up, so that it does not compete for CPU with the node's start. */
-  private static final Duration LOOK = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-  private static final Duration END = Duration.ofSeconds(5);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Supplier<Optional<SwarmManager>> manager;
   private final Settings settings;
   private final EngineProxy engineProxy;
-  private final Path folder;
+  private final Path directory;
   private final Thread thread;
 
   private WarmupRunner(
       Supplier<Optional<SwarmManager>> manager,
       Settings settings,
       EngineProxy engineProxy,
-      Path folder) {
+      Path directory) {
     this.manager = manager;
     this.settings = settings;
     this.engineProxy = engineProxy;
-    this.folder = folder;
+    this.directory = directory;
     this.thread = Thread.ofVirtual().name("skep-warmup").unstarted(this::warmUp);
   }
 
   /** Starts in the background. The directory is created and deleted by the warm-up. */
-  public static WarmupRunner begin(
+  public static WarmupRunner start(
       Supplier<Optional<SwarmManager>> manager,
       Settings settings,
       EngineProxy engineProxy,
-      Path folder) {
-    WarmupRunner warmupRunner = new WarmupRunner(manager, settings, engineProxy, folder);
+      Path directory) {
+    WarmupRunner warmupRunner = new WarmupRunner(manager, settings, engineProxy, directory);
     if (settings.warmupWrites() > 0) {
       warmupRunner.thread.start();
     }
@@ -53,28 +53,30 @@ public final class WarmupRunner implements AutoCloseable {
 
   private void warmUp() {
     try {
-      Optional<SwarmManager> follows = Optional.empty();
+      Optional<SwarmManager> follower = Optional.empty();
       // Require two good polls in a row, because the first can fall into the end of a join.
-      for (int settled = 0; settled < 2; ) {
-        Thread.sleep(LOOK);
-        follows = manager.get();
-        if (follows.filter(self -> self.system().leads()).isPresent()) {
+      for (int readyPolls = 0; readyPolls < 2; ) {
+        Thread.sleep(POLL_INTERVAL);
+        follower = manager.get();
+        if (follower.filter(self -> self.system().leads()).isPresent()) {
           return;
         }
-        boolean isSettled =
-            follows.filter(self -> self.system().isSettled() && self.system().writes()).isPresent();
-        settled = isSettled ? settled + 1 : 0;
+        boolean isReady =
+            follower
+                .filter(self -> self.system().isCaughtUp() && self.system().canWrite())
+                .isPresent();
+        readyPolls = isReady ? readyPolls + 1 : 0;
       }
       LOG.info(
           "warming up with a temporary swarm; its lines (manager warmup, term 1) do not concern"
               + " the real one");
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       int writes = settings.warmupWrites();
-      int made =
+      int created =
           LeaderWarmup.run(
-              folder, settings, follows.orElseThrow().active().secrets(), engineProxy, writes);
-      long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
-      LOG.info("warmed up as a leader with {} of {} writes in {} ms", made, writes, millis);
+              directory, settings, follower.orElseThrow().active().secrets(), engineProxy, writes);
+      long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+      LOG.info("warmed up as a leader with {} of {} writes in {} ms", created, writes, millis);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
@@ -86,8 +88,8 @@ public final class WarmupRunner implements AutoCloseable {
   public void close() {
     thread.interrupt();
     try {
-      if (thread.isAlive() && !thread.join(END)) {
-        LOG.warn("the warm-up in {} did not stop within {}", folder, END);
+      if (thread.isAlive() && !thread.join(STOP_TIMEOUT)) {
+        LOG.warn("the warm-up in {} did not stop within {}", directory, STOP_TIMEOUT);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

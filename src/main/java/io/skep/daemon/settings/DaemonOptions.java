@@ -44,7 +44,7 @@ public record DaemonOptions(
   }
 
   /** Returns the drivers of cluster volumes on this host. */
-  public VolumeDrivers drivers() {
+  public VolumeDrivers volumeDrivers() {
     return new HostDrivers(containers, VolumeSettings.of(settings.all()));
   }
 
@@ -53,7 +53,7 @@ public record DaemonOptions(
     return !(engine instanceof ListenAddress.Tcp tcp) || tcp.host().isLoopbackAddress();
   }
 
-  public static List<GenericResource> resources(List<String> texts) {
+  public static List<GenericResource> parseResources(List<String> texts) {
     try {
       return GenericResources.parse(texts);
     } catch (IllegalArgumentException e) {
@@ -62,14 +62,14 @@ public record DaemonOptions(
   }
 
   /** Parses {@code ADDR:PORT} like dockerd; without an address it means all interfaces. */
-  public static ListenAddress.Tcp metrics(String text) {
-    return port("--metrics-addr", text);
+  public static ListenAddress.Tcp parseMetricsAddress(String text) {
+    return parseTcpAddress("--metrics-addr", text);
   }
 
-  static ListenAddress.Tcp port(String option, String text) {
-    String whole = text.startsWith(":") ? "0.0.0.0" + text : text;
+  static ListenAddress.Tcp parseTcpAddress(String option, String text) {
+    String withHost = text.startsWith(":") ? "0.0.0.0" + text : text;
     try {
-      if (ListenAddress.parse("tcp://" + whole) instanceof ListenAddress.Tcp address) {
+      if (ListenAddress.parse("tcp://" + withHost) instanceof ListenAddress.Tcp address) {
         return address;
       }
     } catch (IllegalArgumentException e) {
@@ -79,7 +79,7 @@ public record DaemonOptions(
         option + ": " + text + " (expected: ADDR:PORT, such as 10.0.0.1:9323, or :9323)");
   }
 
-  public static ListenAddress address(String option, String text) {
+  public static ListenAddress parseAddress(String option, String text) {
     try {
       return ListenAddress.parse(text);
     } catch (IllegalArgumentException e) {

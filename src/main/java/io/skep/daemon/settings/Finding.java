@@ -7,25 +7,26 @@ import com.typesafe.config.ConfigValue;
  * started with such files.
  *
  * @param text the file and line, the value, and what was expected
- * @param instead what the daemon does instead of using the value; empty if it uses the value
+ * @param fallback what the daemon does instead of using the value; empty if it uses the value
  */
-public record Finding(String text, String instead) {
-  static Finding warning(ConfigValue at, String words) {
-    return error(at, words, "");
+public record Finding(String text, String fallback) {
+  static Finding warning(ConfigValue value, String message) {
+    return error(value, message, "");
   }
 
-  static Finding error(ConfigValue at, String words, String instead) {
+  static Finding error(ConfigValue value, String message, String fallback) {
     return new Finding(
-        (at.origin().description() + ": " + words).replaceAll("[\\p{Cc}\\p{Cf}]", "?"), instead);
+        (value.origin().description() + ": " + message).replaceAll("[\\p{Cc}\\p{Cf}]", "?"),
+        fallback);
   }
 
   /** Whether {@code skep config check} refuses the file. */
   public boolean isError() {
-    return !instead.isEmpty();
+    return !fallback.isEmpty();
   }
 
   /** The text that a running daemon logs, including what it does instead. */
-  public String inEffect() {
-    return isError() ? text + "; " + instead : text;
+  public String textWithFallback() {
+    return isError() ? text + "; " + fallback : text;
   }
 }

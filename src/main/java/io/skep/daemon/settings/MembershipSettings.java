@@ -32,8 +32,8 @@ public record MembershipSettings(
             gossip.getDuration("patience"),
             gossip.getDuration("forget")),
         new FailureDetectorSettings(
-            noneOrAtLeast(nodes, "silent", Duration.ofSeconds(1)),
-            noneOrAtLeast(nodes, "slow-interval", Duration.ofSeconds(1)),
+            zeroOrAtLeast(nodes, "silent", Duration.ofSeconds(1)),
+            zeroOrAtLeast(nodes, "slow-interval", Duration.ofSeconds(1)),
             nodes.getString("quiet").equals("off") ? null : nodes.getDuration("quiet"),
             nodes.getDuration("takeover"),
             nodes.getDuration("flap-window"),
@@ -51,15 +51,15 @@ public record MembershipSettings(
   }
 
   /** Refuses tiny durations, which are probably seconds written without a unit. */
-  private static Duration noneOrAtLeast(Config nodes, String key, Duration least) {
-    Duration given = nodes.getDuration(key);
-    if (!given.isZero() && given.compareTo(least) < 0) {
+  private static Duration zeroOrAtLeast(Config nodes, String key, Duration min) {
+    Duration value = nodes.getDuration(key);
+    if (!value.isZero() && value.compareTo(min) < 0) {
       throw new ConfigException.BadValue(
           nodes.getValue(key).origin(),
           "skep.nodes." + key,
           "%s (expected: at least %dms, with a unit, such as 5s)"
-              .formatted(nodes.getString(key), least.toMillis()));
+              .formatted(nodes.getString(key), min.toMillis()));
     }
-    return given;
+    return value;
   }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
  * their whole {@code reference.conf}, which names the classes of Pekko plugins.
  */
 final class MovedClasses {
-  private static final Map<String, String> TODAY =
+  private static final Map<String, String> CURRENT_NAMES =
       Map.of(
           "io.skep.journal.RaftWriteJournal", "io.skep.journal.raft.RaftWriteJournal",
           "io.skep.journal.RaftSnapshotStore", "io.skep.journal.raft.RaftSnapshotStore",
@@ -28,20 +28,20 @@ final class MovedClasses {
   private MovedClasses() {}
 
   /** Replaces old names in values, and in the keys of serialization bindings. */
-  static Config renamed(Config own) {
-    Config result = own;
-    for (Map.Entry<String, ConfigValue> entry : own.entrySet()) {
+  static Config withCurrentNames(Config config) {
+    Config result = config;
+    for (Map.Entry<String, ConfigValue> entry : config.entrySet()) {
       ConfigValue value = entry.getValue();
       List<String> path = new ArrayList<>(ConfigUtil.splitPath(entry.getKey()));
-      String ofKey = TODAY.get(path.getLast());
-      String ofValue = TODAY.get(text(value));
-      if (ofKey != null) {
-        path.set(path.size() - 1, ofKey);
+      String newKey = CURRENT_NAMES.get(path.getLast());
+      String newValue = CURRENT_NAMES.get(text(value));
+      if (newKey != null) {
+        path.set(path.size() - 1, newKey);
         result = result.withoutPath(entry.getKey()).withValue(ConfigUtil.joinPath(path), value);
-      } else if (ofValue != null) {
+      } else if (newValue != null) {
         result =
             result.withValue(
-                entry.getKey(), ConfigValueFactory.fromAnyRef(ofValue).withOrigin(value.origin()));
+                entry.getKey(), ConfigValueFactory.fromAnyRef(newValue).withOrigin(value.origin()));
       }
     }
     return result;

@@ -9,11 +9,11 @@ import java.util.Set;
  * The allowed values of a setting, inclusive, in milliseconds, bytes or as a count. Settings that
  * are not listed here are checked by the code that reads them.
  */
-record Range(long least, long most) {
+record Range(long min, long max) {
   /** The longest delay, because timers count ticks in 32 bits and overflow a little later. */
-  private static final long YEAR = Duration.ofDays(365).toMillis();
+  private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
 
-  private static final Set<String> INTERVALS =
+  private static final Set<String> POSITIVE_DURATIONS =
       Set.of(
           "command.timeout",
           "entity.idle",
@@ -41,7 +41,7 @@ record Range(long least, long most) {
           "cassandra.tail.age",
           "autoscale.interval");
 
-  private static final Set<String> WAITS =
+  private static final Set<String> NON_NEGATIVE_DURATIONS =
       Set.of(
           "stop-timeout",
           "leader-wait",
@@ -58,7 +58,7 @@ record Range(long least, long most) {
           "nodes.hold-most",
           "nodes.restart-grace");
 
-  private static final Set<String> CAPACITIES =
+  private static final Set<String> POSITIVE_COUNTS =
       Set.of(
           "entity.maximum-waiting",
           "agent.batch",
@@ -81,8 +81,8 @@ record Range(long least, long most) {
           Map.entry("cassandra.tail.size", POSITIVE),
           Map.entry("checkpoints.bytes", NOT_NEGATIVE),
           Map.entry("checkpoints.rest", COUNT),
-          Map.entry("image-cleanup.interval", new Range(1000, YEAR)),
-          Map.entry("last-output.age", new Range(1000, 10 * YEAR)),
+          Map.entry("image-cleanup.interval", new Range(1000, YEAR_MILLIS)),
+          Map.entry("last-output.age", new Range(1000, 10 * YEAR_MILLIS)),
           Map.entry("node-login.timeout", new Range(1000, Duration.ofMinutes(5).toMillis())),
           Map.entry("retention.age", POSITIVE),
           Map.entry("retention.size", POSITIVE),
@@ -97,13 +97,13 @@ record Range(long least, long most) {
   /** The range of a key such as {@code skep.agent.batch}. */
   static Optional<Range> of(String key) {
     String name = key.substring(key.indexOf('.') + 1);
-    if (INTERVALS.contains(name)) {
-      return Optional.of(new Range(1, YEAR));
+    if (POSITIVE_DURATIONS.contains(name)) {
+      return Optional.of(new Range(1, YEAR_MILLIS));
     }
-    if (WAITS.contains(name)) {
-      return Optional.of(new Range(0, YEAR));
+    if (NON_NEGATIVE_DURATIONS.contains(name)) {
+      return Optional.of(new Range(0, YEAR_MILLIS));
     }
-    return CAPACITIES.contains(name)
+    return POSITIVE_COUNTS.contains(name)
         ? Optional.of(new Range(1, Integer.MAX_VALUE))
         : Optional.ofNullable(OTHERS.get(name));
   }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /** Finds unknown keys in the settings, and suggests the correct ones. */
 public final class SettingNames {
   /** A suggestion may differ from the unknown key in at most one third of the letters. */
-  private static final int SHARE = 3;
+  private static final int LETTERS_PER_TYPO = 3;
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\??([^}]+)}");
 
@@ -27,44 +27,45 @@ public final class SettingNames {
    * Checks the keys. An unknown key outside {@code skep} is only a finding, because it may belong
    * to a library or be a variable of the file.
    *
-   * @param own the user's file, unresolved
+   * @param userConfig the user's file, unresolved
    * @param known all defaults, including those of libraries
    * @throws ConfigException for an unknown key below {@code skep}
    */
-  public static List<Finding> unknown(Config own, Config known) {
-    Map<String, ConfigValue> given = new TreeMap<>();
-    own.entrySet().forEach(entry -> given.put(entry.getKey(), entry.getValue()));
-    String text = own.root().render(ConfigRenderOptions.concise());
+  public static List<Finding> findUnknown(Config userConfig, Config known) {
+    Map<String, ConfigValue> entries = new TreeMap<>();
+    userConfig.entrySet().forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
+    String text = userConfig.root().render(ConfigRenderOptions.concise());
     List<Finding> findings = new ArrayList<>();
-    given.forEach(
+    entries.forEach(
         (key, value) -> {
-          if (!known.hasPathOrNull(key) && (isOurs(key) || !isVariable(key, text))) {
-            unknown(key, value, known).ifPresent(findings::add);
+          if (!known.hasPathOrNull(key) && (isSkepKey(key) || !isVariable(key, text))) {
+            checkUnknownKey(key, value, known).ifPresent(findings::add);
           }
         });
     return findings;
   }
 
-  private static Optional<Finding> unknown(String key, ConfigValue value, Config known) {
+  private static Optional<Finding> checkUnknownKey(String key, ConfigValue value, Config known) {
     List<String> path = ConfigUtil.splitPath(key);
-    if (!isOurs(key) && known.hasPathOrNull(ConfigUtil.joinPath(path.getFirst()))) {
+    if (!isSkepKey(key) && known.hasPathOrNull(ConfigUtil.joinPath(path.getFirst()))) {
       return Optional.empty(); // libraries read keys that their defaults do not list
     }
-    Optional<String> meant = meant(key.toLowerCase(Locale.ROOT), known);
-    String words =
+    Optional<String> suggestion = suggest(key.toLowerCase(Locale.ROOT), known);
+    String message =
         "unknown key %s (%s)"
             .formatted(
-                key, meant.map(each -> "did you mean " + each + "?").orElse("see reference.conf"));
-    if (isOurs(key)) {
-      throw new ConfigException.Generic(Finding.warning(value, words).text());
+                key,
+                suggestion.map(each -> "did you mean " + each + "?").orElse("see reference.conf"));
+    if (isSkepKey(key)) {
+      throw new ConfigException.Generic(Finding.warning(value, message).text());
     }
     return Optional.of(
-        meant.isPresent()
-            ? Finding.error(value, words, "it is ignored")
-            : Finding.warning(value, words));
+        suggestion.isPresent()
+            ? Finding.error(value, message, "it is ignored")
+            : Finding.warning(value, message));
   }
 
-  private static boolean isOurs(String key) {
+  private static boolean isSkepKey(String key) {
     return key.startsWith("skep.");
   }
 
@@ -77,17 +78,17 @@ public final class SettingNames {
   }
 
   /** The most similar known key; tries the likeliest mistake, a missing prefix, first. */
-  private static Optional<String> meant(String key, Config known) {
-    String whole = "skep." + key;
-    return known.hasPathOrNull(whole)
-        ? Optional.of(whole)
+  private static Optional<String> suggest(String key, Config known) {
+    String prefixed = "skep." + key;
+    return known.hasPathOrNull(prefixed)
+        ? Optional.of(prefixed)
         : known.getConfig("skep").entrySet().stream()
             .map(each -> "skep." + each.getKey())
-            .min(Comparator.comparingInt((String each) -> distance(key, each)))
-            .filter(each -> distance(key, each) <= key.length() / SHARE);
+            .min(Comparator.comparingInt((String each) -> levenshteinDistance(key, each)))
+            .filter(each -> levenshteinDistance(key, each) <= key.length() / LETTERS_PER_TYPO);
   }
 
-  private static int distance(String from, String to) {
+  private static int levenshteinDistance(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {
       row[j] = j;

@@ -17,27 +17,27 @@ public final class SettingValues {
   private static final String AGE = "skep.retention.age";
   private static final String ARCHIVE = "skep.retention.archive";
   private static final String SIZE = "skep.retention.size";
-  private static final String KEY_MEMORY = "skep.api.key-memory";
+  private static final String IDEMPOTENCY_KEY_TTL = "skep.api.key-memory";
 
   /** The limits that permanently erase history if they are set too low by mistake. */
-  private static final Set<String> OF_HISTORY =
+  private static final Set<String> HISTORY_LIMITS =
       Set.of(AGE, SIZE, "skep.retention.refused-age", "skep.trail.ttl");
 
-  private static final String KEPT = "the limit is ignored and removes nothing";
+  private static final String LIMIT_IGNORED = "the limit is ignored and removes nothing";
   private static final long MIB = 1 << 20;
-  private static final Pattern BARE = Pattern.compile(".*[\\d.][\\s\\p{Z}]*");
-  private static final Pattern IN_M = Pattern.compile(".*[\\d.][\\s\\p{Z}]*m[\\s\\p{Z}]*");
+  private static final Pattern WITHOUT_UNIT = Pattern.compile(".*[\\d.][\\s\\p{Z}]*");
+  private static final Pattern WITH_UNIT_M = Pattern.compile(".*[\\d.][\\s\\p{Z}]*m[\\s\\p{Z}]*");
   private static final Pattern CURLY_QUOTES = Pattern.compile("[\u2018-\u201e]");
 
   /** The checked settings, in which each value with an error has been replaced. */
-  public record Usable(Config all, List<Finding> findings) {}
+  public record Usable(Config config, List<Finding> findings) {}
 
   private final Config defaults;
   private final List<Finding> findings = new ArrayList<>();
-  private Config all;
+  private Config config;
 
-  private SettingValues(Config all, Config defaults) {
-    this.all = all;
+  private SettingValues(Config config, Config defaults) {
+    this.config = config;
     this.defaults = defaults;
   }
 
@@ -46,32 +46,32 @@ public final class SettingValues {
    *
    * @throws ConfigException if a value has the wrong type, with its line
    */
-  public static Usable of(Config all, Config defaults) {
-    SettingValues values = new SettingValues(all, defaults);
+  public static Usable of(Config config, Config defaults) {
+    SettingValues values = new SettingValues(config, defaults);
     defaults.withOnlyPath("skep").entrySet().stream()
         .map(Map.Entry::getKey)
-        .filter(key -> !all.getValue(key).equals(defaults.getValue(key)))
+        .filter(key -> !config.getValue(key).equals(defaults.getValue(key)))
         .sorted()
         .forEach(values::check);
-    return new Usable(values.all, List.copyOf(values.findings));
+    return new Usable(values.config, List.copyOf(values.findings));
   }
 
   private void check(String key) {
-    if (ValueKind.isOff(all, key)) {
+    if (ValueKind.isOff(config, key)) {
       return;
     }
     ValueKind kind = ValueKind.of(key, defaults.getValue(key));
     switch (kind) {
-      case DURATION -> amount(key, kind, all.getDuration(key, TimeUnit.MILLISECONDS));
-      case SIZE -> amount(key, kind, all.getBytes(key));
-      case COUNT -> amount(key, kind, all.getLong(key));
-      case SWITCH -> all.getBoolean(key);
-      case LIST -> all.getStringList(key).forEach(each -> text(key, each));
-      case TEXT -> text(key, all.getString(key));
+      case DURATION -> checkAmount(key, kind, config.getDuration(key, TimeUnit.MILLISECONDS));
+      case SIZE -> checkAmount(key, kind, config.getBytes(key));
+      case COUNT -> checkAmount(key, kind, config.getLong(key));
+      case SWITCH -> config.getBoolean(key);
+      case LIST -> config.getStringList(key).forEach(each -> checkText(key, each));
+      case TEXT -> checkText(key, config.getString(key));
     }
   }
 
-  private void text(String key, String text) {
+  private void checkText(String key, String text) {
     if (CURLY_QUOTES.matcher(text).find() || text.matches("'.*'")) {
       warn(key, "has quotation marks that count as part of the value (expected: \"...\")");
     } else if (key.equals(ARCHIVE) && hasArchive() && !text.startsWith("/")) {
@@ -82,71 +82,77 @@ public final class SettingValues {
   }
 
   private boolean hasArchive() {
-    return !all.getString(ARCHIVE).isEmpty() && !ValueKind.isOff(all, ARCHIVE);
+    return !config.getString(ARCHIVE).isEmpty() && !ValueKind.isOff(config, ARCHIVE);
   }
 
-  private void amount(String key, ValueKind kind, long amount) {
-    boolean bare = kind != ValueKind.COUNT && BARE.matcher(all.getString(key)).matches();
+  private void checkAmount(String key, ValueKind kind, long amount) {
+    boolean hasNoUnit =
+        kind != ValueKind.COUNT && WITHOUT_UNIT.matcher(config.getString(key)).matches();
     Range range = Range.of(key).orElse(new Range(Long.MIN_VALUE, Long.MAX_VALUE));
-    boolean ofHistory = OF_HISTORY.contains(key);
-    if (bare && ofHistory) {
+    boolean isHistoryLimit = HISTORY_LIMITS.contains(key);
+    if (hasNoUnit && isHistoryLimit) {
       String example = kind == ValueKind.SIZE ? "10 GiB" : "365d";
-      refuse(key, "has no unit (expected: off, or a value such as " + example + ")", KEPT);
-    } else if (bare
+      resetToDefault(
+          key, "has no unit (expected: off, or a value such as " + example + ")", LIMIT_IGNORED);
+    } else if (hasNoUnit
         && kind == ValueKind.SIZE
         && key.startsWith("skep.limits.")
         && amount > 0
         && amount < MIB) {
-      refuse(
+      resetToDefault(
           key,
           "has no unit, and would refuse nearly everything (expected: a value such as 512 MiB)",
           "the default applies");
-    } else if (amount < range.least()) {
-      String least = (ofHistory ? "off, or " : "") + "at least " + words(kind, range.least());
-      String usual = "the default of " + defaults.getString(key) + " applies";
-      refuse(key, "is too small (expected: " + least + ")", ofHistory ? KEPT : usual);
-    } else if (amount > range.most()) {
-      String most = words(kind, range.most());
+    } else if (amount < range.min()) {
+      String min = (isHistoryLimit ? "off, or " : "") + "at least " + format(kind, range.min());
+      String defaultApplies = "the default of " + defaults.getString(key) + " applies";
+      resetToDefault(
+          key,
+          "is too small (expected: " + min + ")",
+          isHistoryLimit ? LIMIT_IGNORED : defaultApplies);
+    } else if (amount > range.max()) {
+      String max = format(kind, range.max());
       replace(
           key,
-          "is too large (expected: at most " + most + ")",
-          most + " applies",
-          ConfigValueFactory.fromAnyRef(most));
-    } else if (bare && amount != 0) {
+          "is too large (expected: at most " + max + ")",
+          max + " applies",
+          ConfigValueFactory.fromAnyRef(max));
+    } else if (hasNoUnit && amount != 0) {
       String unit = kind == ValueKind.SIZE ? "bytes" : "milliseconds";
       warn(key, "has no unit, so it means " + unit + " (expected: a value with a unit)");
-    } else if (ofHistory) {
-      history(key, kind, amount);
+    } else if (isHistoryLimit) {
+      checkHistoryLimit(key, kind, amount);
     }
   }
 
   /** Checks a history limit for a unit that is probably not the intended one. */
-  private void history(String key, ValueKind kind, long amount) {
+  private void checkHistoryLimit(String key, ValueKind kind, long amount) {
     if (kind == ValueKind.SIZE) {
       if (amount < MIB) {
         warn(key, "keeps next to no history (expected: at least 1 MiB)");
       }
       return;
     }
-    boolean inMinutes = IN_M.matcher(all.getString(key)).matches();
-    String minutes = "means minutes, not months (expected: days such as 180d, or \"minutes\")";
-    boolean belowKeys =
+    boolean inMinutes = WITH_UNIT_M.matcher(config.getString(key)).matches();
+    String minutesMessage =
+        "means minutes, not months (expected: days such as 180d, or \"minutes\")";
+    boolean belowKeyTtl =
         key.equals(AGE)
             && !hasArchive()
-            && amount < all.getDuration(KEY_MEMORY, TimeUnit.MILLISECONDS);
-    if (inMinutes && belowKeys) {
-      refuse(key, minutes, KEPT);
+            && amount < config.getDuration(IDEMPOTENCY_KEY_TTL, TimeUnit.MILLISECONDS);
+    if (inMinutes && belowKeyTtl) {
+      resetToDefault(key, minutesMessage, LIMIT_IGNORED);
     } else if (inMinutes) {
-      warn(key, minutes);
-    } else if (belowKeys) {
+      warn(key, minutesMessage);
+    } else if (belowKeyTtl) {
       warn(
           key,
           "is below %s, so the history is kept for %s (expected: at least that)"
-              .formatted(KEY_MEMORY, all.getString(KEY_MEMORY)));
+              .formatted(IDEMPOTENCY_KEY_TTL, config.getString(IDEMPOTENCY_KEY_TTL)));
     }
   }
 
-  private static String words(ValueKind kind, long amount) {
+  private static String format(ValueKind kind, long amount) {
     if (kind != ValueKind.DURATION) {
       return amount + (kind == ValueKind.SIZE ? " B" : "");
     }
@@ -157,20 +163,20 @@ public final class SettingValues {
     return time.toDays() == 0 ? time.toHours() + "h" : time.toDays() + "d";
   }
 
-  private void warn(String key, String words) {
-    findings.add(Finding.warning(all.getValue(key), line(key) + words));
+  private void warn(String key, String message) {
+    findings.add(Finding.warning(config.getValue(key), describe(key) + message));
   }
 
-  private void refuse(String key, String words, String instead) {
-    replace(key, words, instead, defaults.getValue(key));
+  private void resetToDefault(String key, String message, String fallback) {
+    replace(key, message, fallback, defaults.getValue(key));
   }
 
-  private void replace(String key, String words, String instead, ConfigValue other) {
-    findings.add(Finding.error(all.getValue(key), line(key) + words, instead));
-    all = all.withValue(key, other);
+  private void replace(String key, String message, String fallback, ConfigValue replacement) {
+    findings.add(Finding.error(config.getValue(key), describe(key) + message, fallback));
+    config = config.withValue(key, replacement);
   }
 
-  private String line(String key) {
-    return key + " = " + all.getValue(key).unwrapped() + " ";
+  private String describe(String key) {
+    return key + " = " + config.getValue(key).unwrapped() + " ";
   }
 }

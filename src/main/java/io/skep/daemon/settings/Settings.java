@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param stopTimeout the maximum duration of a clean stop
  * @param leaderWait how long a request waits for a leader
  * @param warmupWrites the number of writes with which a follower warms up the leader's code
- * @param keyMemory how long the response for an idempotency key is remembered
+ * @param idempotencyKeyTtl how long the response for an idempotency key is remembered
  * @param control limits of the port on which managers serve other nodes
  * @param renewal when a node renews its certificate
  * @param agent timeouts of the agent
@@ -62,7 +62,7 @@ public record Settings(
     Duration stopTimeout,
     Duration leaderWait,
     int warmupWrites,
-    Duration keyMemory,
+    Duration idempotencyKeyTtl,
     ControlSettings control,
     RenewalSettings renewal,
     AgentSettings agent,
@@ -76,22 +76,25 @@ public record Settings(
    */
   public static Settings load(@Nullable Path file) {
     try {
-      Config own = file == null ? ConfigFactory.empty() : parse(file);
+      Config userConfig = file == null ? ConfigFactory.empty() : parse(file);
       Config known = defaults().resolve();
-      List<Finding> findings = new ArrayList<>(SettingNames.unknown(own, known));
+      List<Finding> findings = new ArrayList<>(SettingNames.findUnknown(userConfig, known));
       SettingValues.Usable usable =
           SettingValues.of(
-              ConfigFactory.defaultOverrides().withFallback(own).withFallback(defaults()).resolve(),
+              ConfigFactory.defaultOverrides()
+                  .withFallback(userConfig)
+                  .withFallback(defaults())
+                  .resolve(),
               known);
       findings.addAll(usable.findings());
-      return read(usable.all(), findings);
+      return read(usable.config(), findings);
     } catch (ConfigException | IllegalArgumentException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     }
   }
 
   public List<String> warnings() {
-    return findings.stream().map(Finding::inEffect).toList();
+    return findings.stream().map(Finding::textWithFallback).toList();
   }
 
   /** The discovery services in which the managers' addresses are looked up. */
@@ -103,7 +106,7 @@ public record Settings(
   public Optional<ListenAddress.Tcp> tlsAddress() {
     return Optional.of(all.getString("skep.tls.listen"))
         .filter(text -> !text.isEmpty())
-        .map(text -> DaemonOptions.port("skep.tls.listen", text));
+        .map(text -> DaemonOptions.parseTcpAddress("skep.tls.listen", text));
   }
 
   /**
@@ -112,7 +115,7 @@ public record Settings(
    *
    * @throws StartupException with the value and what was expected
    */
-  public Settings checked() {
+  public Settings validated() {
     try {
       var _ = RetentionSettings.of(all.getConfig("skep"));
       var _ = ViewCheckpoints.Limits.of(all.getConfig("skep.checkpoints"));
@@ -134,7 +137,7 @@ public record Settings(
           RaftJournalConfig.of(
               ConfigFactory.parseString("dir = unused")
                   .withFallback(all.getConfig("skep.raft-journal")));
-      PekkoTrial.run(all, defaults().resolve());
+      PekkoConfigCheck.run(all, defaults().resolve());
       return this;
     } catch (ConfigException | IllegalArgumentException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
@@ -144,11 +147,11 @@ public record Settings(
   /** Skep's own settings that differ from their defaults. Secrets are never among them. */
   public SortedMap<String, String> changed() {
     SortedMap<String, String> changed = new TreeMap<>();
-    for (Map.Entry<String, ConfigValue> usual :
+    for (Map.Entry<String, ConfigValue> defaultEntry :
         ConfigFactory.defaultReferenceUnresolved().withOnlyPath("skep").entrySet()) {
-      ConfigValue value = all.getValue(usual.getKey());
-      if (!value.equals(usual.getValue())) {
-        changed.put(usual.getKey(), String.valueOf(value.unwrapped()));
+      ConfigValue value = all.getValue(defaultEntry.getKey());
+      if (!value.equals(defaultEntry.getValue())) {
+        changed.put(defaultEntry.getKey(), String.valueOf(value.unwrapped()));
       }
     }
     return changed;

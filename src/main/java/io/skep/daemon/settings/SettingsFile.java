@@ -26,7 +26,7 @@ public final class SettingsFile {
     if (Files.isRegularFile(file)) { // a pipe can be read only once
       requireText(file);
     }
-    return MovedClasses.renamed(
+    return MovedClasses.withCurrentNames(
         ConfigFactory.parseFile(
             file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false)));
   }

@@ -15,7 +15,7 @@ enum ValueKind {
   TEXT;
 
   /** The settings that can be {@code off}, each with the type of its other values. */
-  private static final Map<String, ValueKind> UNLESS_OFF =
+  private static final Map<String, ValueKind> TYPE_UNLESS_OFF =
       Map.of(
           "skep.retention.age", DURATION,
           "skep.retention.archive", TEXT,
@@ -26,10 +26,10 @@ enum ValueKind {
 
   private static final Set<String> OFF = Set.of("off", "false");
 
-  static ValueKind of(String key, ConfigValue usual) {
-    String text = String.valueOf(usual.unwrapped());
-    return switch (usual.valueType()) {
-      case NUMBER -> usual.unwrapped() instanceof Double ? TEXT : COUNT;
+  static ValueKind of(String key, ConfigValue defaultValue) {
+    String text = String.valueOf(defaultValue.unwrapped());
+    return switch (defaultValue.valueType()) {
+      case NUMBER -> defaultValue.unwrapped() instanceof Double ? TEXT : COUNT;
       case LIST -> LIST;
       case BOOLEAN -> SWITCH;
       case STRING, OBJECT, NULL -> {
@@ -41,13 +41,13 @@ enum ValueKind {
         }
         yield key.equals("skep.metrics.nodes-by-state")
             ? SWITCH
-            : UNLESS_OFF.getOrDefault(key, TEXT);
+            : TYPE_UNLESS_OFF.getOrDefault(key, TEXT);
       }
     };
   }
 
   /** Whether this setting can be turned off, and is. */
-  static boolean isOff(Config all, String key) {
-    return UNLESS_OFF.containsKey(key) && OFF.contains(all.getString(key));
+  static boolean isOff(Config config, String key) {
+    return TYPE_UNLESS_OFF.containsKey(key) && OFF.contains(config.getString(key));
   }
 }

@@ -24,26 +24,26 @@ final class ContainerMounts {
   private static final long MS_PRIVATE = 0x40000;
 
   private final long pid;
-  private final String table;
+  private final String mountInfo;
 
   /**
    * Reads the mounts of a container through its init process.
    *
    * @throws IOException if this host has no such process in that container
    */
-  ContainerMounts(String container, long pid) throws IOException {
+  ContainerMounts(String containerId, long pid) throws IOException {
     this.pid = pid;
-    this.table =
+    this.mountInfo =
         Files.readString(Path.of("/proc/" + pid + "/mountinfo"), StandardCharsets.ISO_8859_1);
     // Guards against a wrong PID: the source of /etc/hostname contains the container's ID.
-    if (!table.contains(container)) {
+    if (!mountInfo.contains(containerId)) {
       throw new IOException("process " + pid + " does not have the container's mounts");
     }
   }
 
   /** Counts the mounts of files with this name; deleted ones have a suffix and do not match. */
   long liveMountsOf(Path file) {
-    return table
+    return mountInfo
         .lines()
         .filter(line -> line.split(" ", -1)[3].endsWith("/" + file.getFileName()))
         .count();
@@ -60,7 +60,7 @@ final class ContainerMounts {
         new FutureTask<>(
             () -> {
               try (SystemCalls kernel = new SystemCalls()) {
-                return replace(kernel, kernel.text(source.toString()), target, readOnly);
+                return replace(kernel, kernel.cString(source.toString()), target, readOnly);
               }
             });
     // Use a throw-away thread, because it stays in the container's mount namespace.
@@ -74,10 +74,10 @@ final class ContainerMounts {
 
   private boolean replace(SystemCalls kernel, long source, String path, boolean readOnly)
       throws IOException {
-    long target = kernel.text(path);
-    long copy = kernel.open(Call.OPEN_TREE, AT_FDCWD, source, OPEN_TREE_CLONE | O_CLOEXEC);
+    long target = kernel.cString(path);
+    long clonedMount = kernel.open(Call.OPEN_TREE, AT_FDCWD, source, OPEN_TREE_CLONE | O_CLOEXEC);
     long namespace =
-        kernel.open(Call.OPENAT, AT_FDCWD, kernel.text("/proc/" + pid + "/ns/mnt"), O_CLOEXEC);
+        kernel.open(Call.OPENAT, AT_FDCWD, kernel.cString("/proc/" + pid + "/ns/mnt"), O_CLOEXEC);
     kernel.require(Call.UNSHARE, CLONE_FS);
     kernel.require(Call.SETNS, namespace, CLONE_NEWNS);
     // From here on paths resolve inside the container, so its symlinks cannot reach the host.
@@ -88,7 +88,12 @@ final class ContainerMounts {
     // interrupted attempt has already done it.
     kernel.attempt(Call.UMOUNT2, target, MNT_DETACH | UMOUNT_NOFOLLOW);
     kernel.require(
-        Call.MOVE_MOUNT, copy, kernel.text(""), AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
+        Call.MOVE_MOUNT,
+        clonedMount,
+        kernel.cString(""),
+        AT_FDCWD,
+        target,
+        MOVE_MOUNT_F_EMPTY_PATH);
     kernel.require(Call.MOUNT, 0, target, 0, MS_PRIVATE);
     if (readOnly) {
       kernel.require(Call.MOUNT, 0, target, 0, MS_REMOUNT | MS_BIND | MS_RDONLY);

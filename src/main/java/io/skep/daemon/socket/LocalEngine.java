@@ -21,47 +21,48 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEngine.class);
-  private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   /** Only daemon events, which are rare: the stream is read only to notice when it ends. */
-  private static final String EVENTS = "/events?filters=%7B%22type%22:%5B%22daemon%22%5D%7D";
+  private static final String EVENTS_PATH = "/events?filters=%7B%22type%22:%5B%22daemon%22%5D%7D";
 
   /** A job that is retried from the start if it fails. */
-  interface Work {
+  interface Job {
     void run() throws IOException, ExecutionException, InterruptedException;
   }
 
   private final EngineClient client;
-  private final ExecutorService thread =
+  private final ExecutorService executor =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("sockets").factory());
   private final Thread watcher;
 
-  /** Once {@link #watch} has been called, the callback runs after each engine restart. */
-  LocalEngine(EngineClient client, Runnable restarted) {
+  /** Once {@link #startWatching} has been called, the callback runs after each engine restart. */
+  LocalEngine(EngineClient client, Runnable onRestart) {
     this.client = client;
-    this.watcher = Thread.ofVirtual().name("engine-restarts").unstarted(() -> follow(restarted));
+    this.watcher =
+        Thread.ofVirtual().name("engine-restarts").unstarted(() -> watchForRestarts(onRestart));
   }
 
-  synchronized void later(Work work) {
-    if (!thread.isShutdown()) {
-      thread.execute(() -> repeat(work));
+  synchronized void submit(Job job) {
+    if (!executor.isShutdown()) {
+      executor.execute(() -> retry(job));
     }
   }
 
-  synchronized void watch() {
-    if (!thread.isShutdown() && watcher.getState() == Thread.State.NEW) {
+  synchronized void startWatching() {
+    if (!executor.isShutdown() && watcher.getState() == Thread.State.NEW) {
       watcher.start();
     }
   }
 
-  private void follow(Runnable restarted) {
+  private void watchForRestarts(Runnable onRestart) {
     AtomicBoolean first = new AtomicBoolean(true);
-    repeat(
+    retry(
         () -> {
-          boolean again = !first.getAndSet(false);
-          try (EngineStream events = client.stream(EVENTS).toCompletableFuture().get()) {
-            if (again && events.head().status() == 200) {
-              restarted.run();
+          boolean reconnected = !first.getAndSet(false);
+          try (EngineStream events = client.stream(EVENTS_PATH).toCompletableFuture().get()) {
+            if (reconnected && events.head().status() == 200) {
+              onRestart.run();
             }
             events.awaitEnd();
           }
@@ -69,15 +70,15 @@ final class LocalEngine implements AutoCloseable {
         });
   }
 
-  private static void repeat(Work work) {
+  private static void retry(Job job) {
     try {
       while (true) {
         try {
-          work.run();
+          job.run();
           return;
-        } catch (IOException | ExecutionException away) {
-          LOG.debug("waiting for the engine: {}", away.toString());
-          Thread.sleep(RETRY);
+        } catch (IOException | ExecutionException unavailable) {
+          LOG.debug("waiting for the engine: {}", unavailable.toString());
+          Thread.sleep(RETRY_DELAY);
         }
       }
     } catch (InterruptedException stopped) {
@@ -96,17 +97,18 @@ final class LocalEngine implements AutoCloseable {
   }
 
   /** Sends an action such as {@code start} to a container, and returns whether it succeeded. */
-  boolean tell(String container, String verb) throws ExecutionException, InterruptedException {
-    return send("POST", "/containers/" + container + "/" + verb).head().status() < 400;
+  boolean runAction(String container, String action)
+      throws ExecutionException, InterruptedException {
+    return send("POST", "/containers/" + container + "/" + action).head().status() < 400;
   }
 
   private JsonNode get(String path) throws IOException, ExecutionException, InterruptedException {
-    EngineClient.Answer answer = send("GET", path);
-    int status = answer.head().status();
+    EngineClient.Answer response = send("GET", path);
+    int status = response.head().status();
     if (status >= 500) {
       throw new IOException(path + ": status " + status);
     }
-    return status == 200 ? Json.tree(answer.body()) : Json.object();
+    return status == 200 ? Json.tree(response.body()) : Json.object();
   }
 
   private EngineClient.Answer send(String method, String path)
@@ -119,7 +121,7 @@ final class LocalEngine implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    thread.shutdownNow();
+    executor.shutdownNow();
     watcher.interrupt();
   }
 }

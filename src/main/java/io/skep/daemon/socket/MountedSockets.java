@@ -27,29 +27,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final @Nullable Path engine;
-  private final List<Path> own;
+  private final List<Path> apiSockets;
   private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
   private final ServedSockets served;
-  private final LocalEngine local;
+  private final LocalEngine localEngine;
   private final Remounts remounts;
   private final PassedSockets passed;
-  private final PlainContainers plain;
+  private final PlainContainers plainContainers;
 
   public MountedSockets(
       List<ListenAddress> hosts, EngineProxy engine, Identities identities, IntSupplier defaults) {
-    this.engine = file(engine.client().address()).orElse(null);
-    this.own =
+    this.engine = socketPath(engine.client().address()).orElse(null);
+    this.apiSockets =
         Stream.concat(
-                hosts.stream().flatMap(host -> file(host).stream()), UsualSocket.paths().stream())
+                hosts.stream().flatMap(host -> socketPath(host).stream()),
+                ActivatedSocket.paths().stream())
             .toList();
     this.served = new ServedSockets(this.engine, identities, server);
-    this.local = new LocalEngine(engine.client(), this::engineRestarted);
-    this.remounts = new Remounts(local, this.engine);
-    this.passed = new PassedSockets(served, local);
-    this.plain = new PlainContainers(this::host, served, passed, defaults);
+    this.localEngine = new LocalEngine(engine.client(), this::engineRestarted);
+    this.remounts = new Remounts(localEngine, this.engine);
+    this.passed = new PassedSockets(served, localEngine);
+    this.plainContainers = new PlainContainers(this::hostSockets, served, passed, defaults);
   }
 
-  private static Optional<Path> file(ListenAddress address) {
+  private static Optional<Path> socketPath(ListenAddress address) {
     return address instanceof ListenAddress.Unix(Path path)
         ? Optional.of(path.toAbsolutePath())
         : Optional.empty();
@@ -58,61 +59,62 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   /** Reopens the sockets of plain containers, in the background, so that they can be started. */
   public void resume() {
     passed.resume(remounts);
-    followUsualPath();
+    remountDefaultPath();
   }
 
   /**
    * Renews the mounts of Docker's default socket path if Skep has taken that path over, because a
    * starting engine mounts its own socket into containers before that socket is moved aside.
    */
-  private void followUsualPath() {
-    Path moved = Path.of(SocketPaths.MOVED);
+  private void remountDefaultPath() {
+    Path moved = Path.of(SocketPaths.RELOCATED_ENGINE);
     if (Files.exists(moved)) {
-      remounts.start(Set.of(HostSockets.USUAL, moved), Remounts.OnFailure.WARN);
+      remounts.start(Set.of(HostSockets.DEFAULT_SOCKET, moved), Remounts.OnFailure.WARN);
     }
   }
 
   /** Starts to serve containers, and renews the mounts of the daemon's own API sockets. */
   public void serveBy(ApiServer started) {
     server.complete(started);
-    remounts.start(Set.copyOf(own), Remounts.OnFailure.WARN);
-    if (UsualSocket.isHanded()) {
-      local.watch();
+    remounts.start(Set.copyOf(apiSockets), Remounts.OnFailure.WARN);
+    if (ActivatedSocket.isActivated()) {
+      localEngine.startWatching();
     }
   }
 
   /** Wraps the create handler, so that a container gets a socket with its creator's rights. */
-  public Handler passingOn(Handler creation) {
-    return request -> plain.create(request, creation);
+  public Handler wrapCreate(Handler handler) {
+    return request -> plainContainers.handleCreate(request, handler);
   }
 
   /** Wraps an inspect or list handler, so that it shows the mount sources as requested. */
-  public Handler showing(Handler description) {
-    return request -> description.handle(request).thenApply(plain::shown);
+  public Handler wrapInspect(Handler handler) {
+    return request -> handler.handle(request).thenApply(plainContainers::restoreSources);
   }
 
   /** The socket paths that lead to the engine and not to this daemon. */
   public List<String> enginePaths() {
-    return Stream.concat(Stream.ofNullable(engine), Stream.of(HostSockets.USUAL))
+    return Stream.concat(Stream.ofNullable(engine), Stream.of(HostSockets.DEFAULT_SOCKET))
         .map(Path::toString)
-        .filter(path -> own.stream().noneMatch(api -> SocketPaths.same(path, api.toString())))
+        .filter(
+            path -> apiSockets.stream().noneMatch(api -> SocketPaths.same(path, api.toString())))
         .toList();
   }
 
   /** Remounts, because the engine's new socket hides ours where a task mounts its directory. */
   private void engineRestarted() {
     remount(served.paths());
-    followUsualPath();
+    remountDefaultPath();
   }
 
   @Override
-  public HostSockets host() {
+  public HostSockets hostSockets() {
     return new HostSockets(
         engine,
-        own,
-        Files.exists(HostSockets.USUAL)
-            && !Files.isSymbolicLink(HostSockets.USUAL)
-            && !Files.isDirectory(HostSockets.USUAL));
+        apiSockets,
+        Files.exists(HostSockets.DEFAULT_SOCKET)
+            && !Files.isSymbolicLink(HostSockets.DEFAULT_SOCKET)
+            && !Files.isDirectory(HostSockets.DEFAULT_SOCKET));
   }
 
   @Override
@@ -126,8 +128,8 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
 
   @Override
   public void open(Path path, Principal task, @Nullable String role) throws IOException {
-    served.open(path, new Holder(task, role, ""));
-    local.watch();
+    served.open(path, new SocketOwner(task, role, ""));
+    localEngine.startWatching();
   }
 
   @Override
@@ -143,7 +145,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
 
   @Override
   public void close() {
-    local.close();
+    localEngine.close();
     served.close();
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.daemon.socket;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.agent.MemoryFolder;
+import io.skep.agent.TmpfsDirectory;
 import io.skep.api.http.ApiException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,18 +27,18 @@ import org.slf4j.LoggerFactory;
  */
 final class PassedSockets {
   private static final Logger LOG = LoggerFactory.getLogger(PassedSockets.class);
-  private static final int MOST = 1_000;
+  private static final int MAX_SOCKETS = 1_000;
 
-  private final MemoryFolder memory = MemoryFolder.find("passed");
+  private final TmpfsDirectory tmpfs = TmpfsDirectory.find("passed");
   private final ServedSockets served;
   private final LocalEngine engine;
-  private final Map<Holder, Path> opened = new HashMap<>();
+  private final Map<SocketOwner, Path> opened = new HashMap<>();
 
   /** One entry for each container that is being created, and that the engine may not list yet. */
-  private final List<Holder> creating = new ArrayList<>();
+  private final List<SocketOwner> creating = new ArrayList<>();
 
   /** Owners whose socket will be closed, unless they turn out to have or create a container. */
-  private final Set<Holder> idle = new HashSet<>();
+  private final Set<SocketOwner> idle = new HashSet<>();
 
   PassedSockets(ServedSockets served, LocalEngine engine) {
     this.served = served;
@@ -46,43 +46,44 @@ final class PassedSockets {
   }
 
   /** Keeps the owner's socket open while a container is created with it. */
-  <T> CompletionStage<T> lend(Holder holder, Function<Path, CompletionStage<T>> creation) {
-    return CompletableFuture.completedFuture(begin(holder))
+  <T> CompletionStage<T> withSocket(
+      SocketOwner owner, Function<Path, CompletionStage<T>> creation) {
+    return CompletableFuture.completedFuture(beginCreate(owner))
         .thenCompose(creation)
-        .whenComplete((created, failure) -> end(holder));
+        .whenComplete((created, failure) -> endCreate(owner));
   }
 
-  private synchronized Path begin(Holder holder) {
-    if (!opened.containsKey(holder)) {
+  private synchronized Path beginCreate(SocketOwner owner) {
+    if (!opened.containsKey(owner)) {
       closeUnused();
-      if (opened.size() >= MOST) {
+      if (opened.size() >= MAX_SOCKETS) {
         throw new ApiException(
             429,
             "creators of containers that mount Docker's socket: %d (expected: at most %d on a node)"
-                .formatted(opened.size() + 1, MOST));
+                .formatted(opened.size() + 1, MAX_SOCKETS));
       }
     }
-    Path socket = open(holder);
-    idle.remove(holder);
-    creating.add(holder);
+    Path socket = open(owner);
+    idle.remove(owner);
+    creating.add(owner);
     return socket;
   }
 
-  private synchronized void end(Holder holder) {
-    creating.remove(holder);
+  private synchronized void endCreate(SocketOwner owner) {
+    creating.remove(owner);
   }
 
-  private synchronized Path open(Holder holder) {
+  private synchronized Path open(SocketOwner owner) {
     try {
-      Path folder =
-          memory
-              .make(holder.folder())
+      Path directory =
+          tmpfs
+              .create(owner.directoryName())
               .orElseThrow(() -> new IOException("this node has no file system in memory (tmpfs)"));
       // After a reboot, the engine may have created the directory with open permissions.
-      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-      Path socket = folder.resolveSibling(holder.socket());
-      served.open(socket, holder);
-      opened.put(holder, socket);
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+      Path socket = directory.resolveSibling(owner.relativeSocketPath());
+      served.open(socket, owner);
+      opened.put(owner, socket);
       return socket;
     } catch (IOException | UncheckedIOException e) {
       throw new ApiException(500, "cannot give the container a socket: " + e.getMessage());
@@ -91,12 +92,12 @@ final class PassedSockets {
 
   /** Reopens, in the background, the sockets that were passed before the daemon restarted. */
   void resume(Remounts remounts) {
-    engine.later(
+    engine.submit(
         () -> {
           Set<Path> sockets = new HashSet<>();
           for (JsonNode container : engine.containers()) {
             try {
-              Holder.of(container).map(this::open).ifPresent(sockets::add);
+              SocketOwner.of(container).map(this::open).ifPresent(sockets::add);
             } catch (ApiException e) {
               LOG.error("container {}: {}", container.at("/Names/0").asText(), e.getMessage());
             }
@@ -108,33 +109,33 @@ final class PassedSockets {
   /** Asynchronously closes the sockets that have no container and no running task as owner. */
   synchronized void closeUnused() {
     if (!opened.isEmpty()) {
-      engine.later(
+      engine.submit(
           () -> {
-            if (findIdle()) {
+            if (markIdle()) {
               closeIdle(engine.containers());
             }
           });
     }
   }
 
-  private synchronized boolean findIdle() {
+  private synchronized boolean markIdle() {
     idle.clear();
-    for (Holder holder : opened.keySet()) {
-      boolean runs = holder.client().isTask() && served.pathsOf(holder.client()).size() > 1;
-      if (!runs && !creating.contains(holder)) {
-        idle.add(holder);
+    for (SocketOwner owner : opened.keySet()) {
+      boolean isRunningTask = owner.client().isTask() && served.pathsOf(owner.client()).size() > 1;
+      if (!isRunningTask && !creating.contains(owner)) {
+        idle.add(owner);
       }
     }
     return !idle.isEmpty();
   }
 
   private synchronized void closeIdle(JsonNode containers) {
-    for (Holder holder : idle) {
-      Path socket = opened.get(holder);
-      if (socket != null && containers.valueStream().noneMatch(holder::isMountedBy)) {
-        opened.remove(holder);
+    for (SocketOwner owner : idle) {
+      Path socket = opened.get(owner);
+      if (socket != null && containers.valueStream().noneMatch(owner::isMountedBy)) {
+        opened.remove(owner);
         served.close(socket);
-        memory.delete(holder.folder());
+        tmpfs.delete(owner.directoryName());
       }
     }
   }

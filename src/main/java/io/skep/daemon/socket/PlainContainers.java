@@ -30,65 +30,69 @@ import org.apache.pekko.util.ByteString;
  */
 record PlainContainers(
     Supplier<HostSockets> host, ServedSockets served, PassedSockets passed, IntSupplier defaults) {
-  private static final ByteString ANY_LABEL = ByteString.fromString(SocketSources.WRITTEN);
-  private static final String NO_ROLE =
+  private static final ByteString SOURCE_LABEL_PREFIX =
+      ByteString.fromString(SocketSources.SOURCE_LABEL_PREFIX);
+  private static final String ROLE_IGNORED_WARNING =
       SocketLabels.ROLE + " limits only services; this container has the rights of its creator";
 
-  CompletionStage<ApiResponse> create(ApiRequest request, Handler creation) {
+  CompletionStage<ApiResponse> handleCreate(ApiRequest request, Handler next) {
     if (request.body().isEmpty() || !(request.json() instanceof ObjectNode container)) {
-      return creation.handle(request);
+      return next.handle(request);
     }
     // A task may also name its own socket, whose real path it sees by inspecting itself.
-    Set<Path> own = served.pathsOf(request.principal());
+    Set<Path> callerSockets = served.pathsOf(request.principal());
     Predicate<String> isSocket =
-        sockets().or(source -> own.stream().anyMatch(path -> isAt(source, path)));
+        socketMatcher()
+            .or(source -> callerSockets.stream().anyMatch(path -> isSamePath(source, path)));
     if (SocketSources.of(container).stream().noneMatch(isSocket)) {
-      return creation.handle(request);
+      return next.handle(request);
     }
     if (!container.path("Labels").has(SocketLabels.SOCKET)
         && !Default.PLAIN_SOCKETS.isIn(defaults.getAsInt())
         && !request.principal().isTask()) {
-      return creation.handle(request);
+      return next.handle(request);
     }
     if (wantsEngine(container)) {
       Path engine = host.get().engine();
       if (engine != null) {
         SocketSources.replace(
-            container, isSocket.and(source -> !isAt(source, engine)), engine::toString);
+            container, isSocket.and(source -> !isSamePath(source, engine)), engine::toString);
       }
-      return creation.handle(request.withBody(Json.line(container)));
+      return next.handle(request.withBody(Json.line(container)));
     }
-    Holder holder = holder(request);
+    SocketOwner owner = ownerOf(request);
     CompletionStage<ApiResponse> created =
-        passed.lend(
-            holder,
+        passed.withSocket(
+            owner,
             socket -> {
-              holder.label(SocketSources.replace(container, isSocket, socket::toString));
-              return creation.handle(request.withBody(Json.line(container)));
+              owner.writeLabels(SocketSources.replace(container, isSocket, socket::toString));
+              return next.handle(request.withBody(Json.line(container)));
             });
     return container.path("Labels").has(SocketLabels.ROLE)
         ? created.thenApply(
-            answer -> changed(answer, body -> body.withArrayProperty("Warnings").add(NO_ROLE)))
+            response ->
+                transform(
+                    response, body -> body.withArrayProperty("Warnings").add(ROLE_IGNORED_WARNING)))
         : created;
   }
 
   /** Restores the originally requested mount sources in an inspect or list response. */
-  ApiResponse shown(ApiResponse answer) {
-    if (!(answer.body() instanceof ApiResponse.Whole(ByteString bytes))
-        || !bytes.containsSlice(ANY_LABEL)) {
-      return answer;
+  ApiResponse restoreSources(ApiResponse response) {
+    if (!(response.body() instanceof ApiResponse.Whole(ByteString bytes))
+        || !bytes.containsSlice(SOURCE_LABEL_PREFIX)) {
+      return response;
     }
-    Predicate<String> isSocket = sockets();
-    return changed(answer, container -> SocketSources.showAsWritten(container, isSocket));
+    Predicate<String> isSocket = socketMatcher();
+    return transform(response, container -> SocketSources.restoreSources(container, isSocket));
   }
 
   /** Matches passed sockets too, so that a copied container acts for whoever copied it. */
-  private Predicate<String> sockets() {
-    HostSockets now = host.get();
-    return source -> now.isDockers(source) || Holder.isPassed(source);
+  private Predicate<String> socketMatcher() {
+    HostSockets hostSockets = host.get();
+    return source -> hostSockets.isDockerSocket(source) || SocketOwner.isPassedSocket(source);
   }
 
-  private static boolean isAt(String source, Path socket) {
+  private static boolean isSamePath(String source, Path socket) {
     return SocketPaths.same(source, socket.toString());
   }
 
@@ -101,21 +105,22 @@ record PlainContainers(
     return value.equals("engine");
   }
 
-  private Holder holder(ApiRequest request) {
+  private SocketOwner ownerOf(ApiRequest request) {
     return request.principal().isTask()
         ? served
-            .holder(request.principal())
+            .ownerOf(request.principal())
             .orElseThrow(() -> new ApiException(403, "authorization denied: the task has ended"))
-        : new Holder(
+        : new SocketOwner(
             request.principal(),
             null,
-            request.headers().value(AccessControl.CREDENTIAL).orElse(""));
+            request.headers().value(AccessControl.CREDENTIAL_HEADER).orElse(""));
   }
 
   /** Applies a change to the JSON object, or to each object, of a successful response. */
-  private static ApiResponse changed(ApiResponse answer, Consumer<ObjectNode> change) {
-    if (answer.status() >= 300 || !(answer.body() instanceof ApiResponse.Whole(ByteString bytes))) {
-      return answer;
+  private static ApiResponse transform(ApiResponse response, Consumer<ObjectNode> change) {
+    if (response.status() >= 300
+        || !(response.body() instanceof ApiResponse.Whole(ByteString bytes))) {
+      return response;
     }
     try {
       JsonNode body = Json.tree(bytes);
@@ -124,7 +129,7 @@ record PlainContainers(
           change.accept(object);
         }
       }
-      return ApiResponse.json(answer.status(), body);
+      return ApiResponse.json(response.status(), body);
     } catch (IOException malformed) {
       throw new UncheckedIOException("the engine's answer is no JSON", malformed);
     }

@@ -34,7 +34,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
   /** Renews all mounts of the given sockets in the background. */
   void start(Set<Path> sockets, OnFailure onFailure) {
     if (!sockets.isEmpty()) {
-      engine.later(() -> renewAll(sockets, onFailure));
+      engine.submit(() -> renewAll(sockets, onFailure));
     }
   }
 
@@ -49,13 +49,14 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
 
   /** Also follows a symlinked directory, through which a reused container mounts its socket. */
   private static boolean leadsTo(String source, Path socket) {
-    Path folder = socket.getParent();
-    Path named = source.endsWith("/" + socket.getFileName()) ? Path.of(source).getParent() : null;
+    Path socketDir = socket.getParent();
+    Path sourceDir =
+        source.endsWith("/" + socket.getFileName()) ? Path.of(source).getParent() : null;
     try {
       return SocketPaths.same(source, socket.toString())
-          || (named != null
-              && Files.isSymbolicLink(named)
-              && named.resolveSibling(Files.readSymbolicLink(named)).equals(folder));
+          || (sourceDir != null
+              && Files.isSymbolicLink(sourceDir)
+              && sourceDir.resolveSibling(Files.readSymbolicLink(sourceDir)).equals(socketDir));
     } catch (IOException _) {
       return false; // The symlink was deleted with its task.
     }
@@ -71,13 +72,13 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
         }
         JsonNode container = engine.inspect(listed.path("Id").asText());
         if (container.at("/State/Pid").asLong() > 0) {
-          renew(container, wanted(socket, listed), mounts, onFailure);
+          renew(container, socketToMount(socket, listed), mounts, onFailure);
         } else if (failedWithout(socket, container)) {
           LOG.info(
               "container {} could not start without {}; {}",
               container.path("Name").asText(),
               socket,
-              engine.tell(container.path("Id").asText(), "start")
+              engine.runAction(container.path("Id").asText(), "start")
                   ? "it runs now"
                   : "it still fails");
         }
@@ -86,9 +87,9 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
   }
 
   /** Returns the engine's socket for a container labelled to want it, else the given socket. */
-  private Path wanted(Path socket, JsonNode container) {
+  private Path socketToMount(Path socket, JsonNode container) {
     return engineSocket != null
-            && SocketPaths.same(socket.toString(), SocketPaths.USUAL)
+            && SocketPaths.same(socket.toString(), SocketPaths.DEFAULT)
             && container.path("Labels").path(SocketLabels.SOCKET).asText().equals("engine")
         ? engineSocket
         : socket;
@@ -105,17 +106,18 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
     String id = container.path("Id").asText();
     String name = container.path("Name").asText();
     try {
-      ContainerMounts inside = new ContainerMounts(id, container.at("/State/Pid").asLong());
-      if (inside.liveMountsOf(socket) < mounts.size()) {
+      ContainerMounts containerMounts =
+          new ContainerMounts(id, container.at("/State/Pid").asLong());
+      if (containerMounts.liveMountsOf(socket) < mounts.size()) {
         for (JsonNode mount : mounts) {
           String target = mount.path("Destination").asText();
-          if (!inside.replace(socket, target, !mount.path("RW").asBoolean())) {
+          if (!containerMounts.replace(socket, target, !mount.path("RW").asBoolean())) {
             // The engine has mounted an empty directory for the missing file.
             LOG.info(
                 "container {} has started without {}; {}",
                 name,
                 socket,
-                engine.tell(id, "restart") ? "it has it now" : "it does not start again");
+                engine.runAction(id, "restart") ? "it has it now" : "it does not start again");
             return;
           }
         }
@@ -132,8 +134,8 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
           e.getMessage(),
           replace ? "stopping it, so that its task is replaced" : "restart it to reach the API");
       // Restart a container with Compose's restart rules, because it would stay stopped.
-      String order = container.at("/Config/Labels").has(ComposeService.LABEL) ? "restart" : "stop";
-      if (replace && !engine.tell(id, order)) {
+      String action = container.at("/Config/Labels").has(ComposeService.LABEL) ? "restart" : "stop";
+      if (replace && !engine.runAction(id, action)) {
         LOG.warn("the engine did not stop container {}", name);
       }
     }

@@ -27,36 +27,37 @@ import org.slf4j.LoggerFactory;
 final class ServedSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedSockets.class);
 
-  private record Served(ClientSocket socket, Holder holder) {}
+  private record OpenSocket(ClientSocket socket, SocketOwner owner) {}
 
-  private final @Nullable Path engine;
+  private final @Nullable Path engineSocket;
   private final Identities identities;
   private final CompletableFuture<ApiServer> server;
-  private final Map<Path, Served> served = new TreeMap<>();
+  private final Map<Path, OpenSocket> sockets = new TreeMap<>();
 
-  ServedSockets(@Nullable Path engine, Identities identities, CompletableFuture<ApiServer> server) {
-    this.engine = engine;
+  ServedSockets(
+      @Nullable Path engineSocket, Identities identities, CompletableFuture<ApiServer> server) {
+    this.engineSocket = engineSocket;
     this.identities = identities;
     this.server = server;
   }
 
   /** Does nothing if the path is served already. */
-  synchronized void open(Path path, Holder holder) throws IOException {
-    if (served.containsKey(path)) {
+  synchronized void open(Path path, SocketOwner owner) throws IOException {
+    if (sockets.containsKey(path)) {
       return;
     }
     ClientSocket socket =
-        new ClientSocket(path, ApiPeer.container(holder.client(), holder.credential()));
-    served.put(path, new Served(socket, holder));
-    if (holder.client().isTask()) {
-      identities.admit(holder.client(), holder.role());
+        new ClientSocket(path, ApiPeer.container(owner.client(), owner.credential()));
+    sockets.put(path, new OpenSocket(socket, owner));
+    if (owner.client().isTask()) {
+      identities.grantTaskRole(owner.client(), owner.role());
     }
-    var _ = server.thenAccept(socket::serveBy);
-    if (holder.role() != null) {
+    var _ = server.thenAccept(socket::serveWith);
+    if (owner.role() != null) {
       // Open to all users, because the role limits them. On the host, the directory is private.
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
-    } else if (engine != null) {
-      copyAccess(engine, path);
+    } else if (engineSocket != null) {
+      copyAccess(engineSocket, path);
     }
   }
 
@@ -72,36 +73,36 @@ final class ServedSockets implements AutoCloseable {
   }
 
   synchronized Set<Path> paths() {
-    return Set.copyOf(served.keySet());
+    return Set.copyOf(sockets.keySet());
   }
 
   synchronized Set<Path> pathsOf(Principal client) {
-    return served.entrySet().stream()
-        .filter(each -> each.getValue().holder().client().equals(client))
+    return sockets.entrySet().stream()
+        .filter(each -> each.getValue().owner().client().equals(client))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
 
-  synchronized Optional<Holder> holder(Principal client) {
-    return served.values().stream()
-        .map(Served::holder)
-        .filter(holder -> holder.client().equals(client))
+  synchronized Optional<SocketOwner> ownerOf(Principal client) {
+    return sockets.values().stream()
+        .map(OpenSocket::owner)
+        .filter(owner -> owner.client().equals(client))
         .findAny();
   }
 
   /** Closes a socket. Closing the last socket of a task revokes the task's rights. */
   synchronized void close(Path path) {
-    Served gone = served.remove(path);
-    if (gone != null) {
-      if (holder(gone.holder().client()).isEmpty()) {
-        identities.dismiss(gone.holder().client());
+    OpenSocket removed = sockets.remove(path);
+    if (removed != null) {
+      if (ownerOf(removed.owner().client()).isEmpty()) {
+        identities.revokeTaskRole(removed.owner().client());
       }
-      gone.socket().close();
+      removed.socket().close();
     }
   }
 
   @Override
   public synchronized void close() {
-    served.values().forEach(each -> each.socket().close());
+    sockets.values().forEach(each -> each.socket().close());
   }
 }

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
  */
 final class SocketSources {
   /** The prefix of the labels that store the original source of each mount target. */
-  static final String WRITTEN = "io.skep.passed.source";
+  static final String SOURCE_LABEL_PREFIX = "io.skep.passed.source";
 
   private SocketSources() {}
 
   /** Returns the sources of the bind mounts in a request to create a container. */
   static List<String> of(JsonNode request) {
     List<String> sources = new ArrayList<>();
-    change(
+    mapSources(
         request.path("HostConfig"),
         (source, target) -> {
           sources.add(source);
@@ -35,17 +35,20 @@ final class SocketSources {
   }
 
   /** Replaces the matching sources in a create request, and returns the request's labels. */
-  static ObjectNode replace(ObjectNode request, Predicate<String> which, Supplier<String> by) {
+  static ObjectNode replace(
+      ObjectNode request, Predicate<String> matches, Supplier<String> replacement) {
     ObjectNode labels =
-        request.get("Labels") instanceof ObjectNode some ? some : request.putObject("Labels");
-    change(
+        request.get("Labels") instanceof ObjectNode existing
+            ? existing
+            : request.putObject("Labels");
+    mapSources(
         request.path("HostConfig"),
         (source, target) -> {
-          if (!which.test(source)) {
+          if (!matches.test(source)) {
             return source;
           }
           labels.put(label(target), source);
-          return by.get();
+          return replacement.get();
         });
     return labels;
   }
@@ -55,34 +58,34 @@ final class SocketSources {
    *
    * @param isSocket matches Docker's socket; only such mounts change, so no label can hide others
    */
-  static void showAsWritten(JsonNode container, Predicate<String> isSocket) {
-    JsonNode found =
+  static void restoreSources(JsonNode container, Predicate<String> isSocket) {
+    JsonNode labelsNode =
         container.has("Config") ? container.at("/Config/Labels") : container.path("Labels");
-    ObjectNode labels = found instanceof ObjectNode some ? some : Json.object();
-    BinaryOperator<String> written =
+    ObjectNode labels = labelsNode instanceof ObjectNode existing ? existing : Json.object();
+    BinaryOperator<String> originalSource =
         (source, target) -> {
-          String given = labels.path(label(target)).asText();
-          return isSocket.test(given) && isSocket.test(source) ? given : source;
+          String stored = labels.path(label(target)).asText();
+          return isSocket.test(stored) && isSocket.test(source) ? stored : source;
         };
-    change(container.path("HostConfig"), written);
-    change(
+    mapSources(container.path("HostConfig"), originalSource);
+    mapSources(
         container.path("Mounts"),
         "Destination",
         (source, target) -> {
-          String shown = written.apply(source, target);
-          return shown.equals(source) ? source : SocketPaths.clean(shown);
+          String original = originalSource.apply(source, target);
+          return original.equals(source) ? source : SocketPaths.clean(original);
         });
-    labels.remove(List.of(Holder.CREATOR, Holder.CREDENTIAL));
-    labels.properties().removeIf(label -> label.getKey().startsWith(WRITTEN));
+    labels.remove(List.of(SocketOwner.CREATOR_LABEL, SocketOwner.CREDENTIAL_LABEL));
+    labels.properties().removeIf(label -> label.getKey().startsWith(SOURCE_LABEL_PREFIX));
   }
 
   private static String label(String target) {
-    return WRITTEN + SocketPaths.clean(target);
+    return SOURCE_LABEL_PREFIX + SocketPaths.clean(target);
   }
 
   /** Sets each bind mount's source to the function's result for its source and target. */
-  private static void change(JsonNode host, BinaryOperator<String> source) {
-    if (host.path("Binds") instanceof ArrayNode binds) {
+  private static void mapSources(JsonNode hostConfig, BinaryOperator<String> source) {
+    if (hostConfig.path("Binds") instanceof ArrayNode binds) {
       for (int index = 0; index < binds.size(); index++) {
         String[] parts = binds.get(index).asText().split(":", 3);
         if (parts.length > 1) {
@@ -91,10 +94,10 @@ final class SocketSources {
         }
       }
     }
-    change(host.path("Mounts"), "Target", source);
+    mapSources(hostConfig.path("Mounts"), "Target", source);
   }
 
-  private static void change(JsonNode mounts, String target, BinaryOperator<String> source) {
+  private static void mapSources(JsonNode mounts, String target, BinaryOperator<String> source) {
     for (JsonNode each : mounts) {
       if (each instanceof ObjectNode mount
           && mount.path("Type").asText().equals("bind")

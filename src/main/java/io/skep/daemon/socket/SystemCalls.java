@@ -18,9 +18,9 @@ import java.util.Locale;
  * through {@code syscall(2)}, because glibc has wrappers for all of them only since 2.36.
  */
 final class SystemCalls implements AutoCloseable {
-  private static final int ARGUMENTS = 5;
+  private static final int MAX_ARGUMENTS = 5;
   private static final MethodHandle SYSCALL = link();
-  private static final long ERRNO =
+  private static final long ERRNO_OFFSET =
       Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
   /** The calls, with their numbers on x86-64 and on arm64. */
@@ -58,11 +58,11 @@ final class SystemCalls implements AutoCloseable {
   }
 
   private final Arena arena = Arena.ofConfined();
-  private final MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+  private final MemorySegment callState = arena.allocate(Linker.Option.captureStateLayout());
   private final List<Long> descriptors = new ArrayList<>();
 
   /** Returns the address of a C string. */
-  long text(String text) {
+  long cString(String text) {
     return arena.allocateFrom(text).address();
   }
 
@@ -80,7 +80,7 @@ final class SystemCalls implements AutoCloseable {
       throw new IOException(
           call.name().toLowerCase(Locale.ROOT)
               + " failed with errno "
-              + state.get(ValueLayout.JAVA_INT, ERRNO));
+              + callState.get(ValueLayout.JAVA_INT, ERRNO_OFFSET));
     }
     return result;
   }
@@ -88,9 +88,9 @@ final class SystemCalls implements AutoCloseable {
   /** Makes a call, with 0 for missing arguments; returns -1 if it fails. */
   long attempt(Call call, long... arguments) throws IOException {
     long number = call.number();
-    long[] all = Arrays.copyOf(arguments, ARGUMENTS);
+    long[] all = Arrays.copyOf(arguments, MAX_ARGUMENTS);
     try {
-      return (long) SYSCALL.invokeExact(state, number, all[0], all[1], all[2], all[3], all[4]);
+      return (long) SYSCALL.invokeExact(callState, number, all[0], all[1], all[2], all[3], all[4]);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
@@ -98,12 +98,12 @@ final class SystemCalls implements AutoCloseable {
 
   @SuppressWarnings("restricted")
   private static MethodHandle link() {
-    MemoryLayout[] words = new MemoryLayout[1 + ARGUMENTS];
-    Arrays.fill(words, ValueLayout.JAVA_LONG);
+    MemoryLayout[] parameters = new MemoryLayout[1 + MAX_ARGUMENTS];
+    Arrays.fill(parameters, ValueLayout.JAVA_LONG);
     Linker linker = Linker.nativeLinker();
     return linker.downcallHandle(
         linker.defaultLookup().findOrThrow("syscall"),
-        FunctionDescriptor.of(ValueLayout.JAVA_LONG, words),
+        FunctionDescriptor.of(ValueLayout.JAVA_LONG, parameters),
         Linker.Option.firstVariadicArg(1),
         Linker.Option.captureCallState("errno"));
   }

@@ -28,104 +28,107 @@ final class AddressExchange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
 
   /** Being without a leader for longer than this counts as an outage, not an election. */
-  private static final Duration OUTAGE = Duration.ofSeconds(5);
+  private static final Duration OUTAGE_THRESHOLD = Duration.ofSeconds(5);
 
-  private final OwnAddress own;
+  private final OwnAddress ownAddress;
   private final Supplier<SwarmState> state;
-  private final ManagerConnections links;
+  private final ManagerConnections connections;
   private final @Nullable LocalManager manager;
   private final @Nullable ManagerSearch search;
   private final AddressReport report;
   private volatile boolean confirmed;
   private volatile String refusal = "";
   private volatile boolean closed;
-  private volatile @Nullable Thread round;
-  private long connectedAt = System.nanoTime();
-  private boolean askAll;
-  private String logged = "";
+  private volatile @Nullable Thread worker;
+  private long connectedAtNanos = System.nanoTime();
+  private boolean queryAllManagers;
+  private String lastWarning = "";
 
   AddressExchange(
-      OwnAddress own,
+      OwnAddress ownAddress,
       Supplier<SwarmState> state,
       ControlClient client,
-      ManagerConnections links,
+      ManagerConnections connections,
       @Nullable LocalManager manager) {
-    this.own = own;
+    this.ownAddress = ownAddress;
     this.state = state;
-    this.links = links;
+    this.connections = connections;
     this.manager = manager;
     this.report = new AddressReport(client);
     this.search =
-        manager == null ? null : new ManagerSearch(client, manager.managers(), links.hints());
-    links.tryManagers(own.givenManagers());
+        manager == null ? null : new ManagerSearch(client, manager.managers(), connections.hints());
+    connections.tryManagers(ownAddress.givenManagers());
   }
 
   /** Starts a search or a report in the background if one is due and none is running. */
-  void step() {
-    boolean connected = isConnected();
+  void poll() {
+    boolean connected = isConnectedToLeader();
     if (connected) {
-      connectedAt = System.nanoTime();
+      connectedAtNanos = System.nanoTime();
     }
-    boolean outage = System.nanoTime() - connectedAt > OUTAGE.toNanos();
+    boolean outage = System.nanoTime() - connectedAtNanos > OUTAGE_THRESHOLD.toNanos();
     if (outage) {
       confirmed = false;
     }
-    boolean searches = outage && hasOtherManagers();
-    boolean reports = !confirmed && (connected || own.isToBeTold());
-    Thread last = round;
-    if ((searches || reports) && !closed && (last == null || !last.isAlive())) {
-      round = Thread.ofVirtual().name("address-exchange").start(() -> run(searches, reports));
+    boolean shouldSearch = outage && hasOtherManagers();
+    boolean shouldReport = !confirmed && (connected || ownAddress.hasUnreportedMove());
+    Thread previous = worker;
+    if ((shouldSearch || shouldReport) && !closed && (previous == null || !previous.isAlive())) {
+      worker =
+          Thread.ofVirtual().name("address-exchange").start(() -> run(shouldSearch, shouldReport));
     }
   }
 
-  boolean isConnected() {
+  boolean isConnectedToLeader() {
     return (manager != null && state.get().member())
         ? manager.managers().hasQuorum()
-        : links.trouble().isEmpty() && links.heard().leader() != null;
+        : connections.errorMessage().isEmpty() && connections.lastReceived().leader() != null;
   }
 
   boolean hasOtherManagers() {
     return manager != null && manager.managers().members().size() > 1;
   }
 
-  private void run(boolean searches, boolean reports) {
+  private void run(boolean shouldSearch, boolean shouldReport) {
     try {
-      if (searches && search != null) {
-        search.run(state.get(), managers());
+      if (shouldSearch && search != null) {
+        search.run(state.get(), managerAddresses());
       }
-      if (reports) {
+      if (shouldReport) {
         report(state.get());
       }
     } catch (ControlException | IOException e) {
-      log("could not report this node's address, will retry: " + e.getMessage());
+      warnOnChange("could not report this node's address, will retry: " + e.getMessage());
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void report(SwarmState now) throws InterruptedException, IOException {
-    Moved addresses = Moved.to(now);
+  private void report(SwarmState current) throws InterruptedException, IOException {
+    Moved addresses = Moved.to(current);
     if (manager != null
-        && isConnected()
-        && AddressChangeRoute.isRecorded(manager, now.nodeId(), addresses)) {
+        && isConnectedToLeader()
+        && AddressChangeRoute.isRecorded(manager, current.nodeId(), addresses)) {
       confirm(true);
       return;
     }
-    String leader = links.heard().leader();
-    List<String> asked =
-        leader != null && !askAll
+    String leader = connections.lastReceived().leader();
+    List<String> targets =
+        leader != null && !queryAllManagers
             ? List.of(leader)
-            : Stream.concat(managers().stream(), now.ownControl().stream()).distinct().toList();
-    AddressReport.Answer answer = report.check(addresses, asked);
-    askAll = true;
-    refusal = answer instanceof AddressReport.Refused it && it.isFinal() ? it.message() : "";
-    switch (answer) {
-      case AddressReport.Recorded it -> confirm(now.managers().contains(it.leader()));
+            : Stream.concat(managerAddresses().stream(), current.localControlAddress().stream())
+                .distinct()
+                .toList();
+    AddressReport.Response response = report.check(addresses, targets);
+    queryAllManagers = true;
+    refusal = response instanceof AddressReport.Refused it && it.isFinal() ? it.message() : "";
+    switch (response) {
+      case AddressReport.Recorded it -> confirm(current.managers().contains(it.leader()));
       case AddressReport.Outdated it -> report.send(addresses, List.of(it.leader()));
-      case AddressReport.Refused it -> log(it.message());
+      case AddressReport.Refused it -> warnOnChange(it.message());
       case AddressReport.Unanswered it -> {
         if (!it.older().isEmpty()) {
-          if (own.isToBeTold()) {
+          if (ownAddress.hasUnreportedMove()) {
             report.send(addresses, it.older());
           }
           confirm(false);
@@ -140,48 +143,50 @@ final class AddressExchange implements AutoCloseable {
     if (closed) {
       return; // The files may already belong to the next address change.
     }
-    own.told();
+    ownAddress.markMoveReported();
     refusal = "";
     if (knowsLeader) {
-      own.giveManagers(List.of());
-      links.tryManagers(List.of());
+      ownAddress.setGivenManagers(List.of());
+      connections.tryManagers(List.of());
     }
-    confirmed = own.givenManagers().isEmpty();
-    askAll = !confirmed;
+    confirmed = ownAddress.givenManagers().isEmpty();
+    queryAllManagers = !confirmed;
   }
 
-  private void log(String message) {
-    if (!message.equals(logged)) {
-      logged = message;
+  private void warnOnChange(String message) {
+    if (!message.equals(lastWarning)) {
+      lastWarning = message;
       LOG.warn("{}", message);
     }
   }
 
   /** All known or possible control addresses of managers. */
-  List<String> managers() {
+  List<String> managerAddresses() {
     return Stream.of(
-            Stream.ofNullable(links.heard().leader()),
+            Stream.ofNullable(connections.lastReceived().leader()),
             state.get().managers().stream(),
-            links.hints().all().stream())
+            connections.hints().all().stream())
         .flatMap(each -> each)
         .distinct()
         .toList();
   }
 
   /** Adds operator-supplied manager addresses, which are tried until the leader is found. */
-  void giveManagers(List<String> addresses) throws IOException {
-    own.giveManagers(addresses);
-    links.tryManagers(addresses);
+  void addManagerAddresses(List<String> addresses) throws IOException {
+    ownAddress.setGivenManagers(addresses);
+    connections.tryManagers(addresses);
     confirmed = false;
   }
 
   /** Why the leader would refuse the new addresses; empty if it accepts or does not answer. */
-  Optional<String> refusalOf(SwarmState moved) throws InterruptedException {
-    SwarmState now = state.get();
+  Optional<String> refusalOf(SwarmState newState) throws InterruptedException {
+    SwarmState current = state.get();
     // If this host is a clone of a manager, the original is still at the old address.
-    Stream<String> original = now.isManager() ? Stream.of(now.advertised()) : Stream.empty();
-    List<String> asked = Stream.concat(managers().stream(), original).distinct().toList();
-    return report.decide(Moved.to(moved), asked) instanceof AddressReport.Refused refused
+    Stream<String> original =
+        current.isManager() ? Stream.of(current.advertised()) : Stream.empty();
+    List<String> targets = Stream.concat(managerAddresses().stream(), original).distinct().toList();
+    return report.checkUntilFinal(Moved.to(newState), targets)
+            instanceof AddressReport.Refused refused
         ? Optional.of(refused.message())
         : Optional.empty();
   }
@@ -194,9 +199,9 @@ final class AddressExchange implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    Thread last = round;
-    if (last != null) {
-      last.interrupt();
+    Thread previous = worker;
+    if (previous != null) {
+      previous.interrupt();
     }
   }
 }

@@ -18,55 +18,56 @@ import org.jspecify.annotations.Nullable;
 /** Reports a node's addresses to the leader. The methods block. */
 record AddressReport(ControlClient client) {
   /** Needed because a manager's old address may drop connections instead of refusing them. */
-  private static final Duration ANSWER = Duration.ofSeconds(6);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
 
   /** How long the leader may need to find out whether a session is dead or alive. */
-  private static final Duration DECISION = Duration.ofSeconds(20);
+  private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /** The managers' response about a node's addresses. */
-  sealed interface Answer {}
+  sealed interface Response {}
 
   /** The leader, at the given address, already has the node's addresses. */
-  record Recorded(String leader) implements Answer {}
+  record Recorded(String leader) implements Response {}
 
   /** The leader, at the given address, has other addresses, and would accept the new ones. */
-  record Outdated(String leader) implements Answer {}
+  record Outdated(String leader) implements Response {}
 
   /** Another host has this node's identity; not final while that host may be dead. */
-  record Refused(String message, boolean isFinal) implements Answer {}
+  record Refused(String message, boolean isFinal) implements Response {}
 
   /** No leader responded; {@code older} are the managers too old to support the check. */
-  record Unanswered(List<String> older) implements Answer {}
+  record Unanswered(List<String> older) implements Response {}
 
   /** Queries all the managers in parallel, and returns the leader's response. */
-  Answer check(Moved addresses, List<String> managers) throws InterruptedException {
-    BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+  Response check(Moved addresses, List<String> managers) throws InterruptedException {
+    BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
     for (String manager : managers) {
       var _ =
           client
               .post(
                   ControlClient.address(manager),
-                  AddressChangeRoute.CHECK,
+                  AddressChangeRoute.CHECK_PATH,
                   addresses,
                   Checked.class)
-              .whenComplete((checked, failure) -> answers.add(answer(manager, checked, failure)));
+              .whenComplete(
+                  (checked, failure) -> responses.add(toResponse(manager, checked, failure)));
     }
     List<String> older = new ArrayList<>();
-    long deadline = System.nanoTime() + ANSWER.toNanos();
+    long deadline = System.nanoTime() + RESPONSE_TIMEOUT.toNanos();
     for (int i = 0; i < managers.size(); i++) {
-      Answer answer = answers.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (answer instanceof Unanswered unanswered) {
+      Response response = responses.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (response instanceof Unanswered unanswered) {
         older.addAll(unanswered.older());
-      } else if (answer != null) {
-        return answer;
+      } else if (response != null) {
+        return response;
       }
     }
     return new Unanswered(older);
   }
 
-  private static Answer answer(
+  private static Response toResponse(
       String manager, @Nullable Checked checked, @Nullable Throwable failure) {
     if (checked != null) {
       return checked.recorded() ? new Recorded(manager) : new Outdated(manager);
@@ -84,24 +85,24 @@ record AddressReport(ControlClient client) {
   }
 
   /** Like {@link #check}, but retries for a limited time while a refusal is not final. */
-  Answer decide(Moved addresses, List<String> managers) throws InterruptedException {
-    long deadline = System.nanoTime() + DECISION.toNanos();
-    Answer answer = check(addresses, managers);
-    while (answer instanceof Refused refused
+  Response checkUntilFinal(Moved addresses, List<String> managers) throws InterruptedException {
+    long deadline = System.nanoTime() + DECISION_TIMEOUT.toNanos();
+    Response response = check(addresses, managers);
+    while (response instanceof Refused refused
         && !refused.isFinal()
         && System.nanoTime() - deadline < 0) {
-      Thread.sleep(PAUSE);
-      answer = check(addresses, managers);
+      Thread.sleep(RETRY_DELAY);
+      response = check(addresses, managers);
     }
-    return answer;
+    return response;
   }
 
   /** Sends the addresses to the leader; throws {@link ControlException} if not recorded. */
   void send(Moved addresses, List<String> managers) throws InterruptedException {
     new LeaderRequests(client)
-        .first(
+        .firstResponse(
             managers,
-            to -> client.post(to, AddressChangeRoute.ADDRESS, addresses, Noted.class),
-            LeaderRequests.ASKING);
+            to -> client.post(to, AddressChangeRoute.ADDRESS_PATH, addresses, Noted.class),
+            LeaderRequests.REQUEST_TIMEOUT);
   }
 }

@@ -15,15 +15,15 @@ final class AddressSources {
    * Returns the source of each address.
    *
    * @param advertised the IP address in the request; null if it has none
-   * @param byDefault the daemon's {@code --swarm-default-advertise-addr}
+   * @param defaultAdvertise the daemon's {@code --swarm-default-advertise-addr}
    */
   static Map<AddressUse, AddressSource> of(
-      InterfaceNames names, @Nullable String advertised, @Nullable String byDefault)
-      throws AdvertiseAddress.Unusable {
+      InterfaceNames names, @Nullable String advertised, @Nullable String defaultAdvertise)
+      throws AdvertiseAddress.InvalidAddressException {
     return Map.of(
         AddressUse.ADVERTISED,
         advertised == null
-            ? AdvertiseAddress.source(byDefault)
+            ? AdvertiseAddress.source(defaultAdvertise)
             : AddressSource.given(names.advertise()),
         AddressUse.LISTEN,
         AddressSource.given(names.listen()),

@@ -39,25 +39,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects image cleanup to the swarm: asks the leader what is needed, and logs removals. */
 public final class CleanupConnection implements CleanupSwarm {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final SwarmHost host;
-  private final RequestLog records;
+  private final RequestLog requestLog;
   private final InstantSource clock;
   private final IdSource ids = new IdSource(new SecureRandom());
 
   /** The last manager queried, which is the leader if it responded; it is tried first. */
-  private volatile @Nullable InetSocketAddress asked;
+  private volatile @Nullable InetSocketAddress lastManager;
 
-  CleanupConnection(SwarmHost host, RequestLog records, InstantSource clock) {
+  CleanupConnection(SwarmHost host, RequestLog requestLog, InstantSource clock) {
     this.host = host;
-    this.records = records;
+    this.requestLog = requestLog;
     this.clock = clock;
   }
 
   /** Starts the cleanup, if it is enabled. */
   public static Optional<ImageCleanup> start(
-      DaemonOptions options, SwarmHost host, RequestLog records, InstantSource clock) {
+      DaemonOptions options, SwarmHost host, RequestLog requestLog, InstantSource clock) {
     CleanupSettings settings = CleanupSettings.of(options.settings().all());
     return options
         .containers()
@@ -69,7 +69,7 @@ public final class CleanupConnection implements CleanupSwarm {
                     settings,
                     host.images(),
                     store,
-                    new CleanupConnection(host, records, clock),
+                    new CleanupConnection(host, requestLog, clock),
                     clock));
   }
 
@@ -79,17 +79,17 @@ public final class CleanupConnection implements CleanupSwarm {
   }
 
   @Override
-  public Set<String> needed(List<LocalImage> images, int keep)
+  public Set<String> neededImageIds(List<LocalImage> images, int keep)
       throws IOException, InterruptedException {
     Set<String> needed = new HashSet<>();
-    for (List<LocalImage> some :
-        images.stream().gather(Gatherers.windowFixed(NeededImagesRoute.MOST_IMAGES)).toList()) {
-      needed.addAll(ask(new Question(some, keep)).ids());
+    for (List<LocalImage> batch :
+        images.stream().gather(Gatherers.windowFixed(NeededImagesRoute.MAX_IMAGES)).toList()) {
+      needed.addAll(queryLeader(new Question(batch, keep)).ids());
     }
     return needed;
   }
 
-  private Needed ask(Question question) throws IOException, InterruptedException {
+  private Needed queryLeader(Question query) throws IOException, InterruptedException {
     SwarmNode node =
         host.membership().orElseThrow(() -> new IOException("this node is in no swarm"));
     ControlClient client = node.context().client();
@@ -98,20 +98,20 @@ public final class CleanupConnection implements CleanupSwarm {
                 node.manager().map(_ -> node.state().advertised()).stream(),
                 node.state().managers().stream())
             .distinct()
-            .sorted(Comparator.comparing(each -> !ControlClient.address(each).equals(asked)))
+            .sorted(Comparator.comparing(each -> !ControlClient.address(each).equals(lastManager)))
             .toList();
     try {
       return new LeaderRequests(client)
-          .first(
+          .firstResponse(
               managers,
               to -> {
-                asked = to;
-                return client.post(to, NeededImagesRoute.PATH, question, Needed.class);
+                lastManager = to;
+                return client.post(to, NeededImagesRoute.PATH, query, Needed.class);
               },
-              PATIENCE);
+              REQUEST_TIMEOUT);
     } catch (ControlException e) {
       throw new IOException(
-          e.status() == NeededImagesRoute.HELD
+          e.status() == NeededImagesRoute.NOT_YET_SUPPORTED
               ? "it waits for 'skep upgrade finish'"
               : e.getMessage(),
           e);
@@ -119,7 +119,7 @@ public final class CleanupConnection implements CleanupSwarm {
   }
 
   @Override
-  public void record(PulledImage image, DiskUse disk, Runnable removal) {
+  public void removeAndRecord(PulledImage image, DiskUse disk, Runnable removal) {
     String id = ids.next();
     Instant now = clock.instant();
     // Strip the digests, because users search by name.
@@ -153,12 +153,12 @@ public final class CleanupConnection implements CleanupSwarm {
                     null),
                 null,
                 null);
-    RequestLog.Begun begun = records.begin(withStatus.apply(0));
+    RequestLog.OpenRequest entry = requestLog.begin(withStatus.apply(0));
     try {
       removal.run();
-      begun.end(Optional.of(withStatus.apply(200)));
+      entry.end(Optional.of(withStatus.apply(200)));
     } catch (EngineException e) {
-      begun.end(e.isTemporary() ? Optional.of(withStatus.apply(0)) : Optional.empty());
+      entry.end(e.isTemporary() ? Optional.of(withStatus.apply(0)) : Optional.empty());
       throw e;
     }
   }

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of the daemon's swarm membership.
  *
- * @param in the running node; null if there is none
+ * @param node the running node; null if there is none
  * @param locked the swarm this node is in, if its keys are locked
  * @param joining the status of a join in progress
- * @param between the node's last state while it restarts, as for a role change
+ * @param restarting the node's last state while it restarts, as for a role change
  */
 record DaemonState(
-    @Nullable SwarmNode in,
+    @Nullable SwarmNode node,
     @Nullable LockedSwarm locked,
     @Nullable LocalNodeStatus joining,
-    @Nullable SwarmState between) {
+    @Nullable SwarmState restarting) {
 
   LocalNodeState state() {
     if (locked != null) {
@@ -30,27 +30,27 @@ record DaemonState(
     if (joining != null) {
       return LocalNodeState.PENDING;
     }
-    return in == null && between == null ? LocalNodeState.INACTIVE : LocalNodeState.ACTIVE;
+    return node == null && restarting == null ? LocalNodeState.INACTIVE : LocalNodeState.ACTIVE;
   }
 
   /** Throws an {@link ApiException} with Docker's message if in a swarm or joining one. */
-  void requireOutside() {
+  void requireNotInSwarm() {
     if (state() != LocalNodeState.INACTIVE) {
-      throw new ApiException(503, LocalNodeStatus.INSIDE_WORDS);
+      throw new ApiException(503, LocalNodeStatus.ALREADY_IN_SWARM_ERROR);
     }
   }
 
   /** The stored state of the swarm; null if the node is not in one. */
-  @Nullable SwarmState kept() {
-    if (in != null) {
-      return in.state();
+  @Nullable SwarmState storedState() {
+    if (node != null) {
+      return node.state();
     }
-    return locked != null ? locked.state() : between;
+    return locked != null ? locked.state() : restarting;
   }
 
   LocalNodeStatus localStatus() {
-    if (in != null) {
-      return in.localStatus();
+    if (node != null) {
+      return node.localStatus();
     }
     if (locked != null) {
       return locked.localStatus();
@@ -58,16 +58,16 @@ record DaemonState(
     if (joining != null) {
       return joining;
     }
-    return between == null
-        ? LocalNodeStatus.OUTSIDE
-        : LocalNodeStatus.of(between.nodeId(), between.advertiseAddress());
+    return restarting == null
+        ? LocalNodeStatus.NOT_IN_SWARM
+        : LocalNodeStatus.of(restarting.nodeId(), restarting.advertiseAddress());
   }
 
   /** Returns the format number of the release whose defaults the swarm uses. */
-  int defaults(Path swarm) {
-    if (in != null) {
-      return in.active().map(it -> it.view().current().defaults()).orElseGet(in::defaults);
+  int defaults(Path swarmDir) {
+    if (node != null) {
+      return node.active().map(it -> it.view().current().defaults()).orElseGet(node::defaults);
     }
-    return state() == LocalNodeState.INACTIVE ? Default.NEWEST : new StoredDefaults(swarm).get();
+    return state() == LocalNodeState.INACTIVE ? Default.NEWEST : new StoredDefaults(swarmDir).get();
   }
 }

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param manager null on workers
  * @param connectionError why the node reaches no manager; empty if it does
- * @param notAdded the last refusal to add this new manager to the Raft group
+ * @param raftJoinError the last refusal to add this new manager to the Raft group
  */
 record DockerInfoStatus(
     SwarmState state,
     @Nullable SwarmManager manager,
     Map<String, String> managerIds,
     String connectionError,
-    @Nullable ControlException notAdded,
+    @Nullable ControlException raftJoinError,
     NodeAddress address) {
 
   LocalNodeStatus status() {
@@ -33,50 +33,57 @@ record DockerInfoStatus(
 
   private List<LocalNodeStatus.Manager> managers() {
     return manager != null
-        ? SwarmJoinService.named(manager.system().view())
+        ? SwarmJoinService.managersForInfo(manager.system().view())
         : state.managers().stream()
             .map(each -> new LocalNodeStatus.Manager(managerIds.getOrDefault(each, ""), each))
             .toList();
   }
 
   private String error() {
-    return address.refusal().orElseGet(this::ownError);
+    return address.refusal().orElseGet(this::localError);
   }
 
-  private String ownError() {
+  private String localError() {
     String error =
         manager == null || (!state.member() && !connectionError.isEmpty())
             ? connectionError
-            : unread().or(this::waiting).orElse("");
+            : notLoadedReason().or(this::raftJoinMessage).orElse("");
     // An address error replaces other errors, because it explains them. Only the error that the
     // manager has no data yet is kept, and comes first.
     return addressError()
-        .map(lost -> error.startsWith(LocalNodeStatus.UNREAD_WORDS) ? error + ": " + lost : lost)
+        .map(
+            addressProblem ->
+                error.startsWith(LocalNodeStatus.LOG_UNREAD_ERROR)
+                    ? error + ": " + addressProblem
+                    : addressProblem)
         .orElse(error);
   }
 
   private Optional<String> addressError() {
-    Optional<String> trouble = address.trouble();
+    Optional<String> problem = address.problem();
     if (address.isManagerCutOff()) {
-      String moved =
+      String movedMessage =
           "The swarm does not have a leader, and this manager has moved to "
               + state.advertiseAddress()
               + ": start the managers that are down";
-      return Optional.of(trouble.orElse(moved) + ". " + ManagerHints.ADVICE);
+      return Optional.of(problem.orElse(movedMessage) + ". " + ManagerHints.ADVICE);
     }
     boolean connected = manager != null || connectionError.isEmpty();
-    return trouble.map(lost -> connected ? lost : lost + ". " + ManagerHints.ADVICE);
+    return problem.map(
+        addressProblem -> connected ? addressProblem : addressProblem + ". " + ManagerHints.ADVICE);
   }
 
   /** Why this manager's view has no data of the swarm yet; empty if it has, and on workers. */
-  private Optional<String> unread() {
-    return manager != null && state.member() ? manager.system().unread() : Optional.empty();
+  private Optional<String> notLoadedReason() {
+    return manager != null && state.member()
+        ? manager.system().notLoadedReason()
+        : Optional.empty();
   }
 
   /** Why this new manager has not been added to the Raft group; empty if no attempt has failed. */
-  private Optional<String> waiting() {
-    return state.member() || notAdded == null
+  private Optional<String> raftJoinMessage() {
+    return state.member() || raftJoinError == null
         ? Optional.empty()
-        : Optional.of("this manager is not yet one of the managers: " + notAdded.getMessage());
+        : Optional.of("this manager is not yet one of the managers: " + raftJoinError.getMessage());
   }
 }

@@ -3,7 +3,7 @@ package io.skep.daemon.swarm;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
 import io.skep.api.resource.ErrorResponses;
-import io.skep.daemon.manager.JournalOpening;
+import io.skep.daemon.manager.JournalOpener;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterCommand.StartBranch;
@@ -45,13 +45,13 @@ final class ForceNewCluster {
   private ForceNewCluster() {}
 
   /** Returns the action that restarts a running manager as the only one, with all its data. */
-  static NodeStart.Opening of(SwarmNode manager, NodeDependencies around, Meta meta) {
+  static NodeStart.Starter of(SwarmNode manager, NodeDependencies dependencies, Meta meta) {
     requireEvents(manager);
-    SwarmState state = manager.state().as(NodeRole.MANAGER, true);
+    SwarmState state = manager.state().withRole(NodeRole.MANAGER, true);
     // Remember the last committed event. Forcing also commits later entries, at whose indexes the
     // other managers may have committed different ones.
     long committed = manager.requireManager().system().journal().log().lastIndex();
-    return () -> open(state, manager.context().keys(), around, committed, meta);
+    return () -> open(state, manager.context().keys(), dependencies, committed, meta);
   }
 
   /**
@@ -61,37 +61,42 @@ final class ForceNewCluster {
    */
   private static void requireEvents(SwarmNode manager) {
     ManagerSystem system = manager.requireManager().system();
-    var own = system.view().current().node(manager.state().nodeId());
-    if (!manager.state().member() && own.filter(node -> isManager(node.value())).isEmpty()) {
+    var self = system.view().current().node(manager.state().nodeId());
+    if (!manager.state().member() && self.filter(node -> isManager(node.value())).isEmpty()) {
       throw new ApiException(
           503,
           "this new manager has only a part of the swarm's events: force the new cluster on a"
               + " manager that has been one for longer, or restore a backup");
     }
     Optional<String> obstacle =
-        JournalOpening.unfit(system, manager.context().settings().all())
-            .or(() -> system.unread().filter(why -> !why.equals(LocalNodeStatus.UNREAD_WORDS)));
+        JournalOpener.joinBlocker(system, manager.context().settings().all())
+            .or(
+                () ->
+                    system
+                        .notLoadedReason()
+                        .filter(reason -> !reason.equals(LocalNodeStatus.LOG_UNREAD_ERROR)));
     if (obstacle.isPresent()) {
       throw new ApiException(503, obstacle.get());
     }
   }
 
   private static SwarmNode open(
-      SwarmState state, NodeKeys nodeKeys, NodeDependencies around, long committed, Meta meta)
+      SwarmState state, NodeKeys nodeKeys, NodeDependencies dependencies, long committed, Meta meta)
       throws IOException {
-    SwarmNode alone = new SwarmNode(state, nodeKeys, around, GroupConfig.Start.FORCE_NEW_GROUP);
+    SwarmNode soleManager =
+        new SwarmNode(state, nodeKeys, dependencies, GroupConfig.Start.FORCE_NEW_GROUP);
     try {
-      alone.stateFile().write();
-      ManagerSystem system = alone.requireManager().system();
-      system.awaitLed(NodeStart.FOUNDING);
+      soleManager.stateFile().write();
+      ManagerSystem system = soleManager.requireManager().system();
+      system.awaitLeadership(NodeStart.BOOTSTRAP_TIMEOUT);
       startBranch(system, committed, meta);
-      doubtVolumes(system, meta);
+      markVolumesUncertain(system, meta);
       recordMembership(state, system, meta);
-      ManagerSystem.await(demoteOthers(state, system, meta), NodeStart.FOUNDING);
-      alone.begin();
-      return alone;
+      ManagerSystem.await(demoteOthers(state, system, meta), NodeStart.BOOTSTRAP_TIMEOUT);
+      soleManager.start();
+      return soleManager;
     } catch (IOException | RuntimeException e) {
-      alone.close();
+      soleManager.close();
       throw e;
     }
   }
@@ -104,11 +109,11 @@ final class ForceNewCluster {
             .commands()
             .cluster(new StartBranch(branch), meta)
             .thenAccept(ErrorResponses::requireDone),
-        NodeStart.FOUNDING);
+        NodeStart.BOOTSTRAP_TIMEOUT);
   }
 
   /** Marks cluster volumes as possibly in use elsewhere; the lost managers may have moved them. */
-  private static void doubtVolumes(ManagerSystem system, Meta meta) {
+  private static void markVolumesUncertain(ManagerSystem system, Meta meta) {
     SwarmView view = system.view().current();
     view.shared()
         .volumes()
@@ -120,26 +125,28 @@ final class ForceNewCluster {
                         .commands()
                         .volume(
                             id,
-                            new VolumeCommand.DoubtVolume(Volumes.suspects(view, entry.value())),
+                            new VolumeCommand.DoubtVolume(
+                                Volumes.possiblyAttachedHosts(view, entry.value())),
                             meta),
-                    NodeStart.FOUNDING));
+                    NodeStart.BOOTSTRAP_TIMEOUT));
   }
 
   /** Records this node as a manager, even if its promotion or demotion was in progress. */
   private static void recordMembership(SwarmState state, ManagerSystem system, Meta meta) {
-    Node own = system.view().current().node(state.nodeId()).orElseThrow().value();
-    List<NodeCommand> missing = new ArrayList<>();
-    if (!isManager(own)) {
-      missing.add(new UpdateNode(own.spec().withRole(NodeRole.MANAGER), own.revision()));
+    Node self = system.view().current().node(state.nodeId()).orElseThrow().value();
+    List<NodeCommand> commands = new ArrayList<>();
+    if (!isManager(self)) {
+      commands.add(new UpdateNode(self.spec().withRole(NodeRole.MANAGER), self.revision()));
     }
-    if (own.managerStatus() == null) {
-      missing.add(
+    if (self.managerStatus() == null) {
+      commands.add(
           new SetManagerStatus(
               new ManagerStatus(true, Reachability.REACHABLE, state.advertised())));
     }
-    for (NodeCommand command : missing) {
+    for (NodeCommand command : commands) {
       var result = system.commands().node(state.nodeId(), command, meta);
-      ManagerSystem.await(result.thenAccept(ErrorResponses::requireDone), NodeStart.FOUNDING);
+      ManagerSystem.await(
+          result.thenAccept(ErrorResponses::requireDone), NodeStart.BOOTSTRAP_TIMEOUT);
     }
   }
 
@@ -149,7 +156,7 @@ final class ForceNewCluster {
 
   private static CompletableFuture<?> demoteOthers(
       SwarmState state, ManagerSystem system, Meta meta) {
-    CompletableFuture<?> all = CompletableFuture.completedFuture(null);
+    CompletableFuture<?> demotions = CompletableFuture.completedFuture(null);
     Meta cause =
         new Meta(
             meta.time(),
@@ -163,9 +170,9 @@ final class ForceNewCluster {
       }
       NodeSpec spec = node.spec();
       NodeSpec worker = spec.withRole(NodeRole.WORKER);
-      all =
+      demotions =
           CompletableFuture.allOf(
-              all,
+              demotions,
               system
                   .commands()
                   .node(each.getKey(), new SetManagerStatus(null), cause)
@@ -176,6 +183,6 @@ final class ForceNewCluster {
                               .node(each.getKey(), new UpdateNode(worker, node.revision()), cause))
                   .toCompletableFuture());
     }
-    return all;
+    return demotions;
   }
 }

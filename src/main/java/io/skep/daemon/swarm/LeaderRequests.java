@@ -22,19 +22,19 @@ import org.slf4j.LoggerFactory;
 /** Sends requests to the leader by trying the managers in turn. The methods block. */
 record LeaderRequests(ControlClient client) {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderRequests.class);
-  static final Duration ASKING = Duration.ofSeconds(30);
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
   /** Returns the given and any other known manager addresses, the leader's first if known. */
-  List<String> leadersFirst(List<String> managers) throws InterruptedException {
+  List<String> withLeaderFirst(List<String> managers) throws InterruptedException {
     Set<String> all = new LinkedHashSet<>();
     try {
       ManagerAddress[] known =
-          first(
+          firstResponse(
               managers,
               to -> client.get(to, "/control/v1/managers", ManagerAddress[].class),
-              ASKING);
+              REQUEST_TIMEOUT);
       for (ManagerAddress each : known) {
         if (each.leader()) {
           all.add(each.address());
@@ -43,15 +43,15 @@ record LeaderRequests(ControlClient client) {
       for (ManagerAddress each : known) {
         all.add(each.address());
       }
-    } catch (ControlException nobodyTells) {
-      LOG.info("no manager returned the leader's address: {}", nobodyTells.getMessage());
+    } catch (ControlException failure) {
+      LOG.info("no manager returned the leader's address: {}", failure.getMessage());
     }
     all.addAll(managers);
     return new ArrayList<>(all);
   }
 
   interface ManagerRequest<T> {
-    CompletionStage<T> ask(InetSocketAddress manager);
+    CompletionStage<T> send(InetSocketAddress manager);
   }
 
   /**
@@ -59,49 +59,51 @@ record LeaderRequests(ControlClient client) {
    *
    * @throws ControlException if all fail, or one fails with an error that would apply to all
    */
-  <T> T first(List<String> managers, ManagerRequest<T> question, Duration limit)
+  <T> T firstResponse(List<String> managers, ManagerRequest<T> request, Duration timeout)
       throws InterruptedException {
-    ControlException last = new ControlException(503, "no manager is known");
-    boolean heard = false; // any error other than "not the leader"
+    ControlException lastError = new ControlException(503, "no manager is known");
+    boolean sawRealError = false; // any error other than "not the leader"
     for (String manager : managers) {
       try {
-        return question
-            .ask(ControlClient.address(manager))
+        return request
+            .send(ControlClient.address(manager))
             .toCompletableFuture()
-            .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       } catch (ExecutionException | CompletionException e) {
         Throwable cause = e.getCause();
-        ControlException said =
+        ControlException error =
             cause instanceof ControlException refused
                 ? refused
                 : new ControlException(503, manager + ": " + cause);
-        last = said.status() == ForwardedRequest.NOT_HERE && heard ? last : said;
-        heard |= said.status() != ForwardedRequest.NOT_HERE;
-        if (isFinal(last.status())) {
-          throw last; // from the leader, so other managers cannot help
+        lastError =
+            error.status() == ForwardedRequest.NOT_LEADER && sawRealError ? lastError : error;
+        sawRealError |= error.status() != ForwardedRequest.NOT_LEADER;
+        if (isFinal(lastError.status())) {
+          throw lastError; // from the leader, so other managers cannot help
         }
       } catch (TimeoutException e) {
-        last = new ControlException(503, manager + ": no answer within " + limit);
+        lastError = new ControlException(503, manager + ": no answer within " + timeout);
       }
     }
-    throw last;
+    throw lastError;
   }
 
   interface Attempt<T> {
-    T make() throws InterruptedException;
+    T run() throws InterruptedException;
   }
 
   /** Retries an attempt while it fails because there is no leader, until the timeout. */
-  static <T> T duringElection(Attempt<T> attempt, Duration limit) throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
+  static <T> T retryDuringElection(Attempt<T> attempt, Duration timeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       try {
-        return attempt.make();
+        return attempt.run();
       } catch (ControlException e) {
-        if (e.status() != ForwardedRequest.NOT_HERE || System.nanoTime() - end >= 0) {
+        if (e.status() != ForwardedRequest.NOT_LEADER || System.nanoTime() - deadline >= 0) {
           throw e;
         }
-        Thread.sleep(PAUSE);
+        Thread.sleep(RETRY_DELAY);
       }
     }
   }

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Optional;
 
 /** A swarm whose key store is locked until an operator provides the unlock key. */
-record LockedSwarm(SwarmState state, Path folder) {
+record LockedSwarm(SwarmState state, Path directory) {
   LocalNodeStatus localStatus() {
     return new LocalNodeStatus(
-        Optional.empty(), state.advertiseAddress(), LocalNodeStatus.LOCKED_WORDS, List.of());
+        Optional.empty(), state.advertiseAddress(), LocalNodeStatus.LOCKED_ERROR, List.of());
   }
 
   /** Throws an {@link ApiException} with Docker's message if the key is wrong. */
-  NodeKeys open(UnlockKey key) {
+  NodeKeys unlock(UnlockKey key) {
     try {
-      return NodeKeys.unlock(folder, key);
-    } catch (PkiException wrong) {
-      throw new ApiException(401, String.valueOf(wrong.getMessage()));
+      return NodeKeys.unlock(directory, key);
+    } catch (PkiException wrongKey) {
+      throw new ApiException(401, String.valueOf(wrongKey.getMessage()));
     }
   }
 }

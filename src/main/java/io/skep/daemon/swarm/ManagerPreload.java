@@ -9,7 +9,7 @@ final class ManagerPreload {
   private ManagerPreload() {}
 
   /** Initializes them in the background, in the order in which a starting manager needs them. */
-  static void begin() {
+  static void start() {
     Thread.ofPlatform()
         .daemon()
         .name("skep-preload")

@@ -21,38 +21,42 @@ import java.util.stream.Stream;
  * others, so one manager that is known to all is enough.
  */
 final class ManagerSearch {
-  private static final Duration ANSWER = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   /** The maximum number of addresses to try that were learned from other managers. */
-  private static final int MOST_OTHERS = 32;
+  private static final int MAX_LEARNED_ADDRESSES = 32;
 
   private final ControlClient client;
-  private final Managers group;
+  private final Managers raftGroup;
   private final ManagerHints hints;
-  private List<String> others = List.of();
+  private List<String> learnedAddresses = List.of();
 
-  ManagerSearch(ControlClient client, Managers group, ManagerHints hints) {
+  ManagerSearch(ControlClient client, Managers raftGroup, ManagerHints hints) {
     this.client = client;
-    this.group = group;
+    this.raftGroup = raftGroup;
     this.hints = hints;
   }
 
   /** Queries the given addresses, and redirects Raft to the managers that respond. Blocks. */
   void run(SwarmState self, List<String> known) {
     List<Found> found =
-        Stream.concat(known.stream(), others.stream())
+        Stream.concat(known.stream(), learnedAddresses.stream())
             .distinct()
             .filter(address -> !address.equals(self.advertised()))
-            .map(address -> ask(address, self))
+            .map(address -> query(address, self))
             .toList()
             .stream()
-            .flatMap(answer -> answer.join().stream())
+            .flatMap(response -> response.join().stream())
             .toList();
-    others =
-        found.stream().flatMap(it -> it.others().stream()).distinct().limit(MOST_OTHERS).toList();
-    for (Found manager : choose(group.members(), self.nodeId(), found)) {
+    learnedAddresses =
+        found.stream()
+            .flatMap(it -> it.others().stream())
+            .distinct()
+            .limit(MAX_LEARNED_ADDRESSES)
+            .toList();
+    for (Found manager : choose(raftGroup.members(), self.nodeId(), found)) {
       hints.announce(new NodeId(manager.node()), manager.control());
-      group.redirect(manager.node(), manager.raft());
+      raftGroup.redirect(manager.node(), manager.raft());
     }
   }
 
@@ -60,25 +64,29 @@ final class ManagerSearch {
    * Picks one response for each other member. A response from the address known to the Raft group
    * wins, because a second host with the same identity is a clone.
    */
-  static List<Found> choose(List<Managers.Manager> members, NodeId self, List<Found> answers) {
+  static List<Found> choose(List<Managers.Manager> members, NodeId self, List<Found> responses) {
     return members.stream()
         .filter(member -> !member.id().equals(self.value()))
         .flatMap(
             member ->
-                answers.stream()
-                    .filter(answer -> answer.node().equals(member.id()))
-                    .min(Comparator.comparing(answer -> !answer.raft().equals(member.address())))
+                responses.stream()
+                    .filter(response -> response.node().equals(member.id()))
+                    .min(
+                        Comparator.comparing(response -> !response.raft().equals(member.address())))
                     .stream())
         .toList();
   }
 
-  private CompletableFuture<List<Found>> ask(String address, SwarmState self) {
+  private CompletableFuture<List<Found>> query(String address, SwarmState self) {
     return client
         .post(
-            ControlClient.address(address), ManagerSearchRoute.SEARCH, Moved.to(self), Found.class)
+            ControlClient.address(address),
+            ManagerSearchRoute.SEARCH_PATH,
+            Moved.to(self),
+            Found.class)
         .toCompletableFuture()
         .thenApply(List::of)
-        .completeOnTimeout(List.of(), ANSWER.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(List.of(), RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(unanswered -> List.of());
   }
 }

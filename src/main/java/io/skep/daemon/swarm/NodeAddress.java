@@ -28,31 +28,31 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeAddress implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAddress.class);
-  private static final Duration PERIOD = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-  private final OwnAddress own;
-  private final SwarmStateFile file;
+  private final OwnAddress ownAddress;
+  private final SwarmStateFile stateFile;
 
   /** Whether the ports were opened while an address was missing, and so are bound elsewhere. */
-  private final boolean openedElsewhere;
+  private final boolean boundToFallback;
 
   private volatile @Nullable AddressExchange exchange;
-  private volatile @Nullable Thread watch;
-  private volatile Optional<String> followRefusal = Optional.empty();
-  private volatile String logged = "";
-  private volatile boolean isFollowFailureLogged;
+  private volatile @Nullable Thread watchThread;
+  private volatile Optional<String> changeRefusal = Optional.empty();
+  private volatile String lastWarning = "";
+  private volatile boolean isStoreFailureLogged;
 
   /** Must be created before the node opens its ports. */
-  NodeAddress(Path folder, SwarmStateFile file) {
-    this.own = new OwnAddress(folder);
-    this.file = file;
-    this.openedElsewhere = !own.missing(file.now()).isEmpty();
+  NodeAddress(Path directory, SwarmStateFile stateFile) {
+    this.ownAddress = new OwnAddress(directory);
+    this.stateFile = stateFile;
+    this.boundToFallback = !ownAddress.missing(stateFile.current()).isEmpty();
   }
 
   /** Starts to exchange addresses with the managers; {@code manager} is null on workers. */
-  void begin(ControlClient client, ManagerConnections links, @Nullable LocalManager manager) {
-    own.note(file.now());
-    exchange = new AddressExchange(own, file::now, client, links, manager);
+  void start(ControlClient client, ManagerConnections connections, @Nullable LocalManager manager) {
+    ownAddress.recordLocalAddresses(stateFile.current());
+    exchange = new AddressExchange(ownAddress, stateFile::current, client, connections, manager);
   }
 
   private AddressExchange exchange() {
@@ -65,32 +65,32 @@ final class NodeAddress implements AutoCloseable {
    * @param restart receives the state to restart the node with; called repeatedly until closed
    */
   void watch(Consumer<SwarmState> restart) {
-    watch = Thread.ofVirtual().name("address-watch").start(() -> keepWatching(restart));
+    watchThread = Thread.ofVirtual().name("address-watch").start(() -> keepWatching(restart));
   }
 
   private void keepWatching(Consumer<SwarmState> restart) {
-    long completeAt = System.nanoTime();
-    boolean wasComplete = !openedElsewhere;
+    long lastPresentNanos = System.nanoTime();
+    boolean wasPresent = !boundToFallback;
     try {
       while (true) {
-        exchange().step();
-        SwarmState now = file.now();
-        Optional<String> trouble = own.trouble(now);
-        if (wasComplete) {
-          completeAt = System.nanoTime();
+        exchange().poll();
+        SwarmState current = stateFile.current();
+        Optional<String> problem = ownAddress.problem(current);
+        if (wasPresent) {
+          lastPresentNanos = System.nanoTime();
         }
-        wasComplete = trouble.isEmpty();
-        if (trouble.isPresent()) {
-          log(trouble.get());
+        wasPresent = problem.isEmpty();
+        if (problem.isPresent()) {
+          warnOnChange(problem.get());
           Optional<SwarmState> next =
-              replacement(now, Duration.ofNanos(System.nanoTime() - completeAt));
-          if (next.isPresent() && mayFollow(next.get())) {
+              findReplacement(current, Duration.ofNanos(System.nanoTime() - lastPresentNanos));
+          if (next.isPresent() && mayAdopt(next.get())) {
             restart.accept(next.get());
           }
-        } else if (openedElsewhere) {
-          restart.accept(now);
+        } else if (boundToFallback) {
+          restart.accept(current);
         }
-        Thread.sleep(PERIOD);
+        Thread.sleep(POLL_INTERVAL);
       }
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
@@ -101,18 +101,21 @@ final class NodeAddress implements AutoCloseable {
    * Whether to adopt new addresses. A manager that may be a clone asks the leader first, because a
    * clone of the only manager would accept its own report.
    */
-  private boolean mayFollow(SwarmState next) throws InterruptedException {
-    followRefusal =
-        next.isManager() && mayBeCopy(file.now()) ? exchange().refusalOf(next) : Optional.empty();
-    return followRefusal.isEmpty();
+  private boolean mayAdopt(SwarmState next) throws InterruptedException {
+    changeRefusal =
+        next.isManager() && mayBeClone(stateFile.current())
+            ? exchange().refusalOf(next)
+            : Optional.empty();
+    return changeRefusal.isEmpty();
   }
 
-  private Optional<SwarmState> replacement(SwarmState now, Duration missing) {
+  private Optional<SwarmState> findReplacement(SwarmState current, Duration missingFor) {
     try {
-      return Optional.of(own.followed(now, missing, () -> routed(now)))
-          .filter(it -> !it.equals(now));
+      return Optional.of(
+              ownAddress.withReplacements(current, missingFor, () -> findSourceAddress(current)))
+          .filter(it -> !it.equals(current));
     } catch (IOException e) {
-      log("could not read this host's addresses: " + e.getMessage());
+      warnOnChange("could not read this host's addresses: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -122,29 +125,29 @@ final class NodeAddress implements AutoCloseable {
    * while a VPN is down the default route leads to every address. A sole manager has nobody to
    * connect to, and uses the route.
    */
-  private Optional<InetAddress> routed(SwarmState now) {
-    return now.isManager() && !exchange().hasOtherManagers()
-        ? SourceAddress.routedTo(ControlClient.address(now.advertised()))
-        : exchange().managers().stream()
-            .flatMap(each -> SourceAddress.connectedTo(ControlClient.address(each)).stream())
+  private Optional<InetAddress> findSourceAddress(SwarmState current) {
+    return current.isManager() && !exchange().hasOtherManagers()
+        ? SourceAddress.findByRoute(ControlClient.address(current.advertised()))
+        : exchange().managerAddresses().stream()
+            .flatMap(each -> SourceAddress.findByConnecting(ControlClient.address(each)).stream())
             .findFirst();
   }
 
-  private void log(String message) {
-    if (!message.equals(logged)) {
-      logged = message;
+  private void warnOnChange(String message) {
+    if (!message.equals(lastWarning)) {
+      lastWarning = message;
       LOG.warn("{}", message);
     }
   }
 
-  /** Stores the addresses that {@link #watch} has found; returns whether that succeeded. */
-  boolean follow(SwarmState found) {
+  /** Stores the addresses that {@link #watchThread} has found; returns whether that succeeded. */
+  boolean adopt(SwarmState found) {
     try {
       store(found);
       return true;
     } catch (IOException e) {
-      if (!isFollowFailureLogged) {
-        isFollowFailureLogged = true;
+      if (!isStoreFailureLogged) {
+        isStoreFailureLogged = true;
         LOG.warn("could not store this node's new address, will retry: {}", e.getMessage());
       }
       return false;
@@ -158,57 +161,59 @@ final class NodeAddress implements AutoCloseable {
    * @throws ApiException if another host has this node's identity
    */
   boolean move(NodeMove request)
-      throws IOException, AdvertiseAddress.Unusable, InterruptedException {
+      throws IOException, AdvertiseAddress.InvalidAddressException, InterruptedException {
     AddressMove move = AddressMove.of(request.address(), request.dataPath());
-    SwarmState now = file.now();
-    SwarmState next = move.applyTo(now);
+    SwarmState current = stateFile.current();
+    SwarmState next = move.applyTo(current);
     if (!request.managers().isEmpty()) {
-      exchange().giveManagers(request.managers());
+      exchange().addManagerAddresses(request.managers());
     }
     Optional<String> refusal =
-        request.address() != null && mayBeCopy(now) ? exchange().refusalOf(next) : Optional.empty();
+        request.address() != null && mayBeClone(current)
+            ? exchange().refusalOf(next)
+            : Optional.empty();
     if (refusal.isPresent()) {
       throw new ApiException(409, refusal.get());
     }
-    own.choose(move.sources(next));
+    ownAddress.recordSources(move.sources(next));
     boolean changed = store(next);
-    own.note(next);
+    ownAddress.recordLocalAddresses(next);
     return changed;
   }
 
   /** Whether this host may be a clone of the node. One that has its address and leader is not. */
-  private boolean mayBeCopy(SwarmState now) {
-    return own.missing(now).contains(AddressUse.ADVERTISED)
+  private boolean mayBeClone(SwarmState current) {
+    return ownAddress.missing(current).contains(AddressUse.ADVERTISED)
         || refusal().isPresent()
-        || (!now.isManager() && !exchange().isConnected());
+        || (!current.isManager() && !exchange().isConnectedToLeader());
   }
 
   private boolean store(SwarmState next) throws IOException {
-    SwarmState before = file.now();
-    if (before.withAddressesOf(next).equals(before)) {
+    SwarmState previous = stateFile.current();
+    if (previous.withAddressesOf(next).equals(previous)) {
       return false;
     }
-    own.moved();
-    file.change(now -> now.withAddressesOf(next));
+    ownAddress.markMoved();
+    stateFile.change(current -> current.withAddressesOf(next));
     LOG.info(
         "this node advertises {} (was {}), listens on {}, and has the data path address {}",
         next.advertiseAddress(),
-        before.advertiseAddress(),
+        previous.advertiseAddress(),
         next.listenAddress(),
         Objects.requireNonNullElse(next.dataPathAddress(), next.advertiseAddress()));
     return true;
   }
 
   /** Why other nodes cannot reach this one, with a remedy; empty if the addresses are fine. */
-  Optional<String> trouble() {
-    return own.trouble(file.now());
+  Optional<String> problem() {
+    return ownAddress.problem(stateFile.current());
   }
 
   /** Why the leader refuses this node's addresses; empty if it does not. */
   Optional<String> refusal() {
     return Optional.ofNullable(exchange)
         .flatMap(AddressExchange::refusal)
-        .or(() -> followRefusal.filter(_ -> trouble().isPresent()));
+        .or(() -> changeRefusal.filter(_ -> problem().isPresent()));
   }
 
   /** Whether this is one of several managers, has no leader, and has a new or lost address. */
@@ -216,13 +221,13 @@ final class NodeAddress implements AutoCloseable {
     AddressExchange running = exchange;
     return running != null
         && running.hasOtherManagers()
-        && !running.isConnected()
-        && (own.isToBeTold() || trouble().isPresent());
+        && !running.isConnectedToLeader()
+        && (ownAddress.hasUnreportedMove() || problem().isPresent());
   }
 
   @Override
   public void close() {
-    Optional.ofNullable(watch).ifPresent(Thread::interrupt);
+    Optional.ofNullable(watchThread).ifPresent(Thread::interrupt);
     Optional.ofNullable(exchange).ifPresent(AddressExchange::close);
   }
 }

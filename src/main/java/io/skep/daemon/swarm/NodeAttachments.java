@@ -30,10 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Attaches this node's non-task containers to swarm networks, by requests to the leader. */
-final class NodeAttachments implements ContainerAttachments, ContainerNetworks.PlainContainers {
+final class NodeAttachments implements ContainerAttachments, ContainerNetworks.ContainerReporter {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAttachments.class);
-  private static final Executor THREADS = task -> Thread.ofVirtual().name("attachment").start(task);
-  private static final Duration ELECTION = Duration.ofSeconds(10);
+  private static final Executor VIRTUAL_THREADS =
+      task -> Thread.ofVirtual().name("attachment").start(task);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
   private final LeaderRequests requests;
   private final Supplier<SwarmState> state;
@@ -51,67 +52,70 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
     this.networks = networks;
   }
 
-  private interface Asked<T> {
-    T ask() throws InterruptedException;
+  private interface BlockingCall<T> {
+    T call() throws InterruptedException;
   }
 
-  private static <T> CompletionStage<T> async(Asked<T> question) {
+  private static <T> CompletionStage<T> async(BlockingCall<T> call) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return question.ask();
+            return call.call();
           } catch (ControlException e) {
             throw new ApiException(e.status(), String.valueOf(e.getMessage()));
           } catch (EngineException e) {
-            throw new ApiException(500, e.words());
+            throw new ApiException(500, e.message());
           } catch (InterruptedException e) {
             throw new ApiException(503, "this node is leaving its swarm");
           }
         },
-        THREADS);
+        VIRTUAL_THREADS);
   }
 
   @Override
-  public CompletionStage<Place> attach(
+  public CompletionStage<Allocation> attach(
       String container,
       String name,
       String network,
       List<String> aliases,
       @Nullable String address) {
-    Attach wanted = new Attach(container, name, network, aliases, address);
+    Attach request = new Attach(container, name, network, aliases, address);
     return async(
         () -> {
-          String trouble = networks.trouble().orElse("");
-          if (!trouble.isEmpty() || !(engine instanceof NetworkEngine here)) {
+          String error = networks.unavailableReason().orElse("");
+          if (!error.isEmpty() || !(engine instanceof NetworkEngine networkEngine)) {
             throw new ApiException(
-                501, "network " + network + " cannot be reached from this node: " + trouble);
+                501, "network " + network + " cannot be reached from this node: " + error);
           }
           OverlayAttachment attachment =
-              LeaderRequests.duringElection(
-                  () -> ask(ContainerAttachmentRoute.ATTACH, wanted, OverlayAttachment.class),
-                  ELECTION);
+              LeaderRequests.retryDuringElection(
+                  () ->
+                      sendToLeader(
+                          ContainerAttachmentRoute.ATTACH_PATH, request, OverlayAttachment.class),
+                  ELECTION_TIMEOUT);
           try {
-            Optional<String> obstacle = networks.obstacle(attachment.network());
+            Optional<String> obstacle = networks.unsupportedReason(attachment.network());
             if (obstacle.isPresent()) {
               throw new ApiException(501, obstacle.get());
             }
-            EngineOverlay overlay = here.ensure(attachment.network());
-            networks.settle(attachment);
-            return new Place(attachment, overlay);
+            EngineOverlay overlay = networkEngine.ensureOverlay(attachment.network());
+            networks.awaitApplied(attachment);
+            return new Allocation(attachment, overlay);
           } catch (ApiException | EngineException e) {
-            Detach unused = new Detach(container, attachment.network().id());
-            ask(ContainerAttachmentRoute.DETACH, unused, Detached.class);
+            Detach rollback = new Detach(container, attachment.network().id());
+            sendToLeader(ContainerAttachmentRoute.DETACH_PATH, rollback, Detached.class);
             throw e;
           }
         });
   }
 
   @Override
-  public CompletionStage<Void> rewired(String container) {
+  public CompletionStage<Void> onNetworksChanged(String container) {
     return async(
             () -> {
-              if (engine instanceof NetworkEngine here && here.alignGateway(container)) {
-                settle(container);
+              if (engine instanceof NetworkEngine networkEngine
+                  && networkEngine.reconcileGateway(container)) {
+                updateNetworks(container);
               }
               return true;
             })
@@ -119,7 +123,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
   }
 
   @Override
-  public CompletionStage<Void> starting(String container) {
+  public CompletionStage<Void> prepareStart(String container) {
     return async(
             () -> {
               beforeStart(container);
@@ -141,18 +145,18 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
   }
 
   /** Only logs a failure, because the container's networks have already been changed. */
-  private void settle(String container) {
+  private void updateNetworks(String container) {
     try {
-      networks.settle();
+      networks.awaitApplied();
     } catch (EngineException e) {
-      LOG.warn("container {}: {}", container, e.words());
+      LOG.warn("container {}: {}", container, e.message());
     }
   }
 
   @Override
   public CompletionStage<Void> detach(String container, String networkId) {
-    Detach gone = new Detach(container, networkId);
-    return async(() -> ask(ContainerAttachmentRoute.DETACH, gone, Detached.class))
+    Detach request = new Detach(container, networkId);
+    return async(() -> sendToLeader(ContainerAttachmentRoute.DETACH_PATH, request, Detached.class))
         .thenAccept(done -> {});
   }
 
@@ -163,27 +167,30 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
 
   @Override
   public void changed(String container, String network, ObservedContainer observed) {
-    Observe seen = new Observe(container, network, observed);
-    logFailure(container, async(() -> ask(ContainerAttachmentRoute.OBSERVE, seen, Observed.class)));
+    Observe request = new Observe(container, network, observed);
+    logFailure(
+        container,
+        async(() -> sendToLeader(ContainerAttachmentRoute.OBSERVE_PATH, request, Observed.class)));
   }
 
   private static void logFailure(String container, CompletionStage<?> report) {
     report.exceptionally(
-        notNow -> {
-          LOG.debug("the managers lack news of container {}", container, notNow);
+        failure -> {
+          LOG.debug("the managers lack news of container {}", container, failure);
           return null;
         });
   }
 
-  private <T> T ask(String path, Object body, Class<T> answer) throws InterruptedException {
-    SwarmState now = state.get();
-    List<String> managers = new ArrayList<>(now.managers());
-    if (now.isManager()) {
-      managers.add(now.advertised()); // this node may be the leader
+  private <T> T sendToLeader(String path, Object body, Class<T> responseType)
+      throws InterruptedException {
+    SwarmState current = state.get();
+    List<String> managers = new ArrayList<>(current.managers());
+    if (current.isManager()) {
+      managers.add(current.advertised()); // this node may be the leader
     }
-    return requests.first(
-        requests.leadersFirst(managers),
-        to -> requests.client().post(to, path, body, answer),
-        LeaderRequests.ASKING);
+    return requests.firstResponse(
+        requests.withLeaderFirst(managers),
+        to -> requests.client().post(to, path, body, responseType),
+        LeaderRequests.REQUEST_TIMEOUT);
   }
 }

@@ -16,24 +16,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The components of the daemon that a {@link SwarmNode} uses, and that outlive it.
  *
- * @param folder the swarm's data directory
- * @param outside the daemon's services for the leader's control loops
- * @param renewed receives the role in this node's certificate after each renewal
+ * @param directory the swarm's data directory
+ * @param leaderDependencies the daemon's services for the leader's control loops
+ * @param onRenewed receives the role in this node's certificate after each renewal
  */
 record NodeDependencies(
     DaemonOptions options,
-    Path folder,
+    Path directory,
     InstantSource clock,
     ForwardedApi api,
-    Duties.Outside outside,
+    Duties.DaemonContext leaderDependencies,
     @Nullable ApiSockets sockets,
     NodeImages images,
     NodeLogins logins,
     BackupWatch backups,
-    Consumer<NodeRole> renewed) {
+    Consumer<NodeRole> onRenewed) {
 
   /** The directory in which {@code skep migrate} keeps its data for a return to Docker Swarm. */
-  Path migration() {
-    return folder.resolveSibling("migration");
+  Path migrationDirectory() {
+    return directory.resolveSibling("migration");
   }
 }

@@ -49,14 +49,15 @@ final class NodeEnrollment {
 
   /** Advertises the given address, or else the local one that leads to the first manager. */
   static NodeEnrollment of(SwarmJoin request, @Nullable String defaultAdvertise)
-      throws AdvertiseAddress.Unusable {
+      throws AdvertiseAddress.InvalidAddressException {
     AdvertiseAddress.HostPort listen =
         new AdvertiseAddress.HostPort(request.listenHost(), request.listenPort());
     String given = request.advertiseHost() == null ? defaultAdvertise : request.advertiseHost();
     AdvertiseAddress.HostPort advertise =
         given != null && !given.isEmpty()
             ? AdvertiseAddress.advertise(given, null, listen)
-            : new AdvertiseAddress.HostPort(towards(request.managers().getFirst()), listen.port());
+            : new AdvertiseAddress.HostPort(
+                sourceAddressFor(request.managers().getFirst()), listen.port());
     int port = request.advertiseHost() == null ? listen.port() : request.advertisePort();
     return new NodeEnrollment(
         request,
@@ -66,13 +67,14 @@ final class NodeEnrollment {
   }
 
   /** The local address used for connections to a manager. Sends no packet. */
-  private static String towards(String manager) throws AdvertiseAddress.Unusable {
+  private static String sourceAddressFor(String manager)
+      throws AdvertiseAddress.InvalidAddressException {
     try {
       InetSocketAddress to = ControlClient.address(manager);
       return AddressText.withoutZone(
-          SourceAddress.towards(to.getHostString(), to.getPort()).getHostAddress());
+          SourceAddress.byRoute(to.getHostString(), to.getPort()).getHostAddress());
     } catch (SocketException | IllegalArgumentException e) {
-      throw new AdvertiseAddress.Unusable(
+      throw new AdvertiseAddress.InvalidAddressException(
           "could not find this machine's address towards "
               + manager
               + ": "
@@ -95,7 +97,7 @@ final class NodeEnrollment {
     NodeDescription description;
     try {
       description = engine.describe().withRelease(Release.CURRENT);
-    } catch (EngineException notNow) {
+    } catch (EngineException unavailable) {
       description = null;
     }
     return new Applicant(
@@ -107,18 +109,18 @@ final class NodeEnrollment {
   }
 
   /** Stores the node's credentials and addresses, and returns its initial state. */
-  SwarmState keep(JoinedNode joinedNode, Path folder) throws IOException {
-    Files.createDirectories(folder);
-    new OwnAddress(folder).choose(sources);
-    NodeKeys nodeKeys = NodeKeys.empty(folder);
-    var _ = Credentials.create(nodeKeys.keyStore(), joinedNode.certified());
+  SwarmState store(JoinedNode joinedNode, Path directory) throws IOException {
+    Files.createDirectories(directory);
+    new OwnAddress(directory).recordSources(sources);
+    NodeKeys nodeKeys = NodeKeys.empty(directory);
+    var _ = Credentials.create(nodeKeys.keyStore(), joinedNode.certificate());
     ListenPorts listenPorts = ListenPorts.choose(listen, advertise.host());
-    List<String> managers = new ArrayList<>(joinedNode.grant().managers());
+    List<String> managers = new ArrayList<>(joinedNode.response().managers());
     request.managers().stream().filter(each -> !managers.contains(each)).forEach(managers::add);
     return new SwarmState(
-        new ClusterId(joinedNode.grant().cluster()),
-        new NodeId(joinedNode.grant().node()),
-        NodeRole.of(joinedNode.grant().role()),
+        new ClusterId(joinedNode.response().cluster()),
+        new NodeId(joinedNode.response().node()),
+        NodeRole.of(joinedNode.response().role()),
         false,
         advertise.host(),
         listen.toString(),

@@ -1,7 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.ContainerNetworks;
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.SwarmManager;
@@ -25,10 +25,10 @@ import java.util.Set;
 record NodeHealth(
     SwarmNode node,
     NodeDependencies daemon,
-    CertifiedEngine engine,
+    NodeEngine engine,
     NodeVolumes volumes,
     ContainerNetworks networks,
-    ManagerConnections links)
+    ManagerConnections connections)
     implements ExaminedNode {
   @Override
   public SwarmState state() {
@@ -42,17 +42,17 @@ record NodeHealth(
 
   @Override
   public Optional<ExaminedManager> asManager() {
-    return node.manager().map(SwarmManager::examined);
+    return node.manager().map(SwarmManager::healthSnapshot);
   }
 
   @Override
-  public Optional<String> networkTrouble() {
-    return networks.trouble();
+  public Optional<String> missingNetworkSupport() {
+    return networks.unavailableReason();
   }
 
   @Override
   public Optional<String> networkFailure() {
-    return networks.failure();
+    return networks.lastFailure();
   }
 
   @Override
@@ -61,8 +61,8 @@ record NodeHealth(
   }
 
   @Override
-  public Optional<String> addressTrouble() {
-    return node.address().trouble();
+  public Optional<String> addressProblem() {
+    return node.address().problem();
   }
 
   @Override
@@ -72,7 +72,7 @@ record NodeHealth(
 
   @Override
   public Path dataDirectory() {
-    return daemon.folder();
+    return daemon.directory();
   }
 
   @Override
@@ -81,13 +81,13 @@ record NodeHealth(
   }
 
   @Override
-  public List<String> driverTroubles() {
-    return volumes.troubles();
+  public List<String> driverErrors() {
+    return volumes.errors();
   }
 
   @Override
-  public List<DriverPlace> driverPlugins() {
-    return daemon.options().drivers().pluginPlaces();
+  public List<DriverPaths> driverPlugins() {
+    return daemon.options().volumeDrivers().pluginPaths();
   }
 
   @Override
@@ -97,16 +97,16 @@ record NodeHealth(
 
   @Override
   public Set<NodeId> withoutGossip(SwarmView view) {
-    return node.gossip().apart(view);
+    return node.gossip().isolatedNodes(view);
   }
 
   @Override
-  public List<Frame.Clock> clocks() {
-    return links.clocks();
+  public List<Frame.Clock> wrongClocks() {
+    return connections.clocks();
   }
 
   @Override
-  public Optional<String> promotionTrouble() {
-    return node.roles().portTaken();
+  public Optional<String> promotionBlocker() {
+    return node.roles().controlPortError();
   }
 }

@@ -27,20 +27,21 @@ final class NodeHostCheck implements HostCheck {
   }
 
   @Override
-  public AgentAnswer load() throws InterruptedException {
-    ExaminedNode own = node.get();
+  public AgentAnswer measureLoad() throws InterruptedException {
+    ExaminedNode examined = node.get();
     return meter.read(
-        Stream.concat(own.engineDirectories().stream(), Stream.of(own.dataDirectory())).toList());
+        Stream.concat(examined.engineDirectories().stream(), Stream.of(examined.dataDirectory()))
+            .toList());
   }
 
   @Override
-  public List<NodeCondition> find() {
+  public List<NodeCondition> findConditions() {
     return conditions.get();
   }
 
   @Override
-  public void refusesLeader(Optional<NodeCondition> why) {
-    refusal = why;
+  public void onLeaderRejected(Optional<NodeCondition> reason) {
+    refusal = reason;
   }
 
   Optional<String> refusal() {

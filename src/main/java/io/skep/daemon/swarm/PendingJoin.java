@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 /** A join in progress, until a manager admits or refuses this machine. */
 final class PendingJoin {
   /** How long the client waits for a manager's response; the join continues after that. */
-  static final Duration CLIENTS_WAIT = Duration.ofSeconds(20);
+  static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(20);
 
   /** How much longer the client of an admitted node waits, because a busy host starts slowly. */
-  private static final Duration STARTING = Duration.ofSeconds(70);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(70);
 
-  private static final Duration POLL = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final NodeEnrollment nodeEnrollment;
   private final DaemonOptions options;
@@ -52,26 +52,29 @@ final class PendingJoin {
   }
 
   /** Returns a copy of the stage that fails after a timeout. */
-  static CompletionStage<Void> inTime(CompletableFuture<Void> done, BooleanSupplier isAdmitted) {
-    return inTime(
+  static CompletionStage<Void> withTimeout(
+      CompletableFuture<Void> done, BooleanSupplier isAdmitted) {
+    return withTimeout(
         done,
         isAdmitted,
         delay -> CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  static CompletionStage<Void> inTime(
+  static CompletionStage<Void> withTimeout(
       CompletableFuture<Void> done,
       BooleanSupplier isAdmitted,
-      Function<Duration, Executor> after) {
-    CompletableFuture<Void> answer = done.copy();
-    Runnable giveUp =
-        () -> answer.completeExceptionally(new ApiException(503, JoinClient.timeoutWords()));
-    after
-        .apply(CLIENTS_WAIT)
+      Function<Duration, Executor> delayedExecutor) {
+    CompletableFuture<Void> result = done.copy();
+    Runnable timeOut =
+        () -> result.completeExceptionally(new ApiException(503, JoinClient.timeoutMessage()));
+    delayedExecutor
+        .apply(CLIENT_TIMEOUT)
         .execute(
             () ->
-                after.apply(isAdmitted.getAsBoolean() ? STARTING : Duration.ZERO).execute(giveUp));
-    return answer;
+                delayedExecutor
+                    .apply(isAdmitted.getAsBoolean() ? START_TIMEOUT : Duration.ZERO)
+                    .execute(timeOut));
+    return result;
   }
 
   boolean isAdmitted() {
@@ -79,26 +82,26 @@ final class PendingJoin {
   }
 
   /** Starts the attempt. {@code onRefused} runs before the client gets the error. */
-  void start(Consumer<JoinedNode> let, Runnable refused) {
+  void start(Consumer<JoinedNode> onAdmitted, Runnable onRefused) {
     JoinClient joinClient = new JoinClient(system, options.settings().control());
-    JoinClient.Attempt<JoinedNode> begun =
+    JoinClient.Attempt<JoinedNode> started =
         joinClient.start(nodeEnrollment.applicant(options.containers()), nodeEnrollment.managers());
-    attempt = begun;
-    begun
+    attempt = started;
+    started
         .result()
         .whenComplete(
             (joinedNode, failure) -> {
               if (joinedNode != null) {
                 isAdmitted = true;
-                let.accept(joinedNode);
+                onAdmitted.accept(joinedNode);
               } else {
-                refused.run();
-                done.completeExceptionally(words(failure));
+                onRefused.run();
+                done.completeExceptionally(toApiException(failure));
               }
             });
   }
 
-  static ApiException words(Throwable failure) {
+  static ApiException toApiException(Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null && !(cause instanceof ControlException)) {
       cause = cause.getCause();
@@ -118,29 +121,29 @@ final class PendingJoin {
    * @param leave leaves the swarm again, then runs its argument; called if the other managers turn
    *     out to be unable to reach this new manager while the client is still waiting
    */
-  void await(SwarmNode made, Consumer<Runnable> leave) {
-    long deadline = System.nanoTime() + STARTING.toNanos();
+  void completeWhenReady(SwarmNode node, Consumer<Runnable> leave) {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     Thread.ofVirtual()
         .name("await-ready")
         .start(
             () -> {
-              while (!made.isReady() && !made.isClosed() && !done.isDone()) {
-                Optional<String> unreached = made.roles().unreached();
-                if (unreached.isPresent() && System.nanoTime() < deadline) {
-                  leave.accept(() -> done.completeExceptionally(refusal(unreached.get())));
+              while (!node.isReady() && !node.isClosed() && !done.isDone()) {
+                Optional<String> unreachableReason = node.roles().unreachableReason();
+                if (unreachableReason.isPresent() && System.nanoTime() < deadline) {
+                  leave.accept(() -> done.completeExceptionally(refusal(unreachableReason.get())));
                   return;
                 }
-                LockSupport.parkNanos(POLL.toNanos());
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
               }
               done.complete(null);
             });
   }
 
-  private static ApiException refusal(String unreached) {
+  private static ApiException refusal(String unreachableReason) {
     return new ApiException(
         500,
         "manager stopped: can't initialize raft node: rpc error: code = Unknown desc = "
-            + unreached);
+            + unreachableReason);
   }
 
   void cancel() {
@@ -150,7 +153,7 @@ final class PendingJoin {
   }
 
   Optional<String> obstacle() {
-    return Optional.ofNullable(attempt).flatMap(JoinClient.Attempt::obstacle);
+    return Optional.ofNullable(attempt).flatMap(JoinClient.Attempt::lastFailure);
   }
 
   LocalNodeStatus localStatus() {
@@ -163,12 +166,12 @@ final class PendingJoin {
             .toList());
   }
 
-  SwarmNode settle(JoinedNode joinedNode, NodeDependencies around) throws IOException {
-    if (NodeRole.MANAGER.is(joinedNode.grant().role())) {
-      ManagerPreload.begin();
+  SwarmNode startNode(JoinedNode joinedNode, NodeDependencies dependencies) throws IOException {
+    if (NodeRole.MANAGER.is(joinedNode.response().role())) {
+      ManagerPreload.start();
     }
-    SwarmState state = nodeEnrollment.keep(joinedNode, around.folder());
-    NodeKeys nodeKeys = NodeKeys.open(around.folder());
+    SwarmState state = nodeEnrollment.store(joinedNode, dependencies.directory());
+    NodeKeys nodeKeys = NodeKeys.open(dependencies.directory());
     if (state.role() == NodeRole.MANAGER) {
       try {
         RaftGroupJoin.fetchKeys(
@@ -178,6 +181,6 @@ final class PendingJoin {
         throw new IOException("interrupted while fetching the managers' keys", e);
       }
     }
-    return NodeStart.inRole(state, nodeKeys, around);
+    return NodeStart.startInRole(state, nodeKeys, dependencies);
   }
 }

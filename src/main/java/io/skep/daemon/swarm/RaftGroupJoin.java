@@ -8,7 +8,7 @@ import io.skep.daemon.settings.Settings;
 import io.skep.model.Release;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.transport.CertificatePolicy;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 final class RaftGroupJoin {
   private static final Logger LOG = LoggerFactory.getLogger(RaftGroupJoin.class);
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(100);
+  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(2);
 
   private final ControlClient client;
   private final LeaderRequests requests;
@@ -52,76 +52,76 @@ final class RaftGroupJoin {
   static void fetchKeys(
       ActorSystem<?> system,
       Settings settings,
-      Credentials own,
+      Credentials credentials,
       NodeKeys nodeKeys,
       List<String> managers)
       throws InterruptedException, IOException {
-    ControlSettings large = settings.control().withMaxBody(NodeKeys.Shared.MOST_BYTES);
-    ControlClient client = ControlClient.of(system, own, peer -> true, large);
-    NodeKeys.Shared shared = new RaftGroupJoin(client).keys(managers);
-    JournalPlace.requireSame(shared.at(), settings.all());
-    nodeKeys.share(shared);
+    ControlSettings withLargeBody = settings.control().withMaxBody(NodeKeys.Shared.MAX_BYTES);
+    ControlClient client = ControlClient.of(system, credentials, peer -> true, withLargeBody);
+    NodeKeys.Shared shared = new RaftGroupJoin(client).requestKeys(managers);
+    JournalLocation.requireSame(shared.at(), settings.all());
+    nodeKeys.installShared(shared);
   }
 
-  private NodeKeys.Shared keys(List<String> managers) throws InterruptedException {
-    long deadline = System.nanoTime() + LeaderRequests.ASKING.toNanos();
+  private NodeKeys.Shared requestKeys(List<String> managers) throws InterruptedException {
+    long deadline = System.nanoTime() + LeaderRequests.REQUEST_TIMEOUT.toNanos();
     while (true) {
       try {
-        return requests.first(
-            requests.leadersFirst(managers),
-            to -> client.get(to, ManagerPromotion.KEYS, NodeKeys.Shared.class),
-            LeaderRequests.ASKING);
-      } catch (ControlException notNow) {
+        return requests.firstResponse(
+            requests.withLeaderFirst(managers),
+            to -> client.get(to, ManagerPromotion.KEYS_PATH, NodeKeys.Shared.class),
+            LeaderRequests.REQUEST_TIMEOUT);
+      } catch (ControlException failure) {
         if (System.nanoTime() > deadline) {
-          throw notNow;
+          throw failure;
         }
-        Thread.sleep(FIRST_PAUSE);
+        Thread.sleep(MIN_RETRY_DELAY);
       }
     }
   }
 
   /** Asks the leader to add this manager; throws {@link ControlException} if that fails. */
-  void enter(SwarmState state, List<String> managers) throws InterruptedException {
+  void join(SwarmState state, List<String> managers) throws InterruptedException {
     Ready ready =
         new Ready(
             new AdvertiseAddress.HostPort(state.advertiseAddress(), state.raftPort()).toString(),
             state.advertised(),
             Release.CURRENT.format());
-    Taken taken =
-        requests.first(
-            requests.leadersFirst(managers),
-            to -> client.post(to, ManagerPromotion.READY, ready, Taken.class),
-            LeaderRequests.ASKING);
-    LOG.info("added to the Raft group: {}", taken.member());
+    Taken response =
+        requests.firstResponse(
+            requests.withLeaderFirst(managers),
+            to -> client.post(to, ManagerPromotion.READY_PATH, ready, Taken.class),
+            LeaderRequests.REQUEST_TIMEOUT);
+    LOG.info("added to the Raft group: {}", response.member());
   }
 
   /**
-   * Retries {@link #enter} in the background until it succeeds.
+   * Retries {@link #join} in the background until it succeeds.
    *
-   * @param unfit why this manager may not join the group yet; empty if it may
+   * @param blocker why this manager may not join the group yet; empty if it may
    * @return the thread that runs the attempts; interrupt it to stop
    */
-  Thread enterInTime(
+  Thread joinInBackground(
       Supplier<SwarmState> state,
-      Supplier<Optional<String>> unfit,
-      Consumer<ControlException> refused,
-      Runnable taken) {
+      Supplier<Optional<String>> blocker,
+      Consumer<ControlException> onRefused,
+      Runnable onJoined) {
     return Thread.ofVirtual()
         .name("group-entry")
         .start(
             () -> {
-              Duration pause = FIRST_PAUSE;
+              Duration delay = MIN_RETRY_DELAY;
               while (!Thread.currentThread().isInterrupted()) {
                 try {
-                  awaitFit(unfit);
-                  enter(state.get(), state.get().managers());
-                  taken.run();
+                  awaitUnblocked(blocker);
+                  join(state.get(), state.get().managers());
+                  onJoined.run();
                   return;
-                } catch (ControlException notYet) {
-                  LOG.info("not added to the Raft group, will retry: {}", notYet.getMessage());
-                  refused.accept(notYet);
-                  LockSupport.parkNanos(pause.toNanos());
-                  pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
+                } catch (ControlException failure) {
+                  LOG.info("not added to the Raft group, will retry: {}", failure.getMessage());
+                  onRefused.accept(failure);
+                  LockSupport.parkNanos(delay.toNanos());
+                  delay = delay.compareTo(MAX_RETRY_DELAY) < 0 ? delay.multipliedBy(2) : delay;
                 } catch (InterruptedException closing) {
                   return;
                 }
@@ -134,22 +134,21 @@ final class RaftGroupJoin {
    *
    * @return the polling thread; interrupt it to stop
    */
-  Thread awaitRole(Supplier<SwarmState> state, NodeRole role, Runnable wanted) {
+  Thread awaitRole(Supplier<SwarmState> state, NodeRole role, Runnable onAssigned) {
     return Thread.ofVirtual()
         .name("group-exit")
         .start(
             () -> {
               while (!Thread.currentThread().isInterrupted()) {
-                LockSupport.parkNanos(LONGEST_PAUSE.toNanos());
+                LockSupport.parkNanos(MAX_RETRY_DELAY.toNanos());
                 try {
-                  if (role.is(policy(state.get().managers()).role())) {
-                    wanted.run();
+                  if (role.is(fetchPolicy(state.get().managers()).role())) {
+                    onAssigned.run();
                     return;
                   }
-                } catch (ControlException notKnown) {
+                } catch (ControlException failure) {
                   LOG.info(
-                      "no manager returned this node's role, will retry: {}",
-                      notKnown.getMessage());
+                      "no manager returned this node's role, will retry: {}", failure.getMessage());
                 } catch (InterruptedException closing) {
                   return;
                 }
@@ -157,21 +156,22 @@ final class RaftGroupJoin {
             });
   }
 
-  private CertificatePolicy policy(List<String> managers) throws InterruptedException {
-    return requests.first(
+  private CertificatePolicy fetchPolicy(List<String> managers) throws InterruptedException {
+    return requests.firstResponse(
         managers,
         to -> client.get(to, "/control/v1/certificate", CertificatePolicy.class),
-        LeaderRequests.ASKING);
+        LeaderRequests.REQUEST_TIMEOUT);
   }
 
-  private static void awaitFit(Supplier<Optional<String>> unfit) throws InterruptedException {
-    Optional<String> said = Optional.empty();
-    for (var why = unfit.get(); why.isPresent(); why = unfit.get()) {
-      if (!why.equals(said)) {
-        LOG.info("not ready to join the Raft group: {}", why.get());
-        said = why;
+  private static void awaitUnblocked(Supplier<Optional<String>> blocker)
+      throws InterruptedException {
+    Optional<String> logged = Optional.empty();
+    for (var reason = blocker.get(); reason.isPresent(); reason = blocker.get()) {
+      if (!reason.equals(logged)) {
+        LOG.info("not ready to join the Raft group: {}", reason.get());
+        logged = reason;
       }
-      LockSupport.parkNanos(FIRST_PAUSE.toNanos());
+      LockSupport.parkNanos(MIN_RETRY_DELAY.toNanos());
       if (Thread.interrupted()) {
         throw new InterruptedException("closing");
       }

@@ -19,12 +19,12 @@ import java.util.concurrent.TimeoutException;
 
 /** Sends this node's audit records of API requests to the leader. Not thread-safe. */
 public final class RecordsToLeader implements RecordDelivery {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final SwarmHost host;
 
   /** The manager that accepted the last records, which is tried first. */
-  private String leader = "";
+  private String lastLeader = "";
 
   public RecordsToLeader(SwarmHost host) {
     this.host = host;
@@ -32,44 +32,45 @@ public final class RecordsToLeader implements RecordDelivery {
 
   @Override
   public void send(List<RequestRecord> records) throws InterruptedException {
-    SwarmNode in =
+    SwarmNode node =
         host.membership()
             .orElseThrow(() -> new Undelivered("this node is locked, or is starting", false));
-    ManagerSystem own =
-        in.manager().map(SwarmManager::system).filter(ManagerSystem::knowsItsSwarm).orElse(null);
-    if (own != null && !own.view().current().allows(Feature.REQUEST_RECORDS)) {
-      throw RecordIntake.held();
+    ManagerSystem localManager =
+        node.manager().map(SwarmManager::system).filter(ManagerSystem::hasSwarmObject).orElse(null);
+    if (localManager != null && !localManager.view().current().allows(Feature.REQUEST_RECORDS)) {
+      throw RecordIntake.awaitingUpgrade();
     }
-    if (own != null && own.leads()) {
-      write(in, own, records);
+    if (localManager != null && localManager.leads()) {
+      writeLocally(node, localManager, records);
     } else {
-      post(in, records);
+      post(node, records);
     }
   }
 
-  private static void write(SwarmNode in, ManagerSystem own, List<RequestRecord> records)
+  private static void writeLocally(
+      SwarmNode node, ManagerSystem localManager, List<RequestRecord> records)
       throws InterruptedException {
     try {
-      new RecordIntake(own.view(), own.commands(), in.context().clock())
-          .accept(in.state().nodeId(), true, records)
+      new RecordIntake(localManager.view(), localManager.commands(), node.context().clock())
+          .accept(node.state().nodeId(), true, records)
           .toCompletableFuture()
-          .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+          .get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new Undelivered("this manager could not write them: " + e.getMessage(), false);
     }
   }
 
-  private void post(SwarmNode in, List<RequestRecord> records) throws InterruptedException {
-    ControlClient client = in.context().client();
-    List<String> managers = new ArrayList<>(in.state().managers());
-    if (managers.remove(leader)) {
-      managers.addFirst(leader);
+  private void post(SwarmNode node, List<RequestRecord> records) throws InterruptedException {
+    ControlClient client = node.context().client();
+    List<String> managers = new ArrayList<>(node.state().managers());
+    if (managers.remove(lastLeader)) {
+      managers.addFirst(lastLeader);
     }
-    String why = "no manager is known";
+    String reason = "no manager is known";
     for (String manager : managers) {
       try {
         new LeaderRequests(client)
-            .first(
+            .firstResponse(
                 List.of(manager),
                 to ->
                     client.post(
@@ -77,16 +78,16 @@ public final class RecordsToLeader implements RecordDelivery {
                         RecordsRoute.PATH,
                         new RecordsRoute.Records(records),
                         RecordsRoute.Written.class),
-                PATIENCE);
-        leader = manager;
+                REQUEST_TIMEOUT);
+        lastLeader = manager;
         return;
       } catch (ControlException e) {
-        if (e.status() == RecordsRoute.HELD) {
-          throw RecordIntake.held();
+        if (e.status() == RecordsRoute.NOT_YET_SUPPORTED) {
+          throw RecordIntake.awaitingUpgrade();
         }
-        why = "no leader takes them (" + e.getMessage() + ")";
+        reason = "no leader takes them (" + e.getMessage() + ")";
       }
     }
-    throw new Undelivered(why, false);
+    throw new Undelivered(reason, false);
   }
 }

@@ -2,7 +2,7 @@ package io.skep.daemon.swarm;
 
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.SwarmJoinService;
-import io.skep.daemon.manager.JournalOpening;
+import io.skep.daemon.manager.JournalOpener;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.model.spec.node.NodeRole;
@@ -27,10 +27,10 @@ final class RoleChange implements AutoCloseable {
   private final NodeContext context;
   private final SwarmStateFile stateFile;
   private final Supplier<Optional<SwarmManager>> manager;
-  private final RaftGroupJoin group;
+  private final RaftGroupJoin groupJoin;
   private volatile boolean mustRejoin;
   private volatile @Nullable ControlException refusal;
-  private volatile @Nullable String portTaken;
+  private volatile @Nullable String portError;
   private final List<Thread> threads = new ArrayList<>();
   private boolean closed;
 
@@ -39,7 +39,7 @@ final class RoleChange implements AutoCloseable {
     this.context = context;
     this.stateFile = stateFile;
     this.manager = manager;
-    this.group = new RaftGroupJoin(context.client());
+    this.groupJoin = new RaftGroupJoin(context.client());
   }
 
   /**
@@ -47,25 +47,25 @@ final class RoleChange implements AutoCloseable {
    *
    * @param rejoin is called when the node has left the group but should be a manager
    */
-  synchronized void begin(SwarmManager self, Runnable rejoin) {
-    if (!stateFile.now().member() || isLeftOut(self)) {
+  synchronized void start(SwarmManager self, Runnable rejoin) {
+    if (!stateFile.current().member() || isMissingFromGroup(self)) {
       threads.add(
-          group.enterInTime(
-              stateFile::now,
-              () -> JournalOpening.unfit(self.system(), context.settings().all()),
+          groupJoin.joinInBackground(
+              stateFile::current,
+              () -> JournalOpener.joinBlocker(self.system(), context.settings().all()),
               refused -> refusal = refused,
               () -> {
-                stateFile.update(now -> now.as(NodeRole.MANAGER, true));
+                stateFile.update(current -> current.withRole(NodeRole.MANAGER, true));
                 refusal = null;
               }));
     }
-    var _ = self.removed().thenRun(() -> awaitPromotion(rejoin));
+    var _ = self.whenRemoved().thenRun(() -> awaitPromotion(rejoin));
   }
 
   /** Whether this manager's Raft log omits it, as after a crash during its demotion. */
-  private boolean isLeftOut(SwarmManager self) {
+  private boolean isMissingFromGroup(SwarmManager self) {
     var members = self.system().managers().members();
-    String id = stateFile.now().nodeId().value();
+    String id = stateFile.current().nodeId().value();
     return !members.isEmpty() && members.stream().noneMatch(member -> member.id().equals(id));
   }
 
@@ -76,8 +76,8 @@ final class RoleChange implements AutoCloseable {
   private synchronized void awaitPromotion(Runnable rejoin) {
     if (!closed) {
       threads.add(
-          group.awaitRole(
-              stateFile::now,
+          groupJoin.awaitRole(
+              stateFile::current,
               NodeRole.MANAGER,
               () -> {
                 mustRejoin = true;
@@ -88,7 +88,7 @@ final class RoleChange implements AutoCloseable {
 
   /** Whether the node must restart, for a new role or to rejoin the Raft group. */
   boolean needsRestart() {
-    return mustRejoin || context.credentials().identity().role() != stateFile.now().role();
+    return mustRejoin || context.credentials().identity().role() != stateFile.current().role();
   }
 
   /**
@@ -99,7 +99,7 @@ final class RoleChange implements AutoCloseable {
   SwarmState prepare(ActorSystem<?> system) throws InterruptedException, IOException {
     NodeRole role = context.credentials().identity().role();
     if (role == NodeRole.MANAGER) {
-      if (!stateFile.now().isManager()) {
+      if (!stateFile.current().isManager()) {
         requireControlPort();
       }
       RaftGroupJoin.fetchKeys(
@@ -107,24 +107,27 @@ final class RoleChange implements AutoCloseable {
           context.settings(),
           context.credentials(),
           context.keys(),
-          stateFile.now().managers());
+          stateFile.current().managers());
     }
-    return stateFile.now().as(role, false).knowing(stateFile.now().managersWith(seenManagers()));
+    return stateFile
+        .current()
+        .withRole(role, false)
+        .withKnownManagers(stateFile.current().managersWith(managersInView()));
   }
 
   /** Throws if the control port is in use; the node then keeps running as a worker. */
   private void requireControlPort() throws IOException {
     try {
-      ListenPorts.requireControlPort(stateFile.now());
-      portTaken = null;
+      ListenPorts.requireControlPort(stateFile.current());
+      portError = null;
     } catch (IOException e) {
-      portTaken = e.getMessage();
+      portError = e.getMessage();
       throw e;
     }
   }
 
   /** The managers in this manager's view, which may be outdated or empty. */
-  private List<String> seenManagers() {
+  private List<String> managersInView() {
     return manager.get().stream()
         .flatMap(self -> SwarmJoinService.managers(self.system().view()).stream())
         .map(ManagerAddress::address)
@@ -132,15 +135,15 @@ final class RoleChange implements AutoCloseable {
   }
 
   /** Why the other managers cannot reach this new manager's address; empty if they can. */
-  Optional<String> unreached() {
+  Optional<String> unreachableReason() {
     return Optional.ofNullable(refusal)
         .filter(last -> last.status() == ManagerPromotion.NOT_REACHED)
         .map(Throwable::getMessage);
   }
 
   /** Why this promoted node stays a worker; empty if its control port is free. */
-  Optional<String> portTaken() {
-    return Optional.ofNullable(portTaken).filter(_ -> needsRestart());
+  Optional<String> controlPortError() {
+    return Optional.ofNullable(portError).filter(_ -> needsRestart());
   }
 
   /** The last refusal to add this new manager to the Raft group. */

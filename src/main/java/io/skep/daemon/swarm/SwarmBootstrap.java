@@ -29,10 +29,10 @@ import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.node.Reachability;
 import io.skep.node.AdvertiseAddress;
+import io.skep.node.ControlPortBindException;
 import io.skep.node.FirstNode;
 import io.skep.node.NodeKeys;
 import io.skep.node.OwnAddress;
-import io.skep.node.PortRefused;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import java.io.IOException;
@@ -52,8 +52,8 @@ public final class SwarmBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmBootstrap.class);
 
   private final SwarmInitialized swarm;
-  private final @Nullable UpdateSwarm lock;
-  private final JoinNode node;
+  private final @Nullable UpdateSwarm enableAutolock;
+  private final JoinNode joinNode;
   private final SwarmState state;
   private final Meta meta;
   private final IdSource ids = new IdSource(new SecureRandom());
@@ -66,10 +66,10 @@ public final class SwarmBootstrap {
             request.identity(),
             () -> SwarmIdentity.create(state.clusterId().value(), meta.time(), random));
     RootCa ca = identity.root(meta.time());
-    nodeKeys.found(random);
+    nodeKeys.createShared(random);
     FirstNode.certify(request.spec(), state, nodeKeys, ca, meta, random);
     SecretCipher secretCipher = nodeKeys.vault();
-    this.lock =
+    this.enableAutolock =
         request.autoLock()
             ? new UpdateSwarm(
                 request.spec(),
@@ -92,14 +92,18 @@ public final class SwarmBootstrap {
             request.addressPools(),
             request.subnetSize(),
             request.dataPathPort());
-    NodeDescription said = engine.describe();
-    this.node =
+    NodeDescription description = engine.describe();
+    this.joinNode =
         new JoinNode(
             new NodeSpec(null, Map.of(), NodeRole.MANAGER.toString(), request.availability()),
             new NodeDescription(
-                    said.hostname(), said.platform(), said.resources(), said.engine(), ca.tlsInfo())
+                    description.hostname(),
+                    description.platform(),
+                    description.resources(),
+                    description.engine(),
+                    ca.tlsInfo())
                 .withRelease(Release.CURRENT)
-                .withRoutes(said.routes()),
+                .withRoutes(description.routes()),
             new NodeStatus(NodeState.READY, null, state.advertiseAddress()),
             new ManagerStatus(true, Reachability.REACHABLE, state.advertised()));
   }
@@ -108,16 +112,18 @@ public final class SwarmBootstrap {
    * The initial state of a new swarm's first node. Chooses free ports, and stores the sources of
    * its addresses in the swarm's directory.
    */
-  static SwarmState state(SwarmInit request, @Nullable String defaultAdvertise, Path folder)
-      throws IOException, AdvertiseAddress.Unusable {
+  static SwarmState initialState(
+      SwarmInit request, @Nullable String defaultAdvertise, Path directory)
+      throws IOException, AdvertiseAddress.InvalidAddressException {
     AdvertiseAddress.HostPort listen =
         new AdvertiseAddress.HostPort(request.listenHost(), request.listenPort());
     AdvertiseAddress.HostPort advertise =
         AdvertiseAddress.advertise(request.advertiseHost(), defaultAdvertise, listen);
     int port = request.advertiseHost() == null ? listen.port() : request.advertisePort();
-    Files.createDirectories(folder);
-    new OwnAddress(folder)
-        .choose(AddressSources.of(request.interfaces(), request.advertiseHost(), defaultAdvertise));
+    Files.createDirectories(directory);
+    new OwnAddress(directory)
+        .recordSources(
+            AddressSources.of(request.interfaces(), request.advertiseHost(), defaultAdvertise));
     SwarmIdentity identity = request.identity();
     return FirstNode.state(
         new ClusterId(identity == null ? new IdSource(new SecureRandom()).next() : identity.id()),
@@ -126,45 +132,48 @@ public final class SwarmBootstrap {
         request.dataPathHost());
   }
 
-  static ApiException refusal(Exception why) {
-    return switch (why) {
-      case AdvertiseAddress.Unusable bad -> new ApiException(400, String.valueOf(bad.getMessage()));
-      case EngineException absent ->
-          new ApiException(503, "the engine does not describe this node: " + absent.words());
-      case StartupException closed when closed.getCause() instanceof PortRefused ->
-          new ApiException(500, String.valueOf(closed.getMessage()));
+  static ApiException toApiException(Exception failure) {
+    return switch (failure) {
+      case AdvertiseAddress.InvalidAddressException invalid ->
+          new ApiException(400, String.valueOf(invalid.getMessage()));
+      case EngineException engineError ->
+          new ApiException(503, "the engine does not describe this node: " + engineError.message());
+      case StartupException portError
+          when portError.getCause() instanceof ControlPortBindException ->
+          new ApiException(500, String.valueOf(portError.getMessage()));
       default -> {
-        LOG.error("could not create the swarm", why);
-        yield new ApiException(500, "could not create the swarm: " + why.getMessage());
+        LOG.error("could not create the swarm", failure);
+        yield new ApiException(500, "could not create the swarm: " + failure.getMessage());
       }
     };
   }
 
   /** Stores the objects. Fails with a {@link StartupException} if a command is refused. */
-  CompletionStage<Void> in(Commands commands) {
+  CompletionStage<Void> store(Commands commands) {
     return commands
         .cluster(new InitializeSwarm(swarm), meta)
         .thenAccept(SwarmBootstrap::requireDone)
         .thenCompose(
             done ->
-                lock == null
+                enableAutolock == null
                     ? CompletableFuture.completedFuture(new CommandResult.Done(false))
-                    : commands.cluster(lock, meta))
+                    : commands.cluster(enableAutolock, meta))
         .thenAccept(SwarmBootstrap::requireDone)
-        .thenCompose(done -> commands.node(state.nodeId(), node, meta))
+        .thenCompose(done -> commands.node(state.nodeId(), joinNode, meta))
         .thenAccept(SwarmBootstrap::requireDone)
-        .thenCompose(done -> networks(commands));
+        .thenCompose(done -> createDefaultNetworks(commands));
   }
 
-  private CompletionStage<Void> networks(Commands commands) {
-    CompletionStage<Void> made = CompletableFuture.completedFuture(null);
+  private CompletionStage<Void> createDefaultNetworks(Commands commands) {
+    CompletionStage<Void> chain = CompletableFuture.completedFuture(null);
     for (NetworkSpec spec : NetworkSpec.initial()) {
       NetworkId id = new NetworkId(ids.next());
-      made =
-          made.thenCompose(done -> commands.network(id, new CreateNetwork(spec), meta))
+      chain =
+          chain
+              .thenCompose(done -> commands.network(id, new CreateNetwork(spec), meta))
               .thenAccept(SwarmBootstrap::requireDone);
     }
-    return made;
+    return chain;
   }
 
   private static void requireDone(CommandResult commandResult) {

@@ -1,7 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.ApiSockets;
-import io.skep.agent.data.NodeData;
+import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.image.NodeImages;
 import io.skep.api.gate.ActiveSwarm;
@@ -57,7 +57,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private final DataDirectory data;
   private final InstantSource clock;
   private final SwarmJoiner swarmJoiner;
-  private final ExecutorService changes =
+  private final ExecutorService operations =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("swarm-change").factory());
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
   private final SwarmListeners swarmListeners = new SwarmListeners();
@@ -66,13 +66,13 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private final BackupWatch backups;
   private volatile @Nullable SwarmNode swarmNode;
   private volatile @Nullable LockedSwarm locked;
-  private volatile @Nullable SwarmState changing;
+  private volatile @Nullable SwarmState restartingState;
   private volatile @Nullable ForwardedApi api;
   private volatile @Nullable ApiSockets sockets;
-  private volatile Duties.Outside outside = Duties.Outside.NOTHING;
-  private volatile boolean hasFounded;
-  private volatile Runnable entering = () -> {};
-  private volatile Consumer<SwarmManager> managing = manager -> {};
+  private volatile Duties.DaemonContext leaderDependencies = Duties.DaemonContext.NONE;
+  private volatile boolean hasTriedInit;
+  private volatile Runnable onSwarmEntered = () -> {};
+  private volatile Consumer<SwarmManager> onManagerStarted = manager -> {};
 
   /** Creates the host without starting anything. Join requests use the given actor system. */
   public SwarmHost(
@@ -89,12 +89,16 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
             data,
             system,
             new SwarmJoiner.SwarmOperations(
-                this::requireOutside, this::enter, this::leave, this::around, this::later));
+                this::requireNotInSwarm,
+                this::activate,
+                this::leave,
+                this::nodeDependencies,
+                this::enqueue));
   }
 
   @Override
   public int defaults() {
-    return place().defaults(data.swarm());
+    return snapshot().defaults(data.swarm());
   }
 
   public BackupWatch backups() {
@@ -102,33 +106,33 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   /** Sets the API that executes requests forwarded by other managers. Must be called first. */
-  public void answerBy(ForwardedApi forwarded) {
+  public void setForwardedApi(ForwardedApi forwarded) {
     api = forwarded;
   }
 
   /** Sets the provider of the tasks' API sockets. Must be called before {@link #restore}. */
-  public void serveTasksBy(ApiSockets served) {
+  public void setTaskSockets(ApiSockets served) {
     sockets = served;
   }
 
   /** Sets the dependencies of the leader's control loops. Call before {@link #restore}. */
-  public void leadWith(Duties.Outside daemon) {
-    outside = daemon;
+  public void setLeaderDependencies(Duties.DaemonContext dependencies) {
+    leaderDependencies = dependencies;
   }
 
   /** The leases that show the leader whether the client of a {@code skep run} task is alive. */
   public Leases leases() {
-    return outside.leases();
+    return leaderDependencies.leases();
   }
 
   /** Sets a callback that runs each time this node starts as a manager. */
-  public void onManaging(Consumer<SwarmManager> started) {
-    managing = started;
+  public void onManagerStarted(Consumer<SwarmManager> callback) {
+    onManagerStarted = callback;
   }
 
   /** Sets a callback that runs each time this node starts in a swarm, in any role. */
-  public void onEntering(Runnable started) {
-    entering = started;
+  public void onSwarmEntered(Runnable callback) {
+    onSwarmEntered = callback;
   }
 
   NodeImages images() {
@@ -140,23 +144,23 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return logins;
   }
 
-  private NodeDependencies around() {
+  private NodeDependencies nodeDependencies() {
     return new NodeDependencies(
         options,
         data.swarm(),
         clock,
         Objects.requireNonNull(api, "answerBy was not called"),
-        outside,
+        leaderDependencies,
         sockets,
         images,
         logins,
         backups,
-        role -> later(() -> takeRole()));
+        role -> enqueue(() -> applyRoleChange()));
   }
 
-  private void later(Runnable change) {
-    if (!changes.isShutdown()) {
-      changes.execute(change);
+  private void enqueue(Runnable operation) {
+    if (!operations.isShutdown()) {
+      operations.execute(operation);
     }
   }
 
@@ -166,17 +170,17 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
    * @throws StartupException if the journal cannot be opened
    */
   public void restore() {
-    HostNameLookup.begin();
+    HostNameLookup.start();
     try {
       Optional<SwarmState> saved = SwarmState.read(data.swarm());
-      if (SwarmLeave.resume(data, around())) {
+      if (SwarmLeave.resume(data, nodeDependencies())) {
         LOG.info("completed an interrupted leave");
       } else if (saved.isEmpty()) {
         data.dropUnfinishedSwarm();
       } else if (NodeKeys.isLocked(data.swarm())) {
         locked = new LockedSwarm(saved.get(), data.swarm());
       } else {
-        bringBack(saved.get(), NodeKeys.open(data.swarm()));
+        resume(saved.get(), NodeKeys.open(data.swarm()));
       }
     } catch (IOException e) {
       throw new StartupException("data directory " + options.dataDir() + ": " + e, e);
@@ -184,22 +188,22 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     settled.complete(null);
   }
 
-  private void bringBack(SwarmState state, NodeKeys nodeKeys) {
-    enter(NodeStart.restore(state, nodeKeys, around()));
+  private void resume(SwarmState state, NodeKeys nodeKeys) {
+    activate(NodeStart.restore(state, nodeKeys, nodeDependencies()));
     LOG.info("node {} is back in swarm {}", state.nodeId(), state.clusterId());
-    later(this::takeRole);
+    enqueue(this::applyRoleChange);
   }
 
-  private void enter(SwarmNode next) {
+  private void activate(SwarmNode next) {
     swarmNode = next;
-    next.manager().ifPresent(managing);
-    entering.run();
-    next.address().watch(found -> later(() -> follow(next, found)));
-    swarmListeners.tell(next);
+    next.manager().ifPresent(onManagerStarted);
+    onSwarmEntered.run();
+    next.address().watch(newState -> enqueue(() -> adoptAddresses(next, newState)));
+    swarmListeners.notifyIfManager(next);
   }
 
   @Override
-  public CompletionStage<Void> settled() {
+  public CompletionStage<Void> membershipKnown() {
     return settled.minimalCompletionStage();
   }
 
@@ -209,8 +213,8 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   /** Whether this node is in no swarm and is not joining one, and has not tried to create one. */
-  public boolean isUntouched() {
-    return !hasFounded && state() == LocalNodeState.INACTIVE;
+  public boolean isPristine() {
+    return !hasTriedInit && state() == LocalNodeState.INACTIVE;
   }
 
   /** This node as the health checks see it; empty outside a swarm. */
@@ -219,24 +223,24 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   /** This node's ID while it is in a swarm, even a locked one. */
-  public Optional<NodeId> member() {
-    return Optional.ofNullable(place().kept()).map(SwarmState::nodeId);
+  public Optional<NodeId> nodeId() {
+    return Optional.ofNullable(snapshot().storedState()).map(SwarmState::nodeId);
   }
 
   @Override
   public LocalNodeState state() {
-    return place().state();
+    return snapshot().state();
   }
 
   /**
    * Reads {@code changing} both before and after {@code swarmNode}, because the node would
    * otherwise seem to be in no swarm if a restart begins or ends concurrently.
    */
-  private DaemonState place() {
-    SwarmState before = changing;
-    SwarmNode in = swarmNode;
+  private DaemonState snapshot() {
+    SwarmState before = restartingState;
+    SwarmNode node = swarmNode;
     return new DaemonState(
-        in, locked, swarmJoiner.localStatus(), before == null ? changing : before);
+        node, locked, swarmJoiner.localStatus(), before == null ? restartingState : before);
   }
 
   @Override
@@ -246,22 +250,22 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   @Override
   public boolean isReopening() {
-    return changing != null;
+    return restartingState != null;
   }
 
   @Override
   public CompletionStage<Void> makeRoom() {
     return membership()
         .flatMap(SwarmNode::manager)
-        .map(self -> self.system().journal().makeRoom())
+        .map(self -> self.system().journal().releaseReserve())
         .orElseGet(SwarmLifecycle.super::makeRoom);
   }
 
   /** This host's recorded volumes; read from disk while no node is running. */
-  public NodeData data() {
+  public ExpectedVolumeStore data() {
     return membership()
         .map(SwarmNode::data)
-        .orElseGet(() -> new NodeData(options.containers(), data.swarm()));
+        .orElseGet(() -> new ExpectedVolumeStore(options.containers(), data.swarm()));
   }
 
   @Override
@@ -270,130 +274,133 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
-  public void listen(Consumer<ActiveSwarm> listener) {
+  public void addListener(Consumer<ActiveSwarm> listener) {
     swarmListeners.listen(listener);
   }
 
   @Override
-  public void unlisten(Consumer<ActiveSwarm> listener) {
+  public void removeListener(Consumer<ActiveSwarm> listener) {
     swarmListeners.unlisten(listener);
   }
 
   @Override
   public LocalNodeStatus localStatus() {
-    return place().localStatus();
+    return snapshot().localStatus();
   }
 
   @Override
   public CompletionStage<NodeId> init(SwarmInit request, Meta meta) {
-    return CompletableFuture.supplyAsync(() -> make(request, meta), changes);
+    return CompletableFuture.supplyAsync(() -> createSwarm(request, meta), operations);
   }
 
-  private void requireOutside() {
-    place().requireOutside();
-    SwarmLeave.requireFinished(data, around());
+  private void requireNotInSwarm() {
+    snapshot().requireNotInSwarm();
+    SwarmLeave.requireFinished(data, nodeDependencies());
   }
 
-  private NodeId make(SwarmInit request, Meta meta) {
-    requireOutside();
-    hasFounded = true;
+  private NodeId createSwarm(SwarmInit request, Meta meta) {
+    requireNotInSwarm();
+    hasTriedInit = true;
     try {
       data.dropUnfinishedSwarm();
-      SwarmNode made = NodeStart.createSwarm(request, meta, around());
-      enter(made);
-      SwarmState state = made.state();
+      SwarmNode created = NodeStart.createSwarm(request, meta, nodeDependencies());
+      activate(created);
+      SwarmState state = created.state();
       LOG.info("node {} began swarm {}", state.nodeId(), state.clusterId());
       return state.nodeId();
-    } catch (AdvertiseAddress.Unusable | EngineException | IOException | StartupException e) {
-      throw SwarmBootstrap.refusal(e);
+    } catch (AdvertiseAddress.InvalidAddressException
+        | EngineException
+        | IOException
+        | StartupException e) {
+      throw SwarmBootstrap.toApiException(e);
     }
   }
 
   @Override
   public CompletionStage<NodeId> forceNewCluster(SwarmInit request, Meta meta) {
-    return CompletableFuture.supplyAsync(() -> remakeAlone(meta), changes);
+    return CompletableFuture.supplyAsync(() -> restartAsOnlyManager(meta), operations);
   }
 
-  private NodeId remakeAlone(Meta meta) {
-    SwarmNode in = swarmNode;
-    if (in == null || in.manager().isEmpty()) {
-      throw new ApiException(503, LocalNodeStatus.OUTSIDE_WORDS);
+  private NodeId restartAsOnlyManager(Meta meta) {
+    SwarmNode node = swarmNode;
+    if (node == null || node.manager().isEmpty()) {
+      throw new ApiException(503, LocalNodeStatus.NOT_IN_SWARM_ERROR);
     }
-    SwarmState state = in.state();
+    SwarmState state = node.state();
     LOG.warn("forcing a new cluster with node {} as its only manager", state.nodeId());
     try {
-      replace(in, ForceNewCluster.of(in, around(), meta));
+      replace(node, ForceNewCluster.of(node, nodeDependencies(), meta));
     } catch (IOException | StartupException e) {
-      throw SwarmBootstrap.refusal(e);
+      throw SwarmBootstrap.toApiException(e);
     }
     return state.nodeId();
   }
 
   /** Replaces the running node. It still counts as a swarm member in the meantime. */
-  private void replace(SwarmNode old, NodeStart.Opening next) throws IOException {
-    changing = old.state();
+  private void replace(SwarmNode old, NodeStart.Starter next) throws IOException {
+    restartingState = old.state();
     swarmNode = null;
     try {
-      old.vanish();
+      old.killGossip();
       old.close();
-      old.node().awaitEnd();
-      enter(next.open());
-      changing = null;
+      old.nodeSystem().awaitTermination();
+      activate(next.open());
+      restartingState = null;
     } catch (IOException | RuntimeException e) {
-      soon(() -> comeBack(old.context().keys()));
+      enqueueAfterDelay(() -> retryStart(old.context().keys()));
       throw e;
     }
   }
 
-  private void soon(Runnable change) {
-    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> later(change));
+  private void enqueueAfterDelay(Runnable operation) {
+    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> enqueue(operation));
   }
 
   /** Retries starting the node after a failure, such as a port in use. */
-  private void comeBack(NodeKeys nodeKeys) {
+  private void retryStart(NodeKeys nodeKeys) {
     try {
-      if (changing != null) {
-        SwarmState.read(data.swarm()).ifPresent(kept -> bringBack(kept, nodeKeys));
-        changing = null;
+      if (restartingState != null) {
+        SwarmState.read(data.swarm()).ifPresent(saved -> resume(saved, nodeKeys));
+        restartingState = null;
       }
     } catch (RuntimeException e) {
       LOG.warn("could not restart this node; will retry", e);
-      soon(() -> comeBack(nodeKeys));
+      enqueueAfterDelay(() -> retryStart(nodeKeys));
     }
   }
 
   /** Restarts the node with its host's new addresses. */
-  private void follow(SwarmNode in, SwarmState found) {
+  private void adoptAddresses(SwarmNode node, SwarmState newState) {
     try {
-      if (in == swarmNode && in.address().follow(found)) {
-        restart(in);
+      if (node == swarmNode && node.address().adopt(newState)) {
+        restart(node);
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("could not open this node's ports at its address; will retry", e);
     }
   }
 
-  private void restart(SwarmNode in) throws IOException {
-    replace(in, () -> NodeStart.restore(in.state(), in.context().keys(), around()));
+  private void restart(SwarmNode node) throws IOException {
+    replace(node, () -> NodeStart.restore(node.state(), node.context().keys(), nodeDependencies()));
   }
 
   @Override
   public CompletionStage<Void> move(NodeMove request, Meta meta) {
-    return CompletableFuture.runAsync(() -> move(request), changes);
+    return CompletableFuture.runAsync(() -> move(request), operations);
   }
 
   private void move(NodeMove request) {
-    SwarmNode in = swarmNode;
-    if (in == null) {
+    SwarmNode node = swarmNode;
+    if (node == null) {
       throw new ApiException(
-          503, locked == null ? LocalNodeStatus.OUTSIDE_WORDS : LocalNodeStatus.LOCKED_WORDS);
+          503, locked == null ? LocalNodeStatus.NOT_IN_SWARM_ERROR : LocalNodeStatus.LOCKED_ERROR);
     }
     try {
-      if (in.address().move(request)) {
-        restart(in);
+      if (node.address().move(request)) {
+        restart(node);
       }
-    } catch (AdvertiseAddress.Unusable bad) {
-      throw new ApiException(400, String.valueOf(bad.getMessage()));
+    } catch (AdvertiseAddress.InvalidAddressException invalid) {
+      throw new ApiException(400, String.valueOf(invalid.getMessage()));
     } catch (IOException | StartupException e) {
       throw new ApiException(500, "could not move this node: " + e.getMessage());
     } catch (InterruptedException e) {
@@ -404,89 +411,89 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   @Override
   public boolean mayRejoin() {
-    return membership().filter(in -> !in.credentials().isValidAt(clock.instant())).isPresent();
+    return membership().filter(node -> !node.credentials().isValidAt(clock.instant())).isPresent();
   }
 
   @Override
   public CompletionStage<Void> join(SwarmJoin request, Meta meta) {
-    SwarmNode in = swarmNode;
-    if (in != null && mayRejoin()) {
-      return CompletableFuture.runAsync(() -> swarmJoiner.rejoin(request, in), changes);
+    SwarmNode node = swarmNode;
+    if (node != null && mayRejoin()) {
+      return CompletableFuture.runAsync(() -> swarmJoiner.rejoin(request, node), operations);
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
-    later(() -> swarmJoiner.begin(request, done));
-    return PendingJoin.inTime(done, () -> swarmJoiner.isAdmitted() || swarmNode != null);
+    enqueue(() -> swarmJoiner.start(request, done));
+    return PendingJoin.withTimeout(done, () -> swarmJoiner.isAdmitted() || swarmNode != null);
   }
 
   @Override
-  public Optional<String> joinObstacle() {
+  public Optional<String> joinProblem() {
     return swarmJoiner.obstacle();
   }
 
   /** Changes the node's role to that in its certificate. */
-  private void takeRole() {
-    SwarmNode in = swarmNode;
-    if (in == null || !in.roles().needsRestart()) {
+  private void applyRoleChange() {
+    SwarmNode node = swarmNode;
+    if (node == null || !node.roles().needsRestart()) {
       return;
     }
     try {
-      SwarmState next = in.roles().prepare(in.node().actors());
-      replace(in, () -> NodeStart.inRole(next, in.context().keys(), around()));
+      SwarmState next = node.roles().prepare(node.nodeSystem().actors());
+      replace(node, () -> NodeStart.startInRole(next, node.context().keys(), nodeDependencies()));
       LOG.info("node {} is a {} now", next.nodeId(), next.role());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
       LOG.warn("could not change this node's role; will retry", e);
-      soon(this::takeRole);
+      enqueueAfterDelay(this::applyRoleChange);
     }
   }
 
   @Override
   public CompletionStage<Void> unlock(UnlockKey key) {
-    return CompletableFuture.runAsync(() -> open(key), changes);
+    return CompletableFuture.runAsync(() -> unlockAndResume(key), operations);
   }
 
-  private void open(UnlockKey key) {
-    LockedSwarm shut = locked;
-    if (shut == null) {
+  private void unlockAndResume(UnlockKey key) {
+    LockedSwarm lockedSwarm = locked;
+    if (lockedSwarm == null) {
       throw new ApiException(409, "swarm is not locked");
     }
-    bringBack(shut.state(), shut.open(key));
+    resume(lockedSwarm.state(), lockedSwarm.unlock(key));
     locked = null;
   }
 
   @Override
   public CompletionStage<Void> leave(boolean force, Meta meta) {
-    return CompletableFuture.runAsync(this::part, changes);
+    return CompletableFuture.runAsync(this::leaveSwarm, operations);
   }
 
-  private void leave(SwarmNode in) {
-    if (in == swarmNode) {
-      part();
+  private void leave(SwarmNode node) {
+    if (node == swarmNode) {
+      leaveSwarm();
     }
   }
 
-  private void part() {
+  private void leaveSwarm() {
     if (swarmJoiner.cancel()) {
       return;
     }
-    SwarmNode in = swarmNode;
-    SwarmState state = place().kept();
+    SwarmNode node = swarmNode;
+    SwarmState state = snapshot().storedState();
     if (state == null) {
-      throw new ApiException(503, LocalNodeStatus.OUTSIDE_WORDS);
+      throw new ApiException(503, LocalNodeStatus.NOT_IN_SWARM_ERROR);
     }
     swarmNode = null;
     locked = null;
-    changing = null;
-    SwarmLeave.leave(state, in, data, around());
+    restartingState = null;
+    SwarmLeave.leave(state, node, data, nodeDependencies());
     LOG.info("left swarm {}", state.clusterId());
   }
 
   @Override
   public void close() {
-    changes.shutdown();
+    operations.shutdown();
     swarmJoiner.cancel();
-    changes.close();
+    operations.close();
     membership().ifPresent(SwarmNode::close);
   }
 }

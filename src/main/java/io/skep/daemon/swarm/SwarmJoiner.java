@@ -31,30 +31,34 @@ final class SwarmJoiner {
   private final DaemonOptions options;
   private final DataDirectory data;
   private final ActorSystem<?> system;
-  private final SwarmOperations door;
+  private final SwarmOperations operations;
   private volatile @Nullable PendingJoin pending;
 
   /**
    * The operations of the daemon that a join needs.
    *
-   * @param requireOutside throws an {@link ApiException} if the daemon is in a swarm or joining one
-   * @param enter registers the started node
+   * @param requireNotInSwarm throws an {@link ApiException} if the daemon is in a swarm or joining
+   *     one
+   * @param activate registers the started node
    * @param leave makes the node leave the swarm, if it is still in it
-   * @param later runs a task after the current operation
+   * @param enqueue runs a task after the current operation
    */
   record SwarmOperations(
-      Runnable requireOutside,
-      Consumer<SwarmNode> enter,
+      Runnable requireNotInSwarm,
+      Consumer<SwarmNode> activate,
       Consumer<SwarmNode> leave,
-      Supplier<NodeDependencies> around,
-      Consumer<Runnable> later) {}
+      Supplier<NodeDependencies> dependencies,
+      Consumer<Runnable> enqueue) {}
 
   SwarmJoiner(
-      DaemonOptions options, DataDirectory data, ActorSystem<?> system, SwarmOperations door) {
+      DaemonOptions options,
+      DataDirectory data,
+      ActorSystem<?> system,
+      SwarmOperations operations) {
     this.options = options;
     this.data = data;
     this.system = system;
-    this.door = door;
+    this.operations = operations;
   }
 
   /** The status of the join in progress; null if there is none. */
@@ -83,9 +87,9 @@ final class SwarmJoiner {
   }
 
   /** Starts a join. {@code done} completes when the node is ready, or fails on a refusal. */
-  void begin(SwarmJoin request, CompletableFuture<Void> done) {
+  void start(SwarmJoin request, CompletableFuture<Void> done) {
     try {
-      door.requireOutside().run();
+      operations.requireNotInSwarm().run();
       NodeEnrollment nodeEnrollment =
           NodeEnrollment.of(
               new ManagerDiscovery(options.settings().discovery()).resolve(request),
@@ -93,9 +97,9 @@ final class SwarmJoiner {
       PendingJoin joining = new PendingJoin(nodeEnrollment, options, system, done);
       pending = joining;
       joining.start(
-          joinedNode -> door.later().accept(() -> finish(joining, joinedNode)),
-          () -> forget(joining));
-    } catch (AdvertiseAddress.Unusable e) {
+          joinedNode -> operations.enqueue().accept(() -> finish(joining, joinedNode)),
+          () -> clearPending(joining));
+    } catch (AdvertiseAddress.InvalidAddressException e) {
       done.completeExceptionally(new ApiException(400, String.valueOf(e.getMessage())));
     } catch (ApiException refused) {
       done.completeExceptionally(refused);
@@ -111,21 +115,22 @@ final class SwarmJoiner {
         new ManagerDiscovery(options.settings().discovery()).resolve(request).managers();
     JoinClient.Attempt<NodeCertificate> attempt =
         new JoinClient(system, options.settings().control())
-            .rejoin(request.token(), node.credentials().certified(), managers);
+            .rejoin(request.token(), node.credentials().nodeCertificate(), managers);
     NodeCertificate renewed;
     try {
       renewed =
           attempt
               .result()
               .toCompletableFuture()
-              .orTimeout(PendingJoin.CLIENTS_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+              .orTimeout(PendingJoin.CLIENT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
               .join();
     } catch (CompletionException e) {
       attempt.cancel();
       throw e.getCause() instanceof TimeoutException
           ? new ApiException(
-              503, "no manager renewed the certificate: " + attempt.obstacle().orElse("no answer"))
-          : PendingJoin.words(e);
+              503,
+              "no manager renewed the certificate: " + attempt.lastFailure().orElse("no answer"))
+          : PendingJoin.toApiException(e);
     }
     if (node.isClosed()) {
       throw new ApiException(503, "this node has restarted or left meanwhile; try again");
@@ -134,17 +139,17 @@ final class SwarmJoiner {
     LOG.info("certificate renewed for a join token, valid until {}", node.credentials().notAfter());
   }
 
-  private void forget(PendingJoin joining) {
+  private void clearPending(PendingJoin joining) {
     if (joining == pending) {
       pending = null;
     }
   }
 
-  private void leave(SwarmNode made, Runnable then) {
+  private void leave(SwarmNode node, Runnable afterwards) {
     try {
-      door.leave().accept(made);
+      operations.leave().accept(node);
     } finally {
-      then.run();
+      afterwards.run();
     }
   }
 
@@ -154,12 +159,13 @@ final class SwarmJoiner {
     }
     try {
       data.dropUnfinishedSwarm();
-      SwarmNode made = joining.settle(joinedNode, door.around().get());
-      door.enter().accept(made);
+      SwarmNode node = joining.startNode(joinedNode, operations.dependencies().get());
+      operations.activate().accept(node);
       pending = null;
-      LOG.info("node {} joined swarm {}", made.state().nodeId(), made.state().clusterId());
-      JoinCheck.begin(made);
-      joining.await(made, then -> door.later().accept(() -> leave(made, then)));
+      LOG.info("node {} joined swarm {}", node.state().nodeId(), node.state().clusterId());
+      JoinNetworkCheck.start(node);
+      joining.completeWhenReady(
+          node, afterwards -> operations.enqueue().accept(() -> leave(node, afterwards)));
     } catch (IOException | RuntimeException e) {
       LOG.error("this machine was admitted to a swarm but could not start as its node", e);
       pending = null;

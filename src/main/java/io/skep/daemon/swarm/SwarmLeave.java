@@ -14,7 +14,7 @@ import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.Settings;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.DataDirectory;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import io.skep.protocol.AgentMessage;
@@ -34,12 +34,12 @@ import org.slf4j.LoggerFactory;
 
 /** Makes a node leave its swarm and removes all of the swarm's containers on it. */
 final class SwarmLeave {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(2);
 
   /** After this delay, the removal is aborted if the engine does not respond. */
-  private static final long CHECK_SECONDS = 5;
+  private static final long ENGINE_CHECK_DELAY_SECONDS = 5;
 
-  private static final Duration STOPPING = Duration.ofSeconds(1);
+  private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(SwarmLeave.class);
 
@@ -54,11 +54,12 @@ final class SwarmLeave {
   private static void removeContainers(
       ActorRef<AgentMessage> agent, ActorSystem<?> actors, Runnable checkEngine) {
     var removed =
-        AskPattern.ask(agent, Agent.Leave::new, LIMIT, actors.scheduler()).toCompletableFuture();
-    var later =
+        AskPattern.ask(agent, Agent.Leave::new, REMOVAL_TIMEOUT, actors.scheduler())
+            .toCompletableFuture();
+    var delayed =
         CompletableFuture.delayedExecutor(
-            CHECK_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread);
-    var checked = CompletableFuture.runAsync(checkEngine, later);
+            ENGINE_CHECK_DELAY_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread);
+    var checked = CompletableFuture.runAsync(checkEngine, delayed);
     try {
       CompletableFuture.anyOf(removed, checked).join();
       checked.cancel(false);
@@ -74,9 +75,9 @@ final class SwarmLeave {
    * Has the agent tell the managers that this daemon is stopping temporarily. Best effort: the
    * managers can still see that the host is reachable.
    */
-  static void sayStopping(ActorRef<AgentMessage> agent, ActorSystem<?> actors) {
+  static void announceStopping(ActorRef<AgentMessage> agent, ActorSystem<?> actors) {
     try {
-      AskPattern.ask(agent, Agent.Stop::new, STOPPING, actors.scheduler())
+      AskPattern.ask(agent, Agent.Stop::new, ANNOUNCE_TIMEOUT, actors.scheduler())
           .toCompletableFuture()
           .join();
     } catch (CompletionException e) {
@@ -86,39 +87,44 @@ final class SwarmLeave {
 
   /** Leaves the swarm and moves its data directory aside. The node is null if not running. */
   static void leave(
-      SwarmState state, @Nullable SwarmNode in, DataDirectory data, NodeDependencies around) {
+      SwarmState state,
+      @Nullable SwarmNode node,
+      DataDirectory data,
+      NodeDependencies dependencies) {
     try {
       state.markLeft(data.swarm());
-      if (in != null) {
-        try (in) {
+      if (node != null) {
+        try (node) {
           removeContainers(
-              in.context().agent(), in.node().actors(), around.options().containers()::describe);
+              node.context().agent(),
+              node.nodeSystem().actors(),
+              dependencies.options().containers()::describe);
         }
       } else {
-        finish(state, around);
+        removeContainersOffline(state, dependencies);
       }
-      data.keepLeftSwarm(state.clusterId().value(), around.clock().instant());
+      data.archiveLeftSwarm(state.clusterId().value(), dependencies.clock().instant());
     } catch (IOException e) {
       throw new ApiException(500, "could not move the swarm's directory: " + e);
     }
   }
 
   /** Completes a leave that was interrupted; returns whether there was one. */
-  static boolean resume(DataDirectory data, NodeDependencies around) throws IOException {
+  static boolean resume(DataDirectory data, NodeDependencies dependencies) throws IOException {
     Optional<SwarmState> left = SwarmState.readLeft(data.swarm());
     if (left.isPresent()) {
-      finish(left.get(), around);
-      data.keepLeftSwarm(left.get().clusterId().value(), around.clock().instant());
+      removeContainersOffline(left.get(), dependencies);
+      data.archiveLeftSwarm(left.get().clusterId().value(), dependencies.clock().instant());
     }
     return left.isPresent();
   }
 
   /** Like {@link #resume}, but fails with a 503 for the client of an init or join. */
-  static void requireFinished(DataDirectory data, NodeDependencies around) {
+  static void requireFinished(DataDirectory data, NodeDependencies dependencies) {
     try {
       if (SwarmState.readLeft(data.swarm()).isPresent()) {
-        var _ = around.options().containers().describe();
-        resume(data, around);
+        var _ = dependencies.options().containers().describe();
+        resume(data, dependencies);
       }
     } catch (EngineException | IOException | StartupException e) {
       throw new ApiException(
@@ -127,33 +133,39 @@ final class SwarmLeave {
   }
 
   /** Removes the containers of a node that is not running, by starting only its agent. */
-  private static void finish(SwarmState state, NodeDependencies around) {
-    Settings settings = around.options().settings();
+  private static void removeContainersOffline(SwarmState state, NodeDependencies dependencies) {
+    Settings settings = dependencies.options().settings();
     try (ContainerNetworks networks =
-            NodeNetworks.start(state.nodeId(), around.options().containers());
+            NodeNetworks.start(state.nodeId(), dependencies.options().containers());
         NodeSystem node =
             new NodeSystem(
-                JournalPlace.config(
-                    state.as(NodeRole.WORKER, false), around.folder(), settings.all()),
+                JournalLocation.config(
+                    state.withRole(NodeRole.WORKER, false),
+                    dependencies.directory(),
+                    settings.all()),
                 settings.stopTimeout())) {
       ActorRef<AgentMessage> agent =
-          node.agent(
+          node.spawnAgent(
               Agent.create(
                   state.nodeId(),
                   settings.agent(),
-                  around.options().containers(),
+                  dependencies.options().containers(),
                   networks,
-                  around.sockets(),
+                  dependencies.sockets(),
                   new UsageSampler(
-                      UsageSettings.OFF, around.options().containers()::usage, around.clock()),
+                      UsageSettings.OFF,
+                      dependencies.options().containers()::usage,
+                      dependencies.clock()),
                   new NodeVolumes(
-                      VolumeDrivers.NONE, around.options().containers(), around.clock()),
+                      VolumeDrivers.NONE,
+                      dependencies.options().containers(),
+                      dependencies.clock()),
                   NodeTransfers.none(),
                   null,
                   List::of,
-                  around.folder().resolve("agent"),
-                  around.migration(),
-                  around.clock()));
+                  dependencies.directory().resolve("agent"),
+                  dependencies.migrationDirectory(),
+                  dependencies.clock()));
       // No engine check, because at boot the engine may start later than the daemon.
       removeContainers(agent, node.actors(), () -> {});
     }

@@ -17,7 +17,7 @@ final class SwarmListeners {
     listeners.remove(listener);
   }
 
-  void tell(SwarmNode next) {
-    next.active().ifPresent(swarm -> listeners.forEach(each -> each.accept(swarm)));
+  void notifyIfManager(SwarmNode node) {
+    node.active().ifPresent(swarm -> listeners.forEach(each -> each.accept(swarm)));
   }
 }

@@ -2,7 +2,7 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
-import io.skep.agent.data.NodeData;
+import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
@@ -27,7 +27,7 @@ import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.diagnosis.health.HostConditions;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeRole;
-import io.skep.node.JournalPlace;
+import io.skep.node.JournalLocation;
 import io.skep.node.NodeKeys;
 import io.skep.node.StoredFormat;
 import io.skep.node.SwarmState;
@@ -49,60 +49,61 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SwarmNode implements AutoCloseable {
 
-  private final NodeSystem node;
+  private final NodeSystem nodeSystem;
   private final EngineCalls calls;
   private final ContainerNetworks networks;
   private final NodeVolumes volumes;
-  private final NodeData data;
-  private final CertifiedEngine certified;
+  private final ExpectedVolumeStore data;
+  private final NodeEngine nodeEngine;
   private final NodeHostCheck hostCheck = new NodeHostCheck(this::hostConditions, this::examined);
   private final NodeContext context;
-  private final CompletableFuture<Void> founded;
+  private final CompletableFuture<Void> registered;
   private final NodeDependencies daemon;
   private final RoleChange roles;
   private final NodeAttachments attachments;
   private final NodeGossip gossip = new NodeGossip();
-  private final ManagerConnections links;
+  private final ManagerConnections connections;
   private final @Nullable SwarmManager manager;
   private final SwarmStateFile stateFile;
   private volatile boolean closed;
   private final NodeAddress address;
 
-  /** Creates the node's components; {@link #begin} connects it to the swarm. */
+  /** Creates the node's components; {@link #start} connects it to the swarm. */
   SwarmNode(SwarmState state, NodeKeys nodeKeys, NodeDependencies daemon, GroupConfig.Start start) {
-    StoredFormat format = new StoredFormat(daemon.folder());
+    StoredFormat format = new StoredFormat(daemon.directory());
     this.daemon = daemon;
-    this.stateFile = new SwarmStateFile(state, daemon.folder());
-    this.address = new NodeAddress(daemon.folder(), stateFile);
+    this.stateFile = new SwarmStateFile(state, daemon.directory());
+    this.address = new NodeAddress(daemon.directory(), stateFile);
     Settings settings = daemon.options().settings();
     Engine engine = daemon.options().containers();
-    this.calls = new EngineCalls(settings.agent().calls(), settings.agent().longCalls());
-    this.node =
+    this.calls = new EngineCalls(settings.agent().maxCalls(), settings.agent().maxLongCalls());
+    this.nodeSystem =
         new NodeSystem(
             state.isManager()
-                ? NodeSystem.ofManager(JournalPlace.config(state, daemon.folder(), settings.all()))
-                : NodeSystem.ofWorker(settings.all()),
+                ? NodeSystem.managerConfig(
+                    JournalLocation.config(state, daemon.directory(), settings.all()))
+                : NodeSystem.workerConfig(settings.all()),
             settings.stopTimeout());
-    this.founded = new CompletableFuture<>();
+    this.registered = new CompletableFuture<>();
     this.networks = NodeNetworks.start(state.nodeId(), engine);
     try {
       Credentials credentials = nodeKeys.credentials();
-      this.certified =
-          new CertifiedEngine(
-              engine, credentials, state, networks, daemon.images(), daemon.logins());
-      this.volumes = new NodeVolumes(daemon.options().drivers(), certified, new SteadyClock());
+      this.nodeEngine =
+          new NodeEngine(engine, credentials, state, networks, daemon.images(), daemon.logins());
+      this.volumes =
+          new NodeVolumes(daemon.options().volumeDrivers(), nodeEngine, new SteadyClock());
       ControlClient client =
-          ControlClient.of(node.actors(), credentials, peer -> true, settings.control());
+          ControlClient.of(nodeSystem.actors(), credentials, peer -> true, settings.control());
       Relay relay = new Relay();
-      VolumeMoves moves = new VolumeMoves(engine, calls, daemon.folder().resolve("moves"));
+      VolumeMoves moves = new VolumeMoves(engine, calls, daemon.directory().resolve("moves"));
       this.data = moves.data();
-      List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(certified, daemon.images()));
+      List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(nodeEngine, daemon.images()));
       ActorRef<AgentMessage> agent =
-          node.agent(
+          nodeSystem.spawnAgent(
               Agent.create(
                   state.nodeId(),
                   settings.agent(),
-                  certified,
+                  nodeEngine,
                   networks,
                   daemon.sockets(),
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, daemon.clock()),
@@ -110,13 +111,13 @@ public final class SwarmNode implements AutoCloseable {
                   new NodeTransfers(ticket -> relay.dial(ticket, client), carriers),
                   moves,
                   hostCheck,
-                  daemon.folder().resolve("agent"),
-                  daemon.migration(),
+                  daemon.directory().resolve("agent"),
+                  daemon.migrationDirectory(),
                   daemon.clock()));
       this.context =
           new NodeContext(
               state,
-              daemon.folder(),
+              daemon.directory(),
               nodeKeys,
               credentials,
               settings,
@@ -124,30 +125,31 @@ public final class SwarmNode implements AutoCloseable {
               calls,
               daemon.clock(),
               agent,
-              founded.minimalCompletionStage(),
+              registered.minimalCompletionStage(),
               client,
               relay,
               daemon.api());
       this.roles = new RoleChange(context, stateFile, this::manager);
       this.attachments =
           new NodeAttachments(new LeaderRequests(context.client()), this::state, engine, networks);
-      this.links =
+      this.connections =
           new ManagerConnections(
               context,
-              node.actors(),
+              nodeSystem.actors(),
               gossip,
               new ContainerLogs(engine, calls),
-              stateFile::keepManagers);
+              stateFile::storeManagers);
       this.manager =
           state.isManager()
-              ? new SwarmManager(context, node, gossip, links, daemon.outside(), start)
+              ? new SwarmManager(
+                  context, nodeSystem, gossip, connections, daemon.leaderDependencies(), start)
               : null;
       if (manager != null) {
-        format.changed(manager.system().view().listen(format), List.of());
+        format.changed(manager.system().view().addListener(format), List.of());
       }
-      credentials.onReplace(() -> daemon.renewed().accept(credentials.identity().role()));
+      credentials.onReplace(() -> daemon.onRenewed().accept(credentials.identity().role()));
     } catch (RuntimeException e) {
-      node.close();
+      nodeSystem.close();
       calls.close();
       networks.close();
       throw e;
@@ -155,26 +157,26 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /** Starts the agent's session and the gossip. */
-  void begin() {
-    founded.complete(null);
-    networks.reportTo(attachments);
-    links.begin();
-    address.begin(context.client(), links, manager == null ? null : manager.system());
-    gossip.start(context, manager == null ? peer -> true : manager.admission(), this::isReady);
+  void start() {
+    registered.complete(null);
+    networks.setReporter(attachments);
+    connections.start();
+    address.start(context.client(), connections, manager == null ? null : manager.system());
+    gossip.start(context, manager == null ? peer -> true : manager.nodeAuthorizer(), this::isReady);
     if (manager != null) {
-      roles.begin(manager, () -> daemon.renewed().accept(NodeRole.MANAGER));
+      roles.start(manager, () -> daemon.onRenewed().accept(NodeRole.MANAGER));
     }
   }
 
   public SwarmState state() {
-    return stateFile.now();
+    return stateFile.current();
   }
 
   /** Whether the managers have registered this node and, on a manager, its view shows that. */
   boolean isReady() {
     return manager == null
-        ? links.heard().leader() != null
-        : state().member() && manager.hasManager(state().nodeId());
+        ? connections.lastReceived().leader() != null
+        : state().member() && manager.isManager(state().nodeId());
   }
 
   RoleChange roles() {
@@ -203,10 +205,10 @@ public final class SwarmNode implements AutoCloseable {
 
   /** How many network settings of this host were corrected since the start. */
   public long networkRepairs() {
-    return networks.repairs();
+    return networks.repairCount();
   }
 
-  NodeData data() {
+  ExpectedVolumeStore data() {
     return data;
   }
 
@@ -215,24 +217,26 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   int defaults() {
-    return links.defaults();
+    return connections.defaults();
   }
 
   ExaminedNode examined() {
-    return new NodeHealth(this, daemon, certified, volumes, networks, links);
+    return new NodeHealth(this, daemon, nodeEngine, volumes, networks, connections);
   }
 
-  /** Empty until {@link #begin}, because the agent already runs during construction. */
+  /** Empty until {@link #start}, because the agent already runs during construction. */
   private List<NodeCondition> hostConditions() {
-    return founded.isDone() ? HostConditions.of(examined(), daemon.clock().instant()) : List.of();
+    return registered.isDone()
+        ? HostConditions.of(examined(), daemon.clock().instant())
+        : List.of();
   }
 
   NodeGossip gossip() {
     return gossip;
   }
 
-  NodeSystem node() {
-    return node;
+  NodeSystem nodeSystem() {
+    return nodeSystem;
   }
 
   public Optional<SwarmManager> manager() {
@@ -245,26 +249,31 @@ public final class SwarmNode implements AutoCloseable {
 
   /** The swarm's data and commands for the API; empty on workers and until loaded. */
   Optional<ActiveSwarm> active() {
-    return manager().filter(self -> self.system().knowsItsSwarm()).map(SwarmManager::active);
+    return manager().filter(self -> self.system().hasSwarmObject()).map(SwarmManager::active);
   }
 
   LocalNodeStatus localStatus() {
-    String connection = hostCheck.refusal().orElseGet(links::trouble);
+    String connectionError = hostCheck.refusal().orElseGet(connections::errorMessage);
     return new DockerInfoStatus(
-            state(), manager, links.heard().ids(), connection, roles.refusal(), address)
+            state(),
+            manager,
+            connections.lastReceived().ids(),
+            connectionError,
+            roles.refusal(),
+            address)
         .status();
   }
 
   /** Stops the gossip without leaving it, so that a restart does not mark the node as down. */
-  void vanish() {
-    gossip.vanish();
+  void killGossip() {
+    gossip.kill();
   }
 
   /** Stops the node. Containers keep running, and the managers are informed of that. */
   @Override
   public void close() {
     closed = true;
-    SwarmLeave.sayStopping(context.agent(), node.actors());
+    SwarmLeave.announceStopping(context.agent(), nodeSystem.actors());
     stateFile.close();
     roles.close();
     address.close();
@@ -272,7 +281,7 @@ public final class SwarmNode implements AutoCloseable {
       manager.close();
     }
     gossip.close();
-    node.close();
+    nodeSystem.close();
     calls.close();
     networks.close();
   }

@@ -43,10 +43,10 @@ public final class StartupCacheTraining {
   private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  private final Path folder;
+  private final Path directory;
 
-  private StartupCacheTraining(Path folder) {
-    this.folder = folder;
+  private StartupCacheTraining(Path directory) {
+    this.directory = directory;
   }
 
   /**
@@ -54,53 +54,53 @@ public final class StartupCacheTraining {
    * after which the run is ended and the cache is made with what was loaded so far.
    */
   public static void main(String[] arguments) throws IOException {
-    new StartupCacheTraining(begin(arguments)).play();
+    new StartupCacheTraining(prepare(arguments)).run();
     System.exit(0);
   }
 
   /** Starts the timeout of a training run, and returns its directory. */
-  private static Path begin(String[] arguments) throws IOException {
-    Duration limit = Duration.ofSeconds(Long.parseLong(arguments[1]));
-    CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
-        .execute(() -> give(limit));
-    Path folder = Path.of(arguments[0]);
-    DaemonMain.commandLine().parseArgs("daemon", "--data-dir", folder.toString());
-    knock(URI.create("unix://" + folder.resolve("no-engine.sock")));
-    return folder;
+  private static Path prepare(String[] arguments) throws IOException {
+    Duration timeout = Duration.ofSeconds(Long.parseLong(arguments[1]));
+    CompletableFuture.delayedExecutor(timeout.toSeconds(), TimeUnit.SECONDS)
+        .execute(() -> exitOnTimeout(timeout));
+    Path directory = Path.of(arguments[0]);
+    DaemonMain.commandLine().parseArgs("daemon", "--data-dir", directory.toString());
+    loadEngineClient(URI.create("unix://" + directory.resolve("no-engine.sock")));
+    return directory;
   }
 
-  private static void give(Duration limit) {
-    LOG.warn("the training run took longer than {}", limit);
+  private static void exitOnTimeout(Duration timeout) {
+    LOG.warn("the training run took longer than {}", timeout);
     System.exit(0);
   }
 
   /** Loads the classes of the engine client, by calling an address where nothing listens. */
-  private static void knock(URI nobody) throws IOException {
-    try (DockerEngine engine = new DockerEngine(nobody)) {
+  private static void loadEngineClient(URI unusedAddress) throws IOException {
+    try (DockerEngine engine = new DockerEngine(unusedAddress)) {
       engine.describe();
-      throw new IllegalStateException(nobody + " responded (expected: no engine)");
+      throw new IllegalStateException(unusedAddress + " responded (expected: no engine)");
     } catch (EngineException expected) {
       LOG.debug("the connection failed as expected", expected);
     }
   }
 
-  private void play() throws IOException {
-    TrainingNode first = TrainingNode.start(folder, "first");
-    TrainingNode second = TrainingNode.start(folder, "second");
-    TrainingNode third = TrainingNode.start(folder, "third");
-    first.found();
+  private void run() throws IOException {
+    TrainingNode first = TrainingNode.start(directory, "first");
+    TrainingNode second = TrainingNode.start(directory, "second");
+    TrainingNode third = TrainingNode.start(directory, "third");
+    first.initSwarmWithService();
     second.join(first, "Worker");
     third.join(first, "Manager");
     first.promoteWorker();
     second.awaitManager();
     for (TrainingNode each : List.of(first, second, third)) {
-      use(each);
+      sendCommonRequests(each);
     }
     deploy(first, 1);
     deploy(first, 2);
     first.close(); // forces a failover; the other nodes end with the JVM
     for (TrainingNode each : List.of(second, third)) {
-      use(each);
+      sendCommonRequests(each);
     }
   }
 
@@ -109,19 +109,20 @@ public final class StartupCacheTraining {
     String path = "/skep/v1/stacks/shop/deploy";
     node.post(path + "?dryRun=true", PROJECT.formatted(release));
     String id = node.post(path, PROJECT.formatted(release)).path("id").asText();
-    long end = System.nanoTime() + DEPLOYMENT_TIMEOUT.toNanos();
-    while (!node.get("/skep/v1/deployments/" + id).has("endedAt") && System.nanoTime() - end < 0) {
+    long deadline = System.nanoTime() + DEPLOYMENT_TIMEOUT.toNanos();
+    while (!node.get("/skep/v1/deployments/" + id).has("endedAt")
+        && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 
-  private static void use(TrainingNode node) {
+  private static void sendCommonRequests(TrainingNode node) {
     String name = "by-" + node.name() + "-" + System.nanoTime();
     String service =
-        node.post("/services/create", TrainingNode.service(name, 2)).path("ID").asText();
+        node.post("/services/create", TrainingNode.serviceSpec(name, 2)).path("ID").asText();
     node.post(
-        "/services/" + service + "/update?version=" + node.version(service),
-        TrainingNode.service(name, 3));
+        "/services/" + service + "/update?version=" + node.serviceVersion(service),
+        TrainingNode.serviceSpec(name, 3));
     node.post("/secrets/create", "{\"Name\":\"%s\",\"Data\":\"c2VjcmV0\"}".formatted(name));
     for (String path :
         List.of(

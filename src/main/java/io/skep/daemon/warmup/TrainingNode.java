@@ -49,31 +49,32 @@ final class TrainingNode implements AutoCloseable {
   }
 
   /** Starts a node on a free loopback port and on a socket in the directory. */
-  static TrainingNode start(Path folder, String name) throws IOException {
-    String socket = "unix://" + folder.resolve(name + ".sock");
+  static TrainingNode start(Path directory, String name) throws IOException {
+    String socket = "unix://" + directory.resolve(name + ".sock");
     Daemon daemon =
         Daemon.start(
             new DaemonOptions(
-                folder.resolve(name),
-                List.of(DaemonOptions.address("socket", socket)),
-                DaemonOptions.address("engine", "unix://" + folder.resolve("no-engine.sock")),
+                directory.resolve(name),
+                List.of(DaemonOptions.parseAddress("socket", socket)),
+                DaemonOptions.parseAddress(
+                    "engine", "unix://" + directory.resolve("no-engine.sock")),
                 new InMemoryEngine(InstantSource.system())
-                    .withImage("training:1", Program.forever()),
-                Settings.load(null).checked(),
+                    .withImage("training:1", Program.runsUntilStopped()),
+                Settings.load(null).validated(),
                 null,
                 Optional.empty()));
     return new TrainingNode(name, "127.0.0.1:" + freePort(), daemon, URI.create(socket));
   }
 
-  void found() {
+  void initSwarmWithService() {
     post(
         "/swarm/init",
         "{\"ListenAddr\":\"%s\",\"AdvertiseAddr\":\"127.0.0.1\"}".formatted(address));
-    post("/services/create", service("training", 6));
+    post("/services/create", serviceSpec("training", 6));
   }
 
   /** Returns the spec of a service whose containers these nodes simulate. */
-  static String service(String name, int replicas) {
+  static String serviceSpec(String name, int replicas) {
     return """
     {"Name":"%s","TaskTemplate":{"ContainerSpec":{"Image":"training:1"}},\
     "Mode":{"Replicated":{"Replicas":%d}}}\
@@ -124,24 +125,24 @@ final class TrainingNode implements AutoCloseable {
     }
   }
 
-  long version(String service) {
+  long serviceVersion(String service) {
     return get("/services/" + service).path("Version").path("Index").asLong();
   }
 
   JsonNode get(String path) {
-    return ask(Method.GET, path, null);
+    return send(Method.GET, path, null);
   }
 
   JsonNode post(String path, String body) {
-    return ask(Method.POST, path, body);
+    return send(Method.POST, path, body);
   }
 
   void delete(String path) {
-    ask(Method.DELETE, path, null);
+    send(Method.DELETE, path, null);
   }
 
   /** Sends a request. Error responses are expected and give a null node. */
-  private JsonNode ask(Method method, String path, @Nullable String body) {
+  private JsonNode send(Method method, String path, @Nullable String body) {
     Request.Builder request = Request.builder().method(method).path(path);
     if (body != null) {
       request
@@ -149,11 +150,11 @@ final class TrainingNode implements AutoCloseable {
           .bodyBytes(body.getBytes(StandardCharsets.UTF_8));
     }
     try (Response response = client.execute(request.build())) {
-      byte[] answer = response.getBody().readAllBytes();
+      byte[] bytes = response.getBody().readAllBytes();
       LOG.info("{}: {} {}: {}", name, method, path, response.getStatusCode());
       boolean json =
-          response.getStatusCode() < 300 && answer.length > 0 && "{[".indexOf(answer[0]) >= 0;
-      return json ? PlainJson.MAPPER.readTree(answer) : PlainJson.MAPPER.nullNode();
+          response.getStatusCode() < 300 && bytes.length > 0 && "{[".indexOf(bytes[0]) >= 0;
+      return json ? PlainJson.MAPPER.readTree(bytes) : PlainJson.MAPPER.nullNode();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

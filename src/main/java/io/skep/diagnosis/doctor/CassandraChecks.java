@@ -3,7 +3,7 @@ package io.skep.diagnosis.doctor;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.cassandra.CassandraJournal;
 import io.skep.journal.cassandra.ClusterRisk;
-import io.skep.journal.cassandra.ClusterWatch;
+import io.skep.journal.cassandra.ClusterRiskMonitor;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,14 +18,14 @@ public final class CassandraChecks {
   public static List<String> warnings(Optional<SwarmJournal> journal, List<String> others) {
     Stream<String> risks =
         journal.flatMap(CassandraChecks::watch).stream()
-            .flatMap(watch -> watch.known().stream())
-            .map(ClusterRisk::words);
+            .flatMap(watch -> watch.knownRisks().stream())
+            .map(ClusterRisk::message);
     return Stream.concat(others.stream(), risks).toList();
   }
 
   /** Queries the Cassandra cluster; returns no checks for the built-in journal. */
   static List<Check> of(SwarmJournal journal) {
-    return watch(journal).map(watch -> of(watch.look())).orElse(List.of());
+    return watch(journal).map(watch -> of(watch.check())).orElse(List.of());
   }
 
   private static List<Check> of(Optional<List<ClusterRisk>> risks) {
@@ -34,12 +34,12 @@ public final class CassandraChecks {
     }
     return risks.get().isEmpty()
         ? List.of(Check.ok(NAME, "all nodes answer, and sync writes before they acknowledge them"))
-        : risks.get().stream().map(risk -> Check.warning(NAME, risk.words())).toList();
+        : risks.get().stream().map(risk -> Check.warning(NAME, risk.message())).toList();
   }
 
-  private static Optional<ClusterWatch> watch(SwarmJournal journal) {
+  private static Optional<ClusterRiskMonitor> watch(SwarmJournal journal) {
     return Optional.of(journal)
         .filter(CassandraJournal.class::isInstance)
-        .map(own -> ((CassandraJournal) own).cluster());
+        .map(cassandra -> ((CassandraJournal) cassandra).riskMonitor());
   }
 }

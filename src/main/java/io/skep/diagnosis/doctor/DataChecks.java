@@ -29,35 +29,35 @@ final class DataChecks {
                         "data",
                         "%s. See \"skep why %s\"."
                             .formatted(fault.reason(), fault.user().service()))));
-    List<String> exposed =
+    List<String> atRisk =
         names.stream()
             .filter(
                 name ->
                     DataRisks.wouldStartEmpty(
                         view, new LocalData(view).service(name).orElseThrow().spec()))
             .toList();
-    if (!exposed.isEmpty()) {
+    if (!atRisk.isEmpty()) {
       checks.add(
           Check.warning(
               "data",
-              DataRisks.startsEmpty(
-                  view, (exposed.size() > 1 ? "Each of " : "") + String.join(", ", exposed))));
+              DataRisks.emptyStartWarning(
+                  view, (atRisk.size() > 1 ? "Each of " : "") + String.join(", ", atRisk))));
     }
     LocalData data = new LocalData(view);
-    List<String> unsaved =
+    List<String> withoutBackup =
         data.all().stream()
             .filter(new VolumeBackups(data)::lacksBackup)
             .map(record -> record.name() + " on " + record.host().hostname())
             .toList();
-    if (!unsaved.isEmpty()) {
+    if (!withoutBackup.isEmpty()) {
       checks.add(
           Check.warning(
               "data",
               "No job backs up volume %s%s. Add one with the label %s."
                   .formatted(
-                      unsaved.stream().limit(MAX_NAMES).collect(Collectors.joining(", ")),
-                      unsaved.size() > MAX_NAMES
-                          ? " and " + (unsaved.size() - MAX_NAMES) + " more"
+                      withoutBackup.stream().limit(MAX_NAMES).collect(Collectors.joining(", ")),
+                      withoutBackup.size() > MAX_NAMES
+                          ? " and " + (withoutBackup.size() - MAX_NAMES) + " more"
                           : "",
                       BackupLabels.BACKUP)));
     }

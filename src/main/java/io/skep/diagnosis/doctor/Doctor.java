@@ -21,9 +21,9 @@ import java.util.concurrent.Executor;
  * yet, but need an operator.
  *
  * @param warnings about the settings
- * @param threads must allow blocking
+ * @param executor must allow blocking
  */
-public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
+public record Doctor(List<String> warnings, Path dataDir, Executor executor) {
 
   /** Queries the Docker engine; blocks. */
   public interface EngineSource {
@@ -41,42 +41,43 @@ public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
   /**
    * Runs all checks; blocks.
    *
-   * @param parts the status of each component of the health check, by name
+   * @param components the status of each component of the health check, by name
    * @param membership the node's swarm state, as {@code docker info} shows it
    */
   public List<Check> examine(
-      Map<String, String> parts,
+      Map<String, String> components,
       String membership,
       EngineSource engine,
       Optional<? extends ExaminedNode> node)
       throws InterruptedException {
     List<Check> checks = new ArrayList<>();
-    parts.forEach(
-        (name, words) ->
+    components.forEach(
+        (name, message) ->
             checks.add(
-                words.equals(ComponentHealth.OK)
-                    ? well(name, membership, engine, node)
-                    : Check.error(name, words)));
-    warnings.forEach(words -> checks.add(Check.warning("settings", words)));
+                message.equals(ComponentHealth.OK)
+                    ? checkHealthyComponent(name, membership, engine, node)
+                    : Check.error(name, message)));
+    warnings.forEach(message -> checks.add(Check.warning("settings", message)));
     checks.add(HostChecks.kernel(node));
-    if (!parts.containsKey("disk")) {
+    if (!components.containsKey("disk")) {
       checks.add(HostChecks.disk("disk", dataDir));
     }
     if (node.isPresent()) {
-      checks.addAll(inSwarm(node.get()));
+      checks.addAll(swarmChecks(node.get()));
     }
     return checks;
   }
 
   /** Checks how fast the event log grows, if this node is a manager; blocks. */
-  public Optional<Check> growth(Optional<? extends ExaminedNode> node, boolean naming) {
+  public Optional<Check> checkLogGrowth(
+      Optional<? extends ExaminedNode> node, boolean mayNameServices) {
     return node.flatMap(ExaminedNode::asManager)
-        .map(manager -> LogChecks.growth(manager.outlook().get(), naming));
+        .map(manager -> LogChecks.growth(manager.diskForecast().get(), mayNameServices));
   }
 
-  private List<Check> inSwarm(ExaminedNode node) throws InterruptedException {
+  private List<Check> swarmChecks(ExaminedNode node) throws InterruptedException {
     List<Check> checks = new ArrayList<>();
-    checks.add(HostChecks.ports(node, threads));
+    checks.add(HostChecks.ports(node, executor));
     checks.addAll(NetworkChecks.ofWorker(node));
     checks.addAll(PluginChecks.of(node));
     node.asManager()
@@ -107,28 +108,32 @@ public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
     return checks;
   }
 
-  private Check well(
-      String part, String membership, EngineSource engine, Optional<? extends ExaminedNode> node) {
-    return switch (part) {
-      case "engine" -> engine(engine);
-      case "disk" -> HostChecks.disk(part, dataDir);
-      case "swarm" -> Check.ok(part, membership);
+  private Check checkHealthyComponent(
+      String component,
+      String membership,
+      EngineSource engine,
+      Optional<? extends ExaminedNode> node) {
+    return switch (component) {
+      case "engine" -> checkEngine(engine);
+      case "disk" -> HostChecks.disk(component, dataDir);
+      case "swarm" -> Check.ok(component, membership);
       case "certificate" ->
-          Check.ok(part, node.map(own -> "until " + own.credentials().notAfter()).orElse(""));
-      default -> Check.ok(part, "");
+          Check.ok(
+              component, node.map(member -> "until " + member.credentials().notAfter()).orElse(""));
+      default -> Check.ok(component, "");
     };
   }
 
-  private Check engine(EngineSource source) {
+  private Check checkEngine(EngineSource source) {
     try {
       EngineState engine = source.describe();
-      Optional<String> snap =
+      Optional<String> snapProblem =
           engine.directories().stream()
               .limit(1)
               .flatMap(root -> SnapEngine.refusal(root.toString()).stream())
               .findFirst();
-      if (snap.isPresent()) {
-        return Check.error("engine", snap.get());
+      if (snapProblem.isPresent()) {
+        return Check.error("engine", snapProblem.get());
       }
       if (engine.inSwarm()) {
         return Check.warning(
@@ -139,7 +144,7 @@ public record Doctor(List<String> warnings, Path dataDir, Executor threads) {
       Check space =
           engine.directories().stream()
               .filter(Files::exists)
-              .min(Comparator.comparingLong(folder -> folder.toFile().getUsableSpace()))
+              .min(Comparator.comparingLong(directory -> directory.toFile().getUsableSpace()))
               .map(fullest -> HostChecks.disk("engine", fullest))
               .orElseGet(() -> Check.ok("engine", ""));
       return new Check(

@@ -18,13 +18,13 @@ import java.util.concurrent.Executor;
 
 /** The {@code skep doctor} checks of this host: kernel, free disk space, manager ports. */
 final class HostChecks {
-  private static final long LEAST_FREE_BYTES = 1L << 30;
-  private static final int CONNECT_MILLIS = 2_000;
+  private static final long MIN_FREE_BYTES = 1L << 30;
+  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   private HostChecks() {}
 
   static Check kernel(Optional<? extends ExaminedNode> node) throws InterruptedException {
-    return (node.isPresent() ? node.get().networkTrouble() : Requirements.missing())
+    return (node.isPresent() ? node.get().missingNetworkSupport() : Requirements.missing())
         .map(
             why ->
                 Check.error(
@@ -35,20 +35,20 @@ final class HostChecks {
         .orElse(Check.ok("kernel", "Linux " + System.getProperty("os.version")));
   }
 
-  static Check disk(String name, Path folder) {
-    long free = folder.toFile().getUsableSpace();
-    String words = "%d MiB are free in %s".formatted(free >> 20, folder);
-    return free >= LEAST_FREE_BYTES
-        ? Check.ok(name, words)
+  static Check disk(String name, Path directory) {
+    long free = directory.toFile().getUsableSpace();
+    String message = "%d MiB are free in %s".formatted(free >> 20, directory);
+    return free >= MIN_FREE_BYTES
+        ? Check.ok(name, message)
         : Check.warning(
             name,
             "Only "
-                + words
+                + message
                 + ": make room, see \"docker system df\" and the setting skep.retention.");
   }
 
   /** Connects to the ports of the managers that this node needs. */
-  static Check ports(ExaminedNode node, Executor threads) {
+  static Check ports(ExaminedNode node, Executor executor) {
     Set<String> addresses = new TreeSet<>(node.state().managers());
     node.asManager()
         .ifPresent(
@@ -60,27 +60,27 @@ final class HostChecks {
                   .forEach(each -> addresses.add(each.address()));
               manager.journal().managers().members().forEach(each -> addresses.add(each.address()));
             });
-    List<String> closed =
+    List<String> unreachable =
         addresses.stream()
-            .map(each -> CompletableFuture.supplyAsync(() -> refusal(each), threads))
+            .map(each -> CompletableFuture.supplyAsync(() -> connectError(each), executor))
             .toList()
             .stream()
             .flatMap(each -> each.join().stream())
             .toList();
-    return closed.isEmpty()
+    return unreachable.isEmpty()
         ? Check.ok("ports", String.join(", ", addresses))
         : Check.error(
             "ports",
             "This node does not reach "
-                + String.join(", ", closed)
+                + String.join(", ", unreachable)
                 + ": run \"systemctl start skep\" there, or open these TCP ports in the firewall. "
                 + ManagerHints.ADVICE);
   }
 
-  private static Optional<String> refusal(String address) {
+  private static Optional<String> connectError(String address) {
     URI uri = URI.create("tcp://" + address);
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_MILLIS);
+      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MILLIS);
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(address + " (" + e.getMessage() + ")");

@@ -27,18 +27,18 @@ final class NetworkChecks {
 
   /** Checks a worker's own host. Skips managers, whose network check covers all nodes. */
   static List<Check> ofWorker(ExaminedNode node) throws InterruptedException {
-    if (node.asManager().isPresent() || node.networkTrouble().isPresent()) {
+    if (node.asManager().isPresent() || node.missingNetworkSupport().isPresent()) {
       return List.of();
     }
     NetworkReport report = HostFindings.of("this node", node.state().nodeId(), node.examineHost());
     List<Check> checks = new ArrayList<>();
-    report.faults().forEach(each -> checks.add(Check.error("network", words(each))));
-    report.unchecked().forEach(each -> checks.add(Check.warning("network", words(each))));
-    report.oldLayout().forEach(each -> checks.add(Check.warning("layout", words(each))));
+    report.faults().forEach(each -> checks.add(Check.error("network", describe(each))));
+    report.unchecked().forEach(each -> checks.add(Check.warning("network", describe(each))));
+    report.oldLayout().forEach(each -> checks.add(Check.warning("layout", describe(each))));
     return checks;
   }
 
-  private static String words(NetworkFault finding) {
+  private static String describe(NetworkFault finding) {
     return finding.problem() + ": " + finding.remedy();
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.diagnosis.doctor;
 
 import com.datastax.oss.driver.api.core.DriverException;
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import io.skep.diagnosis.health.ExaminedNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,24 +22,24 @@ final class PluginChecks {
     }
   }
 
-  static Check of(DriverPlace place) {
-    if (!Files.exists(place.socket())) {
+  static Check of(DriverPaths plugin) {
+    if (!Files.exists(plugin.socket())) {
       return Check.error(
           NAME,
           "The socket of plugin %s is not at %s: the daemon needs root, and the /run/docker of its engine."
-              .formatted(place.name(), place.socket()));
+              .formatted(plugin.name(), plugin.socket()));
     }
-    Path mounts = propagatedMount(place.onHost());
+    Path mounts = propagatedMount(plugin.hostPublishDir());
     // Only the engine resolves this path, so a containerized daemon need not see it.
     if (!Files.isDirectory(mounts.resolve("../..").normalize())) {
-      return Check.ok(NAME, place.name() + "; the engine's data root is not visible from here");
+      return Check.ok(NAME, plugin.name() + "; the engine's data root is not visible from here");
     }
     return Files.isDirectory(mounts)
-        ? Check.ok(NAME, place.name())
+        ? Check.ok(NAME, plugin.name())
         : Check.error(
             NAME,
             "Plugin %s has no folder %s, so containers cannot get its volumes: its config.json needs a propagatedMount."
-                .formatted(place.name(), mounts));
+                .formatted(plugin.name(), mounts));
   }
 
   /** Returns the path's "propagated-mount" ancestor; the rest exists only after a mount. */

@@ -1,35 +1,38 @@
 package io.skep.diagnosis.doctor;
 
-import io.skep.model.socket.LoneEngine;
+import io.skep.model.socket.EngineSocketMounts;
 import io.skep.model.spec.SocketLabels;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Finds containers that see no swarm as they mount the engine's socket, not Skep's. */
-public record SocketChecks(List<String> engine) {
+public record SocketChecks(List<String> engineSocketPaths) {
   private static final int MAX_NAMES = 20;
 
   /** A running container, with the source paths of its mounts as the engine lists them. */
-  public record Container(String name, Map<String, String> labels, List<String> sources) {}
+  public record Container(String name, Map<String, String> labels, List<String> mountSources) {}
 
   /** Returns a warning that names such containers; empty if there are none. */
   public Optional<Check> of(List<Container> running) {
-    List<String> lone =
+    List<String> names =
         running.stream()
-            .filter(each -> LoneEngine.isSeenBy(each.labels(), each.sources(), engine))
+            .filter(
+                each ->
+                    EngineSocketMounts.mountsEngineSocket(
+                        each.labels(), each.mountSources(), engineSocketPaths))
             .map(Container::name)
             .sorted()
             .toList();
-    if (lone.isEmpty()) {
+    if (names.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         Check.warning(
             "socket",
             "These containers mount the engine's own socket, and see no swarm: "
-                + String.join(", ", lone.subList(0, Math.min(lone.size(), MAX_NAMES)))
-                + (lone.size() > MAX_NAMES ? " and " + (lone.size() - MAX_NAMES) + " more" : "")
+                + String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)))
+                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "")
                 + ". Create them again through Skep with a mount of /var/run/docker.sock, or run"
                 + " \"skep docker-socket enable\". Give those that need only the engine the label "
                 + SocketLabels.SOCKET

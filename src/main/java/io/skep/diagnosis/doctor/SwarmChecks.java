@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** The {@code skep doctor} checks of the whole swarm, from a manager's view. */
 final class SwarmChecks {
   /** How long a node that has joined or returned may take to appear in the gossip. */
-  private static final Duration GOSSIP_FORMS = Duration.ofMinutes(2);
+  private static final Duration GOSSIP_GRACE_PERIOD = Duration.ofMinutes(2);
 
   private SwarmChecks() {}
 
@@ -43,25 +43,26 @@ final class SwarmChecks {
 
   /** Reports each node condition: as an error if it blocks some tasks, else as a warning. */
   static List<Check> conditions(SwarmView view) {
-    Function<NodeId, String> names = new DisplayNames(view).nodes();
+    Function<NodeId, String> names = new DisplayNames(view).nodeNamer();
     List<Check> checks = new ArrayList<>();
     new TreeMap<>(view.nodes())
         .forEach(
             (id, node) -> {
-              if (Maintenance.isOn(node.value().spec())) {
+              if (Maintenance.isEnabled(node.value().spec())) {
                 checks.add(
                     Check.warning(
                         "nodes",
                         "%s is under maintenance: if \"%s\" was interrupted, run it again."
-                            .formatted(names.apply(id), Maintenance.command(node.value().spec()))));
+                            .formatted(
+                                names.apply(id), Maintenance.resumeCommand(node.value().spec()))));
               }
               for (NodeCondition each : node.value().conditions()) {
-                String words =
+                String message =
                     "%s on %s: %s".formatted(each.summary(), names.apply(id), each.message());
                 checks.add(
                     each.blocks(true)
-                        ? Check.error("nodes", words)
-                        : Check.warning("nodes", words));
+                        ? Check.error("nodes", message)
+                        : Check.warning("nodes", message));
               }
             });
     return checks.isEmpty() ? List.of(Check.ok("nodes", "")) : checks;
@@ -79,37 +80,39 @@ final class SwarmChecks {
   }
 
   static Check quorum(long all, long reachable) {
-    String words =
+    String message =
         "%d of %d managers are reachable, %d more may fail"
             .formatted(reachable, all, Math.max(0, reachable - all / 2 - 1));
     if (reachable < all) {
       return Check.error(
           "quorum",
-          words
+          message
               + ": see \"docker node ls\", then start the others or run \"docker node demote"
               + " NODE\".");
     }
     return all % 2 == 1
-        ? Check.ok("quorum", words)
-        : Check.warning("quorum", words + ", as with one fewer: run \"docker node promote NODE\".");
+        ? Check.ok("quorum", message)
+        : Check.warning(
+            "quorum", message + ", as with one fewer: run \"docker node promote NODE\".");
   }
 
   static Check gossip(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
-    Function<NodeId, String> names = new DisplayNames(view).nodes();
-    List<String> apart =
+    Function<NodeId, String> names = new DisplayNames(view).nodeNamer();
+    List<String> missing =
         view.nodes().entrySet().stream()
             .filter(each -> NodeState.READY.is(each.getValue().value().status().state()))
-            .filter(each -> each.getValue().value().updatedAt().plus(GOSSIP_FORMS).isBefore(now))
+            .filter(
+                each -> each.getValue().value().updatedAt().plus(GOSSIP_GRACE_PERIOD).isBefore(now))
             .map(Map.Entry::getKey)
             .filter(withoutGossip::contains)
             .map(names)
             .toList();
-    return apart.isEmpty() || view.nodes().size() == 1
+    return missing.isEmpty() || view.nodes().size() == 1
         ? Check.ok("gossip", "")
         : Check.warning(
             "gossip",
             "No gossip with "
-                + String.join(", ", apart)
+                + String.join(", ", missing)
                 + ", so their failures are noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
   }
 
@@ -130,7 +133,7 @@ final class SwarmChecks {
             .distinct()
             .sorted()
             .collect(Collectors.joining(", "));
-    if (versions.contains(",") || !upgrade.behind().isEmpty()) {
+    if (versions.contains(",") || !upgrade.outdatedNodes().isEmpty()) {
       return Check.warning(
           "versions", "Nodes run Skep " + versions + ": \"skep upgrade\" shows which to upgrade.");
     }

@@ -26,13 +26,15 @@ final class UpgradeChecks {
 
   /** Warns of ambiguous schedules always, of other changes until the upgrade is finished. */
   static List<Check> of(SwarmView view) {
-    Stream<Check> schedules = services(view).flatMap(service -> schedule(service).stream());
+    Stream<Check> schedules =
+        services(view).flatMap(service -> ambiguousSchedule(service).stream());
     return Stream.concat(
-            schedules, view.allows(Feature.AUTOMATIC_UPDATES) ? Stream.empty() : changes(view))
+            schedules,
+            view.allows(Feature.AUTOMATIC_UPDATES) ? Stream.empty() : behaviorChanges(view))
         .toList();
   }
 
-  private static Optional<Check> schedule(Service job) {
+  private static Optional<Check> ambiguousSchedule(Service job) {
     return job.schedule()
         .filter(Schedule::isAmbiguous)
         .flatMap(Schedule::warning)
@@ -44,7 +46,7 @@ final class UpgradeChecks {
                         .formatted(job.name(), warning)));
   }
 
-  private static Stream<Check> changes(SwarmView view) {
+  private static Stream<Check> behaviorChanges(SwarmView view) {
     Stream<String> drainedSlowly =
         view.nodes().keySet().stream()
             .filter(_ -> view.nodes().size() > 1)
@@ -52,17 +54,17 @@ final class UpgradeChecks {
                 id ->
                     DrainDeadline.of(view.node(id).orElseThrow().value().spec(), Instant.EPOCH)
                         .isEmpty())
-            .map(new DisplayNames(view).nodes());
+            .map(new DisplayNames(view).nodeNamer());
     return Stream.of(
-            change(
-                names(view, service -> Schedule.isAsked(service.spec())),
+            warnIfAny(
+                names(view, service -> Schedule.isRequested(service.spec())),
                 "an update without a change no longer runs %s; use \"docker service update --force\"."),
-            change(
+            warnIfAny(
                 drainedSlowly,
                 "a drain of %s may take 15 minutes. Wait with \"skep drain\", or set the node label "
                     + DrainDeadline.LABEL
                     + "=0."),
-            change(
+            warnIfAny(
                 names(
                     view,
                     service ->
@@ -71,12 +73,12 @@ final class UpgradeChecks {
                 "tasks of %s wait five minutes for the node with their volumes, unless they have the label "
                     + DataPolicy.LABEL
                     + "=freely."),
-            change(
+            warnIfAny(
                 names(view, UpgradeChecks::getsSwarmSocket),
                 "docker.sock in new tasks of %s is the swarm's API, unless they have the label "
                     + SocketLabels.SOCKET
                     + "=engine."),
-            change(
+            warnIfAny(
                 Stream.of("skep backup"),
                 "%s keeps the file that it replaces; add --keep 1 to scripts that should leave one."))
         .flatMap(Optional::stream);
@@ -92,7 +94,7 @@ final class UpgradeChecks {
             .anyMatch(mount -> String.valueOf(mount.source()).endsWith("/docker.sock"));
   }
 
-  private static Optional<Check> change(Stream<String> affected, String message) {
+  private static Optional<Check> warnIfAny(Stream<String> affected, String message) {
     List<String> all = affected.sorted().toList();
     String names =
         String.join(", ", all.subList(0, Math.min(all.size(), MAX_NAMES)))

@@ -22,31 +22,31 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupWatch {
   /** The link that {@code systemctl enable skep-backup.timer} creates. */
-  private static final Path TIMER =
+  private static final Path TIMER_LINK =
       Path.of("/etc/systemd/system/timers.target.wants/skep-backup.timer");
 
-  private static final String SETTING = "skep.backup.max-age";
+  private static final String MAX_AGE_SETTING = "skep.backup.max-age";
   private static final Duration TIMER_MAX_AGE = Duration.ofDays(2);
-  private static final String SAVED = "saved ";
-  private static final String WATCHED = "watched ";
+  private static final String SAVED_PREFIX = "saved ";
+  private static final String WATCHED_PREFIX = "watched ";
 
   private final Path file;
   private final Path timer;
   private final Config settings;
 
   /** The file's content: when the last backup was saved or, if none was, watching began. */
-  private volatile String last;
+  private volatile String stateLine;
 
   /** Loads the time of the last backup from the data directory. */
   public BackupWatch(Path dataDir, Path timer, Config settings, Instant now) {
     this.file = dataDir.resolve("last-backup");
     this.timer = timer;
     this.settings = settings;
-    this.last = WATCHED + now;
+    this.stateLine = WATCHED_PREFIX + now;
     try {
       String stored = Files.readString(file).strip();
-      var _ = time(stored);
-      this.last = stored;
+      var _ = parseTime(stored);
+      this.stateLine = stored;
     } catch (IOException | DateTimeParseException _) {
       store();
     }
@@ -54,31 +54,32 @@ public final class BackupWatch {
 
   /** Creates a watch with the default path of the systemd timer. */
   public static BackupWatch ofHost(Path dataDir, Config settings, InstantSource clock) {
-    return new BackupWatch(dataDir, TIMER, settings, clock.instant());
+    return new BackupWatch(dataDir, TIMER_LINK, settings, clock.instant());
   }
 
   /** Returns the configured maximum backup age; empty for {@code auto} and {@code off}. */
   public static Optional<Duration> maxAge(Config settings) {
-    if (settings.getString(SETTING).matches("auto|off|false")) {
+    if (settings.getString(MAX_AGE_SETTING).matches("auto|off|false")) {
       return Optional.empty();
     }
-    Duration age = settings.getDuration(SETTING);
+    Duration age = settings.getDuration(MAX_AGE_SETTING);
     if (age.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException(
           "%s: %s (expected: auto, off, or a time such as 8d)"
-              .formatted(SETTING, settings.getString(SETTING)));
+              .formatted(MAX_AGE_SETTING, settings.getString(MAX_AGE_SETTING)));
     }
     return Optional.of(age);
   }
 
-  public void saved(Instant now) {
-    last = SAVED + now;
+  public void recordSuccess(Instant now) {
+    stateLine = SAVED_PREFIX + now;
     store();
   }
 
   private void store() {
     try {
-      AtomicFile.replace(file, (last + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PUBLIC);
+      AtomicFile.replace(
+          file, (stateLine + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PUBLIC);
     } catch (IOException e) {
       LoggerFactory.getLogger(BackupWatch.class)
           .warn("the time of the last backup will be lost at a restart: {}", e.toString());
@@ -86,34 +87,39 @@ public final class BackupWatch {
   }
 
   public Optional<Instant> lastSaved() {
-    return Optional.of(last).filter(line -> line.startsWith(SAVED)).map(BackupWatch::time);
+    return Optional.of(stateLine)
+        .filter(line -> line.startsWith(SAVED_PREFIX))
+        .map(BackupWatch::parseTime);
   }
 
-  private static Instant time(String line) {
+  private static Instant parseTime(String line) {
     return Instant.parse(line.substring(line.indexOf(' ') + 1));
   }
 
   /** Returns a node condition if backups are set up but none has succeeded in time. */
-  public Optional<NodeCondition> overdue(Instant now) {
-    Optional<Instant> enabled =
-        settings.getString(SETTING).equals("auto") ? enabled() : Optional.empty();
-    Instant since = enabled.filter(time(last)::isBefore).orElse(time(last));
+  public Optional<NodeCondition> overdueCondition(Instant now) {
+    Optional<Instant> timerEnabledAt =
+        settings.getString(MAX_AGE_SETTING).equals("auto") ? timerEnabledAt() : Optional.empty();
+    Instant since =
+        timerEnabledAt.filter(parseTime(stateLine)::isBefore).orElse(parseTime(stateLine));
     String advice =
-        enabled.isPresent()
+        timerEnabledAt.isPresent()
             ? "Run \"journalctl -u skep-backup\" on it."
-            : "Check the job that runs \"skep backup\" through it, or change " + SETTING + ".";
-    return enabled
+            : "Check the job that runs \"skep backup\" through it, or change "
+                + MAX_AGE_SETTING
+                + ".";
+    return timerEnabledAt
         .map(_ -> TIMER_MAX_AGE)
         .or(() -> maxAge(settings))
         .filter(age -> since.plus(age).isBefore(now))
         .map(
             _ ->
-                NodeCondition.Type.BACKUP_OVERDUE.because(
+                NodeCondition.Type.BACKUP_OVERDUE.withMessage(
                     "No backup through this node has succeeded since %s. %s"
-                        .formatted(time(last).truncatedTo(ChronoUnit.SECONDS), advice)));
+                        .formatted(parseTime(stateLine).truncatedTo(ChronoUnit.SECONDS), advice)));
   }
 
-  private Optional<Instant> enabled() {
+  private Optional<Instant> timerEnabledAt() {
     try {
       return Optional.of(Files.getLastModifiedTime(timer, LinkOption.NOFOLLOW_LINKS).toInstant());
     } catch (IOException _) {

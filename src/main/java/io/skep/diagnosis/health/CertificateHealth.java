@@ -16,7 +16,7 @@ public final class CertificateHealth {
    * How early to warn about the root certificate's expiry. An operator must rotate the root, and
    * all nodes must be online to learn about the new one.
    */
-  private static final Duration ROOT_NOTICE = Duration.ofDays(90);
+  private static final Duration ROOT_EXPIRY_WARNING = Duration.ofDays(90);
 
   /** How a node replaces a certificate that no other node accepts. */
   enum Renewal {
@@ -31,13 +31,18 @@ public final class CertificateHealth {
 
   /** The problem and its remedy; empty if there is none. */
   public static Optional<String> message(ExaminedNode node, Instant now) {
-    Credentials own = node.credentials();
-    return message(own.notBefore(), own.notAfter(), rootEnds(own), renewal(node), now);
+    Credentials credentials = node.credentials();
+    return message(
+        credentials.notBefore(),
+        credentials.notAfter(),
+        rootExpiry(credentials),
+        renewal(node),
+        now);
   }
 
   /** The latest expiry of all roots that this node trusts. */
-  public static Instant rootEnds(Credentials credentials) {
-    return Pem.certificates(credentials.certified().trust()).stream()
+  public static Instant rootExpiry(Credentials credentials) {
+    return Pem.certificates(credentials.nodeCertificate().trust()).stream()
         .map(X509Certificate::getNotAfter)
         .max(Comparator.naturalOrder())
         .orElseThrow()
@@ -51,23 +56,23 @@ public final class CertificateHealth {
     if (!node.state().member()) {
       return Renewal.MANAGER_TOKEN;
     }
-    boolean lacksKey =
+    boolean hasNoCaKey =
         node.asManager()
             .map(manager -> manager.view().cluster())
             .map(Versioned::value)
             .filter(cluster -> cluster.caKey() == null)
             .filter(cluster -> cluster.rotation() == null || cluster.rotation().caKey() == null)
             .isPresent();
-    return lacksKey ? Renewal.EXTERNAL_CA : Renewal.OWN_KEY;
+    return hasNoCaKey ? Renewal.EXTERNAL_CA : Renewal.OWN_KEY;
   }
 
   /** No remedy makes the node leave, because on the last manager that would end the swarm. */
-  private static String remedy(Renewal renewal, boolean rootHasEnded) {
+  private static String remedy(Renewal renewal, boolean rootExpired) {
     return switch (renewal) {
-      case WORKER_TOKEN -> byToken("worker");
-      case MANAGER_TOKEN -> byToken("manager");
+      case WORKER_TOKEN -> rejoinAdvice("worker");
+      case MANAGER_TOKEN -> rejoinAdvice("manager");
       case OWN_KEY ->
-          rootHasEnded
+          rootExpired
               ? "the swarm's root certificate has ended too: run \"docker swarm ca --rotate\" here."
               : "this manager issues itself a new one; if this message stays, the daemon's log says why.";
       case EXTERNAL_CA ->
@@ -75,32 +80,32 @@ public final class CertificateHealth {
     };
   }
 
-  private static String byToken(String role) {
+  private static String rejoinAdvice(String role) {
     return "run \"docker swarm join-token %s\" on a manager, and the command that it prints here. The node keeps its ID, its containers and its volumes."
         .formatted(role);
   }
 
   /** Also warns shortly before expiry, because a working renewal happens long before that. */
   static Optional<String> message(
-      Instant begins, Instant ends, Instant rootEnds, Renewal renewal, Instant now) {
-    if (now.isBefore(begins) || !now.isBefore(ends)) {
+      Instant notBefore, Instant notAfter, Instant rootExpiry, Renewal renewal, Instant now) {
+    if (now.isBefore(notBefore) || !now.isBefore(notAfter)) {
       return Optional.of(
           "This node's certificate %s, so no other node talks to it. If the host's clock is wrong, set it. Otherwise %s"
               .formatted(
-                  now.isBefore(begins) ? "begins only at " + begins : "ended at " + ends,
-                  remedy(renewal, !now.isBefore(rootEnds))));
+                  now.isBefore(notBefore) ? "begins only at " + notBefore : "ended at " + notAfter,
+                  remedy(renewal, !now.isBefore(rootExpiry))));
     }
-    if (!now.isBefore(RenewalPlan.danger(begins, ends))) {
+    if (!now.isBefore(RenewalPlan.warningTime(notBefore, notAfter))) {
       return Optional.of(
           "This node's certificate ends at "
-              + ends
+              + notAfter
               + " and was not renewed yet: check that this node reaches a manager, and see the daemon's"
               + " log for why none renews it.");
     }
-    if (!now.isBefore(rootEnds.minus(ROOT_NOTICE))) {
+    if (!now.isBefore(rootExpiry.minus(ROOT_EXPIRY_WARNING))) {
       return Optional.of(
           "The swarm's root certificate ends at "
-              + rootEnds
+              + rootExpiry
               + ": run \"docker swarm ca --rotate\" on a manager before that.");
     }
     return Optional.empty();

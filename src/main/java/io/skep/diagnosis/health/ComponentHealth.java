@@ -20,46 +20,47 @@ public final class ComponentHealth {
   public static final String OK = "ok";
 
   /** How long a demotion may take before it is reported; it usually takes under a second. */
-  private static final Duration DEMOTION = Duration.ofSeconds(30);
+  private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(30);
 
   private ComponentHealth() {}
 
   /** The health of each component by name; empty if this node is not in a swarm. */
-  public static Map<String, String> of(Optional<? extends ExaminedNode> in, Instant now) {
-    Map<String, String> parts = new TreeMap<>();
-    in.ifPresent(
+  public static Map<String, String> of(Optional<? extends ExaminedNode> node, Instant now) {
+    Map<String, String> components = new TreeMap<>();
+    node.ifPresent(
         swarmNode -> {
-          Stream.of("certificate", "clock", "disk").forEach(part -> parts.put(part, OK));
+          Stream.of("certificate", "clock", "disk")
+              .forEach(component -> components.put(component, OK));
           for (NodeCondition condition : HostConditions.of(swarmNode, now)) {
             condition
                 .knownType()
-                .flatMap(ComponentHealth::part)
-                .ifPresent(part -> parts.put(part, condition.message()));
+                .flatMap(ComponentHealth::component)
+                .ifPresent(component -> components.put(component, condition.message()));
           }
           swarmNode
               .asManager()
               .ifPresent(
                   manager -> {
-                    parts.put("clock", clocks(swarmNode));
-                    parts.put("journal", journal(manager));
-                    parts.put("proof", proof(manager));
-                    parts.put("managers", managers(manager.view(), now));
-                    parts.put("replay", manager.replayed().orElse(OK));
+                    components.put("clock", clocks(swarmNode));
+                    components.put("journal", journal(manager));
+                    components.put("proof", logSigning(manager));
+                    components.put("managers", managers(manager.view(), now));
+                    components.put("replay", manager.replayMismatch().orElse(OK));
                     manager
                         .elections()
-                        .trouble(now)
-                        .ifPresent(words -> parts.put("elections", words));
-                    DutyStatus.trouble(manager.duties())
-                        .ifPresent(words -> parts.put("duties", words));
-                    Troubles.ofLimits(manager.limits(), manager.view())
-                        .ifPresent(words -> parts.put("limits", words));
+                        .problem(now)
+                        .ifPresent(message -> components.put("elections", message));
+                    DutyStatus.failureWarning(manager.duties())
+                        .ifPresent(message -> components.put("duties", message));
+                    ManagerProblems.ofLimits(manager.limits(), manager.view())
+                        .ifPresent(message -> components.put("limits", message));
                   });
         });
-    return parts;
+    return components;
   }
 
   /** Returns the component that a condition makes unhealthy; empty if it is shown elsewhere. */
-  private static Optional<String> part(NodeCondition.Type type) {
+  private static Optional<String> component(NodeCondition.Type type) {
     return switch (type) {
       case DISK_FULL, DISK_READ_ONLY -> Optional.of("disk");
       case NETWORK_UNAVAILABLE -> Optional.of("networks");
@@ -83,7 +84,7 @@ public final class ComponentHealth {
   /** Reports the wrong clocks of all nodes, which only a manager knows. */
   private static String clocks(ExaminedNode manager) {
     String wrong =
-        manager.clocks().stream().map(WrongClocks::words).collect(Collectors.joining(" "));
+        manager.wrongClocks().stream().map(WrongClocks::warning).collect(Collectors.joining(" "));
     return wrong.isEmpty() ? OK : wrong;
   }
 
@@ -92,14 +93,16 @@ public final class ComponentHealth {
         .journal()
         .unavailable()
         .map(why -> "This manager cannot write the swarm's events: " + why.getMessage())
-        .or(() -> manager.stuck().map(why -> "This manager has stopped reading its log: " + why))
-        .or(() -> Troubles.ofWrites(manager.journal().longestWait()))
+        .or(
+            () ->
+                manager.viewError().map(why -> "This manager has stopped reading its log: " + why))
+        .or(() -> ManagerProblems.ofWrites(manager.journal().oldestWriteAge()))
         .orElse(OK);
   }
 
-  private static String proof(ExaminedManager manager) {
+  private static String logSigning(ExaminedManager manager) {
     return manager
-        .unsigned()
+        .signingError()
         .map(
             why ->
                 "This manager does not sign its log any more: "
@@ -111,22 +114,22 @@ public final class ComponentHealth {
   /** Finds nodes that were demoted a while ago, but are still members of the Raft group. */
   static String managers(SwarmView view, Instant now) {
     DisplayNames names = new DisplayNames(view);
-    String left =
+    String stuck =
         view.nodes().entrySet().stream()
-            .filter(each -> isStuck(each.getValue().value(), now))
+            .filter(each -> isDemotionStuck(each.getValue().value(), now))
             .map(each -> names.node(each.getKey()))
             .collect(Collectors.joining(", "));
-    return left.isEmpty()
+    return stuck.isEmpty()
         ? OK
         : "Demoted, but still voting among the managers: node "
-            + left
+            + stuck
             + ". The others remove it once a majority of the managers runs: see \"docker node"
             + " ls\".";
   }
 
-  private static boolean isStuck(Node node, Instant now) {
+  private static boolean isDemotionStuck(Node node, Instant now) {
     return node.managerStatus() != null
         && !NodeRole.MANAGER.is(node.spec().role())
-        && now.isAfter(node.updatedAt().plus(DEMOTION));
+        && now.isAfter(node.updatedAt().plus(DEMOTION_TIMEOUT));
   }
 }

@@ -20,20 +20,20 @@ final class DiskConditions {
   /** The same limit for inodes; a container needs a few dozen. */
   private static final long MIN_FREE_INODES = 200;
 
-  private static final int SMALL_DISK_SHARE = 50;
-  private static final String PROBE = "write-probe";
+  private static final int MIN_FREE_DIVISOR = 50;
+  private static final String PROBE_FILE = "write-probe";
   private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
   private static final int MOUNT_POINT_FIELD = 4;
 
   /** Since Linux 6.15, ext4 stays "rw" after an error, and adds one of the last two. */
-  private static final Set<String> READ_ONLY = Set.of("ro", "emergency_ro", "shutdown");
+  private static final Set<String> READ_ONLY_OPTIONS = Set.of("ro", "emergency_ro", "shutdown");
 
   private DiskConditions() {}
 
   /** Checks the daemon's data directory with a test write, the only way to detect a quota. */
-  static Optional<NodeCondition> ofDataDirectory(Path folder) {
-    String what = "Skep's data directory " + folder;
-    Path probe = folder.resolve(PROBE);
+  static Optional<NodeCondition> ofDataDirectory(Path directory) {
+    String description = "Skep's data directory " + directory;
+    Path probe = directory.resolve(PROBE_FILE);
     try {
       Files.write(probe, new byte[1]);
       Files.delete(probe);
@@ -45,24 +45,24 @@ final class DiskConditions {
           Objects.requireNonNullElse(
               e instanceof FileSystemException failed ? failed.getReason() : e.getMessage(),
               "Permission denied");
-      boolean lacksSpace = reason.contains("space") || reason.contains("quota");
-      return shortage(folder, what)
-          .or(() -> Optional.of(lacksSpace ? full(what) : readOnly(what, reason)));
+      boolean outOfSpace = reason.contains("space") || reason.contains("quota");
+      return checkFreeSpace(directory, description)
+          .or(() -> Optional.of(outOfSpace ? full(description) : readOnly(description, reason)));
     }
-    return shortage(folder, what);
+    return checkFreeSpace(directory, description);
   }
 
   /** Checks the engine's directory without writing, which the daemon's systemd unit forbids. */
   static Optional<NodeCondition> ofEngineRoot(Path root) {
-    String what = "the Docker Engine's directory " + root;
+    String description = "the Docker Engine's directory " + root;
     try {
       if (isOnReadOnlyFileSystem(root.toRealPath(), Files.readAllLines(MOUNTS))) {
-        return Optional.of(readOnly(what, "Read-only file system"));
+        return Optional.of(readOnly(description, "Read-only file system"));
       }
     } catch (IOException notVisible) {
       return Optional.empty();
     }
-    return shortage(root, what);
+    return checkFreeSpace(root, description);
   }
 
   /**
@@ -78,38 +78,39 @@ final class DiskConditions {
       if (path.startsWith(point) && point.getNameCount() >= depth) {
         depth = point.getNameCount();
         readOnly =
-            Arrays.stream(fields[fields.length - 1].split(",")).anyMatch(READ_ONLY::contains);
+            Arrays.stream(fields[fields.length - 1].split(","))
+                .anyMatch(READ_ONLY_OPTIONS::contains);
       }
     }
     return readOnly;
   }
 
-  private static Optional<NodeCondition> shortage(Path folder, String what) {
-    long size = folder.toFile().getTotalSpace();
-    if (folder.toFile().getUsableSpace() < Math.min(MIN_FREE_BYTES, size / SMALL_DISK_SHARE)) {
-      return Optional.of(full(what));
+  private static Optional<NodeCondition> checkFreeSpace(Path directory, String description) {
+    long size = directory.toFile().getTotalSpace();
+    if (directory.toFile().getUsableSpace() < Math.min(MIN_FREE_BYTES, size / MIN_FREE_DIVISOR)) {
+      return Optional.of(full(description));
     }
-    return Inodes.of(folder)
-        .filter(it -> it.free() < Math.min(MIN_FREE_INODES, it.total() / SMALL_DISK_SHARE))
+    return Inodes.of(directory)
+        .filter(it -> it.free() < Math.min(MIN_FREE_INODES, it.total() / MIN_FREE_DIVISOR))
         .map(
             _ ->
-                NodeCondition.Type.DISK_FULL.because(
+                NodeCondition.Type.DISK_FULL.withMessage(
                     "There is no space left for more files on the device with "
-                        + what
+                        + description
                         + ", as its inodes are used up. Remove files on the node; \"du --inodes -x\""
                         + " shows where they are."));
   }
 
-  private static NodeCondition full(String what) {
-    return NodeCondition.Type.DISK_FULL.because(
+  private static NodeCondition full(String description) {
+    return NodeCondition.Type.DISK_FULL.withMessage(
         "There is no space left on the device with "
-            + what
+            + description
             + ". Free space on the node; \"docker system df\" shows what the engine holds.");
   }
 
-  private static NodeCondition readOnly(String what, String reason) {
-    return NodeCondition.Type.DISK_READ_ONLY.because(
+  private static NodeCondition readOnly(String description, String reason) {
+    return NodeCondition.Type.DISK_READ_ONLY.withMessage(
         "The node cannot write to %s (%s). Look for errors of the disk in \"dmesg\", repair it with fsck, and mount it writable."
-            .formatted(what, reason));
+            .formatted(description, reason));
   }
 }

@@ -11,19 +11,19 @@ import java.util.function.Supplier;
 /**
  * A snapshot of a manager for health checks.
  *
- * @param stuck why its view has stopped following the event log
- * @param unsigned why it does not sign its event log
- * @param replayed how its view differs from a replay of its log
+ * @param viewError why its view has stopped following the event log
+ * @param signingError why it does not sign its event log
+ * @param replayMismatch how its view differs from a replay of its log
  * @param duties the status of the leader's background jobs; empty on other managers
- * @param outlook forecasts the growth of its log; reads from disk
+ * @param diskForecast forecasts the growth of its log; reads from disk
  */
 public record ExaminedManager(
     SwarmView view,
     SwarmJournal journal,
-    Optional<String> stuck,
-    Optional<String> unsigned,
-    Optional<String> replayed,
+    Optional<String> viewError,
+    Optional<String> signingError,
+    Optional<String> replayMismatch,
     Elections elections,
     Limits limits,
     List<DutyStatus> duties,
-    Supplier<DiskOutlook> outlook) {}
+    Supplier<DiskForecast> diskForecast) {}

@@ -1,6 +1,6 @@
 package io.skep.diagnosis.health;
 
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import io.skep.ca.Credentials;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeCondition;
@@ -20,13 +20,13 @@ public interface ExaminedNode {
   Credentials credentials();
 
   /** The nodes with wrong clocks, as reported by the leader. */
-  List<Frame.Clock> clocks();
+  List<Frame.Clock> wrongClocks();
 
   /** The nodes known to have no gossip contact with the other nodes of their gossip group. */
   Set<NodeId> withoutGossip(SwarmView view);
 
   /** What this host is missing for overlay networks; empty if nothing. */
-  Optional<String> networkTrouble();
+  Optional<String> missingNetworkSupport();
 
   /** Why the last attempt to apply the swarm's network settings failed; empty if it did not. */
   Optional<String> networkFailure();
@@ -35,7 +35,7 @@ public interface ExaminedNode {
   List<NodeCondition> packetLoss();
 
   /** A message with a remedy if this host has lost its advertised address. */
-  Optional<String> addressTrouble();
+  Optional<String> addressProblem();
 
   BackupWatch backups();
 
@@ -45,10 +45,10 @@ public interface ExaminedNode {
   List<Path> engineDirectories();
 
   /** The errors of this host's CSI drivers that did not answer their last call. */
-  List<String> driverTroubles();
+  List<String> driverErrors();
 
   /** Where the CSI plugins of this host's engine are expected; blocks. */
-  List<DriverPlace> driverPlugins();
+  List<DriverPaths> driverPlugins();
 
   /** Inspects this host for what blocks the swarm's networks; may take a few seconds. */
   AgentAnswer examineHost() throws InterruptedException;
@@ -57,5 +57,5 @@ public interface ExaminedNode {
   Optional<ExaminedManager> asManager();
 
   /** Why this promoted node is still a worker; empty if nothing blocks the promotion. */
-  Optional<String> promotionTrouble();
+  Optional<String> promotionBlocker();
 }

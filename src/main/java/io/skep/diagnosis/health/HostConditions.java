@@ -22,25 +22,25 @@ public final class HostConditions {
     Stream<NodeCondition> ofHost =
         Stream.of(
                 disks(node.dataDirectory(), node.engineDirectories()),
-                node.addressTrouble().map(NodeCondition.Type.ADDRESS_CHANGED::because),
-                node.networkFailure().map(HostConditions::networksFail),
+                node.addressProblem().map(NodeCondition.Type.ADDRESS_CHANGED::withMessage),
+                node.networkFailure().map(HostConditions::networkUnavailable),
                 node.asManager().flatMap(HostConditions::diverged),
                 CertificateHealth.message(node, now)
-                    .map(NodeCondition.Type.CERTIFICATE_INVALID::because),
+                    .map(NodeCondition.Type.CERTIFICATE_INVALID::withMessage),
                 clock(node),
-                drivers(node.driverTroubles()),
-                node.networkTrouble().map(HostConditions::networksUnsupported),
-                node.promotionTrouble().map(NodeCondition.Type.PROMOTION_BLOCKED::because),
-                node.backups().overdue(now))
+                drivers(node.driverErrors()),
+                node.missingNetworkSupport().map(HostConditions::networkUnsupported),
+                node.promotionBlocker().map(NodeCondition.Type.PROMOTION_BLOCKED::withMessage),
+                node.backups().overdueCondition(now))
             .flatMap(Optional::stream);
     return Stream.concat(ofHost, node.packetLoss().stream()).toList();
   }
 
-  private static Optional<NodeCondition> disks(Path own, List<Path> engines) {
-    return DiskConditions.ofDataDirectory(own)
+  private static Optional<NodeCondition> disks(Path dataDirectory, List<Path> engineDirectories) {
+    return DiskConditions.ofDataDirectory(dataDirectory)
         .or(
             () ->
-                engines.stream()
+                engineDirectories.stream()
                     .map(DiskConditions::ofEngineRoot)
                     .flatMap(Optional::stream)
                     .findFirst());
@@ -51,33 +51,35 @@ public final class HostConditions {
         .journal()
         .unavailable()
         .filter(why -> why.reason() == JournalUnavailableException.Reason.DIVERGED)
-        .map(why -> NodeCondition.Type.LEADER_BEHIND.because("Its journal: " + why.getMessage()));
+        .map(
+            why ->
+                NodeCondition.Type.LEADER_BEHIND.withMessage("Its journal: " + why.getMessage()));
   }
 
-  private static NodeCondition networksFail(String why) {
-    return NodeCondition.Type.NETWORK_UNAVAILABLE.because(
+  private static NodeCondition networkUnavailable(String why) {
+    return NodeCondition.Type.NETWORK_UNAVAILABLE.withMessage(
         "The node cannot apply its network settings (%s). Run \"skep net check\" on a manager."
             .formatted(why));
   }
 
-  private static NodeCondition networksUnsupported(String why) {
-    return NodeCondition.Type.NETWORK_UNSUPPORTED.because(
+  private static NodeCondition networkUnsupported(String why) {
+    return NodeCondition.Type.NETWORK_UNSUPPORTED.withMessage(
         "The node has no overlay networks and no routing mesh: %s. Run \"skep doctor\" on it."
             .formatted(why));
   }
 
   private static Optional<NodeCondition> clock(ExaminedNode node) {
-    return node.clocks().stream()
+    return node.wrongClocks().stream()
         .filter(each -> each.node().equals(node.state().nodeId()))
         .findFirst()
-        .map(own -> NodeCondition.Type.CLOCK_WRONG.because(WrongClocks.words(own)));
+        .map(own -> NodeCondition.Type.CLOCK_WRONG.withMessage(WrongClocks.warning(own)));
   }
 
-  private static Optional<NodeCondition> drivers(List<String> troubles) {
-    return troubles.isEmpty()
+  private static Optional<NodeCondition> drivers(List<String> errors) {
+    return errors.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            NodeCondition.Type.DRIVER_UNAVAILABLE.because(
-                "A CSI driver of this node does not answer: " + String.join("; ", troubles)));
+            NodeCondition.Type.DRIVER_UNAVAILABLE.withMessage(
+                "A CSI driver of this node does not answer: " + String.join("; ", errors)));
   }
 }

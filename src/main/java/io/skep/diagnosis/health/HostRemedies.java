@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** Picks the command to suggest for a problem of a host. */
 public final class HostRemedies {
   /** Allowlist, because a message may come from another node or name a last resort. */
-  private static final List<String> ON_THE_HOST =
+  private static final List<String> HOST_COMMANDS =
       List.of(
           "systemctl start docker",
           "systemctl restart docker",
@@ -22,7 +22,7 @@ public final class HostRemedies {
           "docker swarm unlock",
           "skep move --manager ADDRESS");
 
-  private static final List<String> ON_A_MANAGER =
+  private static final List<String> MANAGER_COMMANDS =
       List.of(
           "skep net check",
           "docker swarm join-token worker",
@@ -33,10 +33,10 @@ public final class HostRemedies {
 
   /** Returns the known command that the message quotes, and where to run it. */
   public static String of(String message, String host) {
-    Predicate<String> isNamed = command -> message.contains('"' + command + '"');
+    Predicate<String> isQuoted = command -> message.contains('"' + command + '"');
     return Stream.concat(
-            ON_THE_HOST.stream().filter(isNamed).map(command -> command + "  # on " + host),
-            ON_A_MANAGER.stream().filter(isNamed).map(command -> command + "  # on a manager"))
+            HOST_COMMANDS.stream().filter(isQuoted).map(command -> command + "  # on " + host),
+            MANAGER_COMMANDS.stream().filter(isQuoted).map(command -> command + "  # on a manager"))
         .findFirst()
         .orElse("skep doctor  # on " + host);
   }
@@ -45,7 +45,7 @@ public final class HostRemedies {
   public static Map<String, String> causesFirst(Map<String, String> components) {
     SequencedMap<String, String> ordered = new LinkedHashMap<>(components);
     String journal = components.getOrDefault("journal", "");
-    if (journal.endsWith(Troubles.CHECK_MAJORITY)) {
+    if (journal.endsWith(ManagerProblems.QUORUM_ADVICE)) {
       ordered.putLast("journal", journal);
     }
     return ordered;

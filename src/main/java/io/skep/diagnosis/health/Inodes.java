@@ -19,10 +19,10 @@ import java.util.Optional;
  */
 record Inodes(long total, long free) {
   /** Room for {@code struct statvfs}, which is 14 longs on 64-bit Linux. */
-  private static final int FIELDS = 16;
+  private static final int BUFFER_LONGS = 16;
 
-  private static final int F_FILES = 5;
-  private static final int F_FFREE = 6;
+  private static final int F_FILES_INDEX = 5;
+  private static final int F_FFREE_INDEX = 6;
 
   @SuppressWarnings("restricted") // the launcher enables native access
   private static final Optional<MethodHandle> STATVFS =
@@ -36,14 +36,15 @@ record Inodes(long total, long free) {
                       .downcallHandle(function, FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS)));
 
   /** Returns the counts; empty if the call fails or is unavailable. */
-  static Optional<Inodes> of(Path folder) {
+  static Optional<Inodes> of(Path directory) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment answer = arena.allocate(JAVA_LONG, FIELDS);
-      MemorySegment path = arena.allocateFrom(folder.toString());
-      return (int) STATVFS.orElseThrow().invokeExact(path, answer) == 0
+      MemorySegment buffer = arena.allocate(JAVA_LONG, BUFFER_LONGS);
+      MemorySegment path = arena.allocateFrom(directory.toString());
+      return (int) STATVFS.orElseThrow().invokeExact(path, buffer) == 0
           ? Optional.of(
               new Inodes(
-                  answer.getAtIndex(JAVA_LONG, F_FILES), answer.getAtIndex(JAVA_LONG, F_FFREE)))
+                  buffer.getAtIndex(JAVA_LONG, F_FILES_INDEX),
+                  buffer.getAtIndex(JAVA_LONG, F_FFREE_INDEX)))
           : Optional.empty();
     } catch (Throwable unsupported) {
       return Optional.empty();

@@ -22,7 +22,7 @@ import javax.net.ssl.X509TrustManager;
 /** Fetches a server's certificate for a domain with an aborted TLS handshake. */
 public final class CertificateProbe {
   private static final int TIMEOUT_MILLIS = 4_000;
-  private static final int DNS_NAME = 2;
+  private static final int SAN_DNS_NAME = 2;
   private static final int MAX_ISSUER_LENGTH = 80;
   private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=((?:\\\\.|[^,])+)");
   private static final Pattern ORGANIZATION = Pattern.compile("(?:^|,)O=((?:\\\\.|[^,])+)");
@@ -55,9 +55,10 @@ public final class CertificateProbe {
   }
 
   /** Blocks for up to a few seconds. The domain is only sent as SNI, not resolved. */
-  public static ServedCertificate ask(InetSocketAddress port, String domain, Instant now) {
+  public static ServedCertificate fetch(InetSocketAddress address, String domain, Instant now) {
     ChainRecorder recorder = new ChainRecorder();
-    String silence = port.getHostString() + ":" + port.getPort() + " does not answer with TLS";
+    String noTlsMessage =
+        address.getHostString() + ":" + address.getPort() + " does not answer with TLS";
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {recorder}, null);
@@ -66,27 +67,27 @@ public final class CertificateProbe {
         parameters.setServerNames(List.of(new SNIHostName(domain)));
         socket.setSSLParameters(parameters);
         socket.setSoTimeout(TIMEOUT_MILLIS);
-        socket.connect(port, TIMEOUT_MILLIS);
+        socket.connect(address, TIMEOUT_MILLIS);
         socket.startHandshake();
       } catch (IOException _) {
         // Expected: the recorder aborts every handshake that delivers a certificate.
       }
       return recorder.chain.isEmpty()
-          ? ServedCertificate.unreachable(silence)
-          : judged(recorder, domain, now);
+          ? ServedCertificate.unreachable(noTlsMessage)
+          : evaluate(recorder, domain, now);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       return ServedCertificate.unreachable("no handshake is possible: " + e.getMessage());
     }
   }
 
-  private static ServedCertificate judged(ChainRecorder recorder, String domain, Instant now)
+  private static ServedCertificate evaluate(ChainRecorder recorder, String domain, Instant now)
       throws GeneralSecurityException {
     X509Certificate leaf = recorder.chain.getFirst();
     return ServedCertificate.of(
         domain,
         Stream.ofNullable(leaf.getSubjectAlternativeNames())
             .flatMap(Collection::stream)
-            .filter(name -> name.getFirst().equals(DNS_NAME))
+            .filter(name -> name.getFirst().equals(SAN_DNS_NAME))
             .map(name -> String.valueOf(name.get(1)))
             .toList(),
         issuer(leaf),
@@ -97,13 +98,13 @@ public final class CertificateProbe {
   }
 
   private static String issuer(X509Certificate leaf) {
-    String whole = leaf.getIssuerX500Principal().getName();
+    String distinguishedName = leaf.getIssuerX500Principal().getName();
     String name =
         Stream.of(ORGANIZATION, COMMON_NAME)
-            .flatMap(part -> part.matcher(whole).results())
+            .flatMap(part -> part.matcher(distinguishedName).results())
             .map(found -> found.group(1).replace("\\", ""))
             .findFirst()
-            .orElse(whole);
+            .orElse(distinguishedName);
     return PlainText.shortened(PlainText.line(name), MAX_ISSUER_LENGTH);
   }
 

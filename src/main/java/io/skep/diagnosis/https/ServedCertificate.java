@@ -49,22 +49,22 @@ public record ServedCertificate(
           null,
           "no certificate yet; the domain must lead to the swarm's ports 80 and 443");
     }
-    Instant soon =
+    Instant expiringFrom =
         notAfter.minus(Duration.between(notBefore, notAfter).dividedBy(EXPIRING_DIVISOR));
     State state;
-    String rest;
+    String detail;
     if (now.isAfter(notAfter)) {
       state = State.EXPIRED;
-      rest = "expired on %s";
+      detail = "expired on %s";
     } else if (!isTrusted) {
       state = State.UNTRUSTED;
-      rest = "valid until %s, but this node does not trust its issuer";
-    } else if (now.isAfter(soon)) {
+      detail = "valid until %s, but this node does not trust its issuer";
+    } else if (now.isAfter(expiringFrom)) {
       state = State.EXPIRING;
-      rest = "has not been renewed, and expires on %s";
+      detail = "has not been renewed, and expires on %s";
     } else {
       state = State.VALID;
-      rest = "valid until %s";
+      detail = "valid until %s";
     }
     return new ServedCertificate(
         state,
@@ -73,6 +73,6 @@ public record ServedCertificate(
         "certificate from "
             + issuer
             + ", "
-            + rest.replace("%s", LocalDate.ofInstant(notAfter, ZoneOffset.UTC).toString()));
+            + detail.replace("%s", LocalDate.ofInstant(notAfter, ZoneOffset.UTC).toString()));
   }
 }

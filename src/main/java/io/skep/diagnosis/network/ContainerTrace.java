@@ -25,14 +25,14 @@ import java.util.stream.Collectors;
 
 /** Traces a connection hop by hop from a client container through an overlay network. */
 final class ContainerTrace {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
   private final KnownNetworks known;
   private final AgentQuestions agents;
   private final NetworkCheck check;
   private final Trace trace;
   private final TaskEndpoint client;
-  private final String name;
+  private final String clientName;
 
   ContainerTrace(
       KnownNetworks known,
@@ -45,58 +45,63 @@ final class ContainerTrace {
     this.check = check;
     this.trace = trace;
     this.client = client;
-    this.name = KnownNetworks.name(client);
+    this.clientName = KnownNetworks.name(client);
   }
 
   /** Traces a connection to a service by its name. */
   void toService(ServiceEndpoint service) {
-    Optional<OverlayNetwork> common = common(service.name(), service.aliases().keySet());
+    Optional<OverlayNetwork> common = sharedNetwork(service.name(), service.aliases().keySet());
     if (common.isEmpty()) {
       return;
     }
     OverlayNetwork network = common.get();
     String vip = service.virtualIps().getOrDefault(network.id(), "");
     List<TaskEndpoint> ready =
-        known.ready(service.id()).stream()
+        known.readyTasks(service.id()).stream()
             .filter(task -> task.addresses().containsKey(network.id()))
             .toList();
-    trace.passes(
+    trace.pass(
         "",
         service.name()
             + (vip.isEmpty()
                 ? " resolves to the addresses of its ready tasks"
                 : " resolves to " + vip + ", its virtual IP"));
     if (ready.isEmpty()) {
-      trace.stops("", known.whyNone(service.id()));
+      trace.fail("", known.explainNoReadyTask(service.id()));
       return;
     }
-    follow(network, vip, ready);
+    traceRoutes(network, vip, ready);
   }
 
   /** Traces a connection to a container by its address. */
   void toContainer(TaskEndpoint target) {
-    common(KnownNetworks.name(target), target.addresses().keySet())
-        .ifPresent(network -> follow(network, "", List.of(target)));
+    sharedNetwork(KnownNetworks.name(target), target.addresses().keySet())
+        .ifPresent(network -> traceRoutes(network, "", List.of(target)));
   }
 
   /** Returns a network shared by client and target; else fails the trace and returns empty. */
-  private Optional<OverlayNetwork> common(String target, Collection<String> theirs) {
+  private Optional<OverlayNetwork> sharedNetwork(String target, Collection<String> targetNetworks) {
     Peer node = known.node(client.node()).orElseThrow();
-    if (!isWell(node)) {
+    if (!checkNodeUp(node)) {
       return Optional.empty();
     }
-    trace.passes(node.name(), name + " runs here");
+    trace.pass(node.name(), clientName + " runs here");
     Set<String> both = new HashSet<>(client.addresses().keySet());
-    both.retainAll(theirs);
+    both.retainAll(targetNetworks);
     known.view().shared().ingress().ifPresent(ingress -> both.remove(ingress.value()));
     Optional<OverlayNetwork> common = known.networks(both).stream().findFirst();
     common.ifPresentOrElse(
-        network -> trace.passes("", name + " and " + target + " are in network " + network.name()),
+        network ->
+            trace.pass("", clientName + " and " + target + " are in network " + network.name()),
         () ->
-            trace.stops(
+            trace.fail(
                 "",
                 "no network in common: %s is in %s, %s in %s"
-                    .formatted(name, names(client.addresses().keySet()), target, names(theirs))));
+                    .formatted(
+                        clientName,
+                        names(client.addresses().keySet()),
+                        target,
+                        names(targetNetworks))));
     return common;
   }
 
@@ -108,38 +113,42 @@ final class ContainerTrace {
     return all.isEmpty() ? "none" : all;
   }
 
-  private boolean isWell(Peer node) {
+  private boolean checkNodeUp(Peer node) {
     if (!node.down()) {
       return true;
     }
-    Node there = known.view().node(new NodeId(node.id())).map(Versioned::value).orElseThrow();
-    return trace.stops(node.name(), NodeFaults.missing(there).orElse("the node is down"));
+    Node entry = known.view().node(new NodeId(node.id())).map(Versioned::value).orElseThrow();
+    return trace.fail(node.name(), NodeFaults.missingRequirement(entry).orElse("the node is down"));
   }
 
   /** Queries all nodes on the path in parallel, and then checks their routes in order. */
-  private void follow(OverlayNetwork network, String vip, List<TaskEndpoint> targets) {
+  private void traceRoutes(OverlayNetwork network, String vip, List<TaskEndpoint> targets) {
     Peer node = known.node(client.node()).orElseThrow();
-    String own = address(client, network);
+    String clientAddress = address(client, network);
     List<String> addresses = targets.stream().map(each -> address(each, network)).toList();
-    Answer start = ask(node, new ReadRoutes(network.vxlan(), own, vip, addresses));
-    Map<TaskEndpoint, Answer> arrivals = new LinkedHashMap<>();
+    PendingRoutes clientRoutes =
+        queryRoutes(node, new ReadRoutes(network.vxlan(), clientAddress, vip, addresses));
+    Map<TaskEndpoint, PendingRoutes> targetRoutes = new LinkedHashMap<>();
     Set<String> others = new TreeSet<>();
     for (TaskEndpoint target : targets) {
-      Peer there = known.node(target.node()).orElseThrow();
+      Peer targetNode = known.node(target.node()).orElseThrow();
       String address = address(target, network);
-      arrivals.put(target, ask(there, new ReadRoutes(network.vxlan(), address, "", List.of(own))));
-      if (!there.equals(node)) {
-        others.add(there.name());
+      targetRoutes.put(
+          target,
+          queryRoutes(
+              targetNode, new ReadRoutes(network.vxlan(), address, "", List.of(clientAddress))));
+      if (!targetNode.equals(node)) {
+        others.add(targetNode.name());
       }
     }
     // Send real probes too, because the routes do not show what firewalls drop.
-    Ways ways = Ways.check(check, node, others);
-    Routes routes = routes(start).orElse(null);
+    TraceProbes probes = TraceProbes.start(check, node, others);
+    Routes routes = awaitRoutes(clientRoutes).orElse(null);
     if (routes != null
-        && isReplaced(node, routes, vip, addresses)
-        && arrivals.entrySet().stream()
-            .allMatch(each -> reaches(node, routes, network, each.getKey(), each.getValue()))) {
-      ways.tell(trace);
+        && checkVirtualIp(node, routes, vip, addresses)
+        && targetRoutes.entrySet().stream()
+            .allMatch(each -> checkRoute(node, routes, network, each.getKey(), each.getValue()))) {
+      probes.addTo(trace);
     }
   }
 
@@ -147,81 +156,83 @@ final class ContainerTrace {
     return container.addresses().getOrDefault(network.id(), "");
   }
 
-  private record Answer(
-      Peer node, ReadRoutes question, CompletableFuture<Optional<AgentAnswer>> later) {}
+  private record PendingRoutes(
+      Peer node, ReadRoutes question, CompletableFuture<Optional<AgentAnswer>> future) {}
 
-  private Answer ask(Peer node, ReadRoutes question) {
-    return new Answer(
-        node, question, agents.ask(new NodeId(node.id()), question, LIMIT).toCompletableFuture());
+  private PendingRoutes queryRoutes(Peer node, ReadRoutes question) {
+    return new PendingRoutes(
+        node,
+        question,
+        agents.ask(new NodeId(node.id()), question, QUERY_TIMEOUT).toCompletableFuture());
   }
 
   /** Waits for a node's routes; on failure, adds a failed step and returns empty. */
-  private Optional<Routes> routes(Answer asked) {
-    String node = asked.node().name();
+  private Optional<Routes> awaitRoutes(PendingRoutes pending) {
+    String node = pending.node().name();
     AgentAnswer answer =
-        asked.later().join().orElse(new AgentAnswer.Unable("its daemon does not answer"));
+        pending.future().join().orElse(new AgentAnswer.Unable("its daemon does not answer"));
     if (!(answer instanceof Routes routes)) {
       String reason = answer instanceof AgentAnswer.Unable unable ? unable.reason() : "no routes";
-      trace.stops(node, "the kernel's settings cannot be read: " + reason);
+      trace.fail(node, "the kernel's settings cannot be read: " + reason);
       return Optional.empty();
     }
     if (!routes.runs()) {
-      trace.stops(node, "no running container has " + asked.question().container());
+      trace.fail(node, "no running container has " + pending.question().container());
       return Optional.empty();
     }
     return Optional.of(routes);
   }
 
   /** Checks that the kernel maps the virtual IP to exactly the ready tasks' addresses. */
-  private boolean isReplaced(Peer node, Routes routes, String vip, List<String> addresses) {
+  private boolean checkVirtualIp(Peer node, Routes routes, String vip, List<String> addresses) {
     if (vip.isEmpty()) {
       return true;
     }
-    String now = String.join(" or ", routes.backends());
+    String actual = String.join(" or ", routes.backends());
     if (Set.copyOf(routes.backends()).equals(Set.copyOf(addresses))) {
-      return trace.passes(node.name(), "in the container, " + vip + " becomes " + now);
+      return trace.pass(node.name(), "in the container, " + vip + " becomes " + actual);
     }
-    return trace.stops(
+    return trace.fail(
         node.name(),
         "in the container, %s becomes %s (expected: %s); see the log of this node's daemon"
-            .formatted(vip, now.isEmpty() ? "nothing" : now, String.join(" or ", addresses)));
+            .formatted(vip, actual.isEmpty() ? "nothing" : actual, String.join(" or ", addresses)));
   }
 
-  private boolean reaches(
-      Peer node, Routes routes, OverlayNetwork network, TaskEndpoint target, Answer answer) {
+  private boolean checkRoute(
+      Peer node, Routes routes, OverlayNetwork network, TaskEndpoint target, PendingRoutes answer) {
     String address = address(target, network);
     String title = KnownNetworks.name(target) + " (" + address + ")";
-    Peer there = known.node(target.node()).orElseThrow();
-    if (there.equals(node)) {
-      return routes(answer).isPresent() && trace.passes(node.name(), title + " runs here too");
+    Peer targetNode = known.node(target.node()).orElseThrow();
+    if (targetNode.equals(node)) {
+      return awaitRoutes(answer).isPresent() && trace.pass(node.name(), title + " runs here too");
     }
-    String behind = routes.nodes().getOrDefault(address, "no node");
+    String nextHop = routes.nodes().getOrDefault(address, "no node");
     String device = "vx" + network.vxlan();
     // Encrypted packets go to an address inside the tunnel, not to the node's address.
     boolean isRight =
         network.isEncrypted()
             ? routes.nodes().containsKey(address)
-            : behind.equals(there.address());
+            : nextHop.equals(targetNode.address());
     if (!routes.connected() || !isRight) {
-      return trace.stops(
+      return trace.fail(
           node.name(),
           routes.connected()
               ? "the kernel finds %s behind %s (expected: %s)"
-                  .formatted(title, behind, there.address())
+                  .formatted(title, nextHop, targetNode.address())
               : "the device " + device + " to other nodes is missing or down");
     }
-    trace.passes(node.name(), title + " is behind " + behind + ", through " + device);
-    if (!isWell(there)) {
+    trace.pass(node.name(), title + " is behind " + nextHop + ", through " + device);
+    if (!checkNodeUp(targetNode)) {
       return false;
     }
-    Optional<Routes> arrival = routes(answer);
+    Optional<Routes> arrival = awaitRoutes(answer);
     if (arrival.isEmpty()) {
       return false;
     }
-    boolean returns =
+    boolean hasReturnRoute =
         arrival.get().connected() && arrival.get().nodes().containsKey(address(client, network));
-    return returns
-        ? trace.passes(there.name(), title + " runs here, and its answers find the way back")
-        : trace.stops(there.name(), "the kernel has no way back to " + name);
+    return hasReturnRoute
+        ? trace.pass(targetNode.name(), title + " runs here, and its answers find the way back")
+        : trace.fail(targetNode.name(), "the kernel has no way back to " + clientName);
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.diagnosis.network;
 
-import io.skep.diagnosis.network.PathResults.Closed;
+import io.skep.diagnosis.network.PathResults.BlockedPort;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
@@ -24,55 +24,58 @@ import java.util.concurrent.CompletableFuture;
 /** Queries all nodes in parallel for problems on their hosts that block swarm networks. */
 final class HostCheck {
   /** Longer than a busy node needs to probe its firewalls. */
-  private static final Duration LIMIT = Duration.ofSeconds(25);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(25);
 
   private HostCheck() {}
 
   /** Checks the hosts, and adds the results to the faults found between them; blocks. */
-  static NetworkReport of(SwarmView view, PathCheck.Found found, AgentQuestions agents) {
-    List<NetworkFault> known = found.faults();
-    List<Closed> closed = found.closed();
-    List<TaskWays.Broken> ways = new ArrayList<>(found.ways());
+  static NetworkReport of(SwarmView view, PathCheck.Findings found, AgentQuestions agents) {
+    List<NetworkFault> pathFaults = found.faults();
+    List<BlockedPort> closed = found.closed();
+    List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>(found.brokenPaths());
     NodeFaults nodes = new NodeFaults(view);
     List<NetworkFault> unchecked = new ArrayList<>();
-    Map<Peer, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
-    for (Peer node : nodes.able().stream().sorted(Comparator.comparing(Peer::name)).toList()) {
+    Map<Peer, CompletableFuture<Optional<AgentAnswer>>> pending = new LinkedHashMap<>();
+    for (Peer node :
+        nodes.probeableNodes().stream().sorted(Comparator.comparing(Peer::name)).toList()) {
       NodeId id = new NodeId(node.id());
       Release release = view.node(id).map(it -> it.value().release()).orElse(Release.FIRST);
       if (!release.supports(Feature.HOST_CHECKS)) {
         unchecked.add(HostFindings.notUpgraded(nodes.name(id), release, "its host was"));
-      } else if (known.stream().noneMatch(fault -> PathCheck.isUnchecked(fault, node))) {
-        if (!release.supports(Feature.TASK_WAYS)) {
+      } else if (pathFaults.stream().noneMatch(fault -> PathCheck.isUnchecked(fault, node))) {
+        if (!release.supports(Feature.TASK_PATH_PROBES)) {
           unchecked.add(
               HostFindings.notUpgraded(nodes.name(id), release, "the ways to its tasks were"));
         }
-        List<Sender> unheard =
-            closed.stream().filter(way -> way.to().equals(node)).map(HostCheck::sender).toList();
-        asked.put(
+        List<Sender> blockedSenders =
+            closed.stream().filter(path -> path.to().equals(node)).map(HostCheck::sender).toList();
+        pending.put(
             node,
-            agents.ask(id, new ReadHost(node.address(), unheard), LIMIT).toCompletableFuture());
+            agents
+                .ask(id, new ReadHost(node.address(), blockedSenders), QUERY_TIMEOUT)
+                .toCompletableFuture());
       }
     }
-    List<NetworkFault> faults = new ArrayList<>(known);
+    List<NetworkFault> faults = new ArrayList<>(pathFaults);
     List<NetworkFault> oldLayout = new ArrayList<>();
-    Map<NetworkFault, NetworkFault> exact = new HashMap<>();
-    asked.forEach(
-        (node, later) -> {
-          AgentAnswer answer = later.join().orElse(new AgentAnswer.Unable("it does not answer"));
+    Map<NetworkFault, NetworkFault> refined = new HashMap<>();
+    pending.forEach(
+        (node, future) -> {
+          AgentAnswer answer = future.join().orElse(new AgentAnswer.Unable("it does not answer"));
           NodeId id = new NodeId(node.id());
-          NetworkReport own = HostFindings.of(nodes.name(id), id, answer);
-          faults.addAll(own.faults());
-          unchecked.addAll(own.unchecked());
-          oldLayout.addAll(own.oldLayout());
+          NetworkReport findings = HostFindings.of(nodes.name(id), id, answer);
+          faults.addAll(findings.faults());
+          unchecked.addAll(findings.unchecked());
+          oldLayout.addAll(findings.oldLayout());
           if (answer instanceof HostReport report) {
-            ways.removeIf(way -> explains(report, node, way));
+            brokenPaths.removeIf(path -> explains(report, node, path));
             closed.stream()
-                .filter(way -> way.to().equals(node))
-                .forEach(way -> exact.put(way.fault(), withCommand(way, report)));
+                .filter(path -> path.to().equals(node))
+                .forEach(path -> refined.put(path.fault(), withFirewallCommand(path, report)));
           }
         });
-    faults.replaceAll(fault -> exact.getOrDefault(fault, fault));
-    ways.forEach(way -> faults.add(way.fault()));
+    faults.replaceAll(fault -> refined.getOrDefault(fault, fault));
+    brokenPaths.forEach(path -> faults.add(path.fault()));
     return new NetworkReport(view.nodes().size(), faults, unchecked, oldLayout);
   }
 
@@ -80,22 +83,22 @@ final class HostCheck {
    * Whether a host's report explains a broken path to a task: by a network problem, a blocking
    * rule, or a port that is deliberately open to some clients only.
    */
-  private static boolean explains(HostReport report, Peer node, TaskWays.Broken way) {
-    return (way.from().equals(node) || way.to().equals(node))
+  private static boolean explains(HostReport report, Peer node, TaskPaths.BrokenPath path) {
+    return (path.from().equals(node) || path.to().equals(node))
         && (!report.problem().isEmpty()
             || !report.blocked().isEmpty()
-            || report.restricted().contains(way.port()));
+            || report.restricted().contains(path.port()));
   }
 
-  private static Sender sender(Closed way) {
-    return new Sender(way.from().address(), way.port());
+  private static Sender sender(BlockedPort path) {
+    return new Sender(path.from().address(), path.port());
   }
 
   /** Returns a closed port's fault, with a command if the host's own firewall closes it. */
-  static NetworkFault withCommand(Closed way, HostReport report) {
-    NetworkFault fault = way.fault();
+  static NetworkFault withFirewallCommand(BlockedPort path, HostReport report) {
+    NetworkFault fault = path.fault();
     return report.closed().stream()
-        .filter(port -> port.sender().equals(sender(way)))
+        .filter(port -> port.sender().equals(sender(path)))
         .findFirst()
         .map(
             port ->
@@ -103,7 +106,7 @@ final class HostCheck {
                     fault.from(),
                     fault.to(),
                     fault.problem(),
-                    HostFindings.on(fault.to(), port.command())))
+                    HostFindings.onNode(fault.to(), port.command())))
         .orElse(fault);
   }
 }

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 
 /** Turns a node's report about its host's network setup into findings with remedies. */
 public final class HostFindings {
-  private static final String MANUAL = "docs/firewalls.md";
-  private static final int MOST_NAMED = 10;
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
+  private static final String FIREWALL_DOCS = "docs/firewalls.md";
+  private static final int MAX_NAMES = 10;
+  private static final Pattern SHELL_SAFE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
 
   private HostFindings() {}
 
@@ -43,7 +43,7 @@ public final class HostFindings {
       faults.add(
           finding(
               node,
-              "another program holds the published port " + some(report.heldPorts()),
+              "another program holds the published port " + abbreviate(report.heldPorts()),
               "stop that program (ss -tulpn names it), or publish another port"));
     }
     report.blocked().forEach(each -> faults.add(blocked(node, each)));
@@ -51,7 +51,7 @@ public final class HostFindings {
         1,
         faults,
         report.unchecked().stream()
-            .map(why -> finding(node, why, "compare its rules with " + MANUAL))
+            .map(why -> finding(node, why, "compare its rules with " + FIREWALL_DOCS))
             .toList(),
         report.oldNetworks().stream().map(network -> oldLayout(node, id, network)).toList());
   }
@@ -68,8 +68,8 @@ public final class HostFindings {
         node,
         blocked.problem(),
         blocked.command().isEmpty()
-            ? "let it pass as " + MANUAL + " describes"
-            : on(node, blocked.command()));
+            ? "let it pass as " + FIREWALL_DOCS + " describes"
+            : onNode(node, blocked.command()));
   }
 
   /** Explains how to convert a network whose gateway is on the host, as in Skep 0.2.0. */
@@ -77,13 +77,18 @@ public final class HostFindings {
     StringBuilder problem = new StringBuilder("network " + network.name() + " has the old layout");
     List<String> steps = new ArrayList<>();
     if (!network.tasks().isEmpty()) {
-      problem.append("; tasks: ").append(some(network.tasks()));
+      problem.append("; tasks: ").append(abbreviate(network.tasks()));
       steps.add("docker node update --availability drain " + id);
       steps.add("wait until its tasks have stopped");
     }
     if (!network.containers().isEmpty()) {
-      problem.append("; plain containers: ").append(some(network.containers()));
-      steps.add(on(node, forEach("disconnect", network) + " && " + forEach("connect", network)));
+      problem.append("; plain containers: ").append(abbreviate(network.containers()));
+      steps.add(
+          onNode(
+              node,
+              commandPerContainer("disconnect", network)
+                  + " && "
+                  + commandPerContainer("connect", network)));
     }
     if (!network.tasks().isEmpty()) {
       steps.add("docker node update --availability active " + id);
@@ -94,28 +99,29 @@ public final class HostFindings {
     return finding(node, problem.toString(), String.join("; ", steps));
   }
 
-  private static String forEach(String verb, OldNetwork network) {
+  private static String commandPerContainer(String verb, OldNetwork network) {
     return network.containers().stream()
         .map(
             container ->
-                "docker network %s %s %s".formatted(verb, word(network.name()), word(container)))
+                "docker network %s %s %s"
+                    .formatted(verb, shellQuote(network.name()), shellQuote(container)))
         .collect(Collectors.joining(" && "));
   }
 
   /** Formats a remedy that is a shell command to run on a node. */
-  static String on(String node, String command) {
+  static String onNode(String node, String command) {
     return "on " + node + ": " + command;
   }
 
-  static String word(String name) {
-    return PLAIN.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
+  static String shellQuote(String name) {
+    return SHELL_SAFE.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
   }
 
   /** Lists the first names, and how many more there are. */
-  static String some(List<String> names) {
-    String first = names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
-    return names.size() > MOST_NAMED
-        ? first + " and " + (names.size() - MOST_NAMED) + " more"
+  static String abbreviate(List<String> names) {
+    String first = names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
+    return names.size() > MAX_NAMES
+        ? first + " and " + (names.size() - MAX_NAMES) + " more"
         : first;
   }
 

@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 /** Lookups in the network state that managers send to nodes. Maps are keyed by ID. */
 final class KnownNetworks {
   private final SwarmView view;
-  private final NetworkUpdate told;
+  private final NetworkUpdate networkState;
   private final Map<String, Peer> nodes = new HashMap<>();
   private final Map<String, OverlayNetwork> networks = new HashMap<>();
 
   KnownNetworks(SwarmView view) {
     this.view = view;
-    this.told = NetworkFeed.all(view);
-    told.nodes().forEach(node -> nodes.put(node.id(), node));
-    told.networks().forEach(network -> networks.put(network.id(), network));
+    this.networkState = NetworkFeed.all(view);
+    networkState.nodes().forEach(node -> nodes.put(node.id(), node));
+    networkState.networks().forEach(network -> networks.put(network.id(), network));
   }
 
   SwarmView view() {
@@ -47,7 +47,7 @@ final class KnownNetworks {
   }
 
   List<Peer> nodes() {
-    return told.nodes();
+    return networkState.nodes();
   }
 
   /** The networks with these IDs, sorted by name. */
@@ -59,45 +59,45 @@ final class KnownNetworks {
   }
 
   Optional<TaskEndpoint> endpoint(String id) {
-    return one(told.tasks(), TaskEndpoint::id, id);
+    return findById(networkState.tasks(), TaskEndpoint::id, id);
   }
 
   Optional<ServiceEndpoint> service(String id) {
-    return one(told.services(), ServiceEndpoint::id, id);
+    return findById(networkState.services(), ServiceEndpoint::id, id);
   }
 
   /** The service that publishes a port in the routing mesh. */
   Optional<ServiceEndpoint> publisher(String protocol, long port) {
-    return told.services().stream()
+    return networkState.services().stream()
         .filter(
             service ->
                 service.ports().stream()
                     .anyMatch(
                         each ->
                             each.publishedPort() == port
-                                && protocol.equals(protocol(each.protocol()))))
+                                && protocol.equals(protocolOrTcp(each.protocol()))))
         .findFirst();
   }
 
-  static String protocol(@Nullable String given) {
+  static String protocolOrTcp(@Nullable String given) {
     return given == null || given.isEmpty() ? "tcp" : given;
   }
 
-  private static <T> Optional<T> one(List<T> all, Function<T, String> id, String wanted) {
-    return all.stream().filter(each -> id.apply(each).equals(wanted)).findFirst();
+  private static <T> Optional<T> findById(List<T> all, Function<T, String> id, String targetId) {
+    return all.stream().filter(each -> id.apply(each).equals(targetId)).findFirst();
   }
 
   /** The tasks of a service that accept connections. */
-  List<TaskEndpoint> ready(String service) {
+  List<TaskEndpoint> readyTasks(String service) {
     List<TaskEndpoint> tasks =
-        told.tasks().stream().filter(task -> task.service().equals(service)).toList();
-    return ServingTasks.among(tasks, this::node).stream()
+        networkState.tasks().stream().filter(task -> task.service().equals(service)).toList();
+    return ServingTasks.select(tasks, this::node).stream()
         .sorted(Comparator.comparing(TaskEndpoint::name))
         .toList();
   }
 
   /** Explains why a service has no ready task. */
-  String whyNone(String service) {
+  String explainNoReadyTask(String service) {
     ServiceId id = new ServiceId(service);
     String name = view.service(id).map(Versioned::value).map(Service::name).orElse(service);
     String reasons =
@@ -106,12 +106,12 @@ final class KnownNetworks {
             .filter(task -> task.serviceId().equals(id))
             .sorted(Comparator.comparing(Task::createdAt).reversed())
             .limit(3)
-            .map(KnownNetworks::state)
+            .map(KnownNetworks::describeState)
             .collect(Collectors.joining("; "));
     return name + " has no ready task: " + (reasons.isEmpty() ? "it has no tasks" : reasons);
   }
 
-  static String state(Task task) {
+  static String describeState(Task task) {
     String error = task.status().err() == null ? task.status().message() : task.status().err();
     return "%s.%d is %s (%s)"
         .formatted(

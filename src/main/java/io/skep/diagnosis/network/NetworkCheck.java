@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkCheck {
   private final LiveView live;
   private final AgentQuestions agents;
-  private final Supplier<Map<NodeId, Duration>> clocksApart;
-  private final Executor threads;
-  private final ReentrantLock turn = new ReentrantLock(true);
-  private @Nullable Round next;
+  private final Supplier<Map<NodeId, Duration>> clockOffsets;
+  private final Executor executor;
+  private final ReentrantLock runLock = new ReentrantLock(true);
+  private @Nullable Round nextRound;
 
   /** The faults found, and the number of nodes in the swarm. */
   public record Result(int nodes, List<NetworkFault> faults) {
@@ -42,7 +42,7 @@ public final class NetworkCheck {
     }
 
     /** Whether a node did not answer, as happens right after its session was renewed. */
-    public boolean lacksAnswers() {
+    public boolean hasUncheckedNodes() {
       return faults.stream().anyMatch(PathCheck::isUnchecked);
     }
   }
@@ -58,46 +58,46 @@ public final class NetworkCheck {
   /**
    * Creates the checker of a manager.
    *
-   * @param clocksApart the nodes with wrong clocks, and how far they are ahead
-   * @param threads runs the checks; must allow blocking
+   * @param clockOffsets the nodes with wrong clocks, and how far they are ahead
+   * @param executor runs the checks; must allow blocking
    */
   public NetworkCheck(
       LiveView live,
       AgentQuestions agents,
-      Supplier<Map<NodeId, Duration>> clocksApart,
-      Executor threads) {
+      Supplier<Map<NodeId, Duration>> clockOffsets,
+      Executor executor) {
     this.live = live;
     this.agents = agents;
-    this.clocksApart = clocksApart;
-    this.threads = threads;
+    this.clockOffsets = clockOffsets;
+    this.executor = executor;
   }
 
   /** Creates a checker for which no agent answers, as in a warm-up. */
   public static NetworkCheck withoutAgents(LiveView live) {
     return new NetworkCheck(
         live,
-        (node, question, limit) -> CompletableFuture.completedFuture(Optional.empty()),
+        (node, question, timeout) -> CompletableFuture.completedFuture(Optional.empty()),
         Map::of,
         Runnable::run);
   }
 
   /** Checks the paths between all nodes, their hosts, and whether tasks have their networks. */
-  public CompletionStage<NetworkReport> all() {
-    return with(live.current().nodes().keySet(), true).report;
+  public CompletionStage<NetworkReport> checkAll() {
+    return enqueue(live.current().nodes().keySet(), true).report;
   }
 
   /** Checks the paths between one node and all others; returns only that node's faults. */
-  public CompletionStage<Result> of(NodeId node) {
-    return with(Set.of(node), false).result.thenApply(result -> concerning(node, result));
+  public CompletionStage<Result> checkNode(NodeId node) {
+    return enqueue(Set.of(node), false).result.thenApply(result -> faultsOfNode(node, result));
   }
 
   /** Traces a connection; see {@link NetworkTrace}. */
   public CompletionStage<List<TraceStep>> trace(TraceEnd from, TraceEnd to) {
     return CompletableFuture.supplyAsync(
-        () -> NetworkTrace.of(live.current(), from, to, agents, this), threads);
+        () -> NetworkTrace.of(live.current(), from, to, agents, this), executor);
   }
 
-  private Result concerning(NodeId node, Result all) {
+  private Result faultsOfNode(NodeId node, Result all) {
     String name = new NodeFaults(live.current()).name(node);
     return new Result(
         all.nodes(),
@@ -106,57 +106,58 @@ public final class NetworkCheck {
             .toList());
   }
 
-  private synchronized Round with(Set<NodeId> nodes, boolean hosts) {
-    Round waiting = next;
+  private synchronized Round enqueue(Set<NodeId> nodes, boolean hosts) {
+    Round waiting = nextRound;
     Round round = waiting == null ? new Round() : waiting;
     round.nodes.addAll(nodes);
     round.withHosts |= hosts;
     if (waiting == null) {
-      next = round;
-      threads.execute(() -> run(round));
+      nextRound = round;
+      executor.execute(() -> run(round));
     }
     return round;
   }
 
   private void run(Round round) {
-    turn.lock();
+    runLock.lock();
     try {
       synchronized (this) {
-        next = null;
+        nextRound = null;
       }
       check(round);
     } catch (RuntimeException e) {
       round.result.completeExceptionally(e);
       round.report.completeExceptionally(e);
     } finally {
-      turn.unlock();
+      runLock.unlock();
     }
   }
 
   private void check(Round round) {
     SwarmView view = live.current();
-    NodeFaults each = new NodeFaults(view);
-    List<NetworkFault> faults = new ArrayList<>(each.ofNodes());
-    faults.addAll(each.ofClocks(clocksApart.get()));
-    List<PathResults.Closed> closed = new ArrayList<>();
-    List<TaskWays.Broken> ways = new ArrayList<>();
+    NodeFaults nodeFaults = new NodeFaults(view);
+    List<NetworkFault> faults = new ArrayList<>(nodeFaults.ofNodes());
+    faults.addAll(nodeFaults.ofClocks(clockOffsets.get()));
+    List<PathResults.BlockedPort> closed = new ArrayList<>();
+    List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>();
     Scope scope = round.withHosts ? Scope.TASKS : null;
-    Map<Boolean, List<Peer>> byVersion =
-        each.able().stream()
+    Map<Boolean, List<Peer>> byIpVersion =
+        nodeFaults.probeableNodes().stream()
             .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));
-    for (List<Peer> group : byVersion.values()) {
+    for (List<Peer> group : byIpVersion.values()) {
       // Nodes whose addresses have different IP versions exchange no traffic.
-      PathCheck.Found found = PathCheck.of(view, group, round.nodes, scope, agents);
+      PathCheck.Findings found = PathCheck.of(view, group, round.nodes, scope, agents);
       faults.addAll(found.faults());
       closed.addAll(found.closed());
-      ways.addAll(found.ways());
+      brokenPaths.addAll(found.brokenPaths());
     }
     round.result.complete(new Result(view.nodes().size(), faults));
     if (round.withHosts) {
-      NetworkReport hosts = HostCheck.of(view, new PathCheck.Found(faults, closed, ways), agents);
+      NetworkReport hosts =
+          HostCheck.of(view, new PathCheck.Findings(faults, closed, brokenPaths), agents);
       List<NetworkFault> ports =
-          PublishFaults.of(NetworkFeed.all(view).services(), each.able(), agents);
-      round.report.complete(hosts.with(ports).with(TaskFaults.of(live.current())));
+          PublishFaults.of(NetworkFeed.all(view).services(), nodeFaults.probeableNodes(), agents);
+      round.report.complete(hosts.plusFaults(ports).plusFaults(TaskFaults.of(live.current())));
     }
   }
 }

@@ -21,7 +21,7 @@ public record NetworkReport(
     oldLayout = List.copyOf(oldLayout);
   }
 
-  NetworkReport with(List<NetworkFault> more) {
+  NetworkReport plusFaults(List<NetworkFault> more) {
     return new NetworkReport(
         nodes, Stream.concat(faults.stream(), more.stream()).toList(), unchecked, oldLayout);
   }

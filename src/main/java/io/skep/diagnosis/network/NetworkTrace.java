@@ -32,25 +32,25 @@ final class NetworkTrace {
   static List<TraceStep> of(
       SwarmView view, TraceEnd from, TraceEnd to, AgentQuestions agents, NetworkCheck check) {
     NetworkTrace trace = new NetworkTrace(view, agents, check);
-    trace.follow(from, to);
+    trace.run(from, to);
     return trace.trace.steps();
   }
 
-  private void follow(TraceEnd from, TraceEnd to) {
+  private void run(TraceEnd from, TraceEnd to) {
     Optional<ServiceEndpoint> published =
         to instanceof TraceEnd.OfPort port
             ? known.publisher(port.protocol(), port.number())
             : Optional.empty();
     if (to instanceof TraceEnd.OfPort port) {
       if (published.isEmpty()) {
-        trace.stops("", "no service publishes port " + port.number() + "/" + port.protocol());
+        trace.fail("", "no service publishes port " + port.number() + "/" + port.protocol());
       } else {
-        new PortTrace(known, agents, check, trace).follow(published.get(), port);
+        new PortTrace(known, agents, check, trace).run(published.get(), port);
       }
     } else if (from instanceof TraceEnd.Outside) {
       fromOutside(to);
     } else {
-      between(from, to);
+      betweenContainers(from, to);
     }
   }
 
@@ -66,7 +66,7 @@ final class NetworkTrace {
         };
     ServiceEndpoint found = known.service(service).orElse(null);
     if (found == null || found.ports().isEmpty()) {
-      trace.stops(
+      trace.fail(
           "",
           "it publishes no port in the routing mesh: docker service update --publish-add PORT:TARGET SERVICE");
       return;
@@ -74,17 +74,18 @@ final class NetworkTrace {
     found.ports().stream()
         .map(
             port ->
-                new TraceEnd.OfPort(KnownNetworks.protocol(port.protocol()), port.publishedPort()))
+                new TraceEnd.OfPort(
+                    KnownNetworks.protocolOrTcp(port.protocol()), port.publishedPort()))
         .findFirst()
-        .ifPresent(port -> new PortTrace(known, agents, check, trace).follow(found, port));
+        .ifPresent(port -> new PortTrace(known, agents, check, trace).run(found, port));
   }
 
-  private void between(TraceEnd from, TraceEnd to) {
+  private void betweenContainers(TraceEnd from, TraceEnd to) {
     TaskEndpoint client = container(from).orElse(null);
     if (client == null) {
       return;
     }
-    ContainerTrace way = new ContainerTrace(known, agents, check, trace, client);
+    ContainerTrace containerTrace = new ContainerTrace(known, agents, check, trace, client);
     if (to instanceof TraceEnd.OfService service) {
       String name =
           known
@@ -96,9 +97,9 @@ final class NetworkTrace {
       known
           .service(service.id().value())
           .ifPresentOrElse(
-              way::toService, () -> trace.stops("", name + " is in no overlay network"));
+              containerTrace::toService, () -> trace.fail("", name + " is in no overlay network"));
     } else {
-      container(to).ifPresent(way::toContainer);
+      container(to).ifPresent(containerTrace::toContainer);
     }
   }
 
@@ -109,8 +110,8 @@ final class NetworkTrace {
       if (endpoint.filter(TaskEndpoint::ready).isEmpty()) {
         Task task = known.task(id).orElseThrow();
         boolean runs = task.state() == TaskState.RUNNING;
-        String state = KnownNetworks.state(task);
-        trace.stops("", runs && endpoint.isEmpty() ? state + ", but in no overlay network" : state);
+        String state = KnownNetworks.describeState(task);
+        trace.fail("", runs && endpoint.isEmpty() ? state + ", but in no overlay network" : state);
         return Optional.empty();
       }
       return endpoint;

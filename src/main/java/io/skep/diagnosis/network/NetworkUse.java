@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /** Explains why a task is or is not in a network, and who uses a network's addresses. */
 public record NetworkUse(SwarmView view) {
   /** A task's membership in a network; {@code reason} says why it is missing, else null. */
-  public record Place(String network, @Nullable String address, @Nullable String reason) {}
+  public record Membership(String network, @Nullable String address, @Nullable String reason) {}
 
   /** An address, and the service, task or container that has it. */
   public record Holder(String address, String user) {}
 
   /** Returns the task's membership in each network of its service. */
-  public List<Place> places(Task task) {
+  public List<Membership> memberships(Task task) {
     return view
         .service(task.serviceId())
         .map(service -> Endpoints.taskNetworks(task.spec(), service.value().spec(), view.shared()))
@@ -38,8 +38,8 @@ public record NetworkUse(SwarmView view) {
         .flatMap(List::stream)
         .map(
             network -> {
-              String address = in(network, task.heldAddresses()).findFirst().orElse(null);
-              return new Place(
+              String address = addressesIn(network, task.heldAddresses()).findFirst().orElse(null);
+              return new Membership(
                   name(network), address, whyNot(task, network, address != null).orElse(null));
             })
         .toList();
@@ -56,7 +56,7 @@ public record NetworkUse(SwarmView view) {
             .flatMap(view::node)
             .map(Versioned::value)
             .map(Node::description)
-            .flatMap(NodeDescription::apart);
+            .flatMap(NodeDescription::networksMissingReason);
     if (missing.isPresent()) {
       return missing;
     }
@@ -65,7 +65,7 @@ public record NetworkUse(SwarmView view) {
       return Optional.empty();
     }
     return Optional.of(
-        addresses.subnets().stream().anyMatch(subnet -> subnet.free() > 0)
+        addresses.subnets().stream().anyMatch(subnet -> subnet.freeCount() > 0)
             ? "gets its address when it is assigned to a node"
             : "no address left in " + name(network));
   }
@@ -79,12 +79,12 @@ public record NetworkUse(SwarmView view) {
         .services()
         .forEach(
             (service, addresses) ->
-                in(id, addresses.virtualIps())
+                addressesIn(id, addresses.virtualIps())
                     .forEach(ip -> add(all, ip, "service " + names.service(service))));
     view.tasks()
         .forEach(
             (task, entry) ->
-                in(id, entry.value().heldAddresses())
+                addressesIn(id, entry.value().heldAddresses())
                     .forEach(ip -> add(all, ip, names.task(task, entry.value()))));
     for (ContainerEndpoint container : network.containers().values()) {
       if (container.address() != null) {
@@ -97,7 +97,8 @@ public record NetworkUse(SwarmView view) {
     return List.copyOf(all.values());
   }
 
-  private static Stream<String> in(NetworkId network, Collection<AllocatedAddress> addresses) {
+  private static Stream<String> addressesIn(
+      NetworkId network, Collection<AllocatedAddress> addresses) {
     return addresses.stream()
         .filter(each -> each.network().equals(network) && each.address() != null)
         .map(AllocatedAddress::ip);

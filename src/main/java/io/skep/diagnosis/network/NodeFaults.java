@@ -34,7 +34,7 @@ final class NodeFaults {
   }
 
   /** The nodes that can send and receive probes. */
-  List<Peer> able() {
+  List<Peer> probeableNodes() {
     return view.nodes().entrySet().stream()
         .filter(node -> fault(node.getKey(), node.getValue().value()).isEmpty())
         .flatMap(node -> NetworkFeed.node(view, node.getKey()).stream())
@@ -54,13 +54,14 @@ final class NodeFaults {
   List<NetworkFault> ofClocks(Map<NodeId, Duration> ahead) {
     List<NetworkFault> faults = new ArrayList<>();
     ahead.forEach(
-        (id, by) ->
+        (id, offset) ->
             faults.add(
                 new NetworkFault(
                     name(id),
                     "",
                     "its clock is %d s %s"
-                        .formatted(by.abs().toSeconds(), by.isNegative() ? "behind" : "ahead"),
+                        .formatted(
+                            offset.abs().toSeconds(), offset.isNegative() ? "behind" : "ahead"),
                     "set it, and keep it right: timedatectl set-ntp true")));
     return faults;
   }
@@ -73,14 +74,14 @@ final class NodeFaults {
               name(id),
               "",
               "is " + node.status().state() + (message.isEmpty() ? "" : ": " + message),
-              absent(id, node)));
+              notReadyRemedy(id, node)));
     }
-    Optional<NodeCondition> moved = node.condition(NodeCondition.Type.ADDRESS_CHANGED);
-    if (moved.isPresent()) {
+    Optional<NodeCondition> addressChanged = node.condition(NodeCondition.Type.ADDRESS_CHANGED);
+    if (addressChanged.isPresent()) {
       return Optional.of(
-          new NetworkFault(name(id), "", "has lost its address", moved.get().message()));
+          new NetworkFault(name(id), "", "has lost its address", addressChanged.get().message()));
     }
-    return missing(node)
+    return missingRequirement(node)
         .map(
             reason ->
                 new NetworkFault(
@@ -96,7 +97,7 @@ final class NodeFaults {
    * Returns the remedy for a node that is not ready. It never advises starting a manager from
    * before a restore or a forced new cluster, which would compete with the current managers.
    */
-  private String absent(NodeId id, Node node) {
+  private String notReadyRemedy(NodeId id, Node node) {
     String remove =
         node.managerStatus() == null
             ? "docker node rm --force " + id
@@ -114,7 +115,7 @@ final class NodeFaults {
   }
 
   /** What the node reports as missing for overlay networks; empty if nothing. */
-  static Optional<String> missing(Node node) {
-    return Optional.ofNullable(node.description()).flatMap(NodeDescription::apart);
+  static Optional<String> missingRequirement(Node node) {
+    return Optional.ofNullable(node.description()).flatMap(NodeDescription::networksMissingReason);
   }
 }

@@ -27,13 +27,13 @@ public final class PacketSizeWatch implements Runnable {
   private static final int RUNS_PER_CHECK = 6;
 
   /** In a larger swarm, a check samples this many nodes, first those that lost packets. */
-  private static final int MOST_NODES = 32;
+  private static final int MAX_NODES = 32;
 
   private final LiveView live;
   private final AgentQuestions agents;
-  private List<Integer> checked = List.of();
+  private List<Integer> lastInputs = List.of();
   private List<String> suspects = List.of();
-  private int runs;
+  private int runsSinceCheck;
 
   public PacketSizeWatch(LiveView live, AgentQuestions agents) {
     this.live = live;
@@ -44,42 +44,42 @@ public final class PacketSizeWatch implements Runnable {
   @Override
   public void run() {
     SwarmView view = live.current();
-    boolean due = view.nodes().size() > 1 && view.allows(Feature.NODE_CONDITIONS);
-    List<OverlayNetwork> networks = due ? PathCheck.networks(view, Scope.SIZES) : List.of();
+    boolean enabled = view.nodes().size() > 1 && view.allows(Feature.NODE_CONDITIONS);
+    List<OverlayNetwork> networks = enabled ? PathCheck.networks(view, Scope.SIZES) : List.of();
     if (networks.isEmpty()) {
       return;
     }
-    List<Peer> nodes = new ArrayList<>(new NodeFaults(view).able());
+    List<Peer> nodes = new ArrayList<>(new NodeFaults(view).probeableNodes());
     nodes.removeIf(Peer::silent);
-    List<Integer> subject =
+    List<Integer> inputs =
         List.of(nodes.size(), PathCheck.mtu(networks, nodes), Math.min(1, suspects.size()));
-    if (++runs < RUNS_PER_CHECK && subject.equals(checked)) {
+    if (++runsSinceCheck < RUNS_PER_CHECK && inputs.equals(lastInputs)) {
       return;
     }
-    runs = 0;
-    checked = subject;
+    runsSinceCheck = 0;
+    lastInputs = inputs;
     Collections.shuffle(nodes);
     nodes.sort(Comparator.comparing(node -> !suspects.contains(node.name())));
     suspects =
         nodes.stream()
-            .limit(MOST_NODES)
+            .limit(MAX_NODES)
             .collect(Collectors.groupingBy(node -> node.address().contains(":")))
             .values()
             .stream()
             .flatMap(group -> losses(view, group))
             .flatMap(fault -> Stream.of(fault.from(), fault.to()))
             .distinct()
-            .limit(MOST_NODES / 2)
+            .limit(MAX_NODES / 2)
             .toList();
   }
 
   private Stream<NetworkFault> losses(SwarmView view, List<Peer> nodes) {
     Set<NodeId> all = nodes.stream().map(node -> new NodeId(node.id())).collect(Collectors.toSet());
-    PathCheck.Found found = PathCheck.of(view, nodes, all, Scope.SIZES, agents);
+    PathCheck.Findings found = PathCheck.of(view, nodes, all, Scope.SIZES, agents);
     return Stream.concat(
-        found.faults().stream().filter(PathResults::isOfSize),
+        found.faults().stream().filter(PathResults::isPacketSizeFault),
         found.closed().stream()
-            .filter(way -> way.port() == NetworkFeed.port(view))
-            .map(PathResults.Closed::fault));
+            .filter(path -> path.port() == NetworkFeed.port(view))
+            .map(PathResults.BlockedPort::fault));
   }
 }

@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PathCheck {
   /** Longer than a busy node needs for a step. */
-  private static final Duration LIMIT = Duration.ofSeconds(15);
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(15);
 
-  private static final String UNCHECKED = "cannot be checked: ";
+  private static final String UNCHECKED_PREFIX = "cannot be checked: ";
 
   private final AgentQuestions agents;
   private final Map<String, Peer> nodes = new LinkedHashMap<>();
@@ -60,10 +60,12 @@ final class PathCheck {
    * The results of a check.
    *
    * @param closed the closed ports, each of which is also among the faults
-   * @param ways the broken paths to tasks that no fault explains
+   * @param brokenPaths the broken paths to tasks that no fault explains
    */
-  record Found(
-      List<NetworkFault> faults, List<PathResults.Closed> closed, List<TaskWays.Broken> ways) {}
+  record Findings(
+      List<NetworkFault> faults,
+      List<PathResults.BlockedPort> closed,
+      List<TaskPaths.BrokenPath> brokenPaths) {}
 
   private PathCheck(AgentQuestions agents, List<Peer> nodes) {
     this.agents = agents;
@@ -71,15 +73,15 @@ final class PathCheck {
   }
 
   /** Checks the paths that begin or end at one of the selected nodes; blocks. */
-  static Found of(
+  static Findings of(
       SwarmView view,
       List<Peer> nodes,
-      Set<NodeId> wanted,
+      Set<NodeId> selected,
       @Nullable Scope scope,
       AgentQuestions agents) {
     List<OverlayNetwork> networks = networks(view, scope);
     OpenPaths question = new OpenPaths(NetworkFeed.port(view), mtu(networks, nodes), nodes, scope);
-    return new PathCheck(agents, nodes).run(question, networks, wanted);
+    return new PathCheck(agents, nodes).run(question, networks, selected);
   }
 
   /** Returns the networks to check; the background size check skips unused ones. */
@@ -104,33 +106,37 @@ final class PathCheck {
   /** The size of the largest packet that must pass inside VXLAN, in bytes. */
   static int mtu(List<OverlayNetwork> networks, List<Peer> nodes) {
     PacketSizes sizes = PacketSizes.of(nodes);
-    return networks.stream().mapToInt(sizes::needed).max().orElse(sizes.between())
-        - sizes.overhead();
+    return networks.stream().mapToInt(sizes::requiredPathMtu).max().orElse(sizes.underlayMtu())
+        - sizes.vxlanOverhead();
   }
 
-  private Found run(OpenPaths question, List<OverlayNetwork> networks, Set<NodeId> wanted) {
+  private Findings run(OpenPaths question, List<OverlayNetwork> networks, Set<NodeId> selected) {
     boolean encrypted = networks.stream().anyMatch(OverlayNetwork::isEncrypted);
-    Map<String, PathsOpen> open = ask(PathsOpen.class, id -> question);
-    Map<String, List<TaskEnd>> offered = new TreeMap<>();
-    open.forEach((id, answer) -> offered.put(id, answer.tasks()));
-    Map<String, Map<String, Path>> tried = new HashMap<>();
+    Map<String, PathsOpen> open = queryAll(PathsOpen.class, id -> question);
+    Map<String, List<TaskEnd>> tasksByNode = new TreeMap<>();
+    open.forEach((id, answer) -> tasksByNode.put(id, answer.tasks()));
+    Map<String, Map<String, Path>> probed = new HashMap<>();
     Map<String, List<TaskEnd.Lost>> lost = new HashMap<>();
-    ask(
+    queryAll(
             PathsTried.class,
-            id -> new TryPaths(number(open, id), partners(id, wanted), TaskWays.of(id, offered)))
+            id ->
+                new TryPaths(
+                    checkNumber(open, id),
+                    peersToProbe(id, selected),
+                    TaskPaths.probeTargets(id, tasksByNode)))
         .forEach(
             (id, answer) -> {
-              tried.put(id, answer.paths());
+              probed.put(id, answer.paths());
               lost.put(id, answer.lost());
             });
-    Map<String, List<String>> ended = new HashMap<>();
-    Map<String, Set<String>> heard = new HashMap<>();
+    Map<String, List<String>> stoppedTasks = new HashMap<>();
+    Map<String, Set<String>> receivedFrom = new HashMap<>();
     Map<String, Encryption> encryption = new HashMap<>();
-    ask(PathsClosed.class, id -> new ClosePaths(number(open, id)))
+    queryAll(PathsClosed.class, id -> new ClosePaths(checkNumber(open, id)))
         .forEach(
             (id, answer) -> {
-              heard.put(id, Set.copyOf(answer.heard()));
-              ended.put(id, answer.ended());
+              receivedFrom.put(id, Set.copyOf(answer.heard()));
+              stoppedTasks.put(id, answer.ended());
               if (encrypted && answer.encryption() != null) {
                 encryption.put(id, answer.encryption());
               }
@@ -139,15 +145,22 @@ final class PathCheck {
     open.forEach((id, answer) -> devices.put(id, answer.device()));
     PathResults results =
         new PathResults(
-            question.port(), question.mtu(), networks, nodes, devices, tried, heard, encryption);
+            question.port(),
+            question.mtu(),
+            networks,
+            nodes,
+            devices,
+            probed,
+            receivedFrom,
+            encryption);
     faults.addAll(results.faults());
     Map<String, String> names = new HashMap<>();
     networks.forEach(network -> names.put(network.id(), network.name()));
-    return new Found(
+    return new Findings(
         faults,
         results.closedPorts(),
-        TaskWays.broken(nodes, lost, ended, names).stream()
-            .filter(way -> faults.stream().noneMatch(way::isExplainedBy))
+        TaskPaths.brokenPaths(nodes, lost, stoppedTasks, names).stream()
+            .filter(path -> faults.stream().noneMatch(path::isExplainedBy))
             .toList());
   }
 
@@ -157,18 +170,18 @@ final class PathCheck {
   }
 
   static boolean isUnchecked(NetworkFault fault) {
-    return fault.problem().startsWith(UNCHECKED);
+    return fault.problem().startsWith(UNCHECKED_PREFIX);
   }
 
-  private static long number(Map<String, PathsOpen> open, String id) {
+  private static long checkNumber(Map<String, PathsOpen> open, String id) {
     return Objects.requireNonNull(open.get(id)).check();
   }
 
-  private List<String> partners(String id, Set<NodeId> wanted) {
-    boolean isWanted = wanted.contains(new NodeId(id));
+  private List<String> peersToProbe(String id, Set<NodeId> selected) {
+    boolean isSelected = selected.contains(new NodeId(id));
     return nodes.keySet().stream()
         .filter(other -> !other.equals(id))
-        .filter(other -> isWanted || wanted.contains(new NodeId(other)))
+        .filter(other -> isSelected || selected.contains(new NodeId(other)))
         .toList();
   }
 
@@ -176,14 +189,15 @@ final class PathCheck {
    * Queries all nodes. A node without an answer of the expected type is dropped from the check,
    * because its probes would fail whatever the state of the path.
    */
-  private <T extends AgentAnswer> Map<String, T> ask(
+  private <T extends AgentAnswer> Map<String, T> queryAll(
       Class<T> kind, Function<String, AgentQuestion> question) {
-    Map<String, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
+    Map<String, CompletableFuture<Optional<AgentAnswer>>> pending = new LinkedHashMap<>();
     for (String id : nodes.keySet()) {
-      asked.put(id, agents.ask(new NodeId(id), question.apply(id), LIMIT).toCompletableFuture());
+      pending.put(
+          id, agents.ask(new NodeId(id), question.apply(id), STEP_TIMEOUT).toCompletableFuture());
     }
     Map<String, T> answers = new HashMap<>();
-    asked.forEach(
+    pending.forEach(
         (id, future) -> {
           AgentAnswer answer = future.join().orElse(new Unable("it does not answer"));
           if (kind.isInstance(answer)) {
@@ -192,7 +206,8 @@ final class PathCheck {
             Peer node = Objects.requireNonNull(nodes.remove(id));
             String reason = answer instanceof Unable unable ? unable.reason() : "wrong answer";
             faults.add(
-                new NetworkFault(node.name(), "", UNCHECKED + reason, "see the log of its daemon"));
+                new NetworkFault(
+                    node.name(), "", UNCHECKED_PREFIX + reason, "see the log of its daemon"));
           }
         });
     return answers;

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * @param networks the networks that determine the MTU
  * @param nodes the nodes that took part
  * @param devices the network device through which each node sends
- * @param tried each node's probe results, by target node
- * @param heard for each node, the nodes whose probes it received
+ * @param probed each node's probe results, by target node
+ * @param receivedFrom for each node, the nodes whose probes it received
  * @param encryption each node's support for encrypted networks; empty if there are none
  */
 record PathResults(
@@ -31,22 +31,22 @@ record PathResults(
     List<OverlayNetwork> networks,
     Map<String, Peer> nodes,
     Map<String, String> devices,
-    Map<String, Map<String, Path>> tried,
-    Map<String, Set<String>> heard,
+    Map<String, Map<String, Path>> probed,
+    Map<String, Set<String>> receivedFrom,
     Map<String, Encryption> encryption) {
 
   /** A UDP port of one node that another node's packets do not reach. */
-  record Closed(Peer from, Peer to, int port) {
+  record BlockedPort(Peer from, Peer to, int port) {
     NetworkFault fault() {
-      return closed(from, to, port);
+      return closedPortFault(from, to, port);
     }
   }
 
-  private static final String TOO_LARGE = "packets of more than ";
+  private static final String TOO_LARGE_PREFIX = "packets of more than ";
 
   /** Whether a fault says that large packets are lost. */
-  static boolean isOfSize(NetworkFault fault) {
-    return fault.problem().startsWith(TOO_LARGE);
+  static boolean isPacketSizeFault(NetworkFault fault) {
+    return fault.problem().startsWith(TOO_LARGE_PREFIX);
   }
 
   /** Returns the faults, separately for each direction. */
@@ -54,7 +54,7 @@ record PathResults(
     List<NetworkFault> faults = new ArrayList<>();
     for (Peer from : nodes.values()) {
       unableToEncrypt(from).ifPresent(faults::add);
-      tried
+      probed
           .getOrDefault(from.id(), Map.of())
           .forEach(
               (id, path) -> {
@@ -62,7 +62,7 @@ record PathResults(
                 if (to != null) {
                   fault(from, to, path).ifPresent(faults::add);
                   if (isTunnelClosed(from, to)) {
-                    faults.add(closed(from, to, OverlayNames.tunnelPort(port)));
+                    faults.add(closedPortFault(from, to, OverlayNames.tunnelPort(port)));
                   }
                 }
               });
@@ -71,15 +71,15 @@ record PathResults(
   }
 
   /** Returns the closed ports that {@link #faults} reports. */
-  List<Closed> closedPorts() {
+  List<BlockedPort> closedPorts() {
     Set<NetworkFault> faults = Set.copyOf(faults());
-    List<Closed> all = new ArrayList<>();
+    List<BlockedPort> all = new ArrayList<>();
     for (Peer from : nodes.values()) {
-      for (String id : tried.getOrDefault(from.id(), Map.of()).keySet()) {
+      for (String id : probed.getOrDefault(from.id(), Map.of()).keySet()) {
         Peer to = nodes.get(id);
         if (to != null && !faults.isEmpty()) {
           Stream.of(port, OverlayNames.tunnelPort(port))
-              .map(each -> new Closed(from, to, each))
+              .map(each -> new BlockedPort(from, to, each))
               .filter(each -> faults.contains(each.fault()))
               .forEach(all::add);
         }
@@ -117,38 +117,39 @@ record PathResults(
       return unanswered(from, to);
     }
     if (path.largest() == 0) {
-      return Optional.of(checksums(from, to, "packets arrive with wrong checksums"));
+      return Optional.of(checksumFault(from, to, "packets arrive with wrong checksums"));
     }
     if (path.largest() < mtu) {
       return Optional.of(tooLarge(from, to, path.largest()));
     }
-    return path.transfers() || isExplained(to, from)
+    return path.transfers() || losesLargePackets(to, from)
         ? Optional.empty()
-        : Optional.of(checksums(from, to, "small packets pass, but transfers over TCP break off"));
+        : Optional.of(
+            checksumFault(from, to, "small packets pass, but transfers over TCP break off"));
   }
 
-  private NetworkFault tooLarge(Peer from, Peer to, int inside) {
+  private NetworkFault tooLarge(Peer from, Peer to, int innerBytes) {
     PacketSizes sizes = PacketSizes.of(nodes.values());
-    int largest = inside + sizes.overhead();
+    int maxBytes = innerBytes + sizes.vxlanOverhead();
     return new NetworkFault(
         from.name(),
         to.name(),
-        TOO_LARGE + largest + " bytes are lost",
-        sizes.remedy(networks, largest));
+        TOO_LARGE_PREFIX + maxBytes + " bytes are lost",
+        sizes.remedy(networks, maxBytes));
   }
 
   /** Whether this path loses large packets, which also breaks transfers the other way. */
-  private boolean isExplained(Peer from, Peer to) {
-    Path back = tried.getOrDefault(from.id(), Map.of()).get(to.id());
+  private boolean losesLargePackets(Peer from, Peer to) {
+    Path back = probed.getOrDefault(from.id(), Map.of()).get(to.id());
     return back != null && back.largest() < mtu;
   }
 
   /** Blames an unanswered probe on the direction in which packets did not arrive. */
   private Optional<NetworkFault> unanswered(Peer from, Peer to) {
-    if (!hears(to, from)) {
-      return Optional.of(closed(from, to, port));
+    if (!hasReceivedFrom(to, from)) {
+      return Optional.of(closedPortFault(from, to, port));
     }
-    return hears(from, to)
+    return hasReceivedFrom(from, to)
         ? Optional.of(
             new NetworkFault(
                 from.name(),
@@ -158,7 +159,7 @@ record PathResults(
         : Optional.empty(); // Reported for the opposite direction.
   }
 
-  private static NetworkFault closed(Peer from, Peer to, int port) {
+  private static NetworkFault closedPortFault(Peer from, Peer to, int port) {
     return new NetworkFault(
         from.name(),
         to.name(),
@@ -167,15 +168,15 @@ record PathResults(
             .formatted(from.address(), to.address(), port));
   }
 
-  private boolean hears(Peer node, Peer other) {
-    return heard.getOrDefault(node.id(), Set.of()).contains(other.id());
+  private boolean hasReceivedFrom(Peer node, Peer other) {
+    return receivedFrom.getOrDefault(node.id(), Set.of()).contains(other.id());
   }
 
   /**
    * Network cards, above all VMware's, can compute wrong checksums inside VXLAN. A host that stalls
    * for two seconds during the probes looks the same.
    */
-  private NetworkFault checksums(Peer from, Peer to, String problem) {
+  private NetworkFault checksumFault(Peer from, Peer to, String problem) {
     String device = devices.getOrDefault(from.id(), "");
     return new NetworkFault(
         from.name(),

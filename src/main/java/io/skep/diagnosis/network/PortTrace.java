@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /** Traces a connection from outside, through any node, to a service's published port. */
 final class PortTrace {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
   private final KnownNetworks known;
   private final AgentQuestions agents;
@@ -37,27 +37,27 @@ final class PortTrace {
     this.trace = trace;
   }
 
-  void follow(ServiceEndpoint service, TraceEnd.OfPort port) {
+  void run(ServiceEndpoint service, TraceEnd.OfPort port) {
     String published = port.number() + "/" + port.protocol();
-    trace.passes("", service.name() + " publishes port " + published + " on all nodes");
+    trace.pass("", service.name() + " publishes port " + published + " on all nodes");
     PublishScope scope =
         PublishLabels.of(service.publishing())
             .scope(new PortConfig(null, port.protocol(), 0, port.number(), null));
     if (scope.equals(PublishScope.NONE)) {
-      trace.stops("", "the port is closed, as a label " + PublishLabels.ADDRESS + " is faulty");
+      trace.fail("", "the port is closed, as a label " + PublishLabels.ADDRESS + " is faulty");
       return;
     }
     if (!scope.equals(PublishScope.ANY)) {
-      trace.passes(
+      trace.pass(
           "",
           "only at their addresses within " + scope + ", by the label " + PublishLabels.ADDRESS);
     }
-    List<TaskEndpoint> ready = known.ready(service.id());
+    List<TaskEndpoint> ready = known.readyTasks(service.id());
     if (ready.isEmpty()) {
-      trace.stops("", known.whyNone(service.id()));
+      trace.fail("", known.explainNoReadyTask(service.id()));
       return;
     }
-    trace.passes(
+    trace.pass(
         "",
         "ready: "
             + ready.stream()
@@ -69,9 +69,9 @@ final class PortTrace {
             .filter(each -> !each.down() && !each.equals(node))
             .map(Peer::name)
             .collect(Collectors.toCollection(TreeSet::new));
-    Ways ways = Ways.check(check, node, others);
-    if (isTakenByAll(port, scope, ready)) {
-      ways.tell(trace);
+    TraceProbes probes = TraceProbes.start(check, node, others);
+    if (checkAllNodes(port, scope, ready)) {
+      probes.addTo(trace);
     }
   }
 
@@ -80,13 +80,14 @@ final class PortTrace {
   }
 
   /** Checks that each node's kernel forwards the port to the nodes with ready tasks. */
-  private boolean isTakenByAll(TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
+  private boolean checkAllNodes(
+      TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
     Set<Integer> expected =
         ready.stream()
             .flatMap(task -> known.node(task.node()).stream())
             .map(Peer::number)
             .collect(Collectors.toSet());
-    Map<Peer, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
+    Map<Peer, CompletableFuture<Optional<AgentAnswer>>> pending = new LinkedHashMap<>();
     for (Peer node : known.nodes()) {
       if (!node.down()) {
         ReadPort question =
@@ -94,43 +95,44 @@ final class PortTrace {
                 port.protocol(),
                 port.number(),
                 scope.equals(PublishScope.ANY) ? List.of() : scope.blocks());
-        asked.put(node, agents.ask(new NodeId(node.id()), question, LIMIT).toCompletableFuture());
+        pending.put(
+            node, agents.ask(new NodeId(node.id()), question, QUERY_TIMEOUT).toCompletableFuture());
       }
     }
-    boolean all = true;
-    boolean any = false;
-    for (Map.Entry<Peer, CompletableFuture<Optional<AgentAnswer>>> each : asked.entrySet()) {
+    boolean allForward = true;
+    boolean anyListens = false;
+    for (Map.Entry<Peer, CompletableFuture<Optional<AgentAnswer>>> each : pending.entrySet()) {
       Optional<AgentAnswer> answer = each.getValue().join();
       if (answer.orElse(null) instanceof PortRoutes routes && routes.withoutAddress()) {
-        trace.passes(each.getKey().name(), "takes no clients, as it has no such address");
+        trace.pass(each.getKey().name(), "takes no clients, as it has no such address");
       } else {
-        any = true;
-        all &= takes(each.getKey(), answer, expected);
+        anyListens = true;
+        allForward &= checkNode(each.getKey(), answer, expected);
       }
     }
-    return any ? all : trace.stops("", "no node has an address within " + scope);
+    return anyListens ? allForward : trace.fail("", "no node has an address within " + scope);
   }
 
-  private boolean takes(Peer node, Optional<AgentAnswer> answer, Set<Integer> expected) {
+  private boolean checkNode(Peer node, Optional<AgentAnswer> answer, Set<Integer> expected) {
     if (!(answer.orElse(null) instanceof PortRoutes routes)) {
-      return trace.stops(node.name(), "its daemon does not say where the port leads");
+      return trace.fail(node.name(), "its daemon does not say where the port leads");
     }
-    Set<Integer> goes = new TreeSet<>(routes.nodes());
+    Set<Integer> actual = new TreeSet<>(routes.nodes());
     if (!routes.here().isEmpty()) {
-      goes.add(node.number());
+      actual.add(node.number());
     }
-    if (goes.isEmpty()) {
-      return trace.stops(
+    if (actual.isEmpty()) {
+      return trace.fail(
           node.name(),
           "the port is not taken here: another program has it, or the log of the daemon says why");
     }
     String names =
         known.nodes().stream()
-            .filter(each -> goes.contains(each.number()))
+            .filter(each -> actual.contains(each.number()))
             .map(Peer::name)
             .collect(Collectors.joining(", "));
-    return goes.equals(expected)
-        ? trace.passes(node.name(), "the port leads to tasks on " + names)
-        : trace.stops(node.name(), "the port leads to " + names + ", and not to all ready tasks");
+    return actual.equals(expected)
+        ? trace.pass(node.name(), "the port leads to tasks on " + names)
+        : trace.fail(node.name(), "the port leads to " + names + ", and not to all ready tasks");
   }
 }

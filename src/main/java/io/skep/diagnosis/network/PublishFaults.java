@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Finds services whose publish address labels close a routing mesh port to all clients. */
 final class PublishFaults {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
   private PublishFaults() {}
 
@@ -30,32 +30,35 @@ final class PublishFaults {
   static List<NetworkFault> of(
       List<ServiceEndpoint> services, List<Peer> nodes, AgentQuestions agents) {
     Map<PublishScope, Set<String>> names = new LinkedHashMap<>();
-    Map<PublishScope, List<CompletableFuture<Optional<AgentAnswer>>>> asked = new HashMap<>();
+    Map<PublishScope, List<CompletableFuture<Optional<AgentAnswer>>>> pending = new HashMap<>();
     for (ServiceEndpoint service : services) {
       PublishLabels labels = PublishLabels.of(service.publishing());
       for (PortConfig port : service.ports()) {
         PublishScope scope = labels.scope(port);
         if (!scope.equals(PublishScope.ANY)) {
           names.computeIfAbsent(scope, key -> new TreeSet<>()).add(service.name());
-          asked.computeIfAbsent(scope, key -> ask(nodes, port, scope, agents));
+          pending.computeIfAbsent(scope, key -> queryNodes(nodes, port, scope, agents));
         }
       }
     }
     return names.entrySet().stream()
-        .filter(each -> isNowhere(each.getKey(), asked.getOrDefault(each.getKey(), List.of())))
+        .filter(
+            each -> matchesNoNode(each.getKey(), pending.getOrDefault(each.getKey(), List.of())))
         .map(each -> fault(each.getKey(), List.copyOf(each.getValue())))
         .toList();
   }
 
-  private static List<CompletableFuture<Optional<AgentAnswer>>> ask(
+  private static List<CompletableFuture<Optional<AgentAnswer>>> queryNodes(
       List<Peer> nodes, PortConfig port, PublishScope scope, AgentQuestions agents) {
     ReadPort question = new ReadPort("tcp", port.publishedPort(), scope.blocks());
     return nodes.stream()
-        .map(node -> agents.ask(new NodeId(node.id()), question, LIMIT).toCompletableFuture())
+        .map(
+            node ->
+                agents.ask(new NodeId(node.id()), question, QUERY_TIMEOUT).toCompletableFuture())
         .toList();
   }
 
-  private static boolean isNowhere(
+  private static boolean matchesNoNode(
       PublishScope scope, List<CompletableFuture<Optional<AgentAnswer>>> answers) {
     return scope.equals(PublishScope.NONE)
         || (!answers.isEmpty()
@@ -72,7 +75,7 @@ final class PublishFaults {
             : "no node has an address within " + scope;
     return HostFindings.finding(
         "-",
-        HostFindings.some(services) + ": a published port is closed, as " + why,
+        HostFindings.abbreviate(services) + ": a published port is closed, as " + why,
         "correct the service's label " + PublishLabels.ADDRESS);
   }
 }

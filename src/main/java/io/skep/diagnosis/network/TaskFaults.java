@@ -47,7 +47,7 @@ final class TaskFaults {
             each ->
                 HostFindings.finding(
                     each.getKey().node(),
-                    HostFindings.some(List.copyOf(each.getValue()))
+                    HostFindings.abbreviate(List.copyOf(each.getValue()))
                         + ": "
                         + each.getKey().problem(),
                     each.getKey().remedy()))
@@ -62,20 +62,20 @@ final class TaskFaults {
     if (error.startsWith(TaskStatus.AWAITS_NETWORKS)) {
       return Optional.of(new Cause(node, error, "see the log of its daemon"));
     }
-    if (error.startsWith(NoAddressLeft.BEGINNING)) {
+    if (error.startsWith(NoAddressLeft.MESSAGE_PREFIX)) {
       return Optional.of(new Cause(node, error, "see what uses them: skep explain network NAME"));
     }
-    return isOutside(view, task)
+    return isOutsideNetworks(view, task)
         ? Optional.of(
             new Cause(
                 node,
                 "kept from an earlier release, outside the service's networks and published ports",
-                "docker service update --force " + HostFindings.word(task.serviceName())))
+                "docker service update --force " + HostFindings.shellQuote(task.serviceName())))
         : Optional.empty();
   }
 
   /** Whether the task runs without the network addresses that a new task would get. */
-  private static boolean isOutside(SwarmView view, Task task) {
+  private static boolean isOutsideNetworks(SwarmView view, Task task) {
     if (task.state() != TaskState.RUNNING || !task.heldAddresses().isEmpty()) {
       return false;
     }

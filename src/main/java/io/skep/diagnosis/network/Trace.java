@@ -8,12 +8,12 @@ final class Trace {
   private final List<TraceStep> steps = new ArrayList<>();
 
   /** Adds a successful step; returns true. */
-  boolean passes(String node, String text) {
+  boolean pass(String node, String text) {
     return steps.add(new TraceStep(node, text, true));
   }
 
   /** Adds a failed step; returns false. */
-  boolean stops(String node, String text) {
+  boolean fail(String node, String text) {
     steps.add(new TraceStep(node, text, false));
     return false;
   }

@@ -39,7 +39,7 @@ public record ConstraintMatches(int available, int fitting, List<Match> constrai
             .map(TaskSpec::placement)
             .map(Placement::constraints)
             .orElse(List.of())) {
-      Constraint constraint = Constraint.lenient(text);
+      Constraint constraint = Constraint.parseLenient(text);
       fitting.removeIf(node -> !constraint.matches(node));
       matches.add(new Match(text, count(available, constraint), count(others, constraint)));
     }
@@ -51,7 +51,7 @@ public record ConstraintMatches(int available, int fitting, List<Match> constrai
   }
 
   /** Names the constraints that rule out all available nodes; empty if they do not. */
-  public Optional<String> unmet() {
+  public Optional<String> describeUnmet() {
     if (fitting > 0 || available == 0) {
       return Optional.empty();
     }
@@ -65,7 +65,7 @@ public record ConstraintMatches(int available, int fitting, List<Match> constrai
             : "no node meets the constraint " + names(failing, " or "));
   }
 
-  private static String names(List<Match> matches, String between) {
-    return matches.stream().map(Match::constraint).collect(Collectors.joining(between));
+  private static String names(List<Match> matches, String separator) {
+    return matches.stream().map(Match::constraint).collect(Collectors.joining(separator));
   }
 }

@@ -23,15 +23,15 @@ import java.util.stream.Stream;
  *
  * @param code the code for the service's health verdict
  * @param user the service's slot that uses the volume
- * @param next the commands that repair or accept it; the one that keeps most data comes last
+ * @param remedies the commands that repair or accept it; the one that keeps most data comes last
  */
 public record DataFault(
-    String code, VolumeRecord volume, SlotUse user, String reason, List<String> next) {
+    String code, VolumeRecord volume, SlotUse user, String reason, List<String> remedies) {
   public static final String MISSING = "data-missing";
   public static final String SECOND_WRITER = "second-writer";
-  public static final String LEFT = "data-left";
+  public static final String LEFT_BEHIND = "data-left";
 
-  private static final List<String> WORST_FIRST = List.of(MISSING, SECOND_WRITER, LEFT);
+  private static final List<String> WORST_FIRST = List.of(MISSING, SECOND_WRITER, LEFT_BEHIND);
 
   /** Returns a service's faults, worst first; those of slots without a task come last. */
   public static List<DataFault> of(SwarmView view, String service) {
@@ -45,7 +45,7 @@ public record DataFault(
         .sorted(
             Comparator.comparing(
                     (DataFault fault) ->
-                        data.tasks(fault.volume(), fault.user()).findAny().isEmpty())
+                        data.runnableTasks(fault.volume(), fault.user()).findAny().isEmpty())
                 .thenComparingInt(fault -> WORST_FIRST.indexOf(fault.code())))
         .toList();
   }
@@ -58,9 +58,9 @@ public record DataFault(
     }
     String volume = "volume %s on %s".formatted(record.name(), record.host().hostname());
     boolean isNeeded =
-        data.wants(user) && data.isCurrent(record, user) && !data.isOfRemovedHost(record);
+        data.needsData(user) && data.isCurrent(record, user) && !data.isOfRemovedHost(record);
     if (isNeeded && record.state().isLost()) {
-      return Optional.of(lost(data, record, user, volume));
+      return Optional.of(lostDataFault(data, record, user, volume));
     }
     if (isNeeded && !writers.isEmpty()) {
       return Optional.of(
@@ -74,9 +74,9 @@ public record DataFault(
                   "docker service update --label-add %s=true %s  # only if they are meant to share it"
                       .formatted(DataPolicy.SHARE_LABEL, user.service()),
                   "docker stop %s  # on %s"
-                      .formatted(stranger(record, user), record.host().hostname()))));
+                      .formatted(writerToStop(record, user), record.host().hostname()))));
     }
-    if (!data.hasOpenLoss(record, user)) {
+    if (!data.hasUnresolvedLoss(record, user)) {
       return Optional.empty();
     }
     String reason =
@@ -87,7 +87,7 @@ public record DataFault(
                       user.slotName(),
                       volume,
                       record.state().isLost()
-                          ? "had them, and " + record.state().words(record.content().movedTo())
+                          ? "had them, and " + record.state().describe(record.content().movedTo())
                           : "has them");
           case STARTED_EMPTY ->
               "%s has lost its data: %s was lost, and it has started with an empty one"
@@ -99,15 +99,15 @@ public record DataFault(
     String accept = "skep data accept " + user.service() + "  # goes on without those data";
     return Optional.of(
         new DataFault(
-            LEFT,
+            LEFT_BEHIND,
             record,
             user,
             reason,
-            Stream.concat(Stream.of(accept), goBack(data, user)).toList()));
+            Stream.concat(Stream.of(accept), returnToOlderCopy(data, user)).toList()));
   }
 
   /** Returns a second writer that is not a task of the service; else the last writer. */
-  private static String stranger(VolumeRecord record, SlotUse user) {
+  private static String writerToStop(VolumeRecord record, SlotUse user) {
     List<String> writers = record.content().secondWriters();
     return writers.stream()
         .filter(name -> !name.startsWith(user.service() + "."))
@@ -115,45 +115,48 @@ public record DataFault(
         .orElse(writers.getLast());
   }
 
-  private static DataFault lost(LocalData data, VolumeRecord record, SlotUse user, String volume) {
-    List<String> next = new ArrayList<>(List.of(afterLoss(data, user.service(), user.slotName())));
-    goBack(data, user).forEach(next::add);
+  private static DataFault lostDataFault(
+      LocalData data, VolumeRecord record, SlotUse user, String volume) {
+    List<String> remedies =
+        new ArrayList<>(List.of(lossRemedy(data, user.service(), user.slotName())));
+    returnToOlderCopy(data, user).forEach(remedies::add);
     String reason =
         "%s lacks its data: %s %s"
-            .formatted(user.slotName(), volume, record.state().words(record.content().movedTo()));
+            .formatted(
+                user.slotName(), volume, record.state().describe(record.content().movedTo()));
     if (record.state() == CopyState.MOVED) {
-      next.add(
+      remedies.add(
           "skep data return %s --to %s".formatted(user.slotName(), record.content().movedTo()));
     } else if (record.state() == CopyState.MISSING) {
-      next.add(
+      remedies.add(
           "systemctl restart docker  # on %s, once the disk with the volume is mounted"
               .formatted(record.host().hostname()));
     }
-    Optional<Instant> end =
-        RecordUpdates.givenUpAt(data, record, Instant.MIN)
+    Optional<Instant> startsEmptyAt =
+        RecordUpdates.abandonDeadline(data, record, Instant.MIN)
             .filter(
                 _ ->
                     !record.state().isDeleted()
                         || !DataRepairs.olderCopies(data, user.service(), user.slot()).isEmpty());
-    end.ifPresent(_ -> next.add(stopCountdown(user.service())));
+    startsEmptyAt.ifPresent(_ -> remedies.add(stopCountdownCommand(user.service())));
     return new DataFault(
         MISSING,
         record,
         user,
         reason
-            + end.map(
-                    at -> "; it starts with an empty one at " + at.truncatedTo(ChronoUnit.SECONDS))
+            + startsEmptyAt
+                .map(at -> "; it starts with an empty one at " + at.truncatedTo(ChronoUnit.SECONDS))
                 .orElse(""),
-        next);
+        remedies);
   }
 
-  private static Stream<String> goBack(LocalData data, SlotUse user) {
+  private static Stream<String> returnToOlderCopy(LocalData data, SlotUse user) {
     return DataRepairs.olderCopies(data, user.service(), user.slot()).stream()
         .filter(_ -> user.loss() != SlotUse.Loss.REVERTED) // No older copy has the recent data.
-        .filter(copy -> data.view().node(data.node(copy.host())).isPresent())
+        .filter(copy -> data.view().node(data.currentNode(copy.host())).isPresent())
         .limit(1)
         .flatMap(_ -> data.service(user.service()).stream())
-        .map(service -> new DataRepairs(data, service).goBack(user.slot(), null).refusal())
+        .map(service -> new DataRepairs(data, service).revertToCopy(user.slot(), null).refusal())
         .map(refusal -> refusal.isEmpty() ? "" : ", but at present " + refusal)
         .map(
             note ->
@@ -161,7 +164,7 @@ public record DataFault(
   }
 
   /** Returns the command for a slot that lost its data: a restore if there is a backup. */
-  public static String afterLoss(LocalData data, String service, String slot) {
+  public static String lossRemedy(LocalData data, String service, String slot) {
     if (new VolumeBackups(data).hasBackup(service)) {
       return "skep data restore "
           + slot
@@ -173,7 +176,7 @@ public record DataFault(
   }
 
   /** Returns the command that makes a service wait for its data without a time limit. */
-  public static String stopCountdown(String service) {
+  public static String stopCountdownCommand(String service) {
     return "docker service update --detach --label-add %s=never %s  # stops the countdown"
         .formatted(DataPolicy.LABEL, service);
   }

@@ -8,24 +8,24 @@ import java.time.Instant;
  */
 final class Deadlines {
   private final Instant now;
-  private Instant next = Instant.MAX;
+  private Instant nextDeadline = Instant.MAX;
 
   Deadlines(Instant now) {
     this.now = now;
   }
 
-  boolean hasPassed(Instant moment) {
-    if (now.isBefore(moment) && moment.isBefore(next)) {
-      next = moment;
+  boolean hasPassed(Instant deadline) {
+    if (now.isBefore(deadline) && deadline.isBefore(nextDeadline)) {
+      nextDeadline = deadline;
     }
-    return !now.isBefore(moment);
+    return !now.isBefore(deadline);
   }
 
   Instant now() {
     return now;
   }
 
-  Instant next() {
-    return next;
+  Instant nextDeadline() {
+    return nextDeadline;
   }
 }

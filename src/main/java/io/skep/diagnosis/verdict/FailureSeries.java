@@ -25,28 +25,32 @@ import org.jspecify.annotations.Nullable;
  * revision, even a scaling, and the swarm may retain no ended tasks.
  *
  * @param count the number of failures; at least one
- * @param isWhole false if there may have been earlier ones that the view no longer has
- * @param proof how long a task must run to end the series
+ * @param isComplete false if there may have been earlier ones that the view no longer has
+ * @param stableAfter how long a task must run to end the series
  * @param last the last task that failed; null if the view no longer has it
  */
 record FailureSeries(
-    int count, boolean isWhole, Instant latest, Duration proof, SlotHistory.@Nullable Entry last) {
+    int count,
+    boolean isComplete,
+    Instant latestFailure,
+    Duration stableAfter,
+    SlotHistory.@Nullable Entry last) {
   /** Failures further apart than this, not counting the restart delay, start a new series. */
-  private static final Duration LONGEST_GAP = Duration.ofMinutes(30);
+  private static final Duration MAX_GAP = Duration.ofMinutes(30);
 
-  private static final Duration SHORTEST_PROOF = Duration.ofMinutes(1);
-  private static final Duration LONGEST_PROOF_AFTER_ONE = Duration.ofMinutes(10);
+  private static final Duration MIN_STABLE_AFTER = Duration.ofMinutes(1);
+  private static final Duration EARLY_FAILURE_WINDOW = Duration.ofMinutes(10);
 
-  /** How many recent gaps determine {@link #proof}, because few crash loops are regular. */
-  private static final int GAPS = 5;
+  /** How many recent gaps determine {@link #stableAfter}, because few crash loops are regular. */
+  private static final int RECENT_GAPS = 5;
 
   static Optional<FailureSeries> of(SwarmView view, Service service, SlotHistory slot) {
     Task current = slot.current().task();
-    Predicate<Task> counts =
+    Predicate<Task> isFailure =
         task -> task.hasFailed(service.spec()) && task.spec().equals(current.spec());
     NavigableSet<Instant> times =
-        slot.restarts(view, revision -> revision == current.revision(), counts);
-    if (current.endedAt() != null && counts.test(current)) {
+        slot.restartTimes(view, revision -> revision == current.revision(), isFailure);
+    if (current.endedAt() != null && isFailure.test(current)) {
       times.add(current.endedAt());
     }
     if (times.isEmpty()) {
@@ -57,7 +61,7 @@ record FailureSeries(
     Instant later = times.last();
     for (Instant earlier : times.headSet(later, false).descendingSet()) {
       Duration run = Duration.between(earlier, later).minus(delay);
-      if (run.compareTo(LONGEST_GAP) > 0) {
+      if (run.compareTo(MAX_GAP) > 0) {
         break;
       }
       runs.add(run);
@@ -65,28 +69,32 @@ record FailureSeries(
     }
     SlotHistory.Entry last =
         slot.tasks().reversed().stream()
-            .filter(each -> counts.test(each.task()))
+            .filter(each -> isFailure.test(each.task()))
             .findFirst()
             .orElse(null);
-    Duration proof =
+    Duration stableAfter =
         runs.isEmpty()
-            ? afterOne(service, last, times.last())
-            : runs.stream().limit(GAPS).max(Duration::compareTo).orElseThrow().multipliedBy(2);
+            ? stableAfterSingleFailure(service, last, times.last())
+            : runs.stream()
+                .limit(RECENT_GAPS)
+                .max(Duration::compareTo)
+                .orElseThrow()
+                .multipliedBy(2);
     Task oldest = slot.tasks().getFirst().task();
     ServiceSpec previous = service.previousSpec();
-    boolean isCut =
-        runs.size() + 1 >= RestartHistory.LIMIT
+    boolean isTruncated =
+        runs.size() + 1 >= RestartHistory.MAX_RESTARTS
             || (later.equals(times.first())
                 && oldest.replaces() != null
-                && counts.test(oldest)
+                && isFailure.test(oldest)
                 && previous != null
                 && Objects.equals(previous.taskTemplate(), service.spec().taskTemplate()));
     return Optional.of(
         new FailureSeries(
             runs.size() + 1,
-            !isCut,
+            !isTruncated,
             times.last(),
-            Collections.max(List.of(proof, SHORTEST_PROOF)),
+            Collections.max(List.of(stableAfter, MIN_STABLE_AFTER)),
             last));
   }
 
@@ -94,25 +102,27 @@ record FailureSeries(
    * Returns how long the next task must run after a single failure. An early failure may start a
    * crash loop, so the next task has to outlive the failed one.
    */
-  private static Duration afterOne(Service service, SlotHistory.@Nullable Entry last, Instant end) {
-    Instant begun =
+  private static Duration stableAfterSingleFailure(
+      Service service, SlotHistory.@Nullable Entry last, Instant end) {
+    Instant started =
         last == null
             ? service.createdAt()
             : Objects.requireNonNullElse(last.task().runningAt(), last.task().createdAt());
-    Instant unchangedSince = last == null ? service.updatedAt() : begun;
-    return Duration.between(unchangedSince, end).compareTo(LONGEST_PROOF_AFTER_ONE) > 0
+    Instant unchangedSince = last == null ? service.updatedAt() : started;
+    return Duration.between(unchangedSince, end).compareTo(EARLY_FAILURE_WINDOW) > 0
         ? Duration.ZERO
         : Collections.min(
             List.of(
-                Duration.between(begun, end).multipliedBy(3).dividedBy(2),
-                LONGEST_PROOF_AFTER_ONE));
+                Duration.between(started, end).multipliedBy(3).dividedBy(2), EARLY_FAILURE_WINDOW));
   }
 
   /** Whether the current task, or one before it, ran long enough after the last failure. */
-  boolean isOver(Task current, Deadlines time) {
+  boolean isOver(Task current, Deadlines deadlines) {
     Instant since = current.runningAt();
     Duration delay = RestartPolicy.of(current.spec()).delayOrDefault();
-    return current.createdAt().isAfter(latest.plus(delay).plus(proof))
-        || (since != null && !current.state().isTerminal() && time.hasPassed(since.plus(proof)));
+    return current.createdAt().isAfter(latestFailure.plus(delay).plus(stableAfter))
+        || (since != null
+            && !current.state().isTerminal()
+            && deadlines.hasPassed(since.plus(stableAfter)));
   }
 }

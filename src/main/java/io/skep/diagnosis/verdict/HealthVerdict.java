@@ -42,7 +42,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     this(state, code, reason, null);
   }
 
-  public boolean isTroubled() {
+  public boolean needsAttention() {
     return state == State.FAILING || state == State.DEGRADED;
   }
 
@@ -80,7 +80,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     if (verdict.state() == State.IDLE && !stopped.isEmpty()) {
       return new HealthVerdict(State.IDLE, STOPPED, "it is stopped");
     }
-    long more = services.values().stream().filter(HealthVerdict::isTroubled).count() - 1;
+    long more = services.values().stream().filter(HealthVerdict::needsAttention).count() - 1;
     return new HealthVerdict(
         verdict.state(),
         verdict.code(),
@@ -101,7 +101,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     if (!node.isReady()) {
       return new HealthVerdict(
           node.isSilent()
-                  || message.endsWith(NodeStatus.KEPT)
+                  || message.endsWith(NodeStatus.TASKS_KEPT_SUFFIX)
                   || node.isUnreachableManager()
                   || !node.conditions().isEmpty()
               ? State.DEGRADED

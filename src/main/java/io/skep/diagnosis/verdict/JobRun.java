@@ -40,7 +40,7 @@ public record JobRun(
     List<SlotHistory.Entry> entries =
         SlotHistory.of(view, id, task -> task.revision() == job.revision()).stream()
             .flatMap(slot -> slot.tasks().stream())
-            .sorted(Comparator.comparingLong(SlotHistory.Entry::created))
+            .sorted(Comparator.comparingLong(SlotHistory.Entry::createdIndex))
             .toList();
     List<Task> tasks = entries.stream().map(SlotHistory.Entry::task).toList();
     List<Task> failed = tasks.stream().filter(task -> task.hasFailed(job.spec())).toList();
@@ -52,7 +52,7 @@ public record JobRun(
                 ? "failed"
                 : "running";
     String otherError = state.equals("failed") ? health.verdict().reason() : null;
-    Automatic mark = job.automation().automatic();
+    Automatic automatic = job.automation().automatic();
     return new JobRun(
         job.revision(),
         tasks.stream().map(Task::createdAt).reduce(job.updatedAt(), JobRun::earlier),
@@ -63,11 +63,11 @@ public record JobRun(
                 .max(Instant::compareTo)
                 .orElse(job.updatedAt()),
         state,
-        mark != null && mark.kind() == Automatic.Kind.RUN,
+        automatic != null && automatic.kind() == Automatic.Kind.RUN,
         health.completed(),
         failed.size(),
         health.desired(),
-        failed.isEmpty() ? otherError : SlotVerdicts.ending(failed.getLast()),
+        failed.isEmpty() ? otherError : SlotVerdicts.describeEnd(failed.getLast()),
         entries.stream().map(SlotHistory.Entry::id).toList());
   }
 
@@ -76,7 +76,7 @@ public record JobRun(
   }
 
   /** Marks the run as replaced by a run that began at this time, unless it has ended. */
-  public JobRun followedAt(Instant time) {
+  public JobRun replacedAt(Instant time) {
     return ended != null
         ? this
         : new JobRun(

@@ -25,28 +25,32 @@ public record ServiceHealth(
     if (faults.isEmpty()) {
       return tasks;
     }
-    HealthVerdict was = tasks.verdict();
+    HealthVerdict byTasks = tasks.verdict();
     DataFault worst = faults.getFirst();
     HealthVerdict verdict =
         new HealthVerdict(
-            was.state() == HealthVerdict.State.FAILING ? was.state() : HealthVerdict.State.DEGRADED,
+            byTasks.state() == HealthVerdict.State.FAILING
+                ? byTasks.state()
+                : HealthVerdict.State.DEGRADED,
             worst.code(),
             worst.reason()
                 + (faults.size() > 1 ? " (and " + (faults.size() - 1) + " more)" : "")
-                + (was.reason().contains(TaskStatus.AWAITS_DATA) ? "" : "; " + was.reason()),
-            was.task());
+                + (byTasks.reason().contains(TaskStatus.AWAITS_DATA)
+                    ? ""
+                    : "; " + byTasks.reason()),
+            byTasks.task());
     return new ServiceHealth(
         verdict, tasks.running(), tasks.desired(), tasks.completed(), tasks.until());
   }
 
   /** Evaluates a service by its tasks alone, ignoring faults of its volume data. */
   public static ServiceHealth ofTasks(SwarmView view, ServiceId id, Instant now) {
-    return new ServiceJudge(view, id, now).judge();
+    return new ServiceEvaluator(view, id, now).evaluate();
   }
 
   /** Returns the fault of the slot whose current task this is; else empty. */
   public static Optional<HealthVerdict> faultOfSlot(
       SwarmView view, ServiceId id, TaskId task, Instant now) {
-    return new ServiceJudge(view, id, now).faultOfSlot(task);
+    return new ServiceEvaluator(view, id, now).faultOfSlot(task);
   }
 }

@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 /** Evaluates the health of each slot of one service. */
 final class SlotVerdicts {
   /** A task that does not run this long after it was due counts as stuck. */
-  static final Duration PATIENCE = Duration.ofMinutes(5);
+  static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
   /** A run of a periodic service that lasts longer than this counts as running. */
-  private static final Duration SHORT_RUN = Duration.ofMinutes(1);
+  private static final Duration PERIODIC_RUN_THRESHOLD = Duration.ofMinutes(1);
 
   /** What a slot is doing, the most serious first. */
   enum Phase {
@@ -73,22 +73,24 @@ final class SlotVerdicts {
    * @param serves whether one is running that is not part of a series of failures
    * @param reason lazy, because only the reason of the service's worst slot is needed
    */
-  record Judged(Phase phase, TaskId task, boolean runs, boolean serves, Supplier<String> reason) {}
+  record SlotResult(
+      Phase phase, TaskId task, boolean runs, boolean serves, Supplier<String> reason) {}
 
   private final SwarmView view;
   private final Service service;
-  private final Deadlines time;
+  private final Deadlines deadlines;
 
-  SlotVerdicts(SwarmView view, Service service, Deadlines time) {
+  SlotVerdicts(SwarmView view, Service service, Deadlines deadlines) {
     this.view = view;
     this.service = service;
-    this.time = time;
+    this.deadlines = deadlines;
   }
 
-  Judged judge(SlotHistory slot) {
+  SlotResult evaluate(SlotHistory slot) {
     SlotHistory.Entry current = slot.current();
     Task task = current.task();
-    if (!task.isRunnable() && !Restarts.follow(view, slot.slot(), current.id(), time.now())) {
+    if (!task.isRunnable()
+        && !Restarts.willReplace(view, slot.slot(), current.id(), deadlines.now())) {
       return task.outcome() == TaskOutcome.COMPLETED && !task.hasFailed(service.spec())
           ? of(slot, Phase.COMPLETED, current, () -> "has completed")
           : of(
@@ -99,24 +101,24 @@ final class SlotVerdicts {
                   (service.spec().runsToCompletion()
                           ? "has failed in this run: "
                           : "is not restarted any more: ")
-                      + ending(task));
+                      + describeEnd(task));
     }
     if (task.lacksNode()) {
-      return of(slot, Phase.UNPLACEABLE, current, () -> unplaceable(slot));
+      return of(slot, Phase.UNPLACEABLE, current, () -> unplaceableReason(slot));
     }
     if (task.isRunnable()
-        && (task.status().lacksData()
+        && (task.status().hasMissingData()
             || String.valueOf(task.status().err()).startsWith(TaskStatus.AWAITS_WRITER))) {
       return of(slot, Phase.STUCK, current, () -> "is " + task.status().err());
     }
     return FailureSeries.of(view, service, slot)
-        .filter(series -> !series.isOver(task, time))
-        .filter(series -> series.count() > 1 || VolumeWait.of(task).isEmpty())
-        .map(series -> failed(slot, series))
+        .filter(series -> !series.isOver(task, deadlines))
+        .filter(series -> series.count() > 1 || VolumeWait.reasonOf(task).isEmpty())
+        .map(series -> withFailures(slot, series))
         .orElseGet(() -> withoutFailures(slot));
   }
 
-  private Judged failed(SlotHistory slot, FailureSeries series) {
+  private SlotResult withFailures(SlotHistory slot, FailureSeries series) {
     SlotHistory.Entry last = series.last();
     if (last == null) {
       return series.count() == 1
@@ -125,27 +127,28 @@ final class SlotVerdicts {
               slot,
               Phase.CRASH_LOOP,
               slot.current(),
-              () -> "has ended " + inARow(series) + slowed(slot));
+              () -> "has ended " + timesInARow(series) + backoffNote(slot));
     }
     Task task = last.task();
     if (series.count() == 1) {
-      return of(slot, Phase.RESTARTING, last, () -> "has ended and is restarted: " + ending(task));
+      return of(
+          slot, Phase.RESTARTING, last, () -> "has ended and is restarted: " + describeEnd(task));
     }
-    String words = inARow(series) + ", last: " + ending(task) + slowed(slot);
+    String text = timesInARow(series) + ", last: " + describeEnd(task) + backoffNote(slot);
     return task.outcome() == TaskOutcome.REJECTED
-        ? of(slot, Phase.CANNOT_START, last, () -> "could not start " + words)
-        : of(slot, Phase.CRASH_LOOP, last, () -> "has ended " + words);
+        ? of(slot, Phase.CANNOT_START, last, () -> "could not start " + text)
+        : of(slot, Phase.CRASH_LOOP, last, () -> "has ended " + text);
   }
 
-  private String slowed(SlotHistory slot) {
-    return RestartBackoff.words(view, slot.current().task()).map(words -> "; " + words).orElse("");
+  private String backoffNote(SlotHistory slot) {
+    return RestartBackoff.describe(view, slot.current().task()).map(text -> "; " + text).orElse("");
   }
 
-  private static String inARow(FailureSeries series) {
-    return (series.isWhole() ? "" : "at least ") + series.count() + " times in a row";
+  private static String timesInARow(FailureSeries series) {
+    return (series.isComplete() ? "" : "at least ") + series.count() + " times in a row";
   }
 
-  private Judged withoutFailures(SlotHistory slot) {
+  private SlotResult withoutFailures(SlotHistory slot) {
     SlotHistory.Entry current = slot.current();
     Task task = current.task();
     if (task.status().hasLostContainer()) {
@@ -153,7 +156,7 @@ final class SlotVerdicts {
           slot,
           Phase.RESTARTING,
           current,
-          () -> "has ended, and its node cannot say how" + sickness(task));
+          () -> "has ended, and its node cannot say how" + nodeConditionNote(task));
     }
     if (task.status().wasStoppedByUser()) {
       return of(
@@ -165,30 +168,33 @@ final class SlotVerdicts {
     if (task.isRunning() && !task.isServing()) {
       return of(slot, Phase.RESTARTING, current, () -> "has failed its health check");
     }
-    if (runs(task) && node(task).filter(Node::isOutOfReach).isPresent()) {
+    if (isRunning(task) && node(task).filter(Node::isOutOfReach).isPresent()) {
       return of(slot, Phase.NODE_SILENT, current, () -> "is on a node that does not answer");
     }
     Instant due = Objects.requireNonNullElse(task.notBefore(), task.createdAt());
     Instant since = task.runningAt();
     String error = task.status().err() == null ? "" : ": " + task.status().err();
-    if (task.isRunnable() && since == null && time.hasPassed(due.plus(PATIENCE))) {
-      String wait = task.state() + " after " + PATIENCE.toMinutes() + " minutes";
+    if (task.isRunnable() && since == null && deadlines.hasPassed(due.plus(START_TIMEOUT))) {
+      String wait = task.state() + " after " + START_TIMEOUT.toMinutes() + " minutes";
       return of(slot, Phase.STUCK, current, () -> "is still " + wait + error);
     }
     SlotHistory.Entry run = periodicRun(slot).orElse(null);
-    if (run != null && !(runs(task) && since != null && time.hasPassed(since.plus(SHORT_RUN)))) {
+    if (run != null
+        && !(isRunning(task)
+            && since != null
+            && deadlines.hasPassed(since.plus(PERIODIC_RUN_THRESHOLD)))) {
       return of(slot, Phase.PERIODIC, run, () -> "has completed, and runs again after a delay");
     }
-    return runs(task)
+    return isRunning(task)
         ? of(slot, Phase.RUNNING, current, () -> "runs")
-        : VolumeWait.of(task)
+        : VolumeWait.reasonOf(task)
             .map(why -> of(slot, Phase.WAITING_FOR_VOLUME, current, () -> "is " + why))
             .orElseGet(() -> of(slot, Phase.STARTING, current, () -> "is starting" + error));
   }
 
-  private String sickness(Task task) {
+  private String nodeConditionNote(Task task) {
     return node(task)
-        .flatMap(node -> SickNodes.hindering(node, false).findFirst())
+        .flatMap(node -> SickNodes.preventingStart(node, false).findFirst())
         .map(it -> ": " + it.summary() + " on " + hostname(Objects.requireNonNull(task.nodeId())))
         .orElse("");
   }
@@ -202,16 +208,17 @@ final class SlotVerdicts {
         .filter(last -> last.task().spec().equals(slot.current().task().spec()));
   }
 
-  private Judged of(SlotHistory slot, Phase phase, SlotHistory.Entry told, Supplier<String> words) {
+  private SlotResult of(
+      SlotHistory slot, Phase phase, SlotHistory.Entry reported, Supplier<String> text) {
     TaskId current = slot.current().id();
     List<SlotHistory.Entry> running =
-        slot.tasks().stream().filter(each -> runs(each.task())).toList();
-    return new Judged(
+        slot.tasks().stream().filter(each -> isRunning(each.task())).toList();
+    return new SlotResult(
         phase,
-        told.id(),
+        reported.id(),
         !running.isEmpty(),
         running.stream().anyMatch(each -> !phase.isFault() || !each.id().equals(current)),
-        () -> name(slot) + " " + words.get());
+        () -> name(slot) + " " + text.get());
   }
 
   private String name(SlotHistory slot) {
@@ -228,7 +235,7 @@ final class SlotVerdicts {
         .orElse(node.value());
   }
 
-  private boolean runs(Task task) {
+  private boolean isRunning(Task task) {
     return task.isServing() && node(task).filter(node -> !node.isDown()).isPresent();
   }
 
@@ -236,18 +243,18 @@ final class SlotVerdicts {
     return Optional.ofNullable(task.nodeId()).flatMap(view::node).map(Versioned::value);
   }
 
-  private String unplaceable(SlotHistory slot) {
+  private String unplaceableReason(SlotHistory slot) {
     Task task = slot.current().task();
     String error = String.valueOf(task.status().err());
     return task.status().isWaiting()
         ? "is " + error
         : "has no node: "
-            + lostNode(slot).orElse("")
-            + ConstraintMatches.of(view, task.spec()).unmet().orElse(error);
+            + unavailableNodeNote(slot).orElse("")
+            + ConstraintMatches.of(view, task.spec()).describeUnmet().orElse(error);
   }
 
   /** Describes the slot's last node if that meets the constraints but is unavailable. */
-  private Optional<String> lostNode(SlotHistory slot) {
+  private Optional<String> unavailableNodeNote(SlotHistory slot) {
     Placement placement = slot.current().task().spec().placement();
     return slot.lastNode()
         .flatMap(
@@ -266,7 +273,7 @@ final class SlotVerdicts {
                     .map(state -> hostname(id) + " " + state + ", and "));
   }
 
-  static String ending(Task task) {
+  static String describeEnd(Task task) {
     String error = task.status().explainedError();
     if (error != null && !error.isEmpty()) {
       return error;

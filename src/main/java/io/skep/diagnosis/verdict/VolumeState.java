@@ -29,7 +29,7 @@ public enum VolumeState {
     if (volume.info() == null) {
       return CREATING;
     }
-    return volume.attached().isEmpty() ? UNUSED : ATTACHED;
+    return volume.activeAttachments().isEmpty() ? UNUSED : ATTACHED;
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * @param avoids whether a task with another spec would avoid the same failure
  */
 record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
-  private static final String NO_PATH = "bind source path does not exist: ";
+  private static final String MISSING_PATH_ERROR = "bind source path does not exist: ";
 
   static FailureRemedies of(SwarmView view, Task task, Service service) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
@@ -48,7 +48,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
                 new FailureRemedies(
                     fixes(view, task, error),
                     other ->
-                        (ending == null || !ending.cameFromOutside())
+                        (ending == null || !ending.hasExternalCause())
                             && avoids(other, task, error)));
   }
 
@@ -59,7 +59,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
     }
     return Optional.ofNullable(other.containerSpec()).map(ContainerSpec::mounts).stream()
         .flatMap(List::stream)
-        .noneMatch(mount -> error.endsWith(NO_PATH + mount.source()));
+        .noneMatch(mount -> error.endsWith(MISSING_PATH_ERROR + mount.source()));
   }
 
   private static List<String> fixes(SwarmView view, Task task, String error) {
@@ -80,8 +80,9 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
               : "docker service update --limit-memory %sM %s  # doubles the limit"
                   .formatted(2 * (limit >> 20), name));
     }
-    if (error.contains(NO_PATH)) {
-      String path = error.substring(error.indexOf(NO_PATH) + NO_PATH.length());
+    if (error.contains(MISSING_PATH_ERROR)) {
+      String path =
+          error.substring(error.indexOf(MISSING_PATH_ERROR) + MISSING_PATH_ERROR.length());
       return List.of(
           "mkdir -p %s  # on %s, if the path is right and names a directory"
               .formatted(ShellWords.quoted(path), host));
@@ -94,30 +95,30 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
         "docker service update --with-registry-auth %s  # after docker login %s"
             .formatted(name, ImageName.registry(image))
             .strip();
-    String other =
+    String changeImage =
         "docker service update --image IMAGE " + name + "  # if the name or tag is wrong";
     return switch (PullFailure.of(error).orElse(null)) {
       case LOGIN_REFUSED -> List.of(login);
-      case LOGIN_REFUSED_OR_MISSING -> List.of(other, login);
-      case MISSING -> List.of(other);
+      case LOGIN_REFUSED_OR_MISSING -> List.of(changeImage, login);
+      case MISSING -> List.of(changeImage);
       case OTHER ->
           List.of(
               "docker pull " + ShellWords.quoted(image) + "  # on " + host + ", until it works");
-      case null -> error.startsWith("No such image") ? List.of(other) : List.of();
+      case null -> error.startsWith("No such image") ? List.of(changeImage) : List.of();
     };
   }
 
   /** Returns a command to learn more. It names the service, as a crash loop replaces tasks. */
-  static String look(SwarmView view, Task task) {
+  static String inspectCommand(SwarmView view, Task task) {
     if (!hasRun(task)) {
       return "docker service inspect --pretty " + task.serviceName();
     }
-    boolean answers =
+    boolean nodeIsReady =
         Optional.ofNullable(task.nodeId())
             .flatMap(view::node)
             .filter(node -> node.value().isReady())
             .isPresent();
-    return answers
+    return nodeIsReady
         ? "docker service logs --tail 50 " + task.serviceName()
         : "skep output " + task.serviceName();
   }

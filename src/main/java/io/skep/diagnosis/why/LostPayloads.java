@@ -17,21 +17,26 @@ final class LostPayloads {
   private LostPayloads() {}
 
   /** A task's reference to a secret or config. */
-  private record Use(String kind, @Nullable String id, String name, @Nullable FileTarget file) {}
+  private record Reference(
+      String kind, @Nullable String id, String name, @Nullable FileTarget file) {}
 
   /**
    * Returns the commands that replace the missing secret or config; an empty list if the service no
    * longer uses it, and empty if the task failed for another reason.
    */
   static Optional<List<String>> advice(
-      String error, TaskSpec failed, String service, @Nullable TaskSpec present) {
-    return uses(failed).stream()
-        .filter(use -> error.endsWith(use.kind() + " not found: " + use.name()))
+      String error, TaskSpec failedSpec, String service, @Nullable TaskSpec currentSpec) {
+    return references(failedSpec).stream()
+        .filter(reference -> error.endsWith(reference.kind() + " not found: " + reference.name()))
         .findFirst()
-        .map(lost -> uses(present).contains(lost) ? replacing(lost, service) : List.of());
+        .map(
+            lost ->
+                references(currentSpec).contains(lost)
+                    ? replaceCommands(lost, service)
+                    : List.of());
   }
 
-  private static List<String> replacing(Use lost, String service) {
+  private static List<String> replaceCommands(Reference lost, String service) {
     String target = lost.file() == null ? null : lost.file().name();
     return List.of(
         "docker %1$s create NEW FILE  # replaces %1$s %2$s, which has no content"
@@ -45,21 +50,23 @@ final class LostPayloads {
                 service));
   }
 
-  private static List<Use> uses(@Nullable TaskSpec spec) {
-    List<Use> uses = new ArrayList<>();
+  private static List<Reference> references(@Nullable TaskSpec spec) {
+    List<Reference> references = new ArrayList<>();
     ContainerSpec container = spec == null ? null : spec.containerSpec();
     if (container != null && container.secrets() != null) {
       for (var each : container.secrets()) {
-        uses.add(
-            new Use("secret", each.secretId(), String.valueOf(each.secretName()), each.file()));
+        references.add(
+            new Reference(
+                "secret", each.secretId(), String.valueOf(each.secretName()), each.file()));
       }
     }
     if (container != null && container.configs() != null) {
       for (var each : container.configs()) {
-        uses.add(
-            new Use("config", each.configId(), String.valueOf(each.configName()), each.file()));
+        references.add(
+            new Reference(
+                "config", each.configId(), String.valueOf(each.configName()), each.file()));
       }
     }
-    return uses;
+    return references;
   }
 }

@@ -23,19 +23,19 @@ final class NodeRemedies {
   private NodeRemedies() {}
 
   /** Returns the commands for the first visible node that does not accept tasks. */
-  static Optional<List<String>> ofFirst(Inquiry inquiry, Stream<NodeId> nodes) {
+  static Optional<List<String>> ofFirst(WhyContext context, Stream<NodeId> nodes) {
     return nodes
         .flatMap(
             id ->
-                inquiry
+                context
                     .node(id)
                     .filter(node -> !isGone(node))
                     .filter(
                         node ->
                             !node.isReady()
                                 || !node.isActive()
-                                || SickNodes.hindering(node, true).findAny().isPresent())
-                    .map(node -> of(inquiry.view(), id, node))
+                                || SickNodes.preventingStart(node, true).findAny().isPresent())
+                    .map(node -> of(context.view(), id, node))
                     .stream())
         .findFirst();
   }
@@ -53,17 +53,17 @@ final class NodeRemedies {
       return removal;
     }
     if (isGone(node)) {
-      return Stream.concat(Stream.of(join(host)), removal.stream()).toList();
+      return Stream.concat(Stream.of(joinCommand(host)), removal.stream()).toList();
     }
-    if (Maintenance.isOn(node.spec()) && !(node.isReady() && node.isActive())) {
+    if (Maintenance.isEnabled(node.spec()) && !(node.isReady() && node.isActive())) {
       return List.of(
-          Maintenance.command(node.spec())
+          Maintenance.resumeCommand(node.spec())
               + "  # has taken "
               + host
               + " out; if it was interrupted, this goes on",
           "skep doctor  # on " + host + ", if it does not come back");
     }
-    if (!node.isReady() && !HealthVerdict.ofNode(node, 0).isTroubled()) {
+    if (!node.isReady() && !HealthVerdict.ofNode(node, 0).needsAttention()) {
       return List.of("docker node ls  # shows when the change is over");
     }
     if (!node.isReady()) {
@@ -88,20 +88,20 @@ final class NodeRemedies {
             "docker node update --availability active " + name + "  # lets it take tasks again");
   }
 
-  static String join(String host) {
+  static String joinCommand(String host) {
     return "docker swarm join-token worker  # prints the command with which "
         + PlainText.line(host)
         + " joins as a new node";
   }
 
   /** Whether the host with a slot's local volumes is no longer in the swarm. */
-  static boolean hasLeft(SwarmView view, SlotData.Home home) {
+  static boolean hasLeft(SwarmView view, SlotData.Home dataHost) {
     return view.nodes().entrySet().stream()
         .filter(each -> !isGone(each.getValue().value()))
         .noneMatch(
             each ->
-                each.getKey().equals(home.node())
-                    || home.isOn(
+                each.getKey().equals(dataHost.node())
+                    || dataHost.isSameHost(
                         DisplayNames.hostname(each.getValue().value()),
                         each.getValue().value().status().address()));
   }

@@ -38,93 +38,95 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that {@code skep why} suggests for a service that the client may read. */
-record ServiceRemedies(Inquiry inquiry, ServiceId id) {
+record ServiceRemedies(WhyContext context, ServiceId id) {
   /** Returns the commands for a service's or slot's verdict; none if it is healthy. */
   List<String> of(HealthVerdict verdict) {
     String name = service().name();
     if (verdict.isStopped()) {
       return List.of("skep start " + name);
     }
-    if (!verdict.isTroubled() && verdict.state() != HealthVerdict.State.CHANGING) {
+    if (!verdict.needsAttention() && verdict.state() != HealthVerdict.State.CHANGING) {
       return List.of();
     }
-    TaskId told = verdict.task();
-    Task task = inquiry.task(told).orElse(null);
+    TaskId taskId = verdict.task();
+    Task task = context.task(taskId).orElse(null);
     return switch (verdict.code()) {
-      case DataFault.MISSING, DataFault.SECOND_WRITER, DataFault.LEFT ->
+      case DataFault.MISSING, DataFault.SECOND_WRITER, DataFault.LEFT_BEHIND ->
           Stream.concat(
                   verdict.code().equals(DataFault.MISSING)
                       ? Stream.empty()
-                      : of(ServiceHealth.ofTasks(inquiry.view(), id, inquiry.now()).verdict())
+                      : of(ServiceHealth.ofTasks(context.view(), id, context.now()).verdict())
                           .stream(),
-                  DataFault.of(inquiry.view(), name).stream()
+                  DataFault.of(context.view(), name).stream()
                       .limit(1)
-                      .flatMap(fault -> fault.next().stream()))
+                      .flatMap(fault -> fault.remedies().stream()))
               .distinct()
               .toList();
       case "canaries" ->
-          CanaryProgress.of(inquiry.view(), id).filter(CanaryProgress::isReady).isPresent()
+          CanaryProgress.of(context.view(), id).filter(CanaryProgress::isReady).isPresent()
               ? List.of(
                   "docker service rollback " + name + "  # drops the canaries",
                   "skep promote " + name)
-              : List.of(tasks());
+              : List.of(listTasksCommand());
       case "rolled-back" ->
           List.of(
               "skep revisions "
                   + name
                   + "  # shows the update that failed; correct it and send it again");
-      case "no-node" -> withoutNode(service().spec().taskTemplate(), Optional.empty());
+      case "no-node" -> ofNoMatchingNode(service().spec().taskTemplate(), Optional.empty());
       case "restarting", "job-running" ->
           task == null
-              ? List.of(tasks())
+              ? List.of(listTasksCommand())
               : ofNode(task)
                   .orElseGet(
                       () ->
                           afterFailure(
                               task, !service().hasSettled() || !FailureRemedies.hasRun(task)));
       default -> {
-        List<String> next =
+        List<String> commands =
             new ArrayList<>(
-                told == null || task == null
-                    ? withRollback(List.of(tasks()), service().hasPaused())
-                    : ofPresentTask(told, task));
+                taskId == null || task == null
+                    ? withRollback(List.of(listTasksCommand()), service().hasPaused())
+                    : ofCurrentTask(taskId, task));
         if (Set.of("gave-up", "job-failed").contains(verdict.code())
-            && next.stream()
+            && commands.stream()
                 .noneMatch(
                     command -> command.contains(" update ") || command.contains(" rollback "))) {
-          next.add(
+          commands.add(
               "docker service update --force " + name + "  # tries again, once the cause is fixed");
         }
-        yield next;
+        yield commands;
       }
     };
   }
 
   /** Returns the commands for a task that failed or waits, even if it has been replaced. */
   List<String> ofTask(TaskId taskId, Task task) {
-    boolean isPresent =
+    boolean isCurrent =
         task.isRunnable()
             || (task.hasFailed(service().spec())
-                && hasPresentSpec(task)
-                && inquiry.verdict(id).isTroubled());
-    return isPresent
-        ? ofPresentTask(taskId, task)
+                && hasCurrentSpec(task)
+                && context.verdict(id).needsAttention());
+    return isCurrent
+        ? ofCurrentTask(taskId, task)
         : List.of("skep why " + service().name() + "  # shows how the service is now");
   }
 
-  private List<String> ofPresentTask(TaskId taskId, Task task) {
+  private List<String> ofCurrentTask(TaskId taskId, Task task) {
     if (task.lacksNode()) {
-      Optional<NodeId> last =
-          SlotHistory.of(inquiry.view(), id, _ -> true).stream()
-              .filter(slot -> slot.slot().equals(Slot.of(inquiry.view(), task)))
+      Optional<NodeId> lastNode =
+          SlotHistory.of(context.view(), id, _ -> true).stream()
+              .filter(slot -> slot.slot().equals(Slot.of(context.view(), task)))
               .findFirst()
               .flatMap(SlotHistory::lastNode);
       return Stream.concat(
               Stream.of(
                   "skep explain "
-                      + DisplayNames.brief(taskId.value())
+                      + DisplayNames.shortId(taskId.value())
                       + "  # shows what each node lacks"),
-              (task.status().isWaiting() ? ofAbsentHome(task, last) : withRoom(task, last))
+              (task.status().isWaiting()
+                      ? ofMissingDataHost(task, lastNode)
+                      : ofUnplaceable(task, lastNode))
                   .stream())
           .toList();
     }
@@ -137,44 +139,46 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
         .or(
             () ->
                 task.volumes().stream()
-                    .map(each -> VolumeRemedies.of(inquiry, each.id()))
-                    .filter(next -> !next.isEmpty())
+                    .map(each -> VolumeRemedies.of(context, each.id()))
+                    .filter(commands -> !commands.isEmpty())
                     .findFirst())
         .orElseGet(
             () ->
                 withRollback(
                     List.of(
                         FailureRemedies.hasRun(task)
-                            ? FailureRemedies.look(inquiry.view(), task)
-                            : tasks()),
+                            ? FailureRemedies.inspectCommand(context.view(), task)
+                            : listTasksCommand()),
                     service().hasPaused()));
   }
 
   /** For a task that waits for its data's node. Remedies that keep the data come last. */
-  private List<String> ofAbsentHome(Task task, Optional<NodeId> last) {
-    List<String> next = new ArrayList<>();
-    Optional<SlotData.Home> home = new LocalData(inquiry.view()).awaitedHome(task);
-    home.filter(it -> !it.isNamed()).ifPresent(_ -> next.add(giveUpData(task)));
-    NodeRemedies.ofFirst(inquiry, last.stream())
+  private List<String> ofMissingDataHost(Task task, Optional<NodeId> lastNode) {
+    List<String> commands = new ArrayList<>();
+    Optional<SlotData.Home> dataHost = new LocalData(context.view()).awaitedHome(task);
+    dataHost.filter(it -> !it.isNamed()).ifPresent(_ -> commands.add(abandonDataCommand(task)));
+    NodeRemedies.ofFirst(context, lastNode.stream())
         .or(
             () ->
-                home.filter(it -> NodeRemedies.hasLeft(inquiry.view(), it))
-                    .map(it -> List.of(NodeRemedies.join(it.hostname()))))
-        .ifPresent(next::addAll);
-    if (home.filter(it -> !it.isNamed()).isPresent()
-        && inquiry.view().dataPolicy(service().spec()) instanceof DataPolicy.After) {
-      next.add(1, DataFault.stopCountdown(service().name()));
+                dataHost
+                    .filter(it -> NodeRemedies.hasLeft(context.view(), it))
+                    .map(it -> List.of(NodeRemedies.joinCommand(it.hostname()))))
+        .ifPresent(commands::addAll);
+    if (dataHost.filter(it -> !it.isNamed()).isPresent()
+        && context.view().dataPolicy(service().spec()) instanceof DataPolicy.After) {
+      commands.add(1, DataFault.stopCountdownCommand(service().name()));
     }
-    return next;
+    return commands;
   }
 
   private Optional<List<String>> ofLostVolume(Task task) {
-    return Optional.of(List.of(giveUpData(task))).filter(_ -> task.status().lacksData());
+    return Optional.of(List.of(abandonDataCommand(task)))
+        .filter(_ -> task.status().hasMissingData());
   }
 
-  private String giveUpData(Task task) {
-    return inquiry.view().allows(Feature.VOLUME_RECORDS)
-        ? DataFault.afterLoss(new LocalData(inquiry.view()), service().name(), task.slotName())
+  private String abandonDataCommand(Task task) {
+    return context.view().allows(Feature.VOLUME_RECORDS)
+        ? DataFault.lossRemedy(new LocalData(context.view()), service().name(), task.slotName())
         : "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
             .formatted(DataPolicy.LABEL, service().name());
   }
@@ -184,7 +188,7 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
         .filter(_ -> String.valueOf(task.status().err()).contains("did not receive an exit event"))
         .map(
             node ->
-                inquiry.node(node).isPresent() ? ShellWords.node(inquiry.view(), node) : "its node")
+                context.node(node).isPresent() ? ShellWords.node(context.view(), node) : "its node")
         .map(
             host ->
                 List.of(
@@ -196,22 +200,22 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   /** Node remedies, except for a node drained or paused on purpose, or a failed program. */
   private Optional<List<String>> ofNode(Task task) {
     return NodeRemedies.ofFirst(
-        inquiry,
+        context,
         Optional.ofNullable(task.nodeId()).stream()
             .filter(
                 node ->
                     !task.hasFailed(service().spec())
-                        && inquiry.node(node).filter(Node::isActive).isPresent()));
+                        && context.node(node).filter(Node::isActive).isPresent()));
   }
 
-  private List<String> withRoom(Task task, Optional<NodeId> last) {
-    if (ConstraintMatches.of(inquiry.view(), task.spec()).fitting() == 0) {
-      return withoutNode(task.spec(), last);
+  private List<String> ofUnplaceable(Task task, Optional<NodeId> lastNode) {
+    if (ConstraintMatches.of(context.view(), task.spec()).fitting() == 0) {
+      return ofNoMatchingNode(task.spec(), lastNode);
     }
     String error = String.valueOf(task.status().err());
     String name = service().name();
-    long running = ServiceHealth.of(inquiry.view(), id, inquiry.now()).running();
-    return ofSuitableNode(task.spec(), last)
+    long running = ServiceHealth.of(context.view(), id, context.now()).running();
+    return ofSuitableNode(task.spec(), lastNode)
         .orElseGet(
             () ->
                 withRollback(
@@ -234,47 +238,48 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
   }
 
   /** For a spec whose constraints no ready and active node meets. */
-  private List<String> withoutNode(@Nullable TaskSpec spec, Optional<NodeId> last) {
-    return ofSuitableNode(spec, last)
+  private List<String> ofNoMatchingNode(@Nullable TaskSpec spec, Optional<NodeId> lastNode) {
+    return ofSuitableNode(spec, lastNode)
         .orElseGet(
             () ->
                 withRollback(
-                    ConstraintMatches.of(inquiry.view(), spec).constraints().stream()
+                    ConstraintMatches.of(context.view(), spec).constraints().stream()
                         .filter(each -> each.nodes() + each.unavailable() == 0)
-                        .map(each -> meeting(each.constraint()))
+                        .map(each -> constraintRemedy(each.constraint()))
                         .findFirst()
                         .map(List::of)
                         .orElse(List.of("docker node ls")),
                     !service().hasSettled()));
   }
 
-  private Optional<List<String>> ofSuitableNode(@Nullable TaskSpec spec, Optional<NodeId> last) {
+  private Optional<List<String>> ofSuitableNode(
+      @Nullable TaskSpec spec, Optional<NodeId> lastNode) {
     // If available nodes meet the constraints, suspect only the last node or an unhealthy one.
-    boolean isAnyWelcome = ConstraintMatches.of(inquiry.view(), spec).fitting() == 0;
+    boolean noneAvailable = ConstraintMatches.of(context.view(), spec).fitting() == 0;
     Stream<NodeId> nodes =
         Stream.concat(
-            last.stream(),
-            inquiry.view().nodes().keySet().stream()
+            lastNode.stream(),
+            context.view().nodes().keySet().stream()
                 .sorted()
                 .filter(
                     node ->
-                        isAnyWelcome
-                            || inquiry
+                        noneAvailable
+                            || context
                                 .node(node)
                                 .filter(it -> it.isReady() && it.isActive())
                                 .isPresent()));
     Placement placement = spec == null ? null : spec.placement();
     return NodeRemedies.ofFirst(
-        inquiry,
+        context,
         nodes.filter(
             node ->
-                inquiry
+                context
                     .node(node)
                     .filter(it -> Eligibility.meets(node, it, placement))
                     .isPresent()));
   }
 
-  private String meeting(String constraint) {
+  private String constraintRemedy(String constraint) {
     String label = constraint.strip().replaceFirst("^node\\.labels\\.(\\S+?)\\s*==\\s*", "$1=");
     return label.equals(constraint.strip())
         ? "docker service update --constraint-rm %s %s  # or add a node that meets it"
@@ -285,16 +290,17 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
 
   /** Puts a rollback last, as the surest fix, during an update; otherwise first, as a guess. */
   private List<String> afterFailure(Task task, boolean mayRollBack) {
-    FailureRemedies remedies = FailureRemedies.of(inquiry.view(), task, service());
-    List<String> next = new ArrayList<>(remedies.fixes());
-    if (mayRollBack && hasPresentSpec(task)) {
+    FailureRemedies remedies = FailureRemedies.of(context.view(), task, service());
+    List<String> commands = new ArrayList<>(remedies.fixes());
+    if (mayRollBack && hasCurrentSpec(task)) {
       rollback(remedies.avoids())
-          .ifPresent(command -> next.add(service().hasSettled() ? 0 : next.size(), command));
+          .ifPresent(
+              command -> commands.add(service().hasSettled() ? 0 : commands.size(), command));
     }
     if (remedies.fixes().isEmpty()) {
-      next.addFirst(FailureRemedies.look(inquiry.view(), task));
+      commands.addFirst(FailureRemedies.inspectCommand(context.view(), task));
     }
-    return next;
+    return commands;
   }
 
   private List<String> withRollback(List<String> others, boolean helps) {
@@ -303,25 +309,29 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
 
   /** Whether a node that is ready and active meets the constraints of a spec. */
   private boolean hasNode(TaskSpec spec) {
-    return ConstraintMatches.of(inquiry.view(), spec).fitting() > 0;
+    return ConstraintMatches.of(context.view(), spec).fitting() > 0;
   }
 
   /** Whether a revision without a rollout outcome was failing when it was replaced. */
   private boolean wasFailing(Revision revision) {
-    return inquiry
+    return context
         .revisions(id)
         .flatMap(all -> all.get(revision.number() + 1))
-        .filter(next -> revision.outcome() == null && next.index() > inquiry.history().archived())
         .filter(
-            next -> {
-              SwarmView then = inquiry.past().apply(next.index());
-              if (then.service(id).isEmpty()) {
+            successor ->
+                revision.outcome() == null
+                    && successor.index() > context.history().lastArchivedIndex())
+        .filter(
+            successor -> {
+              SwarmView pastView = context.viewBefore().apply(successor.index());
+              if (pastView.service(id).isEmpty()) {
                 return false;
               }
-              HealthVerdict verdict = ServiceHealth.ofTasks(then, id, next.meta().time()).verdict();
+              HealthVerdict verdict =
+                  ServiceHealth.ofTasks(pastView, id, successor.meta().time()).verdict();
               return verdict.state() == HealthVerdict.State.FAILING
                   && Optional.ofNullable(verdict.task()).stream()
-                      .flatMap(task -> then.task(task).stream())
+                      .flatMap(task -> pastView.task(task).stream())
                       .anyMatch(task -> task.value().outcome().isError());
             })
         .isPresent();
@@ -333,30 +343,30 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
    */
   private Optional<String> rollback(Predicate<TaskSpec> avoids) {
     ServiceSpec spec = service().spec();
-    if (spec.runsToCompletion() && !Schedule.isAsked(spec)) {
+    if (spec.runsToCompletion() && !Schedule.isRequested(spec)) {
       return Optional.empty();
     }
     return spec.label(StackSpec.NAMESPACE)
-        .flatMap(inquiry.view().shared().deployments()::underWay)
+        .flatMap(context.view().shared().deployments()::underWay)
         .filter(
             each ->
-                inquiry
+                context
                     .view()
                     .shared()
                     .deployments()
                     .get(each)
-                    .filter(it -> inquiry.sight().sight().sees(it.topic()))
+                    .filter(it -> context.visibility().sight().canSee(it.topic()))
                     .isPresent())
-        .map(DeploymentStory::watch)
+        .map(DeploymentDiagnosis::watchCommand)
         .or(
             () ->
-                inquiry
+                context
                     .revisions(id)
                     .flatMap(all -> LastRolledOut.otherThan(all, spec))
                     .filter(
                         good ->
-                            inquiry.reads(good.spec())
-                                && References.allExist(inquiry.view(), good.spec())
+                            context.canRead(good.spec())
+                                && References.allExist(context.view(), good.spec())
                                 && !wasFailing(good)
                                 && Optional.ofNullable(good.spec().taskTemplate()).stream()
                                     .allMatch(avoids.and(this::hasNode)))
@@ -365,16 +375,16 @@ record ServiceRemedies(Inquiry inquiry, ServiceId id) {
                             "skep rollback " + service().name() + " --revision " + good.number()));
   }
 
-  private boolean hasPresentSpec(Task task) {
-    return RepeatedSpecs.unforced(task.spec())
-        .equals(RepeatedSpecs.unforced(service().spec().taskTemplate()));
+  private boolean hasCurrentSpec(Task task) {
+    return RepeatedSpecs.withoutForceUpdate(task.spec())
+        .equals(RepeatedSpecs.withoutForceUpdate(service().spec().taskTemplate()));
   }
 
-  private String tasks() {
+  private String listTasksCommand() {
     return "docker service ps --no-trunc " + service().name();
   }
 
   private Service service() {
-    return inquiry.service(id).orElseThrow();
+    return context.service(id).orElseThrow();
   }
 }

@@ -11,16 +11,21 @@ import java.util.List;
 final class VolumeRemedies {
   private VolumeRemedies() {}
 
-  static List<String> of(Inquiry inquiry, VolumeId id) {
+  static List<String> of(WhyContext context, VolumeId id) {
     Volume volume =
-        inquiry
+        context
             .view()
             .shared()
             .volumes()
             .get(id)
-            .filter(it -> inquiry.sight().sight().reads(Kind.CLUSTER_VOLUME, it.spec().labels()))
+            .filter(
+                it ->
+                    context
+                        .visibility()
+                        .sight()
+                        .canSeeObject(Kind.CLUSTER_VOLUME, it.spec().labels()))
             .orElse(null);
-    if (volume == null || VolumeWaits.problems(inquiry.view(), id).isEmpty()) {
+    if (volume == null || VolumeWaits.problems(context.view(), id).isEmpty()) {
       return List.of();
     }
     if (volume.suspended()) {
@@ -29,7 +34,7 @@ final class VolumeRemedies {
               + ShellWords.quoted(volume.name())
               + "  # resume it only when no node of the old swarm uses it");
     }
-    return NodeRemedies.ofFirst(inquiry, volume.attachments().stream().map(Attachment::node))
+    return NodeRemedies.ofFirst(context, volume.attachments().stream().map(Attachment::node))
         .orElse(
             List.of("skep doctor  # checks the drivers, on the leader and on the volume's node"));
   }

@@ -72,7 +72,7 @@ public record Approval(
     return new Approval(asked, approver, expiresAt, State.USED, event.attempt(), "");
   }
 
-  Approval returned() {
+  Approval reopen() {
     return new Approval(asked, approver, expiresAt, State.APPROVED, "", "");
   }
 }

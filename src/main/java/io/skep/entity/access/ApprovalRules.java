@@ -16,25 +16,25 @@ import java.util.function.Function;
 
 /** Decides on the commands for an {@link Approval}, a request that needs a second person. */
 final class ApprovalRules {
-  private static final int MOST_PENDING = 100;
-  private static final int LONGEST_REASON = 500;
+  private static final int MAX_PENDING_PER_SUBJECT = 100;
+  private static final int MAX_REASON_LENGTH = 500;
 
   private ApprovalRules() {}
 
-  static Decision<AccessEvent> ask(Policy state, ApprovalRequested asked) {
-    if (state.approval(asked.id(), asked.time()).filter(Approval::isOpen).isPresent()) {
-      return Decision.nothing();
+  static Decision<AccessEvent> request(Policy state, ApprovalRequested requested) {
+    if (state.approval(requested.id(), requested.time()).filter(Approval::isOpen).isPresent()) {
+      return Decision.noChange();
     }
     long pending =
         state.approvals().values().stream()
             .filter(
                 each ->
                     each.state() == State.PENDING
-                        && each.asked().subject().equals(asked.subject())
-                        && asked.time().isBefore(each.expiresAt()))
+                        && each.asked().subject().equals(requested.subject())
+                        && requested.time().isBefore(each.expiresAt()))
             .count();
-    return pending < MOST_PENDING
-        ? Decision.accept(asked)
+    return pending < MAX_PENDING_PER_SUBJECT
+        ? Decision.accept(requested)
         : refuse(Code.FAILED_PRECONDITION, pending + " of your requests wait for approval already");
   }
 
@@ -45,18 +45,18 @@ final class ApprovalRules {
         approved.time(),
         open -> {
           if (open.asked().subject().equals(approved.approver())) {
-            return own("a second person");
+            return refuseOwnRequest("a second person");
           }
-          return open.state() == State.PENDING ? Decision.accept(approved) : Decision.nothing();
+          return open.state() == State.PENDING ? Decision.accept(approved) : Decision.noChange();
         });
   }
 
   static Decision<AccessEvent> reject(Policy state, RequestRejected rejected) {
-    if (rejected.reason().length() > LONGEST_REASON) {
+    if (rejected.reason().length() > MAX_REASON_LENGTH) {
       return refuse(
           Code.INVALID_ARGUMENT,
           "reason: %d characters (expected: at most %d)"
-              .formatted(rejected.reason().length(), LONGEST_REASON));
+              .formatted(rejected.reason().length(), MAX_REASON_LENGTH));
     }
     return ifOpen(
         state,
@@ -64,7 +64,7 @@ final class ApprovalRules {
         rejected.time(),
         open ->
             open.asked().subject().equals(rejected.by())
-                ? own("'skep access withdraw'")
+                ? refuseOwnRequest("'skep access withdraw'")
                 : Decision.accept(rejected));
   }
 
@@ -74,7 +74,7 @@ final class ApprovalRules {
 
   static Decision<AccessEvent> use(Policy state, ApprovalUsed used) {
     if (isUsedBy(state, used.id(), used.attempt())) {
-      return Decision.nothing();
+      return Decision.noChange();
     }
     return ifOpen(
         state,
@@ -86,10 +86,10 @@ final class ApprovalRules {
                 : refuse(Code.PERMISSION_DENIED, "request " + used.id() + " is not approved"));
   }
 
-  static Decision<AccessEvent> giveBack(Policy state, ApprovalReturned returned) {
+  static Decision<AccessEvent> reopen(Policy state, ApprovalReturned returned) {
     return isUsedBy(state, returned.id(), returned.attempt())
         ? Decision.accept(returned)
-        : Decision.nothing();
+        : Decision.noChange();
   }
 
   private static boolean isUsedBy(Policy state, String id, String attempt) {
@@ -97,7 +97,7 @@ final class ApprovalRules {
     return approval != null && approval.state() == State.USED && approval.endedBy().equals(attempt);
   }
 
-  private static Decision<AccessEvent> own(String expected) {
+  private static Decision<AccessEvent> refuseOwnRequest(String expected) {
     return refuse(Code.PERMISSION_DENIED, "this is your own request (expected: " + expected + ")");
   }
 

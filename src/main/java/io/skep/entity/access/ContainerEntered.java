@@ -35,14 +35,14 @@ public record ContainerEntered(
     this(action, container, service, command, null, null, null, null, null);
   }
 
-  public boolean isOfService(String wanted) {
-    return !service.isEmpty() && (service.equals(wanted) || container.startsWith(wanted + "."));
+  public boolean isOfService(String nameOrId) {
+    return !service.isEmpty() && (service.equals(nameOrId) || container.startsWith(nameOrId + "."));
   }
 
   /** Whether the container, its task, its slot or its service has this name or id. */
-  public boolean concerns(String wanted) {
-    return container.equals(wanted)
-        || isOfService(wanted)
-        || (task != null && wanted.length() >= 7 && task.startsWith(wanted));
+  public boolean concerns(String nameOrId) {
+    return container.equals(nameOrId)
+        || isOfService(nameOrId)
+        || (task != null && nameOrId.length() >= 7 && task.startsWith(nameOrId));
   }
 }

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 public final class EntryDecider implements Decider<ContainerEntered, ContainerEntered, RecentKeys> {
   @Override
   public Decision<ContainerEntered> decide(@Nullable RecentKeys state, ContainerEntered command) {
-    return state != null && state.has(key(command)) ? Decision.nothing() : Decision.accept(command);
+    return state != null && state.contains(key(command))
+        ? Decision.noChange()
+        : Decision.accept(command);
   }
 
   @Override
   public RecentKeys apply(@Nullable RecentKeys state, ContainerEntered event, Meta meta) {
-    return (state == null ? RecentKeys.NONE : state).and(key(event));
+    return (state == null ? RecentKeys.NONE : state).with(key(event));
   }
 
   private static String key(ContainerEntered entered) {

@@ -42,17 +42,17 @@ public record Policy(
   public static final Policy NONE =
       new Policy(null, Map.of(), Map.of(), Map.of(), List.of(), Map.of());
 
-  private static final String VIEW =
+  private static final String VIEWER_RULE =
       "read,logs:service,node,network,secret,config,swarm,history,container,image,volume,"
           + "cluster-volume";
 
-  public static final Map<String, List<Rule>> BUILT_IN =
+  public static final Map<String, List<Rule>> BUILT_IN_ROLES =
       Map.of(
           "viewer",
-          rules(VIEW),
+          rules(VIEWER_RULE),
           "operator",
           rules(
-              VIEW,
+              VIEWER_RULE,
               "create,update,delete,use:service,network,secret,config",
               "use:volume,image",
               "create,update,use:cluster-volume",
@@ -60,8 +60,9 @@ public record Policy(
           "admin",
           Rights.ALL.rules());
 
-  private static final Rule LABELLED = Rule.parse("update,delete,exec:*:io.skep.approval=required");
-  private static final Set<Verb> HARMLESS = Set.of(Verb.READ, Verb.LOGS, Verb.APPROVE);
+  private static final Rule APPROVAL_LABEL_RULE =
+      Rule.parse("update,delete,exec:*:io.skep.approval=required");
+  private static final Set<Verb> UNPROTECTED_VERBS = Set.of(Verb.READ, Verb.LOGS, Verb.APPROVE);
 
   private static List<Rule> rules(String... texts) {
     return Stream.of(texts).map(Rule::parse).toList();
@@ -78,7 +79,7 @@ public record Policy(
 
   /** Returns the rights of a role; none if there is no such role. */
   public Rights rightsOfRole(String role) {
-    return new Rights(BUILT_IN.getOrDefault(role, roles.getOrDefault(role, List.of())));
+    return new Rights(BUILT_IN_ROLES.getOrDefault(role, roles.getOrDefault(role, List.of())));
   }
 
   public List<CredentialIssued> certificates() {
@@ -86,7 +87,7 @@ public record Policy(
   }
 
   public Set<String> roleNames() {
-    Set<String> names = new TreeSet<>(BUILT_IN.keySet());
+    Set<String> names = new TreeSet<>(BUILT_IN_ROLES.keySet());
     names.addAll(roles.keySet());
     return names;
   }
@@ -99,7 +100,7 @@ public record Policy(
   public List<Action> approvalsFor(
       List<Action> actions, Supplier<Stream<Map<String, String>>> labels) {
     return actions.stream()
-        .filter(each -> protects(each, labels))
+        .filter(each -> needsApproval(each, labels))
         .map(each -> new Action(Verb.APPROVE, each.kind(), each.labels()))
         .distinct()
         .toList();
@@ -111,16 +112,18 @@ public record Policy(
    *
    * @param labels the labels of every object in the swarm
    */
-  public boolean protects(Action action, Supplier<Stream<Map<String, String>>> labels) {
-    if (ca == null || HARMLESS.contains(action.verb()) || !action.kind().isShared()) {
+  public boolean needsApproval(Action action, Supplier<Stream<Map<String, String>>> labels) {
+    if (ca == null || UNPROTECTED_VERBS.contains(action.verb()) || !action.kind().isShared()) {
       return false;
     }
     return action.kind() == Kind.ACCESS
         ? !protection.isEmpty()
             || labels
                 .get()
-                .anyMatch(each -> each.entrySet().containsAll(LABELLED.labels().entrySet()))
-        : LABELLED.covers(action) || protection.stream().anyMatch(rule -> rule.touches(action));
+                .anyMatch(
+                    each -> each.entrySet().containsAll(APPROVAL_LABEL_RULE.labels().entrySet()))
+        : APPROVAL_LABEL_RULE.covers(action)
+            || protection.stream().anyMatch(rule -> rule.overlaps(action));
   }
 
   /** Whether a change grants no right and lifts no protection, and so needs no approval. */
@@ -128,9 +131,10 @@ public record Policy(
     return switch (change) {
       case AccessEvent.CredentialRevoked revoked -> true;
       case AccessEvent.RolesGranted it ->
-          rights(List.of(it.subject())).include(rightsOfRoles(it.roles()));
-      case AccessEvent.RoleDefined it -> rightsOfRole(it.role()).include(stored(it.rules()));
-      case AccessEvent.ProtectionChanged it -> stored(it.rules()).include(new Rights(protection));
+          rights(List.of(it.subject())).includes(rightsOfRoles(it.roles()));
+      case AccessEvent.RoleDefined it -> rightsOfRole(it.role()).includes(parseStored(it.rules()));
+      case AccessEvent.ProtectionChanged it ->
+          parseStored(it.rules()).includes(new Rights(protection));
       default -> false;
     };
   }
@@ -139,13 +143,13 @@ public record Policy(
     return new Rights(names.stream().flatMap(role -> rightsOfRole(role).rules().stream()).toList());
   }
 
-  private static Rights stored(List<String> rules) {
+  private static Rights parseStored(List<String> rules) {
     return new Rights(rules.stream().map(Rule::stored).toList());
   }
 
   /** Whether these labels make the updates of a service need approval. */
-  public boolean protectsServiceBy(Map<String, String> labels) {
-    return ca != null && LABELLED.covers(new Action(Verb.UPDATE, Kind.SERVICE, labels));
+  public boolean labelsRequireApproval(Map<String, String> labels) {
+    return ca != null && APPROVAL_LABEL_RULE.covers(new Action(Verb.UPDATE, Kind.SERVICE, labels));
   }
 
   /** Returns an approval that has not expired, whatever its state. */

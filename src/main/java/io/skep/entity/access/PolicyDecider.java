@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The decider of the access {@link Policy}: roles, grants, credentials and approvals. */
 public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Policy> {
-  private static final String NAME = "[a-zA-Z0-9][\\w.-]{0,63}";
+  private static final String NAME_PATTERN = "[a-zA-Z0-9][\\w.-]{0,63}";
 
   private record Invalid(Code code, String message) implements Rejection {}
 
@@ -42,29 +42,31 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
           : refuse(Code.FAILED_PRECONDITION, "access control is off: run 'skep access enable'");
     }
     return switch (command) {
-      case AccessEnabled again -> Decision.nothing();
+      case AccessEnabled again -> Decision.noChange();
       case ClientCaReplaced next -> Decision.accept(next);
       case RoleDefined role -> define(state, role);
       case RolesGranted grant -> grant(state, grant);
       case CredentialIssued issued ->
-          issued.subject().matches(NAME) ? Decision.accept(issued) : badName(issued.subject());
+          issued.subject().matches(NAME_PATTERN)
+              ? Decision.accept(issued)
+              : badName(issued.subject());
       case CredentialRevoked(String id) ->
           state.credentials().values().stream().anyMatch(each -> each.id().equals(id))
               ? Decision.accept(command)
               : refuse(Code.NOT_FOUND, "credential " + id + " not found");
       case ProtectionChanged(List<String> rules) ->
-          ifValid(rules, UselessRules::ofProtection, command);
-      case ApprovalRequested asked -> ApprovalRules.ask(state, asked);
+          ifValid(rules, UselessRules::checkProtectionRule, command);
+      case ApprovalRequested requested -> ApprovalRules.request(state, requested);
       case RequestApproved approved -> ApprovalRules.approve(state, approved);
       case RequestRejected rejected -> ApprovalRules.reject(state, rejected);
       case ApprovalWithdrawn withdrawn -> ApprovalRules.withdraw(state, withdrawn);
       case ApprovalUsed used -> ApprovalRules.use(state, used);
-      case ApprovalReturned returned -> ApprovalRules.giveBack(state, returned);
+      case ApprovalReturned returned -> ApprovalRules.reopen(state, returned);
     };
   }
 
   private static Decision<AccessEvent> define(Policy state, RoleDefined role) {
-    if (Policy.BUILT_IN.containsKey(role.role())) {
+    if (Policy.BUILT_IN_ROLES.containsKey(role.role())) {
       return refuse(
           Code.INVALID_ARGUMENT, "role " + role.role() + " is built in (expected: another name)");
     }
@@ -72,8 +74,8 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         && state.grants().values().stream().anyMatch(roles -> roles.contains(role.role()))) {
       return refuse(Code.FAILED_PRECONDITION, "role " + role.role() + " is in use");
     }
-    return role.role().matches(NAME)
-        ? ifValid(role.rules(), UselessRules::ofRole, role)
+    return role.role().matches(NAME_PATTERN)
+        ? ifValid(role.rules(), UselessRules::checkRoleRule, role)
         : badName(role.role());
   }
 
@@ -83,17 +85,17 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
       return refuse(
           Code.INVALID_ARGUMENT, "roles: " + grant.roles() + " (expected: some of " + known + ")");
     }
-    return grant.subject().matches(NAME + "|(unix|oidc|group):.{1,255}")
+    return grant.subject().matches(NAME_PATTERN + "|(unix|oidc|group):.{1,255}")
         ? Decision.accept(grant)
         : badName(grant.subject());
   }
 
   private static Decision<AccessEvent> ifValid(
-      List<String> rules, Function<Rule, Optional<String>> flaw, AccessEvent event) {
+      List<String> rules, Function<Rule, Optional<String>> findProblem, AccessEvent event) {
     try {
       return rules.stream()
           .map(Rule::parse)
-          .flatMap(rule -> flaw.apply(rule).stream())
+          .flatMap(rule -> findProblem.apply(rule).stream())
           .findFirst()
           .map(why -> refuse(Code.INVALID_ARGUMENT, why))
           .orElseGet(() -> Decision.accept(event));
@@ -138,7 +140,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
       case RequestRejected e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
       case ApprovalWithdrawn e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
       case ApprovalUsed e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
-      case ApprovalReturned e -> approvals.computeIfPresent(e.id(), (id, it) -> it.returned());
+      case ApprovalReturned e -> approvals.computeIfPresent(e.id(), (id, it) -> it.reopen());
     }
     roles.values().removeIf(List::isEmpty);
     grants.values().removeIf(List::isEmpty);

@@ -56,21 +56,21 @@ public record Cluster(
     branches = List.copyOf(branches);
   }
 
-  static Cluster initialized(SwarmInitialized first, Instant now) {
-    int format = Objects.requireNonNullElse(first.format(), Release.FIRST.format());
+  static Cluster initialized(SwarmInitialized event, Instant now) {
+    int format = Objects.requireNonNullElse(event.format(), Release.FIRST.format());
     return new Cluster(
-        first.id(),
-        first.spec(),
-        first.tlsInfo(),
-        first.caKey(),
-        first.workerToken(),
-        first.managerToken(),
+        event.id(),
+        event.spec(),
+        event.tlsInfo(),
+        event.caKey(),
+        event.workerToken(),
+        event.managerToken(),
         null,
         null,
         Map.of(),
-        first.addressPools(),
-        first.subnetSize(),
-        first.dataPathPort(),
+        event.addressPools(),
+        event.subnetSize(),
+        event.dataPathPort(),
         format,
         format,
         List.of(),
@@ -80,7 +80,7 @@ public record Cluster(
   }
 
   /** Returns the trusted root with the subject and key of the signing CA, as the API shows it. */
-  public TlsInfo signing() {
+  public TlsInfo signingTlsInfo() {
     return rotation == null
         ? tlsInfo
         : new TlsInfo(
@@ -90,7 +90,7 @@ public record Cluster(
   }
 
   /** Returns the limited join token with this fingerprint, even if it is expired or used up. */
-  public Optional<JoinPass> pass(String fingerprint) {
+  public Optional<JoinPass> findPass(String fingerprint) {
     return passes.values().stream()
         .filter(pass -> pass.fingerprint().equals(fingerprint))
         .findFirst();
@@ -104,12 +104,12 @@ public record Cluster(
     return branches.stream().filter(Branch::separate).mapToLong(Branch::after).max().orElse(0);
   }
 
-  Cluster specifiedAs(SwarmSpec newSpec, Instant now) {
-    return next(newSpec, workerToken, managerToken, unlockKey, now);
+  Cluster withSpec(SwarmSpec newSpec, Instant now) {
+    return nextRevision(newSpec, workerToken, managerToken, unlockKey, now);
   }
 
-  Cluster admitting(@Nullable Sealed worker, @Nullable Sealed manager, Instant now) {
-    return next(
+  Cluster withJoinTokens(@Nullable Sealed worker, @Nullable Sealed manager, Instant now) {
+    return nextRevision(
         spec,
         Objects.requireNonNullElse(worker, workerToken),
         Objects.requireNonNullElse(manager, managerToken),
@@ -117,11 +117,11 @@ public record Cluster(
         now);
   }
 
-  Cluster lockedBy(@Nullable Sealed key, Instant now) {
-    return next(spec, workerToken, managerToken, key, now);
+  Cluster withUnlockKey(@Nullable Sealed key, Instant now) {
+    return nextRevision(spec, workerToken, managerToken, key, now);
   }
 
-  private Cluster next(
+  private Cluster nextRevision(
       SwarmSpec newSpec, Sealed worker, Sealed manager, @Nullable Sealed key, Instant now) {
     return new Cluster(
         id,
@@ -145,15 +145,15 @@ public record Cluster(
   }
 
   /** Starts a root rotation. The revision is unchanged, because it counts only user changes. */
-  Cluster goingOverTo(RootRotation root, Instant now) {
-    return rooted(tlsInfo, caKey, workerToken, managerToken, root, passes, now);
+  Cluster startRotation(RootRotation root, Instant now) {
+    return withRoot(tlsInfo, caKey, workerToken, managerToken, root, passes, now);
   }
 
   /** Switches to the next root and drops the limited join tokens, which embed the old digest. */
-  Cluster goneOver(Instant now) {
+  Cluster finishRotation(Instant now) {
     return rotation == null
         ? this
-        : rooted(
+        : withRoot(
             rotation.tlsInfo(),
             rotation.caKey(),
             rotation.workerToken(),
@@ -164,17 +164,17 @@ public record Cluster(
   }
 
   /** Keeps the current root, with this key, and cancels any rotation. */
-  Cluster staying(@Nullable Sealed key, Instant now) {
-    return rooted(tlsInfo, key, workerToken, managerToken, null, passes, now);
+  Cluster keepRoot(@Nullable Sealed key, Instant now) {
+    return withRoot(tlsInfo, key, workerToken, managerToken, null, passes, now);
   }
 
-  private Cluster rooted(
+  private Cluster withRoot(
       TlsInfo root,
       @Nullable Sealed key,
       Sealed worker,
       Sealed manager,
       @Nullable RootRotation next,
-      Map<String, JoinPass> left,
+      Map<String, JoinPass> newPasses,
       Instant now) {
     return new Cluster(
         id,
@@ -185,7 +185,7 @@ public record Cluster(
         manager,
         unlockKey,
         next,
-        left,
+        newPasses,
         addressPools,
         subnetSize,
         dataPathPort,
@@ -198,54 +198,54 @@ public record Cluster(
   }
 
   /** Adds a limited join token and removes the expired ones. */
-  Cluster with(JoinPass pass, Instant now) {
-    Map<String, JoinPass> all = new TreeMap<>(passes);
-    all.values().removeIf(old -> !now.isBefore(old.expiresAt()));
-    all.put(pass.id(), pass);
-    return passing(all);
+  Cluster withPass(JoinPass pass, Instant now) {
+    Map<String, JoinPass> newPasses = new TreeMap<>(passes);
+    newPasses.values().removeIf(old -> !now.isBefore(old.expiresAt()));
+    newPasses.put(pass.id(), pass);
+    return withPasses(newPasses);
   }
 
-  Cluster usedBy(String pass, NodeId node) {
-    JoinPass used = passes.get(pass);
+  Cluster withPassUsed(String passId, NodeId node) {
+    JoinPass used = passes.get(passId);
     if (used == null) {
       return this;
     }
-    Map<String, JoinPass> all = new TreeMap<>(passes);
-    all.put(pass, used.usedBy(node));
-    return passing(all);
+    Map<String, JoinPass> newPasses = new TreeMap<>(passes);
+    newPasses.put(passId, used.withUseBy(node));
+    return withPasses(newPasses);
   }
 
-  Cluster without(String pass) {
-    Map<String, JoinPass> all = new TreeMap<>(passes);
-    all.remove(pass);
-    return passing(all);
+  Cluster withoutPass(String passId) {
+    Map<String, JoinPass> newPasses = new TreeMap<>(passes);
+    newPasses.remove(passId);
+    return withPasses(newPasses);
   }
 
   Cluster upgradedTo(int newFormat) {
     // Up to release 0.4.0, an upgrade also changed the defaults.
-    return unrevised(
+    return withSameRevision(
         passes, newFormat, newFormat <= Release.FOURTH.format() ? newFormat : defaults, branches);
   }
 
   /** Returns a copy that uses the defaults of the release with this format. */
-  public Cluster withDefaults(int others) {
-    return unrevised(passes, format, others, branches);
+  public Cluster withDefaults(int releaseFormat) {
+    return withSameRevision(passes, format, releaseFormat, branches);
   }
 
-  Cluster branching(@Nullable Branch next) {
-    return unrevised(
+  Cluster withBranch(@Nullable Branch next) {
+    return withSameRevision(
         passes,
         format,
         defaults,
         Stream.concat(branches.stream(), Stream.ofNullable(next)).toList());
   }
 
-  private Cluster passing(Map<String, JoinPass> all) {
-    return unrevised(all, format, defaults, branches);
+  private Cluster withPasses(Map<String, JoinPass> newPasses) {
+    return withSameRevision(newPasses, format, defaults, branches);
   }
 
-  private Cluster unrevised(
-      Map<String, JoinPass> all, int newFormat, int newDefaults, List<Branch> newBranches) {
+  private Cluster withSameRevision(
+      Map<String, JoinPass> newPasses, int newFormat, int newDefaults, List<Branch> newBranches) {
     return new Cluster(
         id,
         spec,
@@ -255,7 +255,7 @@ public record Cluster(
         managerToken,
         unlockKey,
         rotation,
-        all,
+        newPasses,
         addressPools,
         subnetSize,
         dataPathPort,

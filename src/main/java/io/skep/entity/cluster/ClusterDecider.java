@@ -33,19 +33,19 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
   @Override
   public Decision<ClusterEvent> decide(@Nullable Cluster state, ClusterCommand command) {
     if (command instanceof InitializeSwarm init) {
-      return state == null ? Decision.accept(init.swarm()) : Decision.nothing();
+      return state == null ? Decision.accept(init.swarm()) : Decision.noChange();
     }
     return state == null ? Decision.refuse(new NoSwarm()) : decideFor(state, command);
   }
 
   private static Decision<ClusterEvent> decideFor(Cluster state, ClusterCommand command) {
     return switch (command) {
-      case InitializeSwarm again -> Decision.nothing();
+      case InitializeSwarm again -> Decision.noChange();
       case UpdateSwarm update -> update(state, update);
-      case FinishRootRotation finish -> finish(state, finish);
+      case FinishRootRotation finish -> finishRotation(state, finish);
       case StartBranch(Branch branch) ->
           state.branches().contains(branch)
-              ? Decision.nothing()
+              ? Decision.noChange()
               : Decision.accept(new SwarmUpdated(state.spec(), branch));
       case IssueJoinPass issue -> JoinPasses.issue(state, issue);
       case UseJoinPass use -> JoinPasses.use(state, use);
@@ -55,16 +55,16 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case FinishUpgrade(int format) ->
           format > state.format()
               ? Decision.accept(new UpgradeFinished(format))
-              : Decision.nothing();
+              : Decision.noChange();
     };
   }
 
-  private static Decision<ClusterEvent> finish(Cluster state, FinishRootRotation command) {
+  private static Decision<ClusterEvent> finishRotation(Cluster state, FinishRootRotation command) {
     RootRotation rotation = state.rotation();
     return rotation != null
             && command.issuerPublicKey().equals(rotation.tlsInfo().certIssuerPublicKey())
         ? Decision.accept(new RootRotationFinished())
-        : Decision.nothing();
+        : Decision.noChange();
   }
 
   private static Decision<ClusterEvent> update(Cluster state, UpdateSwarm command) {
@@ -97,15 +97,16 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
     }
     return switch (event) {
       case SwarmInitialized again -> state;
-      case SwarmUpdated e -> state.specifiedAs(e.spec(), meta.time()).branching(e.branch());
-      case JoinTokensRotated e -> state.admitting(e.workerToken(), e.managerToken(), meta.time());
-      case UnlockKeyChanged e -> state.lockedBy(e.unlockKey(), meta.time());
-      case RootRotationStarted e -> state.goingOverTo(e.rotation(), meta.time());
-      case RootRotationFinished over -> state.goneOver(meta.time());
-      case RootKept e -> state.staying(e.caKey(), meta.time());
-      case JoinPassIssued e -> state.with(JoinPasses.issued(e, meta.time()), meta.time());
-      case JoinPassUsed e -> state.usedBy(e.id(), e.node());
-      case JoinPassRevoked e -> state.without(e.id());
+      case SwarmUpdated e -> state.withSpec(e.spec(), meta.time()).withBranch(e.branch());
+      case JoinTokensRotated e ->
+          state.withJoinTokens(e.workerToken(), e.managerToken(), meta.time());
+      case UnlockKeyChanged e -> state.withUnlockKey(e.unlockKey(), meta.time());
+      case RootRotationStarted e -> state.startRotation(e.rotation(), meta.time());
+      case RootRotationFinished finished -> state.finishRotation(meta.time());
+      case RootKept e -> state.keepRoot(e.caKey(), meta.time());
+      case JoinPassIssued e -> state.withPass(JoinPasses.fromEvent(e, meta.time()), meta.time());
+      case JoinPassUsed e -> state.withPassUsed(e.id(), e.node());
+      case JoinPassRevoked e -> state.withoutPass(e.id());
       case ClusterEvent.DefaultsAdopted e -> state.withDefaults(e.format());
       case UpgradeFinished e -> state.upgradedTo(e.format());
     };

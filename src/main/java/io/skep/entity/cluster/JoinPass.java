@@ -33,7 +33,7 @@ public record JoinPass(
     return now.isBefore(expiresAt) && usedBy.size() < uses;
   }
 
-  JoinPass usedBy(NodeId node) {
+  JoinPass withUseBy(NodeId node) {
     List<NodeId> all = new ArrayList<>(usedBy);
     all.add(node);
     return new JoinPass(id, role, fingerprint, expiresAt, uses, all, createdAt);

@@ -15,39 +15,39 @@ import java.util.List;
 
 /** Decides on the commands for a {@link JoinPass}, a join token with limited lifetime and uses. */
 final class JoinPasses {
-  private static final int MOST = 1000;
-  private static final long MOST_USES = 1000;
+  private static final int MAX_PASSES = 1000;
+  private static final long MAX_USES = 1000;
 
   private JoinPasses() {}
 
   static Decision<ClusterEvent> issue(Cluster swarm, IssueJoinPass command) {
     JoinPassIssued pass = command.pass();
-    JoinPass present = swarm.passes().get(pass.id());
-    if (present != null) {
-      return present.fingerprint().equals(pass.fingerprint())
-          ? Decision.nothing()
+    JoinPass existing = swarm.passes().get(pass.id());
+    if (existing != null) {
+      return existing.fingerprint().equals(pass.fingerprint())
+          ? Decision.noChange()
           : refuse("join token " + pass.id() + " already exists");
     }
-    if (pass.uses() < 1 || pass.uses() > MOST_USES) {
-      return refuse("uses: " + pass.uses() + " (expected: 1 to " + MOST_USES + ")");
+    if (pass.uses() < 1 || pass.uses() > MAX_USES) {
+      return refuse("uses: " + pass.uses() + " (expected: 1 to " + MAX_USES + ")");
     }
     if (!command.now().isBefore(pass.expiresAt())) {
       return refuse("expires: " + pass.expiresAt() + " (expected: after " + command.now() + ")");
     }
-    if (swarm.passes().size() >= MOST) {
-      return refuse("join tokens: " + MOST + " already (expected: fewer; remove some)");
+    if (swarm.passes().size() >= MAX_PASSES) {
+      return refuse("join tokens: " + MAX_PASSES + " already (expected: fewer; remove some)");
     }
     return Decision.accept(pass);
   }
 
   /** Admits a node. A repeat by the same node succeeds, because the response may have been lost. */
   static Decision<ClusterEvent> use(Cluster swarm, UseJoinPass command) {
-    JoinPass pass = swarm.pass(command.fingerprint()).orElse(null);
+    JoinPass pass = swarm.findPass(command.fingerprint()).orElse(null);
     if (pass == null) {
       return Decision.refuse(new InvalidJoinToken());
     }
     if (pass.usedBy().contains(command.node())) {
-      return Decision.nothing();
+      return Decision.noChange();
     }
     return pass.isOpen(command.now())
         ? Decision.accept(new JoinPassUsed(pass.id(), command.node()))
@@ -60,7 +60,7 @@ final class JoinPasses {
         : Decision.refuse(new NoSuchJoinPass(command.id()));
   }
 
-  static JoinPass issued(JoinPassIssued event, Instant now) {
+  static JoinPass fromEvent(JoinPassIssued event, Instant now) {
     return new JoinPass(
         event.id(),
         event.role(),

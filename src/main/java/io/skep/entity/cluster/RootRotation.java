@@ -22,7 +22,7 @@ public record RootRotation(
     String crossSigned,
     Sealed workerToken,
     Sealed managerToken) {
-  public RootRotation with(@Nullable Sealed key) {
+  public RootRotation withCaKey(@Nullable Sealed key) {
     return new RootRotation(tlsInfo, key, crossSigned, workerToken, managerToken);
   }
 }

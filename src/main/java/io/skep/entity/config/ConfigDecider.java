@@ -28,9 +28,10 @@ public record ConfigDecider(String id)
   @Override
   public SealedPayload apply(@Nullable SealedPayload state, ConfigEvent event, Meta meta) {
     return switch (event) {
-      case ConfigCreated first -> PayloadRules.begin(state, first.spec(), first.payload(), meta);
-      case ConfigUpdated labelled -> rules().label(state, labelled.spec(), meta);
-      case ConfigRemoved gone -> rules().end(state, meta);
+      case ConfigCreated created ->
+          PayloadRules.applyCreated(state, created.spec(), created.payload(), meta);
+      case ConfigUpdated updated -> rules().applyUpdated(state, updated.spec(), meta);
+      case ConfigRemoved removed -> rules().applyRemoved(state, meta);
     };
   }
 }

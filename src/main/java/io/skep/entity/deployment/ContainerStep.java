@@ -22,13 +22,13 @@ public record ContainerStep(
     List<String> needs,
     boolean running,
     String restart) {
-  public static final String KIND = "container ";
+  public static final String STEP_NAME_PREFIX = "container ";
 
   public ContainerStep {
     needs = List.copyOf(needs);
   }
 
-  public String words() {
-    return KIND + name + " on " + host;
+  public String stepName() {
+    return STEP_NAME_PREFIX + name + " on " + host;
   }
 }

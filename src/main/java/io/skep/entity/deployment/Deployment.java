@@ -30,19 +30,19 @@ public record Deployment(
     @Nullable DeploymentFailed failure,
     boolean abandoned) {
   /** Whether the deployment has failed, so that all further steps belong to the rollback. */
-  public boolean goesBack() {
+  public boolean hasFailed() {
     return failure != null;
   }
 
   /** Whether the deployment has failed and must not be rolled back. */
-  public boolean stopsShort() {
-    return goesBack() && (abandoned || !spec.rollback());
+  public boolean skipsRollback() {
+    return hasFailed() && (abandoned || !spec.rollback());
   }
 
   /** Returns the finished step for an object, in the rollout or in the rollback. */
-  public Optional<StepFinished> finished(String object, boolean back) {
+  public Optional<StepFinished> finishedStep(String object, boolean rollback) {
     return finished.stream()
-        .filter(each -> each.back() == back && each.object().equals(object))
+        .filter(each -> each.back() == rollback && each.object().equals(object))
         .findFirst();
   }
 

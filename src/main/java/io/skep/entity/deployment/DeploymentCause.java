@@ -9,24 +9,24 @@ import java.util.Optional;
  * request with the deployment's id, so that all those events count as one change and the log shows
  * the deployment's progress.
  *
- * @param back whether the event is part of the rollback
+ * @param rollback whether the event is part of the rollback
  */
-public record DeploymentCause(DeploymentId id, boolean back) {
-  private static final String FORWARD = "skep deploy";
-  private static final String BACK = "skep deploy rollback";
+public record DeploymentCause(DeploymentId id, boolean rollback) {
+  private static final String DEPLOY_COMMAND = "skep deploy";
+  private static final String ROLLBACK_COMMAND = "skep deploy rollback";
 
   /** Parses a cause; empty if it does not come from a deployment. */
   public static Optional<DeploymentCause> of(Cause cause) {
-    boolean back = cause.value().endsWith(BACK);
-    return back || cause.value().endsWith(FORWARD)
+    boolean rollback = cause.value().endsWith(ROLLBACK_COMMAND);
+    return rollback || cause.value().endsWith(DEPLOY_COMMAND)
         ? cause
             .requestId()
-            .map(id -> new DeploymentCause(new DeploymentId(id), back))
-            .filter(read -> read.cause().equals(cause))
+            .map(id -> new DeploymentCause(new DeploymentId(id), rollback))
+            .filter(parsed -> parsed.cause().equals(cause))
         : Optional.empty();
   }
 
   public Cause cause() {
-    return Cause.command(id.value(), back ? BACK : FORWARD);
+    return Cause.command(id.value(), rollback ? ROLLBACK_COMMAND : DEPLOY_COMMAND);
   }
 }

@@ -35,20 +35,21 @@ public record DeploymentDecider(String id)
     if (state.state().hasEnded()) {
       return command instanceof CancelDeployment
           ? Decision.refuse(new DeploymentRejection.AlreadyEnded(id, state.state()))
-          : Decision.nothing();
+          : Decision.noChange();
     }
     return switch (command) {
-      case StartDeployment _ -> Decision.nothing();
+      case StartDeployment _ -> Decision.noChange();
       case CancelDeployment cancel -> cancel(state, cancel);
-      case FailDeployment fail -> acceptIf(!state.goesBack(), fail.failure());
+      case FailDeployment fail -> acceptIf(!state.hasFailed(), fail.failure());
       case FinishStep(StepFinished step) ->
           acceptIf(
-              step.back() == state.goesBack()
-                  && state.finished(step.object(), step.back()).isEmpty(),
+              step.back() == state.hasFailed()
+                  && state.finishedStep(step.object(), step.back()).isEmpty(),
               step);
       case EndDeployment end ->
           acceptIf(
-              end.back() == state.goesBack(), new DeploymentEnded(outcome(state), end.discarded()));
+              end.back() == state.hasFailed(),
+              new DeploymentEnded(outcome(state), end.discarded()));
     };
   }
 
@@ -58,21 +59,21 @@ public record DeploymentDecider(String id)
       // Stored before the failure, so that no rollback begins between the two events.
       events.add(new DeploymentAbandoned());
     }
-    if (!state.goesBack()) {
+    if (!state.hasFailed()) {
       events.add(new DeploymentFailed(cancel.reason(), null));
     }
     return new Decision.Accepted<>(events);
   }
 
   private static DeploymentState outcome(Deployment state) {
-    if (!state.goesBack()) {
+    if (!state.hasFailed()) {
       // Stopping a stack skips nodes that are down, but then counts as failed.
       return state.spec().operation() == Operation.STOP
               && state.finished().stream().anyMatch(step -> step.problem() != null)
           ? DeploymentState.FAILED
           : DeploymentState.SUCCEEDED;
     }
-    return state.stopsShort()
+    return state.skipsRollback()
             || state.finished().stream().anyMatch(step -> step.back() && step.problem() != null)
         ? DeploymentState.FAILED
         : DeploymentState.ROLLED_BACK;
@@ -104,7 +105,7 @@ public record DeploymentDecider(String id)
     return new Deployment(
         state.spec(),
         state.labels(),
-        next.hasEnded() ? state.changes().outline() : state.changes(),
+        next.hasEnded() ? state.changes().summary() : state.changes(),
         state.origin(),
         meta.time(),
         next,

@@ -29,7 +29,7 @@ public sealed interface DeploymentRejection extends Rejection {
 
     @Override
     public String message() {
-      return "deployment %s: %s (expected: one that is under way)".formatted(id, outcome.word());
+      return "deployment %s: %s (expected: one that is under way)".formatted(id, outcome.apiName());
     }
   }
 }

@@ -32,7 +32,7 @@ public record DeploymentSpec(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Operation operation,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean overlap) {
   /** Long enough to pull a large image. */
-  public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
 
   public DeploymentSpec(
       String stack,
@@ -45,12 +45,12 @@ public record DeploymentSpec(
     this(stack, message, commit, undoes, timeoutSeconds, allowPending, rollback, null, null, null);
   }
 
-  public DeploymentSpec allowingPending() {
+  public DeploymentSpec withPendingAllowed() {
     return new DeploymentSpec(
         stack, message, commit, undoes, timeoutSeconds, true, rollback, format, operation, overlap);
   }
 
-  public DeploymentSpec readAs(String word) {
+  public DeploymentSpec withFormat(String newFormat) {
     return new DeploymentSpec(
         stack,
         message,
@@ -59,12 +59,12 @@ public record DeploymentSpec(
         timeoutSeconds,
         allowPending,
         rollback,
-        word,
+        newFormat,
         operation,
         overlap);
   }
 
-  public DeploymentSpec withOverlap(@Nullable Boolean chosen) {
+  public DeploymentSpec withOverlap(@Nullable Boolean newOverlap) {
     return new DeploymentSpec(
         stack,
         message,
@@ -75,16 +75,25 @@ public record DeploymentSpec(
         rollback,
         format,
         operation,
-        chosen);
+        newOverlap);
   }
 
   /**
    * Returns a copy for an operation, with rollback disabled, because a failed stop must not start
    * services and a failed start must not stop them.
    */
-  public DeploymentSpec doing(Operation what) {
+  public DeploymentSpec withOperation(Operation newOperation) {
     return new DeploymentSpec(
-        stack, message, commit, undoes, timeoutSeconds, allowPending, false, format, what, overlap);
+        stack,
+        message,
+        commit,
+        undoes,
+        timeoutSeconds,
+        allowPending,
+        false,
+        format,
+        newOperation,
+        overlap);
   }
 
   /** Whether the changes come from Compose files. */

@@ -16,7 +16,7 @@ public enum DeploymentState {
     return this != RUNNING && this != ROLLING_BACK;
   }
 
-  public String word() {
+  public String apiName() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

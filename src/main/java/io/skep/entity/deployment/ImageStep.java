@@ -10,13 +10,13 @@ import java.util.List;
  * @param nodes the nodes on which tasks with this image are expected to start
  */
 public record ImageStep(PinnedImage image, List<NodeId> nodes) {
-  public static final String KIND = "image ";
+  public static final String STEP_NAME_PREFIX = "image ";
 
   public ImageStep {
     nodes = nodes.stream().distinct().sorted().toList();
   }
 
-  public String words() {
-    return KIND + image.tag();
+  public String stepName() {
+    return STEP_NAME_PREFIX + image.tag();
   }
 }

@@ -9,7 +9,7 @@ public enum Operation {
   RESTART;
 
   /** Returns the name in lower case, as in the CLI command and the API route. */
-  public String word() {
+  public String apiName() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

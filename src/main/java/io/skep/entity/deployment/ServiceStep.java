@@ -38,7 +38,7 @@ public record ServiceStep(
     /** Leaves the service unchanged; other steps may still wait for it. */
     KEEP;
 
-    public String word() {
+    public String apiName() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -86,22 +86,22 @@ public record ServiceStep(
   }
 
   /** Returns the version that a rollback restores; null if a rollback removes the service. */
-  public @Nullable Version back() {
+  public @Nullable Version rollbackTarget() {
     return fallback == null ? from : fallback;
   }
 
-  public boolean changes() {
+  public boolean changesService() {
     return action != Action.KEEP;
   }
 
   /** Whether the step leaves the service stopped. */
-  public boolean stops() {
-    return to != null && StoppedLabel.isOn(to.spec());
+  public boolean stopsService() {
+    return to != null && StoppedLabel.isStopped(to.spec());
   }
 
   /** Whether the step starts a service that was stopped. */
-  public boolean starts() {
-    return from != null && to != null && StoppedLabel.isOn(from.spec()) && !stops();
+  public boolean startsService() {
+    return from != null && to != null && StoppedLabel.isStopped(from.spec()) && !stopsService();
   }
 
   /** Returns the specs of {@code from} and {@code to}, where present. */
@@ -109,11 +109,11 @@ public record ServiceStep(
     return Stream.concat(Stream.ofNullable(from), Stream.ofNullable(to)).map(Version::spec);
   }
 
-  public boolean follows(String service) {
-    return dependencies.stream().anyMatch(each -> each.service().equals(service));
+  public boolean dependsOn(String serviceName) {
+    return dependencies.stream().anyMatch(each -> each.service().equals(serviceName));
   }
 
-  public ServiceStep after(List<Dependency> others) {
+  public ServiceStep withDependencies(List<Dependency> others) {
     return new ServiceStep(id, name, action, from, to, others, successor, fallback);
   }
 
@@ -122,14 +122,14 @@ public record ServiceStep(
     return new ServiceStep(id, name, action, from, next, dependencies, successor, fallback);
   }
 
-  public ServiceStep withLogin(@Nullable Sealed login) {
+  public ServiceStep withRegistryAuth(@Nullable Sealed registryAuth) {
     Version next = Objects.requireNonNull(to);
-    Version changed = new Version(next.spec(), login, next.revision(), next.ending());
+    Version changed = new Version(next.spec(), registryAuth, next.revision(), next.ending());
     return new ServiceStep(id, name, action, from, changed, dependencies, successor, fallback);
   }
 
   /** Returns a copy with only the id, name and action. */
-  public ServiceStep outline() {
+  public ServiceStep summary() {
     return new ServiceStep(id, name, action, null, null, List.of(), null);
   }
 }

@@ -35,7 +35,7 @@ public record StackChanges(
 
   /** A network, secret, config or cluster volume. */
   public record SharedObject(EntityKind kind, String id, String name) {
-    public String words() {
+    public String stepName() {
       return kind + " " + name;
     }
 
@@ -102,8 +102,9 @@ public record StackChanges(
     return new StackChanges(networks, payloads, steps, removals, volumes, stops, starts, images);
   }
 
-  public StackChanges withImages(List<ImageStep> sent) {
-    return new StackChanges(networks, payloads, services, removals, volumes, stops, starts, sent);
+  public StackChanges withImages(List<ImageStep> newImages) {
+    return new StackChanges(
+        networks, payloads, services, removals, volumes, stops, starts, newImages);
   }
 
   /** Whether containers of a Compose project are stopped or started. */
@@ -111,13 +112,13 @@ public record StackChanges(
     return !stops.isEmpty() || !starts.isEmpty();
   }
 
-  public boolean any() {
+  public boolean hasChanges() {
     return !networks.isEmpty()
         || !payloads.isEmpty()
         || !removals.isEmpty()
         || !volumes.isEmpty()
         || hasContainers()
-        || services.stream().anyMatch(ServiceStep::changes);
+        || services.stream().anyMatch(ServiceStep::changesService);
   }
 
   /** Returns the networks, secrets and configs to create. */
@@ -136,11 +137,11 @@ public record StackChanges(
    * Returns what is retained after the deployment ends: the action for each service, and the
    * volumes and containers, which outlive the deployment.
    */
-  StackChanges outline() {
+  StackChanges summary() {
     return new StackChanges(
         List.of(),
         List.of(),
-        services.stream().map(ServiceStep::outline).toList(),
+        services.stream().map(ServiceStep::summary).toList(),
         List.of(),
         volumes,
         stops,
@@ -149,7 +150,7 @@ public record StackChanges(
   }
 
   /** Whether these changes create a cluster volume that the service mounts. */
-  public boolean providesFor(ServiceSpec service) {
+  public boolean createsVolumeFor(ServiceSpec service) {
     return ClusterMount.of(service.taskTemplate()).stream()
         .anyMatch(mount -> volumes.stream().anyMatch(each -> mount.selects(each.spec())));
   }

@@ -29,7 +29,7 @@ public record Move(
     Map<String, String> oldCopies,
     Map<String, String> replaced) {
   /** A node's copy of a part that no task may use. */
-  public record Closed(MoveSpec.Host host, MoveSpec.Part part) {}
+  public record BlockedCopy(MoveSpec.Host host, MoveSpec.Part part) {}
 
   public Move {
     untidy = List.copyOf(untidy);
@@ -38,23 +38,23 @@ public record Move(
   }
 
   /** Returns the part being moved, or the last part once all have moved. */
-  public MoveSpec.Part present() {
+  public MoveSpec.Part currentPart() {
     return spec.parts().get(Math.min(part, spec.parts().size() - 1));
   }
 
-  public List<MoveSpec.Part> outstanding() {
+  public List<MoveSpec.Part> remainingParts() {
     return phase.isBeforeSwitch() ? spec.parts().subList(part, spec.parts().size()) : List.of();
   }
 
   /** Returns the copies that still bear the volumes' names but are stale, or soon may be. */
-  public List<Closed> closed() {
-    List<Closed> all = new ArrayList<>();
-    untidy.forEach(number -> all.add(new Closed(spec.from(), spec.parts().get(number))));
+  public List<BlockedCopy> blockedCopies() {
+    List<BlockedCopy> all = new ArrayList<>();
+    untidy.forEach(number -> all.add(new BlockedCopy(spec.from(), spec.parts().get(number))));
     if (phase.stopsTasks()) {
-      all.add(new Closed(spec.from(), present()));
+      all.add(new BlockedCopy(spec.from(), currentPart()));
     }
     if (phase.stopsTasks() || phase == MovePhase.DISCARDING) {
-      all.add(new Closed(present().to(), present()));
+      all.add(new BlockedCopy(currentPart().to(), currentPart()));
     }
     return all;
   }
@@ -62,8 +62,10 @@ public record Move(
   /** Whether the move is still going to change this volume on this node. */
   public boolean claims(NodeId node, String volume) {
     return Stream.concat(
-            closed().stream().filter(each -> each.host().id().equals(node)).map(Closed::part),
-            outstanding().stream()
+            blockedCopies().stream()
+                .filter(each -> each.host().id().equals(node))
+                .map(BlockedCopy::part),
+            remainingParts().stream()
                 .filter(each -> spec.from().id().equals(node) || each.to().id().equals(node)))
         .anyMatch(each -> each.volumes().contains(volume));
   }

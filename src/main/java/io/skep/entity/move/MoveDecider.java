@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * together, is either moved or aborted, whichever event is stored first.
  */
 public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, Move> {
-  private static final int LONGEST_REASON = 2_000;
+  private static final int MAX_REASON_LENGTH = 2_000;
 
   @Override
   public Decision<MoveEvent> decide(@Nullable Move state, MoveCommand command) {
@@ -31,43 +31,44 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
           : Decision.refuse(new NotFound(EntityKind.MOVE, id));
     }
     return switch (command) {
-      case StartMove _ -> Decision.nothing();
+      case StartMove _ -> Decision.noChange();
       case MoveCommand.ForgetMove _ ->
           Decision.acceptIf(!state.phase().hasEnded(), new MoveEvent.MoveForgotten());
       case FinishPhase(MoveEvent.OldCopyKept kept) ->
           Decision.acceptIf(
               state.untidy().contains(kept.part()) && !state.phase().hasEnded(), kept);
       case FinishPhase(MoveEvent.Step step) ->
-          Decision.acceptIf(step.part() == state.part() && step.ends() == state.phase(), step);
-      case AbandonMove _ when !state.problem().isEmpty() -> Decision.nothing();
+          Decision.acceptIf(
+              step.part() == state.part() && step.endedPhase() == state.phase(), step);
+      case AbandonMove _ when !state.problem().isEmpty() -> Decision.noChange();
       case AbandonMove _
           when state.phase() == MovePhase.DONE || state.phase() == MovePhase.TIDYING ->
           Decision.refuse(
               new MoveRejection("move " + id + ": too late to cancel, as all its data have moved"));
       case AbandonMove(String reason) ->
           Decision.accept(
-              new MoveAbandoned(reason.substring(0, Math.min(reason.length(), LONGEST_REASON))));
+              new MoveAbandoned(reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))));
     };
   }
 
   @Override
   public Move apply(@Nullable Move state, MoveEvent event, Meta meta) {
     if (event instanceof MoveStarted(MoveSpec spec)) {
-      String by = meta.principal().subject();
-      return new Move(spec, by, 0, MovePhase.COPYING, "", List.of(), Map.of(), Map.of());
+      String startedBy = meta.principal().subject();
+      return new Move(spec, startedBy, 0, MovePhase.COPYING, "", List.of(), Map.of(), Map.of());
     }
     if (state == null) {
       throw new IllegalStateException("move " + id + ": starts with " + event);
     }
-    List<Integer> untidy = new ArrayList<>(state.untidy());
-    Map<String, String> copies = new HashMap<>(state.oldCopies());
+    List<Integer> partsToRename = new ArrayList<>(state.untidy());
+    Map<String, String> oldCopies = new HashMap<>(state.oldCopies());
     Map<String, String> replaced = new HashMap<>(state.replaced());
     if (event instanceof MoveEvent.DataMoved moved) {
-      untidy.add(moved.part());
+      partsToRename.add(moved.part());
       replaced.putAll(moved.replaced());
     } else if (event instanceof MoveEvent.OldCopyKept kept) {
-      untidy.removeIf(part -> part == kept.part());
-      copies.putAll(kept.names());
+      partsToRename.removeIf(part -> part == kept.part());
+      oldCopies.putAll(kept.names());
     }
     String problem =
         switch (event) {
@@ -75,25 +76,25 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
           case MoveEvent.MoveForgotten _ -> "the swarm was restored";
           default -> state.problem();
         };
-    MovePhase phase = phase(state, event);
-    MovePhase end = problem.isEmpty() ? MovePhase.DONE : MovePhase.FAILED;
+    MovePhase phase = nextPhase(state, event);
+    MovePhase finalPhase = problem.isEmpty() ? MovePhase.DONE : MovePhase.FAILED;
     return new Move(
         state.spec(),
         state.by(),
         state.part() + (event instanceof MoveEvent.DataMoved ? 1 : 0),
-        phase == MovePhase.TIDYING && untidy.isEmpty() ? end : phase,
+        phase == MovePhase.TIDYING && partsToRename.isEmpty() ? finalPhase : phase,
         problem,
-        untidy,
-        copies,
+        partsToRename,
+        oldCopies,
         replaced);
   }
 
-  private static MovePhase phase(Move state, MoveEvent event) {
+  private static MovePhase nextPhase(Move state, MoveEvent event) {
     return switch (event) {
       case MoveStarted _, MoveEvent.OldCopyKept _ -> state.phase();
       case MoveEvent.DataCopied _ -> MovePhase.STOPPING;
       case MoveEvent.CopyVerified _ -> MovePhase.SWITCHING;
-      case MoveEvent.DataMoved _ when state.outstanding().size() > 1 -> MovePhase.COPYING;
+      case MoveEvent.DataMoved _ when state.remainingParts().size() > 1 -> MovePhase.COPYING;
       case MoveEvent.DataMoved _ when state.spec().drain() != null -> MovePhase.DRAINING;
       case MoveAbandoned _ when state.phase().isBeforeSwitch() -> MovePhase.DISCARDING;
       case MoveEvent.DataMoved _,

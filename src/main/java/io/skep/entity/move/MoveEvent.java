@@ -19,7 +19,7 @@ public sealed interface MoveEvent {
     /** Returns the index of the part, from 0. */
     int part();
 
-    default MovePhase ends() {
+    default MovePhase endedPhase() {
       return switch (this) {
         case DataCopied _ -> MovePhase.COPYING;
         case CopyVerified _ -> MovePhase.STOPPING;

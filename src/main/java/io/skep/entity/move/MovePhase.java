@@ -22,7 +22,7 @@ public enum MovePhase {
   DONE,
   FAILED;
 
-  public String word() {
+  public String apiName() {
     return name().toLowerCase(Locale.ROOT);
   }
 

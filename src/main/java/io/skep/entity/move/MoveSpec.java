@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain null unless the source node is to be drained once all parts have moved
  */
 public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
-  public static final int MOST_VOLUMES = 500;
+  public static final int MAX_VOLUMES = 500;
 
   public MoveSpec {
     parts = List.copyOf(parts);
@@ -41,7 +41,7 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
    */
   public record Use(String service, long slot, String source, String volume) {
     /** Whether this is a host path, which is not copied but also ties the slot to its node. */
-    public boolean hasPath() {
+    public boolean hasHostPath() {
       return volume.startsWith("/");
     }
 
@@ -64,7 +64,7 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
     /** Returns the names of the volumes, sorted. */
     public List<String> volumes() {
       return uses.stream()
-          .filter(use -> !use.hasPath())
+          .filter(use -> !use.hasHostPath())
           .map(Use::volume)
           .distinct()
           .sorted()

@@ -28,16 +28,16 @@ public record Network(
     return name == null ? "" : name;
   }
 
-  Network with(PMap<String, ContainerEndpoint> connected) {
+  Network withContainers(PMap<String, ContainerEndpoint> connected) {
     return new Network(spec, createdAt, connected, removed);
   }
 
   /** Returns the network without the containers of a node, which has left the swarm. */
-  public Network without(NodeId node) {
-    PMap<String, ContainerEndpoint> left = containers;
+  public Network withoutContainersOn(NodeId node) {
+    PMap<String, ContainerEndpoint> remaining = containers;
     for (ContainerEndpoint each : containers.values()) {
-      left = each.node().equals(node) ? left.minus(each.container()) : left;
+      remaining = each.node().equals(node) ? remaining.minus(each.container()) : remaining;
     }
-    return left.equals(containers) ? this : with(left);
+    return remaining.equals(containers) ? this : withContainers(remaining);
   }
 }

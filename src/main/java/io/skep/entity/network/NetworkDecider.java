@@ -29,12 +29,12 @@ public record NetworkDecider(String id) implements Decider<NetworkCommand, Netwo
       case ObserveContainer observe -> observe(state, observe);
       case DetachContainer detach ->
           state == null || !state.containers().containsKey(detach.container())
-              ? Decision.nothing()
+              ? Decision.noChange()
               : Decision.accept(new ContainerDetached(detach.container()));
       case RemoveNetwork remove ->
           state == null
               ? Decision.refuse(new NotFound(EntityKind.NETWORK, id))
-              : state.removed() ? Decision.nothing() : Decision.accept(new NetworkRemoved());
+              : state.removed() ? Decision.noChange() : Decision.accept(new NetworkRemoved());
     };
   }
 
@@ -43,7 +43,7 @@ public record NetworkDecider(String id) implements Decider<NetworkCommand, Netwo
       return Decision.accept(new NetworkCreated(command.spec(), command.allocation()));
     }
     return !state.removed() && state.spec().equals(command.spec())
-        ? Decision.nothing()
+        ? Decision.noChange()
         : Decision.refuse(new NameTaken(EntityKind.NETWORK, state.name()));
   }
 
@@ -55,45 +55,49 @@ public record NetworkDecider(String id) implements Decider<NetworkCommand, Netwo
       return Decision.refuse(new NetworkRejection.NotAttachable(state.name()));
     }
     return state.containers().containsKey(endpoint.container())
-        ? Decision.nothing()
+        ? Decision.noChange()
         : Decision.accept(new ContainerAttached(endpoint));
   }
 
   private static Decision<NetworkEvent> observe(@Nullable Network state, ObserveContainer command) {
-    ContainerEndpoint known = state == null ? null : state.containers().get(command.container());
-    return known == null || command.observed().equals(known.observed())
-        ? Decision.nothing()
+    ContainerEndpoint endpoint = state == null ? null : state.containers().get(command.container());
+    return endpoint == null || command.observed().equals(endpoint.observed())
+        ? Decision.noChange()
         : Decision.accept(new ContainerObserved(command.container(), command.observed()));
   }
 
   @Override
   public Network apply(@Nullable Network state, NetworkEvent event, Meta meta) {
     return switch (event) {
-      case NetworkCreated first ->
-          state == null ? new Network(first.spec(), meta.time(), false) : state;
-      case ContainerAttached joined ->
-          existing(state)
-              .with(
-                  existing(state)
+      case NetworkCreated created ->
+          state == null ? new Network(created.spec(), meta.time(), false) : state;
+      case ContainerAttached attached ->
+          requireCreated(state)
+              .withContainers(
+                  requireCreated(state)
                       .containers()
-                      .plus(joined.endpoint().container(), joined.endpoint()));
-      case ContainerObserved seen -> {
-        Network last = existing(state);
-        ContainerEndpoint known = last.containers().get(seen.container());
-        yield known == null
-            ? last
-            : last.with(last.containers().plus(seen.container(), known.as(seen.observed())));
+                      .plus(attached.endpoint().container(), attached.endpoint()));
+      case ContainerObserved observed -> {
+        Network current = requireCreated(state);
+        ContainerEndpoint endpoint = current.containers().get(observed.container());
+        yield endpoint == null
+            ? current
+            : current.withContainers(
+                current
+                    .containers()
+                    .plus(observed.container(), endpoint.withObserved(observed.observed())));
       }
-      case ContainerDetached left ->
-          existing(state).with(existing(state).containers().minus(left.container()));
-      case NetworkRemoved gone -> {
-        Network last = existing(state);
-        yield new Network(last.spec(), last.createdAt(), true);
+      case ContainerDetached detached ->
+          requireCreated(state)
+              .withContainers(requireCreated(state).containers().minus(detached.container()));
+      case NetworkRemoved removed -> {
+        Network current = requireCreated(state);
+        yield new Network(current.spec(), current.createdAt(), true);
       }
     };
   }
 
-  private Network existing(@Nullable Network state) {
+  private Network requireCreated(@Nullable Network state) {
     if (state == null) {
       throw new IllegalStateException("network " + id + ": does not start with its creation");
     }

@@ -43,8 +43,8 @@ public record Node(
 
   /** Returns the Skep release that the node last ran; 0.1.0 did not report its version. */
   public Release release() {
-    Release told = description == null ? null : description.release();
-    return told == null ? Release.FIRST : told;
+    Release reported = description == null ? null : description.release();
+    return reported == null ? Release.FIRST : reported;
   }
 
   public Optional<NodeCondition> condition(NodeCondition.Type type) {
@@ -55,9 +55,12 @@ public record Node(
   public Optional<String> statusMessage() {
     Stream<String> described =
         conditions.stream().map(each -> each.summary() + ": " + each.message());
-    String all = described.collect(Collectors.joining(" "));
-    String own = Objects.requireNonNullElse(status.message(), "");
-    return Optional.of(own.isEmpty() || all.isEmpty() ? own + all : own + "; last reported: " + all)
+    String conditionText = described.collect(Collectors.joining(" "));
+    String statusText = Objects.requireNonNullElse(status.message(), "");
+    return Optional.of(
+            statusText.isEmpty() || conditionText.isEmpty()
+                ? statusText + conditionText
+                : statusText + "; last reported: " + conditionText)
         .filter(text -> !text.isEmpty());
   }
 
@@ -101,13 +104,14 @@ public record Node(
 
   /** Returns the node's info from this CSI driver; empty if the node does not have the driver. */
   public Optional<CsiInfo> driver(String name) {
-    return Optional.ofNullable(description).flatMap(said -> said.driver(name));
+    return Optional.ofNullable(description)
+        .flatMap(nodeDescription -> nodeDescription.driver(name));
   }
 
-  Node describedAs(NodeDescription now, Instant time) {
+  Node withDescription(NodeDescription newDescription, Instant time) {
     return new Node(
         spec,
-        now,
+        newDescription,
         status,
         managerStatus,
         revision,
@@ -118,11 +122,11 @@ public record Node(
         conditions);
   }
 
-  Node seenAs(NodeStatus now, Instant time) {
+  Node withStatus(NodeStatus newStatus, Instant time) {
     return new Node(
         spec,
         description,
-        now,
+        newStatus,
         managerStatus,
         revision,
         createdAt,
@@ -132,18 +136,27 @@ public record Node(
         conditions);
   }
 
-  Node managing(@Nullable ManagerStatus now, Instant time) {
+  Node withManagerStatus(@Nullable ManagerStatus newStatus, Instant time) {
     return new Node(
-        spec, description, status, now, revision, createdAt, time, drainedAt, removed, conditions);
+        spec,
+        description,
+        status,
+        newStatus,
+        revision,
+        createdAt,
+        time,
+        drainedAt,
+        removed,
+        conditions);
   }
 
-  Node specifiedAs(NodeSpec now, Instant time) {
+  Node withSpec(NodeSpec newSpec, Instant time) {
     Instant since =
-        Availability.DRAIN.is(now.availability())
+        Availability.DRAIN.is(newSpec.availability())
             ? Objects.requireNonNullElse(drainedAt, time)
             : null;
     return new Node(
-        now,
+        newSpec,
         description,
         status,
         managerStatus,
@@ -158,7 +171,9 @@ public record Node(
   /** Replaces the conditions; a condition that persists keeps its start time. */
   Node withConditions(List<NodeCondition> reported, Instant time) {
     List<NodeCondition> dated =
-        reported.stream().map(each -> each.withSince(beginning(each.type()).orElse(time))).toList();
+        reported.stream()
+            .map(each -> each.withSince(conditionSince(each.type()).orElse(time)))
+            .toList();
     return new Node(
         spec,
         description,
@@ -172,14 +187,14 @@ public record Node(
         dated);
   }
 
-  private Optional<Instant> beginning(String type) {
+  private Optional<Instant> conditionSince(String type) {
     return conditions.stream()
         .filter(each -> each.type().equals(type))
         .findFirst()
         .map(NodeCondition::since);
   }
 
-  Node gone(Instant time) {
+  Node markRemoved(Instant time) {
     return new Node(
         spec,
         description,

@@ -51,26 +51,26 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
       return Decision.refuse(new NotFound(EntityKind.NODE, id));
     }
     return switch (command) {
-      case JoinNode join -> Decision.nothing();
+      case JoinNode join -> Decision.noChange();
       case DescribeNode describe ->
-          change(
+          acceptIfChanged(
               describe.description(),
               state.description(),
               new NodeDescribed(describe.description()));
-      case SetNodeStatus set -> status(state, set.status(), set.status().address());
-      case SetNodeAddress set -> status(state, state.status(), set.address());
+      case SetNodeStatus set -> setStatus(state, set.status(), set.status().address());
+      case SetNodeAddress set -> setStatus(state, state.status(), set.address());
       case SetManagerStatus set ->
-          change(
+          acceptIfChanged(
               set.managerStatus(),
               state.managerStatus(),
               new ManagerStatusChanged(set.managerStatus()));
       case UpdateNode update ->
           update.expectedRevision() == state.revision()
-              ? Decision.accept(new NodeUpdated(DrainDeadline.withoutSpent(update.spec())))
+              ? Decision.accept(new NodeUpdated(DrainDeadline.withoutStaleDeadline(update.spec())))
               : Decision.refuse(new OutOfSequence());
       case ReportRepairs report -> Decision.accept(new NetworksRepaired(report.repairs()));
       case SetNodeConditions set ->
-          change(
+          acceptIfChanged(
               set.conditions(),
               state.conditions().stream().map(each -> each.withSince(null)).toList(),
               new NodeConditionsChanged(set.conditions()));
@@ -78,17 +78,17 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
     };
   }
 
-  private static Decision<NodeEvent> status(
+  private static Decision<NodeEvent> setStatus(
       Node node, NodeStatus status, @Nullable String address) {
     NodeStatus next =
         new NodeStatus(
             status.state(), status.message(), address == null ? node.status().address() : address);
-    return change(next, node.status(), new NodeStatusChanged(next));
+    return acceptIfChanged(next, node.status(), new NodeStatusChanged(next));
   }
 
-  private static Decision<NodeEvent> change(
-      @Nullable Object wanted, @Nullable Object present, NodeEvent event) {
-    return Objects.equals(wanted, present) ? Decision.nothing() : Decision.accept(event);
+  private static Decision<NodeEvent> acceptIfChanged(
+      @Nullable Object desired, @Nullable Object current, NodeEvent event) {
+    return Objects.equals(desired, current) ? Decision.noChange() : Decision.accept(event);
   }
 
   private Decision<NodeEvent> remove(Node state, boolean force) {
@@ -104,22 +104,22 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
   @Override
   public Node apply(@Nullable Node state, NodeEvent event, Meta meta) {
     if (state == null) {
-      return joined(event, meta);
+      return initialState(event, meta);
     }
     Instant now = meta.time();
     return switch (event) {
       case NodeJoined again -> state;
-      case NodeDescribed e -> state.describedAs(e.description(), now);
-      case NodeStatusChanged e -> state.seenAs(e.status(), now);
-      case ManagerStatusChanged e -> state.managing(e.managerStatus(), now);
-      case NodeUpdated e -> state.specifiedAs(e.spec(), now);
+      case NodeDescribed e -> state.withDescription(e.description(), now);
+      case NodeStatusChanged e -> state.withStatus(e.status(), now);
+      case ManagerStatusChanged e -> state.withManagerStatus(e.managerStatus(), now);
+      case NodeUpdated e -> state.withSpec(e.spec(), now);
       case NetworksRepaired e -> state;
       case NodeConditionsChanged e -> state.withConditions(e.conditions(), now);
-      case NodeRemoved e -> state.gone(now);
+      case NodeRemoved e -> state.markRemoved(now);
     };
   }
 
-  private Node joined(NodeEvent event, Meta meta) {
+  private Node initialState(NodeEvent event, Meta meta) {
     if (!(event instanceof NodeJoined joined)) {
       throw new IllegalStateException("node " + id + ": starts with " + event);
     }

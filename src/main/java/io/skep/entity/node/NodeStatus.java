@@ -21,7 +21,7 @@ public record NodeStatus(
   public static final String SILENT = "it does not answer; its tasks are kept until it is down";
 
   /** The end of the message for a node in state unknown of which only the daemon is down. */
-  public static final String KEPT = "its tasks run on until it is back";
+  public static final String TASKS_KEPT_SUFFIX = "its tasks run on until it is back";
 
   /** The message for a node that is down because it has left. */
   public static final String LEFT = "node left the swarm";

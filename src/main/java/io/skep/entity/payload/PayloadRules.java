@@ -38,49 +38,49 @@ public record PayloadRules<E>(
           : Decision.refuse(new NotFound(kind, id));
     }
     return switch (command) {
-      case CreatePayload create -> again(state, create);
+      case CreatePayload create -> repeatCreate(state, create);
       case UpdatePayload update -> update(state, update);
-      case RemovePayload remove -> state.removed() ? Decision.nothing() : Decision.accept(removed);
+      case RemovePayload remove -> state.removed() ? Decision.noChange() : Decision.accept(removed);
     };
   }
 
-  private Decision<E> again(SealedPayload state, CreatePayload command) {
+  private Decision<E> repeatCreate(SealedPayload state, CreatePayload command) {
     boolean same =
         !state.removed()
             && state.spec().equals(command.spec())
             && state.sealed().equals(command.sealed());
-    return same ? Decision.nothing() : Decision.refuse(new NameTaken(kind, state.name()));
+    return same ? Decision.noChange() : Decision.refuse(new NameTaken(kind, state.name()));
   }
 
   private Decision<E> update(SealedPayload state, UpdatePayload command) {
     if (state.removed()) {
       return Decision.refuse(new NotFound(kind, id));
     }
-    PayloadSpec wanted = state.spec().labelled(command.spec().labels());
-    if (!wanted.equals(command.spec())) {
+    PayloadSpec relabelled = state.spec().withLabels(command.spec().labels());
+    if (!relabelled.equals(command.spec())) {
       return Decision.refuse(new OnlyLabels());
     }
     return command.expectedRevision() == state.revision()
-        ? Decision.accept(updated.apply(wanted))
+        ? Decision.accept(updated.apply(relabelled))
         : Decision.refuse(new OutOfSequence());
   }
 
   /** Has no effect if the object exists. */
-  public static SealedPayload begin(
+  public static SealedPayload applyCreated(
       @Nullable SealedPayload state, PayloadSpec spec, SealedBytes sealed, Meta meta) {
     return state == null
         ? new SealedPayload(spec, sealed, 1, meta.time(), meta.time(), false)
         : state;
   }
 
-  public SealedPayload label(@Nullable SealedPayload state, PayloadSpec spec, Meta meta) {
-    SealedPayload before = begun(state);
+  public SealedPayload applyUpdated(@Nullable SealedPayload state, PayloadSpec spec, Meta meta) {
+    SealedPayload before = requireCreated(state);
     return new SealedPayload(
         spec, before.sealed(), before.revision() + 1, before.createdAt(), meta.time(), false);
   }
 
-  public SealedPayload end(@Nullable SealedPayload state, Meta meta) {
-    SealedPayload before = begun(state);
+  public SealedPayload applyRemoved(@Nullable SealedPayload state, Meta meta) {
+    SealedPayload before = requireCreated(state);
     return new SealedPayload(
         before.spec(), before.sealed(), before.revision(), before.createdAt(), meta.time(), true);
   }
@@ -90,7 +90,7 @@ public record PayloadRules<E>(
    *
    * @throws IllegalStateException if the object was never created
    */
-  private SealedPayload begun(@Nullable SealedPayload state) {
+  private SealedPayload requireCreated(@Nullable SealedPayload state) {
     if (state == null) {
       throw new IllegalStateException(kind + " " + id + ": does not start with its creation");
     }

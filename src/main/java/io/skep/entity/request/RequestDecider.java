@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestDecider implements Decider<RequestCommand, RequestEvent, RequestState> {
   @Override
-  public Decision<RequestEvent> decide(@Nullable RequestState known, RequestCommand command) {
-    Request state = known instanceof Request keyed ? keyed : null;
+  public Decision<RequestEvent> decide(@Nullable RequestState current, RequestCommand command) {
+    Request state = current instanceof Request keyed ? keyed : null;
     return switch (command) {
       case RequestServed served ->
-          keys(known).has(key(served)) ? Decision.nothing() : Decision.accept(served);
+          recentKeys(current).contains(deduplicationKey(served))
+              ? Decision.noChange()
+              : Decision.accept(served);
       case BeginRequest begin ->
           state == null || state.begunAt().isBefore(begin.forgetBefore())
               ? Decision.accept(new RequestBegun(begin.digest()))
@@ -33,16 +35,17 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
         }
         yield state.answer() == null
             ? Decision.accept(new RequestAnswered(answered.answer()))
-            : Decision.nothing();
+            : Decision.noChange();
       }
     };
   }
 
   @Override
-  public RequestState apply(@Nullable RequestState known, RequestEvent event, Meta meta) {
-    Request state = known instanceof Request keyed ? keyed : null;
+  public RequestState apply(@Nullable RequestState current, RequestEvent event, Meta meta) {
+    Request state = current instanceof Request keyed ? keyed : null;
     return switch (event) {
-      case RequestServed served -> new RequestState.Served(keys(known).and(key(served)));
+      case RequestServed served ->
+          new RequestState.Served(recentKeys(current).with(deduplicationKey(served)));
       case RequestBegun begun -> new Request(begun.digest(), meta.time(), null);
       // The state is null if the key has expired and RequestBegun was archived.
       case RequestAnswered answered ->
@@ -52,11 +55,11 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
     };
   }
 
-  private static RecentKeys keys(@Nullable RequestState state) {
+  private static RecentKeys recentKeys(@Nullable RequestState state) {
     return state instanceof RequestState.Served(RecentKeys keys) ? keys : RecentKeys.NONE;
   }
 
-  private static String key(RequestServed served) {
+  private static String deduplicationKey(RequestServed served) {
     return served.node() + " " + served.at() + " " + served.action();
   }
 }

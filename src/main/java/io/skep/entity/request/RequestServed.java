@@ -46,19 +46,19 @@ public record RequestServed(
     return "task-" + task;
   }
 
-  public boolean isOfService(String wanted) {
-    return !service.isEmpty() && (service.equals(wanted) || serviceName.equals(wanted));
+  public boolean isOfService(String nameOrId) {
+    return !service.isEmpty() && (service.equals(nameOrId) || serviceName.equals(nameOrId));
   }
 
   /** Whether the request targeted the object with this name or id, or used it, as in a mount. */
-  public boolean concerns(String wanted) {
-    return !wanted.isEmpty()
-        && (name.equals(wanted)
-            || isOfService(wanted)
-            || PinnedImage.isTagOf(name, wanted)
-            || (!task.isEmpty() && name.startsWith(wanted + "."))
-            || (wanted.length() >= 7 && (id.startsWith(wanted) || task.startsWith(wanted)))
+  public boolean concerns(String nameOrId) {
+    return !nameOrId.isEmpty()
+        && (name.equals(nameOrId)
+            || isOfService(nameOrId)
+            || PinnedImage.isTagOf(name, nameOrId)
+            || (!task.isEmpty() && name.startsWith(nameOrId + "."))
+            || (nameOrId.length() >= 7 && (id.startsWith(nameOrId) || task.startsWith(nameOrId)))
             || Stream.of("volume ", "image ", "container ", "name ", "removed ")
-                .anyMatch(word -> details.contains(word + wanted)));
+                .anyMatch(prefix -> details.contains(prefix + nameOrId)));
   }
 }

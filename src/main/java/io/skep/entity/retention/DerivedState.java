@@ -96,7 +96,7 @@ public record DerivedState(
   }
 
   /** Estimates the serialized size, in units of one number (about ten bytes). */
-  public long size() {
+  public long estimatedSize() {
     return restarts.stream().mapToLong(each -> each.times().size() + 5L).sum()
         + networks.stream()
             .flatMap(network -> network.subnets().stream())

@@ -6,7 +6,7 @@ public sealed interface HistoryEvent permits HistoryRemoved, StateRecorded, Hist
   long index();
 
   /** Returns the id of the entity that stores this event; each archive file has its own. */
-  default String entity() {
+  default String entityId() {
     return this instanceof HistoryRemoved ? HistoryRemoved.ID : Long.toString(index());
   }
 }

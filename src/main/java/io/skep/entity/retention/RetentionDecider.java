@@ -13,7 +13,7 @@ public final class RetentionDecider implements Decider<HistoryEvent, HistoryEven
   @Override
   public Decision<HistoryEvent> decide(@Nullable HistoryEvent state, HistoryEvent command) {
     return state instanceof HistoryRemoved && command.index() <= state.index()
-        ? Decision.nothing()
+        ? Decision.noChange()
         : Decision.accept(command);
   }
 

@@ -28,9 +28,10 @@ public record SecretDecider(String id)
   @Override
   public SealedPayload apply(@Nullable SealedPayload state, SecretEvent event, Meta meta) {
     return switch (event) {
-      case SecretCreated first -> PayloadRules.begin(state, first.spec(), first.payload(), meta);
-      case SecretUpdated labelled -> rules().label(state, labelled.spec(), meta);
-      case SecretRemoved gone -> rules().end(state, meta);
+      case SecretCreated created ->
+          PayloadRules.applyCreated(state, created.spec(), created.payload(), meta);
+      case SecretUpdated updated -> rules().applyUpdated(state, updated.spec(), meta);
+      case SecretRemoved removed -> rules().applyRemoved(state, meta);
     };
   }
 }

@@ -22,40 +22,42 @@ import org.jspecify.annotations.Nullable;
  * autoscaled replicas and the tracked image digest. Without automation, the spec is used as is.
  */
 public final class AutomatedSpecs {
-  private static final Placement ANYWHERE = new Placement(null, null, 0, null);
+  private static final Placement EMPTY_PLACEMENT = new Placement(null, null, 0, null);
 
   private AutomatedSpecs() {}
 
   /** Whether the spec enables a schedule, autoscaling or image tracking. */
   public static boolean isAutomated(ServiceSpec spec) {
-    return Schedule.isAsked(spec) || Autoscaling.isAsked(spec) || ImageTracking.isAsked(spec);
+    return Schedule.isRequested(spec)
+        || Autoscaling.isRequested(spec)
+        || ImageTracking.isRequested(spec);
   }
 
   /** Whether the service is autoscaled both now and with the next spec. */
   public static boolean staysAutoscaled(Service service, ServiceSpec next) {
-    return Autoscaling.isAsked(service.spec()) && Autoscaling.of(next).isPresent();
+    return Autoscaling.isRequested(service.spec()) && Autoscaling.of(next).isPresent();
   }
 
   /**
    * Whether the update is a deploy to an unpaused service that has the rebalance label, which Skep
    * sets itself and a stack file therefore does not contain.
    */
-  static boolean meetsRebalance(Service service, UpdateService update) {
+  static boolean isDeployAfterRebalance(Service service, UpdateService update) {
     return update.source() == Source.DECLARED
         && !service.hasPaused()
         && service.spec().label(RebalanceLabel.LABEL).isPresent();
   }
 
   /** Returns the spec with its replicas clamped to its autoscaling bounds. */
-  public static ServiceSpec bounded(ServiceSpec spec) {
+  public static ServiceSpec clampReplicas(ServiceSpec spec) {
     return withReplicas(spec, spec.replicas().orElse(1L));
   }
 
   /** Returns the earlier spec as a rollback applies it: autoscaled replicas carry over. */
-  public static ServiceSpec restored(Service service, ServiceSpec earlier) {
-    return Autoscaling.isAsked(service.spec())
+  public static ServiceSpec forRollback(Service service, ServiceSpec earlier) {
+    return Autoscaling.isRequested(service.spec())
         ? withReplicas(earlier, service.spec().replicas().orElse(1L))
-        : bounded(earlier);
+        : clampReplicas(earlier);
   }
 
   /**
@@ -67,29 +69,30 @@ public final class AutomatedSpecs {
     if (service.automation().rebalanced()) {
       return withoutRebalance(service.spec());
     }
-    return previous == null ? null : restored(service, previous);
+    return previous == null ? null : forRollback(service, previous);
   }
 
   /** Returns the spec that an update results in; the current one if it changes nothing. */
   public static ServiceSpec updated(Service service, UpdateService update) {
-    return RestartLabel.inUpdate(service.spec(), merged(service, update));
+    return RestartLabel.dropIfOutdated(service.spec(), merged(service, update));
   }
 
   private static ServiceSpec merged(Service service, UpdateService update) {
-    ServiceSpec now = service.spec();
-    if (!isAutomated(update.spec()) && !meetsRebalance(service, update)) {
+    ServiceSpec current = service.spec();
+    if (!isAutomated(update.spec()) && !isDeployAfterRebalance(service, update)) {
       return update.spec();
     }
-    Long asked = askedReplicas(service, update);
-    long replicas = asked == null ? now.replicas().orElse(1L) : asked;
+    Long requested = requestedReplicas(service, update);
+    long replicas = requested == null ? current.replicas().orElse(1L) : requested;
     ServiceSpec next = withReplicas(update.spec(), replicas);
-    boolean deploys = update.source() == Source.DECLARED;
-    boolean unresolved = next.image().equals(now.image().replaceFirst("@.*", ""));
-    ServiceSpec pinned = unresolved && !next.image().isEmpty() ? next.withImage(now.image()) : next;
-    if (deploys && comparable(pinned).equals(comparable(withReplicas(now, replicas)))) {
-      return withReplicas(now, replicas);
+    boolean isDeploy = update.source() == Source.DECLARED;
+    boolean sameImageWithoutDigest = next.image().equals(current.image().replaceFirst("@.*", ""));
+    ServiceSpec pinned =
+        sameImageWithoutDigest && !next.image().isEmpty() ? next.withImage(current.image()) : next;
+    if (isDeploy && normalize(pinned).equals(normalize(withReplicas(current, replicas)))) {
+      return withReplicas(current, replicas);
     }
-    return ImageTracking.isAsked(next) ? pinned : next;
+    return ImageTracking.isRequested(next) ? pinned : next;
   }
 
   /**
@@ -97,14 +100,14 @@ public final class AutomatedSpecs {
    * number that the client merely repeats, from its last deploy or from the spec that it read, is
    * no request.
    */
-  public static @Nullable Long askedReplicas(Service service, UpdateService update) {
-    Long named = named(update.spec());
+  public static @Nullable Long requestedReplicas(Service service, UpdateService update) {
+    Long explicit = explicitReplicas(update.spec());
     Long repeated =
         switch (update.source()) {
           case DECLARED -> service.automation().declaredReplicas();
           case EDITED -> replicasAt(service, update.expectedRevision());
         };
-    return named == null || named.equals(repeated) ? null : named;
+    return explicit == null || explicit.equals(repeated) ? null : explicit;
   }
 
   /**
@@ -119,29 +122,31 @@ public final class AutomatedSpecs {
   }
 
   /** Returns the user-declared replicas to store with an update; null without autoscaling. */
-  static @Nullable Replicated declared(Service service, UpdateService update) {
-    if (!Autoscaling.isAsked(update.spec())) {
+  static @Nullable Replicated declaredReplicas(Service service, UpdateService update) {
+    if (!Autoscaling.isRequested(update.spec())) {
       return null;
     }
-    boolean keeps =
+    boolean keepsDeclared =
         update.source() == Source.EDITED
-            && Autoscaling.isAsked(service.spec())
-            && askedReplicas(service, update) == null;
-    return new Replicated(keeps ? service.automation().declaredReplicas() : named(update.spec()));
+            && Autoscaling.isRequested(service.spec())
+            && requestedReplicas(service, update) == null;
+    return new Replicated(
+        keepsDeclared ? service.automation().declaredReplicas() : explicitReplicas(update.spec()));
   }
 
   /** Whether the specs differ at most in the replicas of an autoscaled service. */
-  static boolean isScaled(ServiceSpec now, ServiceSpec next) {
-    return Autoscaling.isAsked(now) && now.withMode(next.mode()).equals(next);
+  static boolean differsOnlyInReplicas(ServiceSpec current, ServiceSpec next) {
+    return Autoscaling.isRequested(current) && current.withMode(next.mode()).equals(next);
   }
 
   /** Whether the specs of a scheduled job differ at most in the {@code --force} counter. */
-  static boolean isForced(ServiceSpec now, ServiceSpec next) {
-    return Schedule.isAsked(now) && unforced(now).equals(unforced(next));
+  static boolean differsOnlyInForce(ServiceSpec current, ServiceSpec next) {
+    return Schedule.isRequested(current)
+        && withoutForceCounter(current).equals(withoutForceCounter(next));
   }
 
   /** Returns the replicas that the spec states explicitly; null if it states none. */
-  public static @Nullable Long named(ServiceSpec spec) {
+  public static @Nullable Long explicitReplicas(ServiceSpec spec) {
     ServiceMode mode = spec.mode();
     Replicated replicated = mode == null ? null : mode.replicated();
     return replicated == null ? null : replicated.replicas();
@@ -156,8 +161,8 @@ public final class AutomatedSpecs {
 
   private static ServiceSpec withReplicas(ServiceSpec spec, long replicas) {
     return Autoscaling.of(spec)
-        .map(bounds -> new Replicated(bounds.within(replicas)))
-        .map(within -> spec.withMode(new ServiceMode(within, null, null, null)))
+        .map(bounds -> new Replicated(bounds.clamp(replicas)))
+        .map(clamped -> spec.withMode(new ServiceMode(clamped, null, null, null)))
         .orElse(spec);
   }
 
@@ -165,11 +170,12 @@ public final class AutomatedSpecs {
    * Returns the spec without the fields that no stack file contains: the rebalance label, and the
    * image's platforms, which the Docker CLI adds only when it queries the registry.
    */
-  static ServiceSpec comparable(ServiceSpec spec) {
+  static ServiceSpec normalize(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
-    Placement was = task == null || task.placement() == null ? ANYWHERE : task.placement();
+    Placement original =
+        task == null || task.placement() == null ? EMPTY_PLACEMENT : task.placement();
     Placement placement =
-        new Placement(was.constraints(), was.preferences(), was.maxReplicas(), null);
+        new Placement(original.constraints(), original.preferences(), original.maxReplicas(), null);
     return withoutRebalance(spec)
         .withTaskTemplate(task == null ? null : task.withPlacement(placement));
   }
@@ -188,7 +194,7 @@ public final class AutomatedSpecs {
         spec.endpointSpec());
   }
 
-  private static ServiceSpec unforced(ServiceSpec spec) {
+  private static ServiceSpec withoutForceCounter(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     return task == null
         ? spec

@@ -41,11 +41,11 @@ public record Automatic(
   }
 
   /** Whether a client's update based on this older revision does not conflict with this one. */
-  public boolean spares(long seen) {
-    return seen < revision
+  public boolean allowsUpdateFrom(long clientRevision) {
+    return clientRevision < revision
         && switch (kind) {
-          case RUN -> seen >= since - 1;
-          case SCALING -> seen == revision - 1;
+          case RUN -> clientRevision >= since - 1;
+          case SCALING -> clientRevision == revision - 1;
           case IMAGE, REBALANCE -> false;
         };
   }

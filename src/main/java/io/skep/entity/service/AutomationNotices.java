@@ -17,49 +17,55 @@ import org.jspecify.annotations.Nullable;
 public final class AutomationNotices {
   private AutomationNotices() {}
 
-  public static List<String> of(ServiceSpec spec) {
-    return outOfBounds(spec, AutomatedSpecs.named(spec)).stream().toList();
+  public static List<String> forCreate(ServiceSpec spec) {
+    return outOfBoundsNotice(spec, AutomatedSpecs.explicitReplicas(spec)).stream().toList();
   }
 
-  public static List<String> of(Service service, UpdateService update) {
+  public static List<String> forUpdate(Service service, UpdateService update) {
     ServiceSpec next = AutomatedSpecs.updated(service, update);
-    Long asked = AutomatedSpecs.askedReplicas(service, update);
+    Long requested = AutomatedSpecs.requestedReplicas(service, update);
     return Stream.of(
-            outOfBounds(next, asked),
-            asked == null && update.source() == Source.DECLARED
-                ? kept(next, AutomatedSpecs.named(update.spec()))
+            outOfBoundsNotice(next, requested),
+            requested == null && update.source() == Source.DECLARED
+                ? replicasKeptNotice(next, AutomatedSpecs.explicitReplicas(update.spec()))
                 : Optional.<String>empty(),
-            next.equals(service.spec()) ? unchanged(service, update) : Optional.<String>empty())
+            next.equals(service.spec())
+                ? unchangedNotice(service, update)
+                : Optional.<String>empty())
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private static Optional<String> outOfBounds(ServiceSpec spec, @Nullable Long asked) {
-    return asked == null
+  private static Optional<String> outOfBoundsNotice(ServiceSpec spec, @Nullable Long requested) {
+    return requested == null
         ? Optional.empty()
         : Autoscaling.of(spec)
-            .filter(bounds -> bounds.within(asked) != asked)
+            .filter(bounds -> bounds.clamp(requested) != requested)
             .map(
                 bounds ->
                     "service %s is autoscaled from %s to %s replicas, so it gets %s instead of %s"
                         .formatted(
-                            spec.name(), bounds.min(), bounds.max(), bounds.within(asked), asked));
+                            spec.name(),
+                            bounds.min(),
+                            bounds.max(),
+                            bounds.clamp(requested),
+                            requested));
   }
 
-  private static Optional<String> kept(ServiceSpec next, @Nullable Long named) {
+  private static Optional<String> replicasKeptNotice(ServiceSpec next, @Nullable Long explicit) {
     long replicas = next.replicas().orElse(1L);
-    boolean surprises = named == null ? replicas == 0 : named != replicas;
-    return Autoscaling.isAsked(next) && surprises
+    boolean unexpected = explicit == null ? replicas == 0 : explicit != replicas;
+    return Autoscaling.isRequested(next) && unexpected
         ? Optional.of(
             "service %s is autoscaled and keeps its %s replicas; 'docker service scale' sets others"
                 .formatted(next.name(), replicas))
         : Optional.empty();
   }
 
-  private static Optional<String> unchanged(Service service, UpdateService update) {
+  private static Optional<String> unchangedNotice(Service service, UpdateService update) {
     if (update.source() == Source.EDITED) {
       return Optional.of(service.name())
-          .filter(name -> Schedule.isAsked(service.spec()))
+          .filter(name -> Schedule.isRequested(service.spec()))
           .map("job %s is unchanged; 'docker service update --force' runs it now"::formatted);
     }
     return Optional.of(service.name())

@@ -41,7 +41,7 @@ public record AutomationState(
   public static final AutomationState NONE =
       new AutomationState(null, null, null, false, List.of(), List.of(), 0);
 
-  private static final int MOST_DIGESTS = 16;
+  private static final int MAX_DIGESTS = 16;
 
   public AutomationState {
     rolledBackDigests = List.copyOf(rolledBackDigests);
@@ -51,7 +51,8 @@ public record AutomationState(
   /** Parses the schedule of one of this service's specs, by the rules it was written under. */
   public Optional<Schedule> schedule(ServiceSpec spec) {
     return Schedule.of(spec)
-        .map(read -> olderSchedules.contains(read.text()) ? read.byOlderRule() : read);
+        .map(
+            parsed -> olderSchedules.contains(parsed.text()) ? parsed.withLegacyDayRule() : parsed);
   }
 
   AutomationState withOlderSchedule(Schedule schedule) {
@@ -68,8 +69,8 @@ public record AutomationState(
   }
 
   /** Records the revision if it starts a stopped service. */
-  AutomationState noteStart(ServiceSpec before, ServiceSpec after, long revision) {
-    return StoppedLabel.isOn(before) && !StoppedLabel.isOn(after)
+  AutomationState recordStart(ServiceSpec before, ServiceSpec after, long revision) {
+    return StoppedLabel.isStopped(before) && !StoppedLabel.isStopped(after)
         ? new AutomationState(
             automatic,
             servedUntil,
@@ -86,8 +87,8 @@ public record AutomationState(
     Replicated declared = event.declared();
     return new AutomationState(
         null,
-        NONE.served(spec, meta),
-        ifScaled(spec, declared == null ? spec.replicas().orElse(null) : declared.replicas()),
+        NONE.nextServedUntil(spec, meta),
+        ifAutoscaled(spec, declared == null ? spec.replicas().orElse(null) : declared.replicas()),
         false,
         List.of(),
         List.of(),
@@ -99,8 +100,8 @@ public record AutomationState(
     Instant due = mark == null ? null : mark.due();
     return new AutomationState(
         mark,
-        due == null ? served(event.spec(), meta) : later(due, meta.time()),
-        ifScaled(event.spec(), declared(before, event, meta)),
+        due == null ? nextServedUntil(event.spec(), meta) : later(due, meta.time()),
+        ifAutoscaled(event.spec(), nextDeclaredReplicas(before, event, meta)),
         !event.changesApplication()
             && (rebalanced || (mark != null && mark.kind() == Automatic.Kind.REBALANCE)),
         rolledBackDigests,
@@ -109,25 +110,29 @@ public record AutomationState(
   }
 
   AutomationState after(ServiceSpec before, ServiceRolledBack event, Meta meta) {
-    String left = digest(before);
-    String restored = digest(event.spec());
+    String rolledBackDigest = digest(before);
+    String restoredDigest = digest(event.spec());
     List<String> digests =
-        Stream.concat(rolledBackDigests.stream().filter(it -> !it.equals(left)), Stream.of(left))
-            .filter(it -> !it.isEmpty() && !it.equals(restored))
+        Stream.concat(
+                rolledBackDigests.stream().filter(it -> !it.equals(rolledBackDigest)),
+                Stream.of(rolledBackDigest))
+            .filter(it -> !it.isEmpty() && !it.equals(restoredDigest))
             .toList();
     return new AutomationState(
         null,
-        served(event.spec(), meta),
-        ifScaled(
+        nextServedUntil(event.spec(), meta),
+        ifAutoscaled(
             event.spec(),
-            Autoscaling.isAsked(before) ? declaredReplicas : event.spec().replicas().orElse(null)),
+            Autoscaling.isRequested(before)
+                ? declaredReplicas
+                : event.spec().replicas().orElse(null)),
         false,
-        digests.subList(Math.max(0, digests.size() - MOST_DIGESTS), digests.size()),
+        digests.subList(Math.max(0, digests.size() - MAX_DIGESTS), digests.size()),
         olderSchedules,
         startedRevision);
   }
 
-  AutomationState declaring(@Nullable Replicated declared) {
+  AutomationState withDeclared(@Nullable Replicated declared) {
     return declared == null
         ? this
         : new AutomationState(
@@ -144,11 +149,11 @@ public record AutomationState(
    * Returns the next {@code servedUntil}. Each revision of a scheduled job is a run, which also
    * covers all runs that were due by then.
    */
-  private @Nullable Instant served(ServiceSpec spec, Meta meta) {
-    if (!Schedule.isAsked(spec)) {
+  private @Nullable Instant nextServedUntil(ServiceSpec spec, Meta meta) {
+    if (!Schedule.isRequested(spec)) {
       return null;
     }
-    return servedUntil == null || Schedule.isCorrection(servedUntil, meta.time())
+    return servedUntil == null || Schedule.isClockCorrection(servedUntil, meta.time())
         ? meta.time()
         : later(servedUntil, meta.time());
   }
@@ -157,21 +162,21 @@ public record AutomationState(
    * Returns the declared replicas after an update. Events of earlier releases do not record them,
    * so for those events a replica count that a user changed counts as declared.
    */
-  private @Nullable Long declared(ServiceSpec before, ServiceUpdated event, Meta meta) {
+  private @Nullable Long nextDeclaredReplicas(ServiceSpec before, ServiceUpdated event, Meta meta) {
     Replicated declared = event.declared();
     if (declared != null) {
       return declared.replicas();
     }
-    boolean keeps =
+    boolean keepsDeclared =
         event.automatic() != null
             || meta.principal().kind().equals("system")
-            || (Autoscaling.isAsked(before)
+            || (Autoscaling.isRequested(before)
                 && Objects.equals(before.replicas(), event.spec().replicas()));
-    return keeps ? declaredReplicas : event.spec().replicas().orElse(null);
+    return keepsDeclared ? declaredReplicas : event.spec().replicas().orElse(null);
   }
 
-  private static @Nullable Long ifScaled(ServiceSpec spec, @Nullable Long replicas) {
-    return Autoscaling.isAsked(spec) ? replicas : null;
+  private static @Nullable Long ifAutoscaled(ServiceSpec spec, @Nullable Long replicas) {
+    return Autoscaling.isRequested(spec) ? replicas : null;
   }
 
   private static Instant later(Instant one, Instant other) {

@@ -20,20 +20,23 @@ public final class CanaryNotices {
     if (!service.awaitsPromotion()) {
       return List.of();
     }
-    String waits =
+    String notice =
         "service %s runs canaries first: its old tasks stay until 'skep promote %s'%s"
             .formatted(
                 service.name(),
                 service.name(),
-                spec.label(CanaryPolicy.PROMOTE_AFTER)
+                spec.label(CanaryPolicy.PROMOTE_AFTER_LABEL)
                     .map(time -> ", or until the canaries have been healthy for " + time)
                     .orElse(""));
     return Stream.concat(
-            Stream.of(waits), room(spec).map(what -> "each canary needs a node " + what).stream())
+            Stream.of(notice),
+            nodeRequirement(spec)
+                .map(requirement -> "each canary needs a node " + requirement)
+                .stream())
         .toList();
   }
 
-  private static Optional<String> room(ServiceSpec spec) {
+  private static Optional<String> nodeRequirement(ServiceSpec spec) {
     return Optional.ofNullable(spec.endpointSpec())
         .map(EndpointSpec::ports)
         .orElse(List.of())
@@ -46,7 +49,7 @@ public final class CanaryNotices {
                 Optional.ofNullable(spec.taskTemplate())
                     .map(TaskSpec::placement)
                     .map(Placement::maxReplicas)
-                    .filter(most -> most > 0)
-                    .map(most -> "below the limit of replicas per node, " + most));
+                    .filter(max -> max > 0)
+                    .map(max -> "below the limit of replicas per node, " + max));
   }
 }

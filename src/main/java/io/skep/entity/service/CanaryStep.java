@@ -28,10 +28,10 @@ public enum CanaryStep {
   public static @Nullable CanaryStep of(Service service, ServiceSpec next) {
     boolean needed =
         CanaryPolicy.of(next).isPresent()
-            && !StoppedLabel.isOn(next)
+            && !StoppedLabel.isStopped(next)
             && !sameTasks(service.stable().spec(), next);
     if (!service.awaitsPromotion()) {
-      boolean isRelease = needed && !RestartLabel.isOnlyChange(service.spec(), next);
+      boolean isRelease = needed && !RestartLabel.isPureRestart(service.spec(), next);
       return isRelease && hasTasks(service.spec()) && hasTasks(next) ? START : null;
     }
     if (!needed) {
@@ -41,16 +41,17 @@ public enum CanaryStep {
   }
 
   private static boolean hasTasks(ServiceSpec spec) {
-    return spec.replicas().orElse(1L) > 0 && !StoppedLabel.isOn(spec);
+    return spec.replicas().orElse(1L) > 0 && !StoppedLabel.isStopped(spec);
   }
 
   private static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
     return Objects.equals(
-            AutomatedSpecs.comparable(one).taskTemplate(),
-            AutomatedSpecs.comparable(other).taskTemplate())
+            AutomatedSpecs.normalize(one).taskTemplate(),
+            AutomatedSpecs.normalize(other).taskTemplate())
         && ports(one).equals(ports(other))
         && SocketLabels.of(one).equals(SocketLabels.of(other))
-        && PublishLabels.of(one.labels()).bindsLike(PublishLabels.of(other.labels()), ports(one));
+        && PublishLabels.of(one.labels())
+            .hasSameBindings(PublishLabels.of(other.labels()), ports(one));
   }
 
   private static List<PortConfig> ports(ServiceSpec spec) {

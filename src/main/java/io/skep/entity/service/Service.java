@@ -86,7 +86,7 @@ public record Service(
       return this;
     }
     return new Service(
-        AutomatedSpecs.restored(this, previousSpec),
+        AutomatedSpecs.forRollback(this, previousSpec),
         null,
         canaries.stable(),
         null,
@@ -138,13 +138,14 @@ public record Service(
     if (spec.rollbackConfig() == null && isTakenBack()) {
       return spec.updateConfig(); // A rollback must not drop more requests than the update did.
     }
-    return isIn(UpdateState.ROLLBACK_STARTED) || isIn(UpdateState.ROLLBACK_PAUSED)
+    return hasUpdateState(UpdateState.ROLLBACK_STARTED)
+            || hasUpdateState(UpdateState.ROLLBACK_PAUSED)
         ? spec.rollbackConfig()
         : spec.updateConfig();
   }
 
   /** Whether the current update or rollback has the order {@code start-first}. */
-  public boolean asksToStartFirst() {
+  public boolean startsFirst() {
     UpdateConfig config = rolloutConfig();
     return config != null && UpdateOrder.START_FIRST.is(config.order());
   }
@@ -153,13 +154,13 @@ public record Service(
   public boolean hasOneWriter() {
     TaskSpec task = spec.taskTemplate();
     return task != null
-        && !LocalVolumes.of(task).isEmpty()
-        && DataPolicy.isChosenNever(spec, DataPolicy.DEFAULT)
-        && !DataPolicy.shares(spec);
+        && !LocalVolumes.writable(task).isEmpty()
+        && DataPolicy.isExplicitlyNever(spec, DataPolicy.DEFAULT)
+        && !DataPolicy.allowsSharing(spec);
   }
 
   public boolean hasPaused() {
-    return isIn(UpdateState.PAUSED) || isIn(UpdateState.ROLLBACK_PAUSED);
+    return hasUpdateState(UpdateState.PAUSED) || hasUpdateState(UpdateState.ROLLBACK_PAUSED);
   }
 
   /**
@@ -167,44 +168,44 @@ public record Service(
    * its first scheduled run, and if a deployment's rollback restored a spec that must not run
    * again: that of a job, or of a Compose service that had exited.
    */
-  public boolean rests() {
+  public boolean runsNoTasks() {
     if (isStopped() || awaitsFirstDueRun()) {
       return true;
     }
     return spec.runsToCompletion()
         ? isTakenBack()
-        : hasMessage(UpdateStatus.HAD_COMPLETED) || hasMessage(UpdateStatus.HAD_FAILED);
+        : hasUpdateMessage(UpdateStatus.HAD_COMPLETED) || hasUpdateMessage(UpdateStatus.HAD_FAILED);
   }
 
   public boolean isStopped() {
-    return StoppedLabel.isOn(spec);
+    return StoppedLabel.isStopped(spec);
   }
 
   /** Whether this is a scheduled job that was just started; starting does not trigger a run. */
   public boolean awaitsFirstDueRun() {
-    return revision == automation.startedRevision() && Schedule.isAsked(spec);
+    return revision == automation.startedRevision() && Schedule.isRequested(spec);
   }
 
   /** Whether the rollback of a stack deployment restored the current spec. */
   private boolean isTakenBack() {
-    return hasMessage(UpdateStatus.TAKEN_BACK);
+    return hasUpdateMessage(UpdateStatus.DEPLOYMENT_ROLLED_BACK);
   }
 
-  public boolean hasMessage(String message) {
+  public boolean hasUpdateMessage(String message) {
     return updateStatus != null && message.equals(updateStatus.message());
   }
 
   boolean hasRolledBack() {
-    return isIn(UpdateState.ROLLBACK_COMPLETED);
+    return hasUpdateState(UpdateState.ROLLBACK_COMPLETED);
   }
 
   /** Whether a command based on this revision would overwrite no other client's change. */
-  boolean follows(long seen) {
+  boolean acceptsRevision(long clientRevision) {
     Automatic last = automation.automatic();
-    return seen == revision || (last != null && last.spares(seen));
+    return clientRevision == revision || (last != null && last.allowsUpdateFrom(clientRevision));
   }
 
-  private boolean isIn(UpdateState state) {
+  private boolean hasUpdateState(UpdateState state) {
     return updateStatus != null && state.is(updateStatus.state());
   }
 }

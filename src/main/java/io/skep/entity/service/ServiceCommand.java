@@ -14,7 +14,8 @@ public sealed interface ServiceCommand {
    * objects.
    *
    * @param registryAuth the registry credentials for its image, null if none are needed
-   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
+   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
+   *     else null
    */
   record CreateService(ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable UpdateStatus rest)
       implements ServiceCommand {
@@ -33,7 +34,8 @@ public sealed interface ServiceCommand {
    * @param spec may omit the number of replicas if it enables autoscaling
    * @param expectedRevision the {@link Service#revision} that the client has seen
    * @param registryAuth the new registry credentials; null removes the current ones
-   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
+   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
+   *     else null
    */
   record UpdateService(
       ServiceSpec spec,

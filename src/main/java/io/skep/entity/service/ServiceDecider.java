@@ -19,7 +19,7 @@ import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated.Minor;
 import io.skep.entity.service.ServiceEvent.UpdateStatusChanged;
-import io.skep.entity.service.ServiceRejection.AlreadyInForce;
+import io.skep.entity.service.ServiceRejection.AlreadyAtRevision;
 import io.skep.entity.service.ServiceRejection.ModeChangeUnsupported;
 import io.skep.entity.service.ServiceRejection.NameTaken;
 import io.skep.entity.service.ServiceRejection.NoPreviousSpec;
@@ -49,24 +49,24 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   @Override
   public Decision<ServiceEvent> decide(@Nullable Service state, ServiceCommand command) {
     if (command instanceof Addressed(ServiceCommand inner, ServiceAddresses addresses)) {
-      return changing(decide(state, inner), event -> Stream.of(with(event, addresses)));
+      return mapEvents(decide(state, inner), event -> Stream.of(withAddresses(event, addresses)));
     }
     if (command instanceof Plain(ServiceCommand inner)) {
-      return changing(decide(state, inner), event -> plain(state, event));
+      return mapEvents(decide(state, inner), event -> toLegacyEvents(state, event));
     }
     if (command instanceof CreateService create) {
       return create(state, create);
     }
     if (state == null || state.removed()) {
       return command instanceof RemoveService && state != null
-          ? Decision.nothing()
+          ? Decision.noChange()
           : Decision.refuse(new NotFound(EntityKind.SERVICE, id));
     }
     return switch (command) {
       case Addressed addressed -> decide(state, addressed.command());
       case Plain plain -> decide(state, plain.command());
       case CreateService create -> create(state, create);
-      case ChangeAutomatically change -> change(state, change);
+      case ChangeAutomatically change -> changeAutomatically(state, change);
       case UpdateService update -> update(state, update);
       case RollBackService rollBack -> rollBack(state, rollBack);
       case RevertService revert -> revert(state, revert);
@@ -77,20 +77,20 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     };
   }
 
-  private static Decision<ServiceEvent> changing(
-      Decision<ServiceEvent> decision, Function<ServiceEvent, Stream<ServiceEvent>> change) {
+  private static Decision<ServiceEvent> mapEvents(
+      Decision<ServiceEvent> decision, Function<ServiceEvent, Stream<ServiceEvent>> mapper) {
     return decision instanceof Decision.Accepted<ServiceEvent>(var events)
-        ? new Decision.Accepted<>(events.stream().flatMap(change).toList())
+        ? new Decision.Accepted<>(events.stream().flatMap(mapper).toList())
         : decision;
   }
 
-  private static Stream<ServiceEvent> plain(@Nullable Service state, ServiceEvent event) {
+  private static Stream<ServiceEvent> toLegacyEvents(@Nullable Service state, ServiceEvent event) {
     return state != null && event instanceof ServiceUpdated updated
-        ? ServiceUpdates.plain(state, updated).stream().map(ServiceEvent.class::cast)
+        ? ServiceUpdates.toLegacyEvent(state, updated).stream().map(ServiceEvent.class::cast)
         : Stream.of(event);
   }
 
-  private static ServiceEvent with(ServiceEvent event, ServiceAddresses addresses) {
+  private static ServiceEvent withAddresses(ServiceEvent event, ServiceAddresses addresses) {
     return switch (event) {
       case ServiceCreated it ->
           new ServiceCreated(it.spec(), it.registryAuth(), addresses, it.declared(), it.rest());
@@ -120,15 +120,17 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   }
 
   private static Decision<ServiceEvent> create(@Nullable Service state, CreateService command) {
-    ServiceSpec spec = AutomatedSpecs.bounded(command.spec());
+    ServiceSpec spec = AutomatedSpecs.clampReplicas(command.spec());
     if (state == null) {
       Replicated declared =
-          Autoscaling.isAsked(spec) ? new Replicated(AutomatedSpecs.named(command.spec())) : null;
+          Autoscaling.isRequested(spec)
+              ? new Replicated(AutomatedSpecs.explicitReplicas(command.spec()))
+              : null;
       return Decision.accept(
           new ServiceCreated(spec, command.registryAuth(), null, declared, command.rest()));
     }
     return !state.removed() && state.revision() == 1 && state.spec().equals(spec)
-        ? Decision.nothing()
+        ? Decision.noChange()
         : Decision.refuse(new NameTaken(state.name()));
   }
 
@@ -140,15 +142,16 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         .equals(ServiceMode.nameOf(command.spec().mode()))) {
       return Decision.refuse(new ModeChangeUnsupported());
     }
-    if (!state.follows(command.expectedRevision())) {
+    if (!state.acceptsRevision(command.expectedRevision())) {
       return Decision.refuse(new OutOfSequence());
     }
     return ServiceUpdates.of(state, command)
         .map(Decision::<ServiceEvent>accept)
-        .orElseGet(Decision::nothing);
+        .orElseGet(Decision::noChange);
   }
 
-  private static Decision<ServiceEvent> change(Service state, ChangeAutomatically command) {
+  private static Decision<ServiceEvent> changeAutomatically(
+      Service state, ChangeAutomatically command) {
     return command.expectedRevision() == state.revision()
         ? Decision.accept(ServiceUpdates.of(state, command))
         : Decision.refuse(new OutOfSequence());
@@ -159,10 +162,10 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     if (previous == null) {
       return Decision.refuse(new NoPreviousSpec(id));
     }
-    return state.follows(command.expectedRevision())
+    return state.acceptsRevision(command.expectedRevision())
         ? Decision.accept(
             new ServiceRolledBack(
-                AutomatedSpecs.restored(state, previous),
+                AutomatedSpecs.forRollback(state, previous),
                 state.spec(),
                 command.status(),
                 command.keepsLogin() ? state.registryAuth() : state.previousRegistryAuth(),
@@ -174,14 +177,14 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     if (command.revision() < 1 || command.revision() > state.revision()) {
       return Decision.refuse(new NoSuchRevision(id, command.revision(), state.revision()));
     }
-    if (!state.follows(command.expectedRevision())) {
+    if (!state.acceptsRevision(command.expectedRevision())) {
       return Decision.refuse(new OutOfSequence());
     }
     return command.revision() == state.revision()
-        ? Decision.refuse(new AlreadyInForce(id, command.revision()))
+        ? Decision.refuse(new AlreadyAtRevision(id, command.revision()))
         : Decision.accept(
             new ServiceRolledBack(
-                AutomatedSpecs.restored(state, command.spec()),
+                AutomatedSpecs.forRollback(state, command.spec()),
                 state.spec(),
                 command.status(),
                 command.registryAuth(),
@@ -192,7 +195,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   private static Decision<ServiceEvent> fallBack(Service state, FallBackService command) {
     ServiceSpec spec = AutomatedSpecs.fallback(state);
     if (spec == null || command.revision() != state.revision()) {
-      return Decision.nothing();
+      return Decision.noChange();
     }
     return Decision.accept(
         state.automation().rebalanced()
@@ -214,8 +217,8 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     CanaryPhase phase = state.canaries();
     if (phase == null || state.hasPaused()) {
       UpdateStatus status = state.updateStatus();
-      String last = status == null ? "" : " (" + status.words() + ")";
-      return Decision.refuse(new NotPromotable(state.name(), "it has no canaries" + last));
+      String statusSuffix = status == null ? "" : " (" + status.displayMessage() + ")";
+      return Decision.refuse(new NotPromotable(state.name(), "it has no canaries" + statusSuffix));
     }
     if (command.revision() < phase.since() || command.revision() > state.revision()) {
       return Decision.refuse(
@@ -225,28 +228,28 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     }
     return state.awaitsPromotion()
         ? Decision.accept(new CanariesPromoted(phase.status(command.message())))
-        : Decision.nothing();
+        : Decision.noChange();
   }
 
   private static Decision<ServiceEvent> setStatus(Service state, SetUpdateStatus command) {
     // A promotion creates no revision, so a late status about the waiting canaries must be dropped.
-    boolean overtaken =
+    boolean stale =
         state.canaries() != null
             && !state.awaitsPromotion()
             && UpdateState.UPDATING.is(command.status().state());
-    return overtaken
+    return stale
             || command.revision() != state.revision()
             || command.status().equals(state.updateStatus())
-        ? Decision.nothing()
+        ? Decision.noChange()
         : Decision.accept(new UpdateStatusChanged(command.status()));
   }
 
   @Override
   public Service apply(@Nullable Service state, ServiceEvent event, Meta meta) {
-    return state == null ? created(event, meta) : changed(state, event, meta);
+    return state == null ? applyCreated(event, meta) : applyChange(state, event, meta);
   }
 
-  private Service created(ServiceEvent event, Meta meta) {
+  private Service applyCreated(ServiceEvent event, Meta meta) {
     if (!(event instanceof ServiceCreated created)) {
       throw new IllegalStateException("service " + id + ": starts with " + event);
     }
@@ -263,18 +266,20 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         AutomationState.of(created, meta));
   }
 
-  private static Service changed(Service before, ServiceEvent event, Meta meta) {
+  private static Service applyChange(Service before, ServiceEvent event, Meta meta) {
     return switch (event) {
       case ServiceCreated again -> before;
       case ServiceUpdated updated ->
-          updated.minor() == Minor.NOTE ? noted(before, updated) : updated(before, updated, meta);
-      case ServiceRolledBack back -> rolledBack(before, back, meta);
+          updated.minor() == Minor.NOTE
+              ? applyMetadataUpdate(before, updated)
+              : applyUpdated(before, updated, meta);
+      case ServiceRolledBack rolledBack -> applyRolledBack(before, rolledBack, meta);
       case CanariesPromoted promoted ->
           before
               .waitingCanaries()
               .map(
                   phase ->
-                      same(
+                      withSameRevision(
                           before,
                           phase.status(String.valueOf(promoted.status().message())),
                           phase.promoted(meta.time()),
@@ -282,36 +287,38 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
                           false))
               .orElse(before);
       case UpdateStatusChanged changed ->
-          same(before, changed.status(), before.canaries(), meta, false);
-      case ServiceRemoved removed -> same(before, before.updateStatus(), null, meta, true);
+          withSameRevision(before, changed.status(), before.canaries(), meta, false);
+      case ServiceRemoved removed ->
+          withSameRevision(before, before.updateStatus(), null, meta, true);
     };
   }
 
-  private static Service updated(Service before, ServiceUpdated event, Meta meta) {
+  private static Service applyUpdated(Service before, ServiceUpdated event, Meta meta) {
     Automatic automatic = event.automatic();
-    boolean waited = before.awaitsPromotion();
-    boolean changes = event.changesApplication() && !waited;
-    ServiceSpec kept = waited ? CanaryPhase.stableAfter(before, event) : before.previousSpec();
+    boolean hadWaitingCanaries = before.awaitsPromotion();
+    boolean replacesPreviousSpec = event.changesApplication() && !hadWaitingCanaries;
+    ServiceSpec retainedPreviousSpec =
+        hadWaitingCanaries ? CanaryPhase.stableAfter(before, event) : before.previousSpec();
     long revision = automatic == null ? before.revision() + 1 : automatic.revision();
     CanaryPhase canaries = CanaryPhase.after(before, event.canaries(), revision, meta.time());
     return new Service(
         event.spec(),
-        changes ? StoppedLabel.started(before.spec()) : kept,
+        replacesPreviousSpec ? StoppedLabel.started(before.spec()) : retainedPreviousSpec,
         revision,
         canaries == null ? event.rest() : canaries.status("waiting for canaries"),
         before.createdAt(),
         meta.time(),
         false,
         event.registryAuth(),
-        changes ? before.registryAuth() : before.previousRegistryAuth(),
+        replacesPreviousSpec ? before.registryAuth() : before.previousRegistryAuth(),
         before
             .automation()
             .after(before.spec(), event, meta)
-            .noteStart(before.spec(), event.spec(), revision),
+            .recordStart(before.spec(), event.spec(), revision),
         canaries);
   }
 
-  private static Service noted(Service before, ServiceUpdated event) {
+  private static Service applyMetadataUpdate(Service before, ServiceUpdated event) {
     return new Service(
         before.spec(),
         before.previousSpec(),
@@ -322,11 +329,11 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         false,
         event.registryAuth(),
         before.previousRegistryAuth(),
-        before.automation().declaring(event.declared()),
+        before.automation().withDeclared(event.declared()),
         before.canaries());
   }
 
-  private static Service rolledBack(Service before, ServiceRolledBack event, Meta meta) {
+  private static Service applyRolledBack(Service before, ServiceRolledBack event, Meta meta) {
     return new Service(
         event.spec(),
         event.previousSpec() == null ? null : StoppedLabel.started(event.previousSpec()),
@@ -340,10 +347,10 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         before
             .automation()
             .after(before.spec(), event, meta)
-            .noteStart(before.spec(), event.spec(), before.revision() + 1));
+            .recordStart(before.spec(), event.spec(), before.revision() + 1));
   }
 
-  private static Service same(
+  private static Service withSameRevision(
       Service before,
       @Nullable UpdateStatus status,
       @Nullable CanaryPhase canaries,

@@ -24,7 +24,8 @@ public sealed interface ServiceEvent {
    * @param registryAuth the registry credentials for its image, null if none are needed
    * @param declared the replicas that the user specified for an autoscaled service; null for other
    *     services, and in events of earlier releases
-   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
+   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
+   *     else null
    */
   record ServiceCreated(
       ServiceSpec spec,
@@ -52,8 +53,8 @@ public sealed interface ServiceEvent {
   }
 
   /**
-   * The spec was replaced, and the update status is cleared. If {@link #movesPrevious} holds, the
-   * old spec becomes the previous one, together with its credentials.
+   * The spec was replaced, and the update status is cleared. If {@link #replacesPreviousSpec}
+   * holds, the old spec becomes the previous one, together with its credentials.
    *
    * @param registryAuth the registry credentials for the new image, null if none are needed
    * @param automatic null for a user's update, and for all updates before storage format 3
@@ -62,7 +63,8 @@ public sealed interface ServiceEvent {
    * @param minor set if a user's update of an automated service does not change the application;
    *     null before format 3
    * @param canaries null if the update does not involve canary tasks, and before format 3
-   * @param rest the update status if the service must not run, see {@link Service#rests}; else null
+   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
+   *     else null
    */
   record ServiceUpdated(
       ServiceSpec spec,
@@ -116,7 +118,7 @@ public sealed interface ServiceEvent {
     }
 
     /** Whether the old spec becomes the rollback target; one that only canaries ran never does. */
-    public boolean movesPrevious() {
+    public boolean replacesPreviousSpec() {
       return changesApplication() && (canaries == null || canaries == CanaryStep.START);
     }
 

@@ -57,7 +57,7 @@ public sealed interface ServiceRejection extends Rejection {
   }
 
   /** The service is already at the revision that the rollback targets. */
-  record AlreadyInForce(String id, long revision) implements ServiceRejection {
+  record AlreadyAtRevision(String id, long revision) implements ServiceRejection {
     @Override
     public Code code() {
       return Code.FAILED_PRECONDITION;

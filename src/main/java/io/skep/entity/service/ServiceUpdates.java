@@ -22,27 +22,29 @@ final class ServiceUpdates {
    * automated or has canaries awaiting promotion.
    */
   static Optional<ServiceUpdated> of(Service service, UpdateService update) {
-    ServiceSpec now = service.spec();
+    ServiceSpec current = service.spec();
     ServiceSpec next = AutomatedSpecs.updated(service, update);
-    Replicated declared = AutomatedSpecs.declared(service, update);
+    Replicated declared = AutomatedSpecs.declaredReplicas(service, update);
     Minor minor = null;
     boolean automated =
-        AutomatedSpecs.isAutomated(now)
-            || AutomatedSpecs.meetsRebalance(service, update)
+        AutomatedSpecs.isAutomated(current)
+            || AutomatedSpecs.isDeployAfterRebalance(service, update)
             || service.awaitsPromotion();
-    if (automated && next.equals(now)) {
+    if (automated && next.equals(current)) {
       // An edit resumes a paused update, as in Swarm; a deploy does not, because deploys are often
       // repeated unattended. An edit also clears the status of a finished rollback, which a waiting
       // client would mistake for its own outcome.
       boolean resumes =
           update.source() == Source.EDITED && (service.hasPaused() || service.hasRolledBack());
-      if (!resumes && keepsCredentials(service, update) && !declaresAnew(service, declared)) {
+      if (!resumes
+          && keepsCredentials(service, update)
+          && !changesDeclaredReplicas(service, declared)) {
         return Optional.empty();
       }
       minor = resumes ? Minor.OPERATION : Minor.NOTE;
-    } else if (AutomatedSpecs.isScaled(now, next)
-        || AutomatedSpecs.isForced(now, next)
-        || StoppedLabel.isOnlyChange(now, next)) {
+    } else if (AutomatedSpecs.differsOnlyInReplicas(current, next)
+        || AutomatedSpecs.differsOnlyInForce(current, next)
+        || StoppedLabel.isPureStopOrStart(current, next)) {
       minor = Minor.OPERATION;
     }
     CanaryStep step = minor == Minor.NOTE ? null : CanaryStep.of(service, next);
@@ -56,16 +58,18 @@ final class ServiceUpdates {
     Kind kind = change.kind();
     long revision = service.revision() + 1;
     Automatic last = service.automation().automatic();
-    Automatic series = last != null && last.kind() == kind ? last : null;
+    Automatic previousOfSameKind = last != null && last.kind() == kind ? last : null;
     Automatic mark =
         new Automatic(
             kind,
             revision,
-            series == null ? revision : series.since(),
-            series != null && kind == Kind.RUN ? series.version() : change.version(),
+            previousOfSameKind == null ? revision : previousOfSameKind.since(),
+            previousOfSameKind != null && kind == Kind.RUN
+                ? previousOfSameKind.version()
+                : change.version(),
             change.due(),
             kind == Kind.SCALING ? service.spec().replicas().orElse(null) : null);
-    ServiceSpec next = AutomatedSpecs.bounded(change.spec());
+    ServiceSpec next = AutomatedSpecs.clampReplicas(change.spec());
     return new ServiceUpdated(
         next, service.registryAuth(), null, mark, null, null, CanaryStep.of(service, next));
   }
@@ -74,10 +78,10 @@ final class ServiceUpdates {
    * Returns the event in a form that managers of earlier releases can read. They treat every update
    * as a change of the application, so a {@link Minor#NOTE} is dropped where possible.
    */
-  static Optional<ServiceUpdated> plain(Service service, ServiceUpdated event) {
+  static Optional<ServiceUpdated> toLegacyEvent(Service service, ServiceUpdated event) {
     return event.minor() == Minor.NOTE
             && Objects.equals(event.registryAuth(), service.registryAuth())
-            && isDispensable(service, event.declared())
+            && canSkipRecording(service, event.declared())
         ? Optional.empty()
         : Optional.of(
             new ServiceUpdated(
@@ -93,13 +97,15 @@ final class ServiceUpdates {
     return Objects.equals(update.registryAuth(), service.registryAuth());
   }
 
-  private static boolean declaresAnew(Service service, @Nullable Replicated declared) {
+  private static boolean changesDeclaredReplicas(Service service, @Nullable Replicated declared) {
     return declared != null
         && !Objects.equals(declared.replicas(), service.automation().declaredReplicas());
   }
 
   /** Whether a deploy repeating these replicas keeps the autoscaled count even if unrecorded. */
-  private static boolean isDispensable(Service service, @Nullable Replicated declared) {
-    return declared == null || declared.replicas() == null || !declaresAnew(service, declared);
+  private static boolean canSkipRecording(Service service, @Nullable Replicated declared) {
+    return declared == null
+        || declared.replicas() == null
+        || !changesDeclaredReplicas(service, declared);
   }
 }

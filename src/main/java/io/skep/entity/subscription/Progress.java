@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cursor the log index up to which the subscriber has all events, except the undelivered
  * @param stopped why delivery to the webhook has stopped; null while it is active
- * @param undelivered at most {@link #MOST_UNDELIVERED}, in the order of the log
+ * @param undelivered at most {@link #MAX_UNDELIVERED}, in the order of the log
  * @param redelivering whether the undelivered events are to be sent again
  */
 public record Progress(
     long cursor, @Nullable String stopped, List<Undelivered> undelivered, boolean redelivering) {
   /** How many events may be undelivered before delivery stops. */
-  public static final int MOST_UNDELIVERED = 100;
+  public static final int MAX_UNDELIVERED = 100;
 
   public Progress {
     undelivered = List.copyOf(undelivered);

@@ -28,12 +28,13 @@ public record Subscription(
   /** Returns a rejection if there is a signing secret that can no longer be decrypted. */
   public Optional<SecretLost> lostSecret(SubscriptionId id, Decrypter keys) {
     return secret != null
-            && keys.payload(EntityKind.SUBSCRIPTION.persistenceId(id.value()), secret).isEmpty()
+            && keys.decryptPayload(EntityKind.SUBSCRIPTION.persistenceId(id.value()), secret)
+                .isEmpty()
         ? Optional.of(new SecretLost(name()))
         : Optional.empty();
   }
 
-  Subscription with(Progress next) {
+  Subscription withProgress(Progress next) {
     return new Subscription(spec, secret, next, createdAt, removed);
   }
 }

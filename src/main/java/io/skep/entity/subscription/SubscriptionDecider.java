@@ -38,18 +38,19 @@ public record SubscriptionDecider(String id)
     }
     if (state == null || state.removed()) {
       return state != null && command instanceof RemoveSubscription
-          ? Decision.nothing()
+          ? Decision.noChange()
           : Decision.refuse(new NotFound(EntityKind.SUBSCRIPTION, id));
     }
     Progress progress = state.progress();
     return switch (command) {
       case CreateSubscription again ->
           again.spec().equals(state.spec())
-              ? Decision.nothing()
+              ? Decision.noChange()
               : Decision.refuse(new NameTaken(EntityKind.SUBSCRIPTION, state.name()));
       case Acknowledge received ->
           acceptIf(received.index() > progress.cursor(), new EventsAcknowledged(received.index()));
-      case GiveUp failed -> acceptIf(failed.index() > progress.cursor(), giveUp(progress, failed));
+      case GiveUp failed ->
+          acceptIf(failed.index() > progress.cursor(), failureEvent(progress, failed));
       case StopDelivery stop ->
           acceptIf(progress.stopped() == null, new DeliveryStopped(stop.reason()));
       case Redeliver again ->
@@ -65,9 +66,9 @@ public record SubscriptionDecider(String id)
     };
   }
 
-  private static SubscriptionEvent giveUp(Progress progress, GiveUp failed) {
+  private static SubscriptionEvent failureEvent(Progress progress, GiveUp failed) {
     int count = progress.undelivered().size();
-    return count < Progress.MOST_UNDELIVERED
+    return count < Progress.MAX_UNDELIVERED
         ? new DeliveryFailed(failed.index(), failed.reason())
         : new DeliveryStopped(
             count + " events could not be delivered; the last reason: " + failed.reason());
@@ -75,24 +76,24 @@ public record SubscriptionDecider(String id)
 
   @Override
   public Subscription apply(@Nullable Subscription state, SubscriptionEvent event, Meta meta) {
-    if (event instanceof SubscriptionCreated first) {
-      Progress none = new Progress(first.after(), null, List.of(), false);
-      return new Subscription(first.spec(), first.secret(), none, meta.time(), false);
+    if (event instanceof SubscriptionCreated created) {
+      Progress initial = new Progress(created.after(), null, List.of(), false);
+      return new Subscription(created.spec(), created.secret(), initial, meta.time(), false);
     }
     if (state == null) {
       throw new IllegalStateException("subscription " + id + ": does not start with its creation");
     }
     return event instanceof SubscriptionRemoved
         ? new Subscription(state.spec(), state.secret(), state.progress(), state.createdAt(), true)
-        : state.with(after(state.progress(), event, meta));
+        : state.withProgress(nextProgress(state.progress(), event, meta));
   }
 
-  private static Progress after(Progress before, SubscriptionEvent event, Meta meta) {
+  private static Progress nextProgress(Progress before, SubscriptionEvent event, Meta meta) {
     long cursor = before.cursor();
     String stopped = before.stopped();
     List<Undelivered> undelivered = before.undelivered();
     return switch (event) {
-      case SubscriptionCreated first -> before;
+      case SubscriptionCreated created -> before;
       case EventsAcknowledged received ->
           new Progress(received.index(), stopped, undelivered, before.redelivering());
       case DeliveryFailed failed -> {
@@ -104,11 +105,11 @@ public record SubscriptionDecider(String id)
       case RedeliveryStarted started ->
           new Progress(cursor, null, undelivered, !undelivered.isEmpty());
       case RedeliveryFinished done -> {
-        List<Undelivered> left =
+        List<Undelivered> remaining =
             undelivered.stream().filter(each -> !done.delivered().contains(each.index())).toList();
-        yield new Progress(cursor, stopped, left, false);
+        yield new Progress(cursor, stopped, remaining, false);
       }
-      case SubscriptionRemoved gone -> before;
+      case SubscriptionRemoved removed -> before;
     };
   }
 }

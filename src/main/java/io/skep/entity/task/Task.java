@@ -83,17 +83,20 @@ public record Task(
 
   /** Whether the task is running, still has its container, and has not failed its health check. */
   public boolean isServing() {
-    return isWanted() && status.runsWell();
+    return isWanted() && status.runsHealthily();
   }
 
   /** Whether the scheduler found no node for it, even assuming that its predecessor stops. */
   public boolean lacksNode() {
-    return isWanted() && state() == TaskState.PENDING && status.err() != null && !needsRoom();
+    return isWanted()
+        && state() == TaskState.PENDING
+        && status.err() != null
+        && !waitsForPredecessor();
   }
 
   /** Whether it gets a node as soon as the previous task of its slot has stopped. */
-  public boolean needsRoom() {
-    return TaskStatus.NEEDS_ROOM.equals(status.err());
+  public boolean waitsForPredecessor() {
+    return TaskStatus.NEEDS_RESOURCES.equals(status.err());
   }
 
   /** Whether it was rejected because its node could not get a cluster volume. */
@@ -139,7 +142,7 @@ public record Task(
   /** Whether its container is yet to be created; with cluster volumes that happens at start. */
   public boolean lacksContainer() {
     return TaskState.READY.isAfter(state())
-        || (!volumes.isEmpty() && TaskState.RUNNING.isAfter(state()) && !status.namesContainer());
+        || (!volumes.isEmpty() && TaskState.RUNNING.isAfter(state()) && !status.hasContainerId());
   }
 
   /** Whether it has a writable mount of this cluster volume. */
@@ -150,11 +153,11 @@ public record Task(
             mount -> volumes.contains(new TaskVolume(volume, mount.source(), mount.target())));
   }
 
-  Task with(TaskStatus newStatus, Instant now) {
+  Task withStatus(TaskStatus newStatus, Instant now) {
     return copy(nodeId, desired, newStatus, resources, addresses, volumes, now, removed);
   }
 
-  Task assigned(TaskEvent.TaskAssigned event, Instant now) {
+  Task withAssignment(TaskEvent.TaskAssigned event, Instant now) {
     return copy(
         event.nodeId(),
         desired,
@@ -166,11 +169,11 @@ public record Task(
         removed);
   }
 
-  Task desiring(TaskState newDesired, Instant now) {
+  Task withDesired(TaskState newDesired, Instant now) {
     return copy(nodeId, newDesired, status, resources, addresses, volumes, now, removed);
   }
 
-  Task gone(Instant now) {
+  Task markRemoved(Instant now) {
     return copy(nodeId, desired, status, resources, addresses, volumes, now, true);
   }
 

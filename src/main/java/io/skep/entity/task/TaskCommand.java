@@ -36,8 +36,8 @@ public sealed interface TaskCommand {
       this(nodeId, status, resources, null, null, List.of(), List.of());
     }
 
-    public AssignTask with(List<AllocatedAddress> given) {
-      return new AssignTask(nodeId, status, resources, round, given, leftBehind, volumes);
+    public AssignTask withAddresses(List<AllocatedAddress> newAddresses) {
+      return new AssignTask(nodeId, status, resources, round, newAddresses, leftBehind, volumes);
     }
   }
 

@@ -35,15 +35,15 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
   @Override
   public Decision<TaskEvent> decide(@Nullable Task state, TaskCommand command) {
     if (command instanceof CreateTask create) {
-      return state == null ? Decision.accept(create.task()) : Decision.nothing();
+      return state == null ? Decision.accept(create.task()) : Decision.noChange();
     }
     if (state == null || state.removed()) {
       return command instanceof RemoveTask && state != null
-          ? Decision.nothing()
+          ? Decision.noChange()
           : Decision.refuse(new NotFound(EntityKind.TASK, id));
     }
     return switch (command) {
-      case CreateTask create -> Decision.nothing();
+      case CreateTask create -> Decision.noChange();
       case AssignTask assign -> assign(state, assign);
       case ReportTaskStatus report -> report(state, report.from(), List.of(report.status()));
       case ReportTaskStatuses reports -> report(state, reports.from(), reports.statuses());
@@ -51,7 +51,7 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
       case DesireTaskState desire ->
           desire.desired().isAfter(state.desired())
               ? Decision.accept(new TaskDesired(desire.desired()))
-              : Decision.nothing();
+              : Decision.noChange();
       case RemoveTask remove -> Decision.accept(new TaskRemoved());
     };
   }
@@ -59,7 +59,7 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
   private Decision<TaskEvent> assign(Task state, AssignTask command) {
     if (state.state().compareTo(TaskState.ASSIGNED) >= 0) {
       return command.nodeId().equals(state.nodeId())
-          ? Decision.nothing()
+          ? Decision.noChange()
           : Decision.refuse(new OnAnotherNode(id, state.nodeId(), command.nodeId()));
     }
     if (state.nodeId() != null && !command.nodeId().equals(state.nodeId())) {
@@ -90,39 +90,39 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     // Ignores reports after the leader ended the task for a lost volume: the node's report of the
     // stop has the same state, and would overwrite the reason.
     boolean isFinal = state.outcome() == TaskOutcome.VOLUME_LOST;
-    return changeStatus(state, isFinal ? List.of() : untilEnded(state.state(), statuses));
+    return changeStatus(state, isFinal ? List.of() : dropAfterTerminal(state.state(), statuses));
   }
 
   /**
    * Drops statuses that would change a terminal state, because a node that failed to persist a
    * task's end may observe a different one after a restart.
    */
-  private static List<TaskStatus> untilEnded(TaskState before, List<TaskStatus> statuses) {
-    List<TaskStatus> taken = new ArrayList<>();
+  private static List<TaskStatus> dropAfterTerminal(TaskState before, List<TaskStatus> statuses) {
+    List<TaskStatus> accepted = new ArrayList<>();
     TaskState reached = before;
     for (TaskStatus status : statuses) {
       if (!reached.isTerminal() || status.state() == reached) {
-        taken.add(status);
+        accepted.add(status);
         reached = Objects.requireNonNullElse(status.state(), TaskState.NEW);
       }
     }
-    return taken;
+    return accepted;
   }
 
-  private static Decision<TaskEvent> changeStatus(Task first, List<TaskStatus> statuses) {
+  private static Decision<TaskEvent> changeStatus(Task initial, List<TaskStatus> statuses) {
     List<TaskEvent> events = new ArrayList<>();
-    Task state = first;
+    Task state = initial;
     for (TaskStatus status : statuses) {
-      TaskState seen = Objects.requireNonNullElse(status.state(), TaskState.NEW);
-      if (!state.state().isAfter(seen) && !sameButForTime(state.status(), status)) {
+      TaskState reported = Objects.requireNonNullElse(status.state(), TaskState.NEW);
+      if (!state.state().isAfter(reported) && !equalsIgnoringTime(state.status(), status)) {
         events.add(new TaskStatusChanged(status));
-        state = state.with(status, state.updatedAt());
+        state = state.withStatus(status, state.updatedAt());
       }
     }
     return new Decision.Accepted<>(events);
   }
 
-  private static boolean sameButForTime(TaskStatus a, TaskStatus b) {
+  private static boolean equalsIgnoringTime(TaskStatus a, TaskStatus b) {
     return a.state() == b.state()
         && Objects.equals(a.message(), b.message())
         && Objects.equals(a.err(), b.err())
@@ -133,18 +133,18 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
   @Override
   public Task apply(@Nullable Task state, TaskEvent event, Meta meta) {
     if (state == null) {
-      return created(event, meta);
+      return initialState(event, meta);
     }
     return switch (event) {
       case TaskCreated again -> state;
-      case TaskAssigned assigned -> state.assigned(assigned, meta.time());
-      case TaskStatusChanged changed -> state.with(changed.status(), meta.time());
-      case TaskDesired desired -> state.desiring(desired.desired(), meta.time());
-      case TaskRemoved removed -> state.gone(meta.time());
+      case TaskAssigned assigned -> state.withAssignment(assigned, meta.time());
+      case TaskStatusChanged changed -> state.withStatus(changed.status(), meta.time());
+      case TaskDesired desired -> state.withDesired(desired.desired(), meta.time());
+      case TaskRemoved removed -> state.markRemoved(meta.time());
     };
   }
 
-  private Task created(TaskEvent event, Meta meta) {
+  private Task initialState(TaskEvent event, Meta meta) {
     if (!(event instanceof TaskCreated created)) {
       throw new IllegalStateException("task " + id + ": starts with " + event);
     }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** Reasons why a command to a task is refused. */
 public sealed interface TaskRejection extends Rejection {
   /** The task belongs to another node. */
-  record OnAnotherNode(String id, @Nullable NodeId has, NodeId asked) implements TaskRejection {
+  record OnAnotherNode(String id, @Nullable NodeId assignedNode, NodeId requestedNode)
+      implements TaskRejection {
     @Override
     public Code code() {
       return Code.FAILED_PRECONDITION;
@@ -15,8 +16,8 @@ public sealed interface TaskRejection extends Rejection {
 
     @Override
     public String message() {
-      String place = has == null ? "no node" : "node " + has;
-      return "task " + id + " is on " + place + " (asked for node " + asked + ")";
+      String place = assignedNode == null ? "no node" : "node " + assignedNode;
+      return "task " + id + " is on " + place + " (asked for node " + requestedNode + ")";
     }
   }
 
@@ -36,7 +37,7 @@ public sealed interface TaskRejection extends Rejection {
   /** A network of the task has no address left for it. */
   record NoAddressLeft(String network, String subnets) implements TaskRejection {
     /** The start of the message, which a pending task shows as its error. */
-    public static final String BEGINNING = "no address left in ";
+    public static final String MESSAGE_PREFIX = "no address left in ";
 
     @Override
     public Code code() {
@@ -45,7 +46,7 @@ public sealed interface TaskRejection extends Rejection {
 
     @Override
     public String message() {
-      return BEGINNING + network + (subnets.isEmpty() ? "" : ", " + subnets);
+      return MESSAGE_PREFIX + network + (subnets.isEmpty() ? "" : ", " + subnets);
     }
   }
 }

@@ -63,26 +63,26 @@ public record Attachment(
   }
 
   /** Whether more tasks on the node can use this attachment. */
-  public boolean takesTasks() {
+  public boolean acceptsTasks() {
     return phase.compareTo(Phase.MOUNTED) <= 0;
   }
 
   /** Whether the node may still have access to the data. */
-  public boolean counts() {
+  public boolean mayHaveAccess() {
     return phase != Phase.LEFT_OVER;
   }
 
   /** Whether the task may use the volume. */
-  public boolean serves(TaskId task) {
+  public boolean hasGrantFor(TaskId task) {
     return grants.stream().anyMatch(grant -> grant.task().equals(task));
   }
 
-  Attachment in(Phase next, Instant now) {
+  Attachment withPhase(Phase next, Instant now) {
     return new Attachment(
         host, epoch, next, now, context, next == Phase.LEFT_OVER ? List.of() : grants, presumed);
   }
 
-  Attachment with(List<Grant> others) {
-    return new Attachment(host, epoch, phase, since, context, others, presumed);
+  Attachment withGrants(List<Grant> newGrants) {
+    return new Attachment(host, epoch, phase, since, context, newGrants, presumed);
   }
 }

@@ -20,7 +20,7 @@ public record Keeper(String service, String slot, String target) {
   }
 
   /** Returns the slot's name, such as {@code db.1}. */
-  public String words() {
+  public String slotName() {
     return service + "." + slot;
   }
 }

@@ -67,13 +67,13 @@ public record Volume(
     return stage == Stage.PRESENT || stage == Stage.DELETING;
   }
 
-  public Optional<Attachment> on(NodeId node) {
+  public Optional<Attachment> attachmentOn(NodeId node) {
     return attachments.stream().filter(each -> each.node().equals(node)).findFirst();
   }
 
   /** Returns the attachments through which nodes may have access to the data. */
-  public List<Attachment> attached() {
-    return attachments.stream().filter(Attachment::counts).toList();
+  public List<Attachment> activeAttachments() {
+    return attachments.stream().filter(Attachment::mayHaveAccess).toList();
   }
 
   /** Returns the failing driver call for a node or, given null, for the volume itself. */
@@ -92,7 +92,7 @@ public record Volume(
       return Optional.of("is being removed");
     }
     if (suspended) {
-      return Optional.of(VolumeRejection.Suspended.words(name()));
+      return Optional.of(VolumeRejection.Suspended.explanation(name()));
     }
     if (info == null) {
       return Optional.of(
@@ -112,13 +112,13 @@ public record Volume(
   }
 
   /** Returns the attachment that prevents another task on this host from using the volume. */
-  public Optional<Attachment> inTheWay(Attachment.Host host, boolean writes) {
+  public Optional<Attachment> conflictingAttachment(Attachment.Host host, boolean writes) {
     return attachments.stream()
         .filter(
             each ->
                 (each.host().sameMachine(host)
-                        ? !each.takesTasks() || !each.node().equals(host.node())
-                        : each.counts() && mode().onOneNode())
+                        ? !each.acceptsTasks() || !each.node().equals(host.node())
+                        : each.mayHaveAccess() && mode().attachesToOneNode())
                     || each.grants().stream()
                         .anyMatch(grant -> !mode().allows(writes, grant.writes())))
         .findFirst();

@@ -34,7 +34,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
         switch (command) {
           case VolumeCommand.CreateVolume create ->
               create.spec().equals(state.spec())
-                  ? Decision.nothing()
+                  ? Decision.noChange()
                   : Decision.refuse(new NameTaken(EntityKind.VOLUME, state.name()));
           case VolumeCommand.UpdateVolume update ->
               acceptIf(
@@ -44,27 +44,27 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
           case VolumeCommand.GrantVolume grant -> grant(state, grant.granted());
           case VolumeCommand.VacateVolume(NodeId node, long epoch) ->
               acceptIf(
-                  current(state, node, epoch).filter(Attachment::takesTasks).isPresent(),
+                  attachmentAt(state, node, epoch).filter(Attachment::acceptsTasks).isPresent(),
                   new VolumeEvent.VolumeVacated(node));
           case VolumeCommand.ReleaseVolume release -> release(state, release);
           case VolumeCommand.ForgetNode(NodeId node) ->
               acceptIf(
-                  state.on(node).filter(each -> !each.counts()).isPresent(),
+                  state.attachmentOn(node).filter(each -> !each.mayHaveAccess()).isPresent(),
                   new VolumeEvent.VolumeNodeGone(node));
           case VolumeCommand.SuspendVolume _ -> Decision.accept(new VolumeEvent.VolumeSuspended());
-          case VolumeCommand.DoubtVolume doubt -> doubt(state, doubt.suspects());
+          case VolumeCommand.DoubtVolume doubt -> presumeAttached(state, doubt.suspects());
           case VolumeCommand.RecordStep(long epoch, VolumeEvent outcome) ->
-              acceptIf(isNews(state, epoch, outcome), outcome);
+              acceptIf(isNewOutcome(state, epoch, outcome), outcome);
         };
-    return state.stage() == Stage.FORGOTTEN ? withEnd(state, decision) : decision;
+    return state.stage() == Stage.FORGOTTEN ? withRemovalIfDetached(state, decision) : decision;
   }
 
-  private static Optional<Attachment> current(Volume state, NodeId node, long epoch) {
-    return state.on(node).filter(each -> each.epoch() == epoch);
+  private static Optional<Attachment> attachmentAt(Volume state, NodeId node, long epoch) {
+    return state.attachmentOn(node).filter(each -> each.epoch() == epoch);
   }
 
   private static Decision<VolumeEvent> remove(Volume state, boolean force) {
-    boolean attached = !state.attached().isEmpty();
+    boolean attached = !state.activeAttachments().isEmpty();
     if (force && !state.attachments().isEmpty()) {
       return acceptIf(state.stage() != Stage.FORGOTTEN, new VolumeEvent.VolumeForgotten());
     }
@@ -82,66 +82,69 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
   private static Decision<VolumeEvent> grant(Volume state, VolumeEvent.VolumeGranted granted) {
     NodeId node = granted.host().node();
     Grant grant = granted.grant();
-    if (state.on(node).filter(each -> each.serves(grant.task())).isPresent()) {
-      return Decision.nothing();
+    if (state.attachmentOn(node).filter(each -> each.hasGrantFor(grant.task())).isPresent()) {
+      return Decision.noChange();
     }
     return !state.usable()
-            || (grant.writes() && state.mode().onlyReads())
-            || state.inTheWay(granted.host(), grant.writes()).isPresent()
+            || (grant.writes() && state.mode().forbidsWrites())
+            || state.conflictingAttachment(granted.host(), grant.writes()).isPresent()
         ? Decision.refuse(new VolumeRejection.NotFree(state.name(), grant.name()))
         : Decision.accept(granted);
   }
 
   private static Decision<VolumeEvent> release(Volume state, VolumeCommand.ReleaseVolume release) {
     VolumeEvent.VolumeReleased released = release.released();
-    Phase last = released.withoutDriver() ? Phase.FENCING : Phase.UNMOUNTING;
+    Phase lastAllowedPhase = released.withoutDriver() ? Phase.FENCING : Phase.UNMOUNTING;
     return acceptIf(
-        current(state, released.node(), release.epoch())
-            .filter(each -> each.phase().compareTo(last) <= 0)
+        attachmentAt(state, released.node(), release.epoch())
+            .filter(each -> each.phase().compareTo(lastAllowedPhase) <= 0)
             .isPresent(),
         released);
   }
 
-  private static Decision<VolumeEvent> doubt(Volume state, List<Attachment.Host> suspects) {
-    List<Attachment.Host> others =
+  private static Decision<VolumeEvent> presumeAttached(
+      Volume state, List<Attachment.Host> suspects) {
+    List<Attachment.Host> unattached =
         suspects.stream()
-            .filter(host -> state.on(host.node()).filter(Attachment::counts).isEmpty())
+            .filter(
+                host -> state.attachmentOn(host.node()).filter(Attachment::mayHaveAccess).isEmpty())
             .toList();
-    return acceptIf(!others.isEmpty(), new VolumeEvent.VolumeDoubted(others));
+    return acceptIf(!unattached.isEmpty(), new VolumeEvent.VolumeDoubted(unattached));
   }
 
   /** Whether the outcome belongs to a driver call that is still expected, and is no duplicate. */
-  private static boolean isNews(Volume state, long epoch, VolumeEvent outcome) {
+  private static boolean isNewOutcome(Volume state, long epoch, VolumeEvent outcome) {
     return switch (outcome) {
-      case VolumeEvent.VolumeProvisioned _ -> isDue(state, VolumeStep.CREATE, null, epoch);
-      case VolumeEvent.VolumeAttached it -> isDue(state, VolumeStep.ATTACH, it.node(), epoch);
+      case VolumeEvent.VolumeProvisioned _ -> isExpected(state, VolumeStep.CREATE, null, epoch);
+      case VolumeEvent.VolumeAttached it -> isExpected(state, VolumeStep.ATTACH, it.node(), epoch);
       case VolumeEvent.VolumeMounted(NodeId node) ->
-          isDue(state, VolumeStep.MOUNT, node, epoch)
-              && (state.on(node).orElseThrow().phase() == Phase.ATTACHED
+          isExpected(state, VolumeStep.MOUNT, node, epoch)
+              && (state.attachmentOn(node).orElseThrow().phase() == Phase.ATTACHED
                   || state.faultOn(node).filter(it -> it.step() == VolumeStep.MOUNT).isPresent());
       case VolumeEvent.VolumeReturned it ->
-          current(state, it.node(), epoch)
-              .filter(each -> it.tasks().stream().anyMatch(each::serves))
+          attachmentAt(state, it.node(), epoch)
+              .filter(each -> it.tasks().stream().anyMatch(each::hasGrantFor))
               .isPresent();
       case VolumeEvent.VolumeUnmounted(NodeId node) ->
-          current(state, node, epoch)
-              .filter(each -> each.phase() == Phase.UNMOUNTING || !each.counts())
+          attachmentAt(state, node, epoch)
+              .filter(each -> each.phase() == Phase.UNMOUNTING || !each.mayHaveAccess())
               .isPresent();
-      case VolumeEvent.VolumeDetached it -> isDue(state, VolumeStep.DETACH, it.node(), epoch);
-      case VolumeEvent.VolumeRemoved _ -> isDue(state, VolumeStep.DELETE, null, epoch);
+      case VolumeEvent.VolumeDetached it -> isExpected(state, VolumeStep.DETACH, it.node(), epoch);
+      case VolumeEvent.VolumeRemoved _ -> isExpected(state, VolumeStep.DELETE, null, epoch);
       case VolumeEvent.VolumeFailed it ->
-          isDue(state, it.step(), it.node(), epoch)
+          isExpected(state, it.step(), it.node(), epoch)
               && state
                   .faultOn(it.node())
-                  .filter(known -> known.step() == it.step() && known.knows(it.error()))
+                  .filter(known -> known.step() == it.step() && known.hasSimilarError(it.error()))
                   .isEmpty();
       default -> false;
     };
   }
 
-  private static boolean isDue(Volume state, VolumeStep step, @Nullable NodeId node, long epoch) {
+  private static boolean isExpected(
+      Volume state, VolumeStep step, @Nullable NodeId node, long epoch) {
     Phase phase =
-        node == null ? null : current(state, node, epoch).map(Attachment::phase).orElse(null);
+        node == null ? null : attachmentAt(state, node, epoch).map(Attachment::phase).orElse(null);
     boolean detaching = phase == Phase.DETACHING || phase == Phase.FENCING;
     return switch (step) {
       case CREATE -> state.info() == null;
@@ -154,7 +157,8 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
   }
 
   /** Appends VolumeRemoved if the decision ends the last attachment of a force-removed volume. */
-  private static Decision<VolumeEvent> withEnd(Volume state, Decision<VolumeEvent> decision) {
+  private static Decision<VolumeEvent> withRemovalIfDetached(
+      Volume state, Decision<VolumeEvent> decision) {
     if (decision instanceof Decision.Accepted<VolumeEvent>(List<VolumeEvent> events)
         && events.size() == 1) {
       Volume after = VolumeFold.apply(state, events.getFirst(), state.updatedAt());

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param errors the latest distinct errors, the newest last
  */
 public record VolumeFault(VolumeStep step, @Nullable NodeId node, List<String> errors) {
-  private static final int REMEMBERED = 8;
+  private static final int MAX_ERRORS = 8;
 
   /** Matches words with digits, because drivers put times and request ids into their errors. */
-  private static final Pattern VARYING = Pattern.compile("[\\w-]*\\d[\\w-]*");
+  private static final Pattern VARIABLE_WORD = Pattern.compile("[\\w-]*\\d[\\w-]*");
 
   public VolumeFault {
-    errors = List.copyOf(errors.subList(Math.max(0, errors.size() - REMEMBERED), errors.size()));
+    errors = List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERRORS), errors.size()));
   }
 
   /** Returns the newest error. */
@@ -27,15 +27,15 @@ public record VolumeFault(VolumeStep step, @Nullable NodeId node, List<String> e
     return errors.getLast();
   }
 
-  boolean knows(String error) {
-    return errors.stream().map(VolumeFault::gist).anyMatch(gist(error)::equals);
+  boolean hasSimilarError(String error) {
+    return errors.stream().map(VolumeFault::normalize).anyMatch(normalize(error)::equals);
   }
 
-  private static String gist(String error) {
-    return VARYING.matcher(error).replaceAll("0");
+  private static String normalize(String error) {
+    return VARIABLE_WORD.matcher(error).replaceAll("0");
   }
 
-  VolumeFault and(String error) {
+  VolumeFault withError(String error) {
     return new VolumeFault(step, node, Stream.concat(errors.stream(), Stream.of(error)).toList());
   }
 }

@@ -65,59 +65,70 @@ final class VolumeFold {
       case VolumeEvent.VolumeProvisioned it -> {
         info = it.info();
         detaches = it.detaches();
-        clear(null);
+        clearFault(null);
       }
       case VolumeEvent.VolumeUpdated it -> {
-        spec = spec.with(spec.clusterVolumeSpec().withAvailability(it.availability()));
+        spec = spec.withClusterSpec(spec.clusterVolumeSpec().withAvailability(it.availability()));
         // Resuming restarts the phase timers, so that the wait for a down node starts over.
-        attachments.replaceAll(each -> suspended ? each.in(each.phase(), now) : each);
+        attachments.replaceAll(each -> suspended ? each.withPhase(each.phase(), now) : each);
         suspended = false;
       }
       case VolumeEvent.VolumeGranted it -> grant(it);
       case VolumeEvent.VolumeAttached it ->
-          advance(
+          updateAttachment(
               it.node(),
-              was ->
+              current ->
                   new Attachment(
-                      was.host(),
-                      was.epoch(),
+                      current.host(),
+                      current.epoch(),
                       Phase.ATTACHED,
                       now,
                       it.context(),
-                      was.grants(),
+                      current.grants(),
                       false));
-      case VolumeEvent.VolumeMounted it -> advance(it.node(), was -> was.in(Phase.MOUNTED, now));
+      case VolumeEvent.VolumeMounted it ->
+          updateAttachment(it.node(), current -> current.withPhase(Phase.MOUNTED, now));
       case VolumeEvent.VolumeReturned it ->
-          advance(
+          updateAttachment(
               it.node(),
-              was ->
-                  was.with(
-                      was.grants().stream()
+              current ->
+                  current.withGrants(
+                      current.grants().stream()
                           .filter(grant -> !it.tasks().contains(grant.task()))
                           .toList()));
       case VolumeEvent.VolumeVacated it ->
           // Skips the unmount in ATTACHING, because a node mounts only what is known to be
           // attached.
-          advance(
+          updateAttachment(
               it.node(),
-              was ->
-                  was.in(was.phase() == Phase.ATTACHING ? Phase.DETACHING : Phase.UNMOUNTING, now));
+              current ->
+                  current.withPhase(
+                      current.phase() == Phase.ATTACHING ? Phase.DETACHING : Phase.UNMOUNTING,
+                      now));
       case VolumeEvent.VolumeUnmounted it ->
-          advance(it.node(), was -> was.counts() ? was.in(Phase.DETACHING, now) : null);
-      case VolumeEvent.VolumeReleased it ->
-          advance(
+          updateAttachment(
               it.node(),
-              was ->
+              current -> current.mayHaveAccess() ? current.withPhase(Phase.DETACHING, now) : null);
+      case VolumeEvent.VolumeReleased it ->
+          updateAttachment(
+              it.node(),
+              current ->
                   !it.withoutDriver()
-                      ? was.in(Phase.FENCING, now)
-                      : was.phase() == Phase.DETACHING ? null : was.in(Phase.LEFT_OVER, now));
+                      ? current.withPhase(Phase.FENCING, now)
+                      : current.phase() == Phase.DETACHING
+                          ? null
+                          : current.withPhase(Phase.LEFT_OVER, now));
       case VolumeEvent.VolumeDetached it ->
-          advance(
-              it.node(), was -> was.phase() == Phase.FENCING ? was.in(Phase.LEFT_OVER, now) : null);
-      case VolumeEvent.VolumeNodeGone it -> advance(it.node(), _ -> null);
-      case VolumeEvent.VolumeFailed it -> fail(it);
+          updateAttachment(
+              it.node(),
+              current ->
+                  current.phase() == Phase.FENCING
+                      ? current.withPhase(Phase.LEFT_OVER, now)
+                      : null);
+      case VolumeEvent.VolumeNodeGone it -> updateAttachment(it.node(), _ -> null);
+      case VolumeEvent.VolumeFailed it -> recordFault(it);
       case VolumeEvent.VolumeSuspended _ -> suspend();
-      case VolumeEvent.VolumeDoubted it -> doubt(it.suspects());
+      case VolumeEvent.VolumeDoubted it -> presumeAttached(it.suspects());
       case VolumeEvent.VolumeDeleting _ -> stage = Stage.DELETING;
       case VolumeEvent.VolumeForgotten _ -> stage = Stage.FORGOTTEN;
       case VolumeEvent.VolumeRemoved _ -> stage = Stage.REMOVED;
@@ -126,54 +137,54 @@ final class VolumeFold {
 
   private void grant(VolumeEvent.VolumeGranted granted) {
     NodeId node = granted.host().node();
-    if (before.on(node).isEmpty()) {
-      begin(granted.host(), Phase.ATTACHING);
+    if (before.attachmentOn(node).isEmpty()) {
+      addAttachment(granted.host(), Phase.ATTACHING);
     }
     attachments.replaceAll(
         each ->
             each.node().equals(node)
-                ? each.with(
+                ? each.withGrants(
                     Stream.concat(each.grants().stream(), Stream.of(granted.grant())).toList())
                 : each);
     Keeper keeper = granted.keeper();
     if (keeper != null) {
-      boolean alone = granted.grant().writes() && !spec.mode().allows(true, true);
-      keepers.removeIf(other -> alone || other.sameSlot(keeper));
+      boolean exclusive = granted.grant().writes() && !spec.mode().allows(true, true);
+      keepers.removeIf(other -> exclusive || other.sameSlot(keeper));
       keepers.add(keeper);
     }
   }
 
-  private void begin(Attachment.Host host, Phase phase) {
+  private void addAttachment(Attachment.Host host, Phase phase) {
     attachments.add(
         new Attachment(host, ++epochs, phase, now, Map.of(), List.of(), phase == Phase.UNMOUNTING));
   }
 
-  private void advance(NodeId node, Function<Attachment, @Nullable Attachment> step) {
-    clear(node);
+  private void updateAttachment(NodeId node, Function<Attachment, @Nullable Attachment> update) {
+    clearFault(node);
     before
-        .on(node)
+        .attachmentOn(node)
         .ifPresent(
-            was -> {
-              int place = attachments.indexOf(was);
-              Attachment next = step.apply(was);
-              attachments.remove(place);
+            current -> {
+              int index = attachments.indexOf(current);
+              Attachment next = update.apply(current);
+              attachments.remove(index);
               if (next != null) {
-                attachments.add(place, next);
+                attachments.add(index, next);
               }
             });
   }
 
-  private void fail(VolumeEvent.VolumeFailed failed) {
-    clear(failed.node());
+  private void recordFault(VolumeEvent.VolumeFailed failed) {
+    clearFault(failed.node());
     faults.add(
         before
             .faultOn(failed.node())
             .filter(known -> known.step() == failed.step())
             .orElse(new VolumeFault(failed.step(), failed.node(), List.of()))
-            .and(failed.error()));
+            .withError(failed.error()));
   }
 
-  private void clear(@Nullable NodeId node) {
+  private void clearFault(@Nullable NodeId node) {
     faults.removeIf(fault -> Objects.equals(fault.node(), node));
   }
 
@@ -183,10 +194,10 @@ final class VolumeFold {
     faults.clear();
   }
 
-  private void doubt(List<Attachment.Host> suspects) {
+  private void presumeAttached(List<Attachment.Host> suspects) {
     for (Attachment.Host host : suspects) {
       attachments.removeIf(each -> each.node().equals(host.node()));
-      begin(host, Phase.UNMOUNTING);
+      addAttachment(host, Phase.UNMOUNTING);
     }
   }
 }

@@ -29,10 +29,10 @@ public sealed interface VolumeRejection extends Rejection {
   record Suspended(String volume) implements VolumeRejection {
     @Override
     public String message() {
-      return "volume " + volume + " " + words(volume);
+      return "volume " + volume + " " + explanation(volume);
     }
 
-    static String words(String volume) {
+    static String explanation(String volume) {
       return "is suspended since the swarm was restored (resume it with: docker volume update"
           + " --availability active "
           + volume
@@ -41,7 +41,7 @@ public sealed interface VolumeRejection extends Rejection {
   }
 
   /** Forcing the volume off the node would cut off a task that is known to use it. */
-  record NodeUsesIt(String volume, String node, String task) implements VolumeRejection {
+  record InUseOnNode(String volume, String node, String task) implements VolumeRejection {
     @Override
     public String message() {
       return ("node %s is not down, and task %s uses volume %s there"

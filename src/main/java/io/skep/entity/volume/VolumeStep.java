@@ -11,16 +11,16 @@ public enum VolumeStep {
   DETACH,
   DELETE;
 
-  public String word() {
+  public String verb() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the step with the node that it concerns, such as {@code attach to n2}. */
-  public String words(String node) {
+  public String describe(String node) {
     return switch (this) {
-      case CREATE, DELETE -> word();
+      case CREATE, DELETE -> verb();
       case ATTACH -> "attach to " + node;
-      case MOUNT, UNMOUNT -> word() + " on " + node;
+      case MOUNT, UNMOUNT -> verb() + " on " + node;
       case DETACH -> "detach from " + node;
     };
   }

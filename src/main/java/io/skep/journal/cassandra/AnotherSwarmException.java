@@ -9,7 +9,7 @@ public final class AnotherSwarmException extends RuntimeException {
   }
 
   /** The keyspace was written with another key. */
-  static AnotherSwarmException taken(String keyspace) {
+  static AnotherSwarmException wrongKey(String keyspace) {
     return new AnotherSwarmException(
         "keyspace "
             + keyspace
@@ -18,7 +18,7 @@ public final class AnotherSwarmException extends RuntimeException {
   }
 
   /** The keyspace is empty, although this manager's swarm already has events. */
-  static AnotherSwarmException empty(String keyspace) {
+  static AnotherSwarmException emptyKeyspace(String keyspace) {
     return new AnotherSwarmException(
         "keyspace " + keyspace + " is empty (expected: the events of the swarm of this manager)");
   }

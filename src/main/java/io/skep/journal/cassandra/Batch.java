@@ -15,18 +15,19 @@ final class Batch {
     this.appends = List.copyOf(appends);
     long index = firstIndex;
     for (var append : appends) {
-      int left = append.events().size();
+      int remaining = append.events().size();
       for (var event : append.events()) {
-        rows.add(row(append, event, --left, term, index++));
+        rows.add(row(append, event, --remaining, term, index++));
       }
     }
   }
 
-  private static LogRow row(Append append, Append.Event event, int left, long term, long index) {
+  private static LogRow row(
+      Append append, Append.Event event, int remaining, long term, long index) {
     return new LogRow(
         index,
         term,
-        left,
+        remaining,
         event.writtenAt(),
         append.persistenceId(),
         event.sequenceNr(),
@@ -39,11 +40,11 @@ final class Batch {
     return rows;
   }
 
-  void done() {
+  void complete() {
     appends.forEach(append -> append.done().complete(null));
   }
 
-  void fail(Throwable why) {
-    appends.forEach(append -> append.done().completeExceptionally(why));
+  void fail(Throwable cause) {
+    appends.forEach(append -> append.done().completeExceptionally(cause));
   }
 }

@@ -25,9 +25,10 @@ import java.util.regex.Pattern;
  *     environment
  * @param tls the TLS settings; empty if TLS is off
  * @param requestTimeout the time limit for a request to Cassandra
- * @param poll the interval at which followers check for new events
- * @param holdFor how long writes are held while Cassandra does not respond, before they are refused
- * @param waitingBytes the maximum size of all waiting writes, in bytes
+ * @param pollInterval the interval at which followers check for new events
+ * @param holdTimeout how long writes are held while Cassandra does not respond, before they are
+ *     refused
+ * @param maxQueuedBytes the maximum size of all waiting writes, in bytes
  */
 public record CassandraConfig(
     List<String> contactPoints,
@@ -39,9 +40,9 @@ public record CassandraConfig(
     Optional<Path> credentialsFile,
     Optional<TlsFiles> tls,
     Duration requestTimeout,
-    Duration poll,
-    Duration holdFor,
-    long waitingBytes) {
+    Duration pollInterval,
+    Duration holdTimeout,
+    long maxQueuedBytes) {
   /** The plugin id of the journal. */
   public static final String JOURNAL = "skep.cassandra-journal";
 
@@ -51,7 +52,7 @@ public record CassandraConfig(
   /** The plugin id of the snapshot store. */
   public static final String SNAPSHOTS = PLUGIN + ".snapshot";
 
-  private static final int PATIENCE = 15;
+  private static final int LONG_TIMEOUT_FACTOR = 15;
   private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
 
   public CassandraConfig {
@@ -66,33 +67,33 @@ public record CassandraConfig(
       throw new IllegalArgumentException(
           "keyspace: " + keyspace + " (expected: a lower-case letter, then letters, digits or _)");
     }
-    positive("replication-factor", replicationFactor);
-    positive("request-timeout", requestTimeout.toMillis());
-    positive("poll", poll.toMillis());
-    positive("hold-for", holdFor.toMillis());
-    positive("waiting-bytes", waitingBytes);
+    requirePositive("replication-factor", replicationFactor);
+    requirePositive("request-timeout", requestTimeout.toMillis());
+    requirePositive("poll", pollInterval.toMillis());
+    requirePositive("hold-for", holdTimeout.toMillis());
+    requirePositive("waiting-bytes", maxQueuedBytes);
   }
 
   /** Reads the settings from {@code skep.cassandra} in the complete configuration. */
-  public static CassandraConfig of(Config all) {
-    var own = all.getConfig("skep.cassandra");
+  public static CassandraConfig of(Config root) {
+    var section = root.getConfig("skep.cassandra");
     try {
       return new CassandraConfig(
-          own.getStringList("contact-points"),
-          own.getString("datacenter"),
-          own.getString("keyspace"),
-          own.getBoolean("create-schema"),
-          own.getInt("replication-factor"),
-          own.getBoolean("require-sync"),
-          path(own, "credentials-file"),
-          TlsFiles.of(own.getConfig("tls")),
-          own.getDuration("request-timeout"),
-          own.getDuration("poll"),
-          own.getDuration("hold-for"),
-          own.getBytes("waiting-bytes"));
+          section.getStringList("contact-points"),
+          section.getString("datacenter"),
+          section.getString("keyspace"),
+          section.getBoolean("create-schema"),
+          section.getInt("replication-factor"),
+          section.getBoolean("require-sync"),
+          path(section, "credentials-file"),
+          TlsFiles.of(section.getConfig("tls")),
+          section.getDuration("request-timeout"),
+          section.getDuration("poll"),
+          section.getDuration("hold-for"),
+          section.getBytes("waiting-bytes"));
     } catch (IllegalArgumentException e) {
       throw new ConfigException.BadValue(
-          all.getValue("skep.cassandra").origin(), "skep.cassandra", e.getMessage(), e);
+          root.getValue("skep.cassandra").origin(), "skep.cassandra", e.getMessage(), e);
     }
   }
 
@@ -100,8 +101,8 @@ public record CassandraConfig(
    * Adds the settings that an actor system needs for this journal to a complete configuration: the
    * ids of the journal and snapshot store plugins, and the settings of pekko-persistence-cassandra.
    */
-  public static Config over(Config all) {
-    var keyspace = of(all).keyspace();
+  public static Config withPluginSettings(Config root) {
+    var keyspace = of(root).keyspace();
     Map<String, Object> settings = new HashMap<>();
     settings.put("pekko.persistence.journal.plugin", JOURNAL);
     settings.put("pekko.persistence.snapshot-store.plugin", SNAPSHOTS);
@@ -118,17 +119,17 @@ public record CassandraConfig(
       settings.put(PLUGIN + '.' + store + ".circuit-breaker.reset-timeout", "100 ms");
     }
     return ConfigFactory.parseMap(settings)
-        .withFallback(all.getConfig("pekko.persistence.cassandra").atPath(PLUGIN))
-        .withFallback(all);
+        .withFallback(root.getConfig("pekko.persistence.cassandra").atPath(PLUGIN))
+        .withFallback(root);
   }
 
   /** Returns a copy with a much longer request timeout, for work that no client is waiting for. */
-  public CassandraConfig patient() {
-    return with(keyspace, requestTimeout.multipliedBy(PATIENCE));
+  public CassandraConfig withLongTimeout() {
+    return with(keyspace, requestTimeout.multipliedBy(LONG_TIMEOUT_FACTOR));
   }
 
   /** Throws {@link IllegalArgumentException} if the keyspace name is invalid. */
-  public CassandraConfig in(String other) {
+  public CassandraConfig withKeyspace(String other) {
     return with(other, requestTimeout);
   }
 
@@ -143,22 +144,22 @@ public record CassandraConfig(
         credentialsFile,
         tls,
         otherTimeout,
-        poll,
-        holdFor,
-        waitingBytes);
+        pollInterval,
+        holdTimeout,
+        maxQueuedBytes);
   }
 
   /** Cassandra's addresses, for messages. */
-  public String place() {
+  public String description() {
     return "Cassandra at " + String.join(", ", contactPoints);
   }
 
-  private static Optional<Path> path(Config own, String key) {
-    var text = own.getString(key);
+  private static Optional<Path> path(Config section, String key) {
+    var text = section.getString(key);
     return text.isBlank() ? Optional.empty() : Optional.of(Path.of(text));
   }
 
-  private static void positive(String key, long value) {
+  private static void requirePositive(String key, long value) {
     if (value < 1) {
       throw new IllegalArgumentException(key + ": " + value + " (expected: >= 1)");
     }

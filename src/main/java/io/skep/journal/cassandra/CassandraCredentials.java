@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * from the environment. They are never stored, and no message contains them.
  */
 final class CassandraCredentials extends PlainTextAuthProviderBase {
-  static final String USERNAME = "SKEP_CASSANDRA_USERNAME";
-  static final String PASSWORD = "SKEP_CASSANDRA_PASSWORD";
+  static final String USERNAME_VARIABLE = "SKEP_CASSANDRA_USERNAME";
+  static final String PASSWORD_VARIABLE = "SKEP_CASSANDRA_PASSWORD";
 
   /** Stripped from user names, since editors hide them; not from passwords, which may have them. */
-  private static final String BLANKS_AT_END = "(?m)(?<!\\\\)[ \\t]+$";
+  private static final String TRAILING_BLANKS = "(?m)(?<!\\\\)[ \\t]+$";
 
   private final Optional<Path> file;
   private final Map<String, String> environment;
@@ -35,19 +35,22 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
     this.environment = Map.copyOf(environment);
   }
 
-  static boolean isGiven(Optional<Path> file, Map<String, String> environment) {
-    return file.isPresent() || environment.containsKey(USERNAME);
+  static boolean isConfigured(Optional<Path> file, Map<String, String> environment) {
+    return file.isPresent() || environment.containsKey(USERNAME_VARIABLE);
   }
 
   @Override
   protected Credentials getCredentials(EndPoint endPoint, String authenticator) {
     if (file.isEmpty()) {
-      return credentials(endPoint, environment.get(USERNAME), environment.get(PASSWORD));
+      return credentials(
+          endPoint, environment.get(USERNAME_VARIABLE), environment.get(PASSWORD_VARIABLE));
     }
     try {
       var text = TextFile.read(file.get());
       return credentials(
-          endPoint, value(text.replaceAll(BLANKS_AT_END, ""), "username"), value(text, "password"));
+          endPoint,
+          value(text.replaceAll(TRAILING_BLANKS, ""), "username"),
+          value(text, "password"));
     } catch (IOException e) {
       throw new AuthenticationException(endPoint, String.valueOf(e.getMessage()), e);
     } catch (IllegalArgumentException e) {
@@ -57,9 +60,9 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
   }
 
   private static @Nullable String value(String text, String key) throws IOException {
-    var read = new Properties();
-    read.load(new StringReader(text));
-    return read.getProperty(key);
+    var properties = new Properties();
+    properties.load(new StringReader(text));
+    return properties.getProperty(key);
   }
 
   private Credentials credentials(
@@ -68,7 +71,7 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
       throw new AuthenticationException(
           endPoint,
           file.map(path -> path + ": no username or password (expected: a line for each)")
-              .orElse(USERNAME + " and " + PASSWORD + ": not both set"));
+              .orElse(USERNAME_VARIABLE + " and " + PASSWORD_VARIABLE + ": not both set"));
     }
     return new Credentials(name.toCharArray(), password.toCharArray());
   }

@@ -30,42 +30,42 @@ import java.util.stream.Stream;
  */
 final class CassandraEventLog implements EventLog {
   /** Cassandra limits the size of a batch, by default to 50 KiB. */
-  private static final int EMPTIED_TOGETHER = 100;
+  private static final int MAX_BATCH_ROWS = 100;
 
   private final Supplier<Optional<Tables>> tables;
-  private final LogTail tail;
+  private final CommitTracker commits;
   private final LogGuard guard;
-  private final Sealing sealing;
-  private final String place;
+  private final PayloadSealer sealer;
+  private final String description;
   private final RecentEvents recent = new RecentEvents();
   private final Set<LogSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
   /**
    * @param tables returns the tables; empty until Cassandra has been reached once
    * @param guard is notified when a read finds rows missing
-   * @param place Cassandra's addresses, for messages
+   * @param description Cassandra's addresses, for messages
    */
   CassandraEventLog(
       Supplier<Optional<Tables>> tables,
-      LogTail tail,
+      CommitTracker commits,
       LogGuard guard,
-      Sealing sealing,
-      String place) {
+      PayloadSealer sealer,
+      String description) {
     this.tables = tables;
-    this.tail = tail;
+    this.commits = commits;
     this.guard = guard;
-    this.sealing = sealing;
-    this.place = place;
+    this.sealer = sealer;
+    this.description = description;
   }
 
   @Override
   public long lastIndex() {
-    return tail.last();
+    return commits.lastIndex();
   }
 
   @Override
-  public long highestSeen() {
-    return Math.max(lastIndex(), guard.seen());
+  public long highestSeenIndex() {
+    return Math.max(lastIndex(), guard.highestSeenIndex());
   }
 
   @Override
@@ -76,12 +76,12 @@ final class CassandraEventLog implements EventLog {
     if (afterIndex >= lastIndex()) {
       return List.of();
     }
-    var known = recent.after(afterIndex, limit);
-    if (!known.isEmpty()) {
-      return known;
+    var cached = recent.eventsAfter(afterIndex, limit);
+    if (!cached.isEmpty()) {
+      return cached;
     }
-    var stored = ask(open -> stored(open, afterIndex + 1, limit));
-    recent.check(stored);
+    var stored = query(connected -> readPage(connected, afterIndex + 1, limit));
+    recent.clearIfAnyEmptied(stored);
     return stored;
   }
 
@@ -106,20 +106,24 @@ final class CassandraEventLog implements EventLog {
   @Override
   public Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
     if (persistenceId.equals(TermOpened.PERSISTENCE_ID)) {
-      return tail.tenures().beginnings().stream()
+      return commits.termHistory().termStarts().stream()
           .flatMap(index -> get(index).stream())
           .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to);
     }
     return Pages.stream(
-        () -> ask(open -> pageOf(open.entities(), persistenceId, from, to)),
-        last -> ask(open -> pageOf(open.entities(), persistenceId, last.sequenceNr() + 1, to)));
+        () -> query(connected -> readEntityPage(connected.entities(), persistenceId, from, to)),
+        last ->
+            query(
+                connected ->
+                    readEntityPage(
+                        connected.entities(), persistenceId, last.sequenceNr() + 1, to)));
   }
 
   @Override
-  public long lastNumber(String persistenceId) {
+  public long lastSequenceNr(String persistenceId) {
     return persistenceId.equals(TermOpened.PERSISTENCE_ID)
-        ? tail.tenures().newest()
-        : tail.head(persistenceId).last();
+        ? commits.termHistory().newestTerm()
+        : commits.rangeOf(persistenceId).last();
   }
 
   @Override
@@ -131,8 +135,8 @@ final class CassandraEventLog implements EventLog {
   }
 
   /** Adds rows that have been committed; must be called in order. */
-  void committed(List<LogRow> rows) {
-    rows.forEach(row -> recent.add(event(row), row.size()));
+  void addCommitted(List<LogRow> rows) {
+    rows.forEach(row -> recent.add(toEvent(row), row.size()));
     subscriptions.forEach(LogSubscription::wake);
   }
 
@@ -141,34 +145,35 @@ final class CassandraEventLog implements EventLog {
   }
 
   /** Queries Cassandra and translates its errors to those of a journal. */
-  <T> T ask(Function<Tables, T> question) {
-    var open = tables.get();
-    if (open.isEmpty()) {
+  <T> T query(Function<Tables, T> query) {
+    var connected = tables.get();
+    if (connected.isEmpty()) {
       throw unreachable("has not responded yet");
     }
     try {
-      return question.apply(open.get());
+      return query.apply(connected.get());
     } catch (EventsLostException e) {
-      guard.noticed(e.loss());
+      guard.recordLoss(e.loss());
       throw unreachable(String.valueOf(e.getMessage()));
     } catch (DriverException e) {
       throw unreachable(String.valueOf(e.getMessage()));
     }
   }
 
-  private JournalUnavailableException unreachable(String why) {
-    return new JournalUnavailableException(Reason.DATABASE, place + ": " + why);
+  private JournalUnavailableException unreachable(String reason) {
+    return new JournalUnavailableException(Reason.DATABASE, description + ": " + reason);
   }
 
-  private List<StoredEvent> stored(Tables open, long from, int limit) {
-    long to = Math.min(tail.last(), from + Math.min(limit, LogTable.PAGE) - 1);
-    var termHistory = tail.tenures();
+  private List<StoredEvent> readPage(Tables connected, long from, int limit) {
+    long to = Math.min(commits.lastIndex(), from + Math.min(limit, LogTable.PAGE_SIZE) - 1);
+    var termHistory = commits.termHistory();
     var found = new ArrayList<StoredEvent>();
     long bytes = 0;
-    for (var rows = open.log().rows(from, to); bytes <= LogTable.PAGE_BYTES && rows.hasNext(); ) {
+    for (var rows = connected.log().rows(from, to);
+        bytes <= LogTable.PAGE_BYTES && rows.hasNext(); ) {
       var row = rows.next();
-      if (row.index() == from + found.size() && termHistory.counts(row.term(), row.index())) {
-        found.add(event(row));
+      if (row.index() == from + found.size() && termHistory.isValid(row.term(), row.index())) {
+        found.add(toEvent(row));
         bytes += row.size();
       }
     }
@@ -176,23 +181,24 @@ final class CassandraEventLog implements EventLog {
     if (next <= to && bytes <= LogTable.PAGE_BYTES) {
       throw new EventsLostException(
           termHistory
-              .firstHole(open.log().places(next, to), next, to)
+              .firstGap(connected.log().positions(next, to), next, to)
               .orElse(Loss.ofLog(next, next)));
     }
     return found;
   }
 
-  private List<StoredEvent> pageOf(EntityTable entities, String persistenceId, long from, long to) {
+  private List<StoredEvent> readEntityPage(
+      EntityTable entities, String persistenceId, long from, long to) {
     var found = new ArrayList<StoredEvent>();
     long[] bytes = {0};
-    entities.readWhole(
+    entities.readCommitted(
         persistenceId,
         from,
         to,
-        tail,
-        one -> {
-          var row = one.inLog(persistenceId);
-          found.add(event(row));
+        commits,
+        entityRow -> {
+          var row = entityRow.toLogRow(persistenceId);
+          found.add(toEvent(row));
           bytes[0] += row.size();
           return bytes[0] <= LogTable.PAGE_BYTES;
         });
@@ -203,18 +209,18 @@ final class CassandraEventLog implements EventLog {
    * Removes the payloads of an entity's events up to an index. Works from newest to oldest, so that
    * a reader that finds a payload has also found all earlier ones. Safe to retry after a failure.
    */
-  void empty(String persistenceId, long toIndex) {
-    ask(
-        open -> {
+  void removePayloads(String persistenceId, long toIndex) {
+    query(
+        connected -> {
           var rows = new ArrayList<LogRow>();
           streamEntity(persistenceId)
               .takeWhile(event -> event.index() <= toIndex)
-              .forEach(event -> emptied(open, event).forEach(rows::add));
+              .forEach(event -> emptiedRows(connected, event).forEach(rows::add));
           rows.reversed().stream()
-              .gather(Gatherers.windowFixed(EMPTIED_TOGETHER))
-              .forEach(open.log()::write);
+              .gather(Gatherers.windowFixed(MAX_BATCH_ROWS))
+              .forEach(connected.log()::write);
           if (!rows.isEmpty()) {
-            open.entities().delete(persistenceId, rows.getLast().sequenceNr());
+            connected.entities().delete(persistenceId, rows.getLast().sequenceNr());
           }
           return rows.size();
         });
@@ -224,33 +230,33 @@ final class CassandraEventLog implements EventLog {
    * Removes the payloads of individual events. Their rows stay in the entity table, where readers
    * expect every sequence number. The log is written last, because it shows what a retry must do.
    */
-  void emptyEach(List<Long> indexes) {
+  void removePayloadsAt(List<Long> indexes) {
     var events = indexes.stream().flatMap(index -> get(index).stream()).toList();
-    ask(
-        open -> {
-          var rows = events.stream().flatMap(event -> emptied(open, event)).toList();
-          for (var part : rows.stream().gather(Gatherers.windowFixed(EMPTIED_TOGETHER)).toList()) {
-            open.entityRows().write(part);
-            open.log().write(part);
+    query(
+        connected -> {
+          var rows = events.stream().flatMap(event -> emptiedRows(connected, event)).toList();
+          for (var batch : rows.stream().gather(Gatherers.windowFixed(MAX_BATCH_ROWS)).toList()) {
+            connected.entityWriter().write(batch);
+            connected.log().write(batch);
           }
           return rows.size();
         });
   }
 
-  private static Stream<LogRow> emptied(Tables open, StoredEvent event) {
-    return open.log().between(event.index(), event.index()).stream()
+  private static Stream<LogRow> emptiedRows(Tables connected, StoredEvent event) {
+    return connected.log().readRange(event.index(), event.index()).stream()
         .filter(row -> row.term() == event.term())
         .map(row -> row.emptied(event.digest()));
   }
 
-  private StoredEvent event(LogRow row) {
-    var event = stored(row);
-    return row.isOwn()
+  private StoredEvent toEvent(LogRow row) {
+    var event = toStoredEvent(row);
+    return row.isTermOpened()
         ? event
         : EmptiedPayload.digestIn(row.payload().bytes()).map(event::emptied).orElse(event);
   }
 
-  private StoredEvent stored(LogRow row) {
+  private StoredEvent toStoredEvent(LogRow row) {
     var encryptedBlob = row.payload();
     return new StoredEvent(
         row.index(),
@@ -261,12 +267,12 @@ final class CassandraEventLog implements EventLog {
         encryptedBlob.serializerId(),
         encryptedBlob.manifest(),
         () ->
-            row.isOwn()
+            row.isTermOpened()
                 ? encryptedBlob.bytes()
-                : sealing.openEvent(encryptedBlob, row.persistenceId(), row.sequenceNr()),
+                : sealer.decryptEvent(encryptedBlob, row.persistenceId(), row.sequenceNr()),
         self ->
-            row.isOwn()
+            row.isTermOpened()
                 ? TermOpened.read(encryptedBlob.bytes())
-                : sealing.decode(encryptedBlob, self.bytes()));
+                : sealer.decode(encryptedBlob, self.bytes()));
   }
 }

@@ -9,36 +9,36 @@ final class CassandraEventSource implements EventSource {
   private final LogTable log;
   private final TermHistory terms;
   private final long last;
-  private final Runnable end;
+  private final Runnable onClose;
 
-  CassandraEventSource(Tables tables, Runnable end) {
-    this.end = end;
+  CassandraEventSource(Tables tables, Runnable onClose) {
+    this.onClose = onClose;
     this.log = tables.log();
-    this.terms = tables.terms().since(TermHistory.NONE);
-    this.last = lastValid(log.highest(terms.newestBeginning()));
+    this.terms = tables.terms().readHistory(TermHistory.NONE);
+    this.last = lastValid(log.highestIndex(terms.newestTermStart()));
   }
 
   @Override
-  public long last() {
+  public long lastIndex() {
     return last;
   }
 
   @Override
-  public List<CopiedEvent> after(long index) {
-    return rows(index).stream().map(CassandraEventSource::event).toList();
+  public List<CopiedEvent> readAfter(long index) {
+    return validRowsAfter(index).stream().map(CassandraEventSource::event).toList();
   }
 
-  private List<LogRow> rows(long after) {
-    return terms.run(log.page(after, LogTable.PAGE), after + 1);
+  private List<LogRow> validRowsAfter(long after) {
+    return terms.contiguousRows(log.page(after, LogTable.PAGE_SIZE), after + 1);
   }
 
   /** Finds the last valid index. Trailing rows may be from a deposed leader or a partial write. */
   private long lastValid(long highest) {
     long from = highest;
-    while (from > 0 && rows(from).isEmpty()) {
-      from = Math.max(0, from - LogTable.PAGE);
+    while (from > 0 && validRowsAfter(from).isEmpty()) {
+      from = Math.max(0, from - LogTable.PAGE_SIZE);
     }
-    for (var rows = rows(from); !rows.isEmpty(); rows = rows(from)) {
+    for (var rows = validRowsAfter(from); !rows.isEmpty(); rows = validRowsAfter(from)) {
       from = rows.getLast().index();
     }
     return from;
@@ -60,6 +60,6 @@ final class CassandraEventSource implements EventSource {
 
   @Override
   public void close() {
-    end.run();
+    onClose.run();
   }
 }

@@ -18,65 +18,66 @@ import java.util.UUID;
  */
 final class CassandraEventTarget implements EventTarget {
   /** A placeholder election for a keyspace that no manager has taken over yet. */
-  private static final Election COPY = new Election("copy", 0);
+  private static final Election COPY_ELECTION = new Election("copy", 0);
 
   /** How many events a resumed copy repeats, because concurrent writes may have left gaps. */
-  private static final int UNCERTAIN = 1_000;
+  private static final int RESUME_OVERLAP = 1_000;
 
   private final Tables tables;
   private final String keyspace;
-  private final KeyCheck key;
-  private final Runnable end;
+  private final KeyCheck keyCheck;
+  private final Runnable onClose;
 
-  private CassandraEventTarget(Tables tables, String keyspace, KeyCheck key, Runnable end) {
+  private CassandraEventTarget(
+      Tables tables, String keyspace, KeyCheck keyCheck, Runnable onClose) {
     this.tables = tables;
     this.keyspace = keyspace;
-    this.key = key;
-    this.end = end;
+    this.keyCheck = keyCheck;
+    this.onClose = onClose;
   }
 
   /** Reserves the keyspace; throws {@link CopyFailedException} if a swarm already uses it. */
-  static EventTarget reserve(Tables tables, String keyspace, KeyCheck key, Runnable end) {
-    var before = tables.terms().agreed();
-    requireFree(before, keyspace, key);
-    var target = new CassandraEventTarget(tables, keyspace, key, end);
-    target.open(before, 0);
+  static EventTarget reserve(Tables tables, String keyspace, KeyCheck keyCheck, Runnable onClose) {
+    var before = tables.terms().readOpenTermSerial();
+    requireFree(before, keyspace, keyCheck);
+    var target = new CassandraEventTarget(tables, keyspace, keyCheck, onClose);
+    target.claimTerm(before, 0);
     return target;
   }
 
-  private static void requireFree(TermTable.Open open, String keyspace, KeyCheck key) {
-    if (open.keyCheck().filter(check -> !key.isOfThisKey(check)).isPresent()) {
+  private static void requireFree(TermTable.OpenTerm current, String keyspace, KeyCheck keyCheck) {
+    if (current.keyCheck().filter(check -> !keyCheck.matches(check)).isPresent()) {
       throw new CopyFailedException(
           "keyspace " + keyspace + " belongs to another swarm (expected: an empty one)");
     }
-    if (open.term() != 0) {
+    if (current.term() != 0) {
       throw new CopyFailedException(
           "keyspace " + keyspace + " already has events of this swarm (expected: an empty one)");
     }
   }
 
-  private void open(TermTable.Open before, long term) {
-    if (!tables.terms().take(before, term, UUID.randomUUID(), COPY, key.create())) {
+  private void claimTerm(TermTable.OpenTerm before, long term) {
+    if (!tables.terms().claim(before, term, UUID.randomUUID(), COPY_ELECTION, keyCheck.create())) {
       throw new CopyFailedException("keyspace " + keyspace + " was taken by another process");
     }
   }
 
   @Override
-  public long begun() {
-    long from = tables.terms().since(TermHistory.NONE).newestBeginning();
-    return Math.max(0, tables.log().highest(from) - UNCERTAIN);
+  public long lastCopiedIndex() {
+    long from = tables.terms().readHistory(TermHistory.NONE).newestTermStart();
+    return Math.max(0, tables.log().highestIndex(from) - RESUME_OVERLAP);
   }
 
   @Override
   public void add(List<CopiedEvent> events) {
     for (var event : events) {
       if (event.opensTerm()) {
-        begin(event);
+        recordTermStart(event);
       }
     }
     try {
       tables
-          .entityRows()
+          .entityWriter()
           .write(
               events.stream()
                   .filter(event -> !event.opensTerm() && !event.isEmptied())
@@ -91,16 +92,16 @@ final class CassandraEventTarget implements EventTarget {
     }
   }
 
-  private void begin(CopiedEvent event) {
+  private void recordTermStart(CopiedEvent event) {
     var opened = TermOpened.read(event.sealed());
     var at = Instant.ofEpochMilli(event.writtenAt());
-    if (!tables.terms().record(event.term(), event.index(), opened.node(), at, 0)) {
+    if (!tables.terms().recordStart(event.term(), event.index(), opened.node(), at, 0)) {
       throw new CopyFailedException("keyspace " + keyspace + " was taken by another process");
     }
   }
 
   @Override
-  public EventSource written() {
+  public EventSource asSource() {
     return new CassandraEventSource(tables, () -> {});
   }
 
@@ -108,11 +109,11 @@ final class CassandraEventTarget implements EventTarget {
   @Override
   public void complete() {
     var terms = tables.terms();
-    open(terms.agreed(), terms.since(TermHistory.NONE).newest());
+    claimTerm(terms.readOpenTermSerial(), terms.readHistory(TermHistory.NONE).newestTerm());
   }
 
   @Override
   public void close() {
-    end.run();
+    onClose.run();
   }
 }

@@ -6,12 +6,12 @@ import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.PayloadCipher;
-import io.skep.journal.PekkoPayloads;
+import io.skep.journal.PekkoPayloadCodec;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.WriteFencedException;
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipListener;
-import io.skep.raft.LeadershipSignals;
+import io.skep.raft.LeadershipNotifier;
 import io.skep.raft.Managers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,22 +41,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CassandraJournal implements SwarmJournal {
   /** Longer than the driver's reconnect delay, so other managers can connect and report losses. */
-  private static final Duration HEARING = Duration.ofSeconds(5);
+  private static final Duration LOSS_REPORT_WAIT = Duration.ofSeconds(5);
 
   private final ExtendedActorSystem system;
   private final CassandraConfig config;
   private final SwarmJournal elections;
   private final String node;
-  private final Sealing sealing;
-  private final LogTail tail = new LogTail();
+  private final PayloadSealer sealer;
+  private final CommitTracker commits = new CommitTracker();
   private final LogGuard guard;
   private final CassandraEventLog log;
-  private final LeadershipSignals leadership = new LeadershipSignals();
+  private final LeadershipNotifier leadership = new LeadershipNotifier();
   private final JournalLoop loop;
-  private final UUID process = UUID.randomUUID();
-  private final Leadership.Subscription candidate;
+  private final UUID processId = UUID.randomUUID();
+  private final Leadership.Subscription electionSubscription;
   private volatile @Nullable Tables tables;
-  private volatile LongConsumer taken = nanos -> {};
+  private volatile LongConsumer latencyListener = nanos -> {};
 
   private CassandraJournal(
       ExtendedActorSystem system,
@@ -64,27 +64,28 @@ public final class CassandraJournal implements SwarmJournal {
       SwarmJournal elections,
       String node,
       PayloadCipher cipher,
-      LocalTail local,
+      LocalTail localTail,
       InstantSource clock) {
     this.system = system;
     this.config = config;
     this.elections = elections;
     this.node = node;
-    this.sealing = new Sealing(cipher, new PekkoPayloads(system));
-    this.guard = new LogGuard(tail, local, node);
+    this.sealer = new PayloadSealer(cipher, new PekkoPayloadCodec(system));
+    this.guard = new LogGuard(commits, localTail, node);
     this.log =
         new CassandraEventLog(
-            () -> Optional.ofNullable(tables), tail, guard, sealing, config.place());
-    var witness = new JournalLoop.Witness(local, guard, this::hearing);
-    this.loop = new JournalLoop(this::connect, config, tail, log, witness, leadership, clock);
+            () -> Optional.ofNullable(tables), commits, guard, sealer, config.description());
+    var lossDetection = new JournalLoop.LossDetection(localTail, guard, this::lossReportWait);
+    this.loop =
+        new JournalLoop(this::connect, config, commits, log, lossDetection, leadership, clock);
     loop.start();
-    this.candidate = elections.leadership().subscribe(new Candidate());
+    this.electionSubscription = elections.leadership().subscribe(new ElectionListener());
   }
 
   /**
    * Opens the journal and starts to read the log. Returns before Cassandra has been reached.
    *
-   * @param system started with {@link CassandraConfig#over}
+   * @param system started with {@link CassandraConfig#withPluginSettings}
    * @param elections the embedded journal that elects the leader; must be closed after this one
    * @param node this manager's name in {@link io.skep.journal.TermOpened}
    * @param cipher encrypts payloads with the swarm's key
@@ -95,20 +96,20 @@ public final class CassandraJournal implements SwarmJournal {
       String node,
       PayloadCipher cipher,
       InstantSource clock) {
-    var all = system.settings().config();
-    var files = TailFiles.in(Path.of(all.getString("skep.raft-journal.dir")));
+    var root = system.settings().config();
+    var files = TailFiles.inJournal(Path.of(root.getString("skep.raft-journal.dir")));
     try {
-      var local = new LocalTail(files, LocalTail.Limits.of(all), clock);
+      var localTail = new LocalTail(files, LocalTail.Limits.of(root), clock);
       return new CassandraJournal(
-          system, CassandraConfig.of(all), elections, node, cipher, local, clock);
+          system, CassandraConfig.of(root), elections, node, cipher, localTail, clock);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** How long a new leader waits after an outage for other managers to report lost events. */
-  private Duration hearing() {
-    return elections.managers().members().size() > 1 ? HEARING : Duration.ZERO;
+  private Duration lossReportWait() {
+    return elections.managers().members().size() > 1 ? LOSS_REPORT_WAIT : Duration.ZERO;
   }
 
   @Override
@@ -132,8 +133,8 @@ public final class CassandraJournal implements SwarmJournal {
   }
 
   @Override
-  public CompletionStage<Void> makeRoom() {
-    return elections.makeRoom();
+  public CompletionStage<Void> releaseReserve() {
+    return elections.releaseReserve();
   }
 
   @Override
@@ -143,12 +144,12 @@ public final class CassandraJournal implements SwarmJournal {
 
   /** Requires both Raft leadership and a takeover of the log in Cassandra for the same election. */
   @Override
-  public CompletionStage<OptionalLong> lengthIfLeading() {
+  public CompletionStage<OptionalLong> lastIndexIfLeader() {
     return managers()
-        .confirm()
+        .confirmLeadership()
         .thenApply(
-            led ->
-                led != 0 && loop.writesFor(led)
+            confirmedTerm ->
+                confirmedTerm != 0 && loop.isWriterFor(confirmedTerm)
                     ? OptionalLong.of(log.lastIndex())
                     : OptionalLong.empty());
   }
@@ -157,25 +158,25 @@ public final class CassandraJournal implements SwarmJournal {
    * Completes when entities can recover, because all acknowledged events are known to be in the
    * log.
    */
-  CompletableFuture<Void> led() {
+  CompletableFuture<Void> whenLeading() {
     var refusal = loop.unavailable();
-    return refusal == null ? loop.led() : CompletableFuture.failedFuture(refusal);
+    return refusal == null ? loop.whenLeading() : CompletableFuture.failedFuture(refusal);
   }
 
   void write(Append append) {
-    long offered = System.nanoTime();
-    var _ = append.done().thenRun(() -> taken.accept(System.nanoTime() - offered));
+    long startNanos = System.nanoTime();
+    var _ = append.done().thenRun(() -> latencyListener.accept(System.nanoTime() - startNanos));
     loop.offer(append);
   }
 
   @Override
-  public CompletionStage<?> empty(String persistenceId, long toIndex) {
-    return asLeader(() -> log.empty(persistenceId, toIndex));
+  public CompletionStage<?> removePayloads(String persistenceId, long toIndex) {
+    return asLeader(() -> log.removePayloads(persistenceId, toIndex));
   }
 
   @Override
-  public CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes) {
-    return asLeader(() -> log.emptyEach(indexes));
+  public CompletionStage<?> removePayloadsAt(String persistenceId, List<Long> indexes) {
+    return asLeader(() -> log.removePayloadsAt(indexes));
   }
 
   private CompletionStage<?> asLeader(Runnable write) {
@@ -191,31 +192,31 @@ public final class CassandraJournal implements SwarmJournal {
   }
 
   @Override
-  public void measure(LongConsumer listener) {
-    taken = listener;
+  public void setLatencyListener(LongConsumer listener) {
+    latencyListener = listener;
   }
 
   /** Returns the monitor for risky settings and failed nodes of the Cassandra cluster. */
-  public ClusterWatch cluster() {
-    return ClusterWatch.get(system);
+  public ClusterRiskMonitor riskMonitor() {
+    return ClusterRiskMonitor.get(system);
   }
 
-  Sealing sealing() {
-    return sealing;
+  PayloadSealer sealer() {
+    return sealer;
   }
 
-  LogTail tail() {
-    return tail;
+  CommitTracker commits() {
+    return commits;
   }
 
   /** Queries the per-entity tables, and translates Cassandra's errors to those of a journal. */
-  <T> T entities(Function<EntityTable, T> question) {
-    return log.ask(open -> question.apply(open.entities()));
+  <T> T queryEntities(Function<EntityTable, T> query) {
+    return log.query(connected -> query.apply(connected.entities()));
   }
 
   @Override
   public void close() {
-    candidate.close();
+    electionSubscription.close();
     leadership.close();
     log.close();
     loop.close();
@@ -225,26 +226,27 @@ public final class CassandraJournal implements SwarmJournal {
   private JournalLoop.Connection connect() {
     var shared = CassandraSessionRegistry.get(system).sessionFor(CassandraConfig.PLUGIN);
     var session = await(shared.underlying().toCompletableFuture());
-    var size =
+    var partitionSize =
         system
             .settings()
             .config()
             .getLong(CassandraConfig.PLUGIN + ".journal.target-partition-size");
-    var open = Tables.on(session, config.keyspace(), size);
-    tables = open;
-    var home =
-        new LogTakeover.Home(
+    var connected = Tables.prepare(session, config.keyspace(), partitionSize);
+    tables = connected;
+    var keyspace =
+        new LogTakeover.Keyspace(
             config.keyspace(),
             system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found"));
-    var logTakeover = new LogTakeover(open, tail, guard, sealing, process, node, home);
-    return new JournalLoop.Connection(open, logTakeover, new Committer(open, tail, logTakeover));
+    var logTakeover = new LogTakeover(connected, commits, guard, sealer, processId, node, keyspace);
+    return new JournalLoop.Connection(
+        connected, logTakeover, new Committer(connected, commits, logTakeover));
   }
 
   private CqlSession await(CompletableFuture<CqlSession> session) {
     try {
       return session.get(config.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new DriverTimeoutException(CassandraJournalExtension.get(system).notConnected());
+      throw new DriverTimeoutException(CassandraJournalExtension.get(system).connectError());
     } catch (ExecutionException e) {
       throw e.getCause() instanceof DriverException driver
           ? driver
@@ -256,7 +258,7 @@ public final class CassandraJournal implements SwarmJournal {
   }
 
   /** Passes election results to the loop. The first entry of the Raft log identifies the group. */
-  private final class Candidate implements LeadershipListener {
+  private final class ElectionListener implements LeadershipListener {
     @Override
     public void ready(long term) {
       var group =
@@ -264,12 +266,12 @@ public final class CassandraJournal implements SwarmJournal {
               .map(bootstrap -> bootstrap.payload() + " " + bootstrap.writtenAt())
               .findFirst()
               .orElse("");
-      loop.elected(new Election(group, term));
+      loop.onElected(new Election(group, term));
     }
 
     @Override
     public void lost(long term) {
-      loop.deposed();
+      loop.onDeposed();
     }
   }
 }

@@ -21,7 +21,7 @@ public final class CassandraJournalExtension implements Extension {
 
   private final ExtendedActorSystem system;
   private @Nullable CassandraJournal journal;
-  private volatile String notConnected = "no answer yet";
+  private volatile String connectError = "no answer yet";
 
   private CassandraJournalExtension(ExtendedActorSystem system) {
     this.system = system;
@@ -33,23 +33,23 @@ public final class CassandraJournalExtension implements Extension {
 
   /** The journal. The first call opens it with the system's configuration. */
   public synchronized CassandraJournal journal() {
-    var open = journal;
-    if (open == null) {
+    var opened = journal;
+    if (opened == null) {
       var raft = RaftJournalExtension.get(system).journal();
       var node = system.settings().config().getString("skep.raft-journal.node");
-      open = CassandraJournal.open(system, raft, node, raft.cipher(), InstantSource.system());
-      system.registerOnTermination(open::close);
-      journal = open;
+      opened = CassandraJournal.open(system, raft, node, raft.cipher(), InstantSource.system());
+      system.registerOnTermination(opened::close);
+      journal = opened;
     }
-    return open;
+    return opened;
   }
 
-  void notConnected(String why) {
-    notConnected = why;
+  void setConnectError(String reason) {
+    connectError = reason;
   }
 
-  String notConnected() {
-    return notConnected;
+  String connectError() {
+    return connectError;
   }
 
   private static final class Id extends AbstractExtensionId<CassandraJournalExtension>

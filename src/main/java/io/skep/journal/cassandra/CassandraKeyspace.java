@@ -21,14 +21,14 @@ public final class CassandraKeyspace {
       "pekko.persistence.cassandra.journal.target-partition-size";
 
   private final CassandraConfig config;
-  private final KeyCheck key;
+  private final KeyCheck keyCheck;
   private final CqlSession session;
   private final long partitionSize;
 
   private CassandraKeyspace(
-      CassandraConfig config, KeyCheck key, CqlSession session, long partitionSize) {
+      CassandraConfig config, KeyCheck keyCheck, CqlSession session, long partitionSize) {
     this.config = config;
-    this.key = key;
+    this.keyCheck = keyCheck;
     this.session = session;
     this.partitionSize = partitionSize;
   }
@@ -36,51 +36,52 @@ public final class CassandraKeyspace {
   /**
    * Opens the keyspace for reading its events.
    *
-   * @param all the complete configuration
+   * @param root the complete configuration
    * @throws CopyFailedException if it is empty or another swarm's, or Cassandra cannot be reached
    */
-  public static EventSource source(Config all, PayloadCipher cipher) {
-    return open(all, cipher, false, CassandraKeyspace::source);
+  public static EventSource source(Config root, PayloadCipher cipher) {
+    return open(root, cipher, false, CassandraKeyspace::source);
   }
 
   /**
    * Opens the keyspace as the target of a new or resumed copy. Creates missing tables if the
    * configuration permits.
    *
-   * @param all the complete configuration
+   * @param root the complete configuration
    * @throws CopyFailedException if it has a swarm's events, or Cassandra cannot be reached
    */
-  public static EventTarget target(Config all, PayloadCipher cipher) {
-    return open(all, cipher, true, CassandraKeyspace::target);
+  public static EventTarget target(Config root, PayloadCipher cipher) {
+    return open(root, cipher, true, CassandraKeyspace::target);
   }
 
   /**
    * Opens the keyspace for a check or a repair.
    *
-   * @param all the complete configuration
+   * @param root the complete configuration
    * @param journal the directory of this manager's journal
    * @throws CopyFailedException if it belongs to another swarm, or Cassandra cannot be reached
    */
-  public static JournalRepair repair(Config all, PayloadCipher cipher, Path journal) {
-    return open(all, cipher, false, keyspace -> keyspace.repair(cipher, TailFiles.in(journal)));
+  public static JournalRepair repair(Config root, PayloadCipher cipher, Path journal) {
+    return open(
+        root, cipher, false, keyspace -> keyspace.repair(cipher, TailFiles.inJournal(journal)));
   }
 
   private static <T> T open(
-      Config all, PayloadCipher cipher, boolean isNew, Function<CassandraKeyspace, T> use) {
-    var config = CassandraConfig.of(all).patient();
+      Config root, PayloadCipher cipher, boolean isNew, Function<CassandraKeyspace, T> use) {
+    var config = CassandraConfig.of(root).withLongTimeout();
     CqlSession session;
     try {
       session = CassandraSessions.connect(config, isNew).toCompletableFuture().join();
     } catch (IOException | CompletionException | DriverException e) {
-      throw new CopyFailedException(config.place() + ": " + CassandraSessions.reason(e));
+      throw new CopyFailedException(config.description() + ": " + CassandraSessions.reason(e));
     }
     try {
       return use.apply(
           new CassandraKeyspace(
-              config, new KeyCheck(cipher), session, all.getLong(PARTITION_SIZE)));
+              config, new KeyCheck(cipher), session, root.getLong(PARTITION_SIZE)));
     } catch (DriverException e) {
       session.close();
-      throw new CopyFailedException(config.place() + ": " + CassandraSessions.reason(e));
+      throw new CopyFailedException(config.description() + ": " + CassandraSessions.reason(e));
     } catch (RuntimeException e) {
       session.close();
       throw e;
@@ -88,26 +89,26 @@ public final class CassandraKeyspace {
   }
 
   private EventSource source() {
-    var tables = Tables.on(session, config.keyspace(), partitionSize);
-    var open = tables.terms().agreed();
-    if (open.term() == 0) {
+    var tables = Tables.prepare(session, config.keyspace(), partitionSize);
+    var openTerm = tables.terms().readOpenTermSerial();
+    if (openTerm.term() == 0) {
       throw new CopyFailedException("keyspace " + config.keyspace() + " has no events");
     }
-    requireOwn(open);
+    requireOwnSwarm(openTerm);
     return new CassandraEventSource(tables, session::close);
   }
 
   private JournalRepair repair(PayloadCipher cipher, TailFiles files) {
-    var tables = Tables.on(session, config.keyspace(), partitionSize);
-    var open = tables.terms().agreed();
-    if (open.keyCheck().isPresent()) {
-      requireOwn(open);
+    var tables = Tables.prepare(session, config.keyspace(), partitionSize);
+    var openTerm = tables.terms().readOpenTermSerial();
+    if (openTerm.keyCheck().isPresent()) {
+      requireOwnSwarm(openTerm);
     }
     return new JournalRepair(tables, new KeyspaceScans(session, config.keyspace()), cipher, files);
   }
 
-  private void requireOwn(TermTable.Open open) {
-    if (open.keyCheck().filter(key::isOfThisKey).isEmpty()) {
+  private void requireOwnSwarm(TermTable.OpenTerm openTerm) {
+    if (openTerm.keyCheck().filter(keyCheck::matches).isEmpty()) {
       throw new CopyFailedException(
           "keyspace " + config.keyspace() + " belongs to another swarm (expected: this one's)");
     }
@@ -115,9 +116,9 @@ public final class CassandraKeyspace {
 
   private EventTarget target() {
     return CassandraEventTarget.reserve(
-        Tables.on(session, config.keyspace(), partitionSize),
+        Tables.prepare(session, config.keyspace(), partitionSize),
         config.keyspace(),
-        key,
+        keyCheck,
         session::close);
   }
 }

@@ -26,18 +26,18 @@ public final class CassandraSessions implements CqlSessionProvider {
   private static final long RETRY_MILLIS = 1_000;
 
   private final CassandraConfig config;
-  private final boolean mayFound;
+  private final boolean isNewSwarm;
   private final ActorSystem system;
-  private final Consumer<String> failed;
-  private final ClusterWatch watch;
+  private final Consumer<String> onFailure;
+  private final ClusterRiskMonitor riskMonitor;
 
   /** Called by Pekko's plugin for each session. */
   public CassandraSessions(ActorSystem system, Config plugin) {
     this.system = system;
-    this.watch = ClusterWatch.get(system);
-    this.failed = CassandraJournalExtension.get(system)::notConnected;
+    this.riskMonitor = ClusterRiskMonitor.get(system);
+    this.onFailure = CassandraJournalExtension.get(system)::setConnectError;
     this.config = CassandraConfig.of(system.settings().config());
-    this.mayFound = system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found");
+    this.isNewSwarm = system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found");
   }
 
   @Override
@@ -49,33 +49,33 @@ public final class CassandraSessions implements CqlSessionProvider {
 
   /** Connects, retrying until it succeeds. The driver's own retries would not report the errors. */
   private void attempt(CompletableFuture<CqlSession> connected) {
-    CompletionStage<CqlSession> tried;
+    CompletionStage<CqlSession> attempt;
     try {
-      tried = connect(config, mayFound, config.requireSync(), this::examine);
+      attempt = connect(config, isNewSwarm, config.requireSync(), this::startRiskMonitor);
     } catch (IOException | RuntimeException e) {
-      tried = CompletableFuture.failedFuture(e);
+      attempt = CompletableFuture.failedFuture(e);
     }
     var _ =
-        tried.whenComplete(
+        attempt.whenComplete(
             (session, error) -> {
               if (error == null) {
                 connected.complete(session);
               } else {
-                again(connected, error);
+                scheduleRetry(connected, error);
               }
             });
   }
 
   /** For a new swarm, also checks now, so that risks are known when {@code swarm init} returns. */
-  private void examine(ClusterSurvey survey) {
-    watch.begin(survey);
-    if (mayFound) {
-      var _ = watch.look();
+  private void startRiskMonitor(ClusterInspector inspector) {
+    riskMonitor.start(inspector);
+    if (isNewSwarm) {
+      var _ = riskMonitor.check();
     }
   }
 
-  private void again(CompletableFuture<CqlSession> connected, Throwable error) {
-    failed.accept(reason(error));
+  private void scheduleRetry(CompletableFuture<CqlSession> connected, Throwable error) {
+    onFailure.accept(reason(error));
     if (system.whenTerminated().isCompleted()) {
       connected.completeExceptionally(error);
     } else {
@@ -101,17 +101,20 @@ public final class CassandraSessions implements CqlSessionProvider {
   /**
    * Opens a session for the journal's tables.
    *
-   * @param mayFound whether the keyspace is for a new swarm. Only then may tables be created,
+   * @param isNewSwarm whether the keyspace is for a new swarm. Only then may tables be created,
    *     because those of an existing swarm must already be there
    */
-  static CompletionStage<CqlSession> connect(CassandraConfig config, boolean mayFound)
+  static CompletionStage<CqlSession> connect(CassandraConfig config, boolean isNewSwarm)
       throws IOException {
     // Events may be copied out of a cluster that acknowledges writes before syncing to disk.
-    return connect(config, mayFound, mayFound && config.requireSync(), survey -> {});
+    return connect(config, isNewSwarm, isNewSwarm && config.requireSync(), inspector -> {});
   }
 
   private static CompletionStage<CqlSession> connect(
-      CassandraConfig config, boolean mayFound, boolean requireSync, Consumer<ClusterSurvey> ready)
+      CassandraConfig config,
+      boolean isNewSwarm,
+      boolean requireSync,
+      Consumer<ClusterInspector> onConnected)
       throws IOException {
     var tls = tls(config);
     var outages = new NodeOutages(tls);
@@ -119,14 +122,14 @@ public final class CassandraSessions implements CqlSessionProvider {
         .thenApplyAsync(
             session -> {
               try {
-                var survey = new ClusterSurvey(session, config, outages);
+                var inspector = new ClusterInspector(session, config, outages);
                 if (requireSync) {
-                  survey.refusal().ifPresent(CassandraSessions::refuse);
+                  inspector.syncRefusal().ifPresent(CassandraSessions::refuse);
                 }
-                if (mayFound && config.createSchema()) {
+                if (isNewSwarm && config.createSchema()) {
                   Schema.create(session, config, Schema.JOURNAL).toCompletableFuture().join();
                 }
-                ready.accept(survey);
+                onConnected.accept(inspector);
                 return session;
               } catch (RuntimeException e) {
                 session.closeAsync();
@@ -162,7 +165,7 @@ public final class CassandraSessions implements CqlSessionProvider {
         CqlSession.builder()
             .withConfigLoader(DriverSettings.of(config))
             .addNodeStateListener(outages);
-    if (CassandraCredentials.isGiven(config.credentialsFile(), environment)) {
+    if (CassandraCredentials.isConfigured(config.credentialsFile(), environment)) {
       builder.withAuthProvider(new CassandraCredentials(config.credentialsFile(), environment));
     }
     tls.ifPresent(builder::withSslEngineFactory);

@@ -39,16 +39,16 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
       return failed(refusal.get());
     }
     if (!journal.leadership().isReady() || withoutEvents.contains(persistenceId)) {
-      return super.loadAsync(persistenceId, criteria).map(this::opened, ec());
+      return super.loadAsync(persistenceId, criteria).map(this::decrypt, ec());
     }
-    long last = journal.tail().head(persistenceId).last();
+    long last = journal.commits().rangeOf(persistenceId).last();
     return last == 0
         ? Future$.MODULE$.successful(Option.empty())
-        : super.loadAsync(persistenceId, upTo(last, criteria)).map(this::opened, ec());
+        : super.loadAsync(persistenceId, limitTo(last, criteria)).map(this::decrypt, ec());
   }
 
   /** Limits the criteria to the entity's last event, because a later snapshot is of lost events. */
-  private static SnapshotSelectionCriteria upTo(long last, SnapshotSelectionCriteria criteria) {
+  private static SnapshotSelectionCriteria limitTo(long last, SnapshotSelectionCriteria criteria) {
     return new SnapshotSelectionCriteria(
         Math.min(last, criteria.maxSequenceNr()),
         criteria.maxTimestamp(),
@@ -56,28 +56,31 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
         criteria.minTimestamp());
   }
 
-  private Option<SelectedSnapshot> opened(Option<SelectedSnapshot> found) {
-    return found.map(this::opened);
+  private Option<SelectedSnapshot> decrypt(Option<SelectedSnapshot> found) {
+    return found.map(this::decrypt);
   }
 
-  private SelectedSnapshot opened(SelectedSnapshot stored) {
+  private SelectedSnapshot decrypt(SelectedSnapshot stored) {
     var encryptedBlob = ((SealedSnapshot) stored.snapshot()).payload();
-    var of = stored.metadata();
+    var metadata = stored.metadata();
     return SelectedSnapshot.create(
-        of, journal.sealing().readSnapshot(encryptedBlob, of.persistenceId(), of.sequenceNr()));
+        metadata,
+        journal
+            .sealer()
+            .readSnapshot(encryptedBlob, metadata.persistenceId(), metadata.sequenceNr()));
   }
 
   @Override
   public Future<BoxedUnit> saveAsync(SnapshotMetadata metadata, Object snapshot) {
-    if (journal.tail().head(metadata.persistenceId()).last() == 0) {
+    if (journal.commits().rangeOf(metadata.persistenceId()).last() == 0) {
       withoutEvents.add(metadata.persistenceId());
     }
     var encryptedBlob =
-        journal.sealing().sealSnapshot(snapshot, metadata.persistenceId(), metadata.sequenceNr());
+        journal.sealer().sealSnapshot(snapshot, metadata.persistenceId(), metadata.sequenceNr());
     return super.saveAsync(metadata, new SealedSnapshot(encryptedBlob));
   }
 
-  private static <T> Future<T> failed(JournalUnavailableException why) {
-    return Future$.MODULE$.failed(why);
+  private static <T> Future<T> failed(JournalUnavailableException cause) {
+    return Future$.MODULE$.failed(cause);
   }
 }

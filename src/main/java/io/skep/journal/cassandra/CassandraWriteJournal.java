@@ -23,7 +23,7 @@ import scala.jdk.javaapi.FutureConverters;
 public final class CassandraWriteJournal extends AsyncWriteJournal {
   private final CassandraJournal journal =
       CassandraJournalExtension.get(context().system()).journal();
-  private final ConcurrentHashMap<String, CompletableFuture<Void>> underWay =
+  private final ConcurrentHashMap<String, CompletableFuture<Void>> pendingWrites =
       new ConcurrentHashMap<>();
 
   /** Called by Pekko for each configured journal. */
@@ -44,19 +44,19 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
   private CompletableFuture<Optional<Exception>> write(AtomicWrite write) {
     Append append;
     try {
-      append = append(CollectionConverters.asJava(write.payload()));
+      append = toAppend(CollectionConverters.asJava(write.payload()));
     } catch (RuntimeException e) {
       // The event itself is invalid, so Pekko expects a rejection and not a failure.
       return CompletableFuture.completedFuture(Optional.of(e));
     }
     var done = append.done();
-    underWay.put(append.persistenceId(), done);
+    pendingWrites.put(append.persistenceId(), done);
     journal.write(append);
-    return done.whenComplete((stored, error) -> underWay.remove(append.persistenceId(), done))
+    return done.whenComplete((stored, error) -> pendingWrites.remove(append.persistenceId(), done))
         .thenApply(stored -> Optional.empty());
   }
 
-  private Append append(List<PersistentRepr> events) {
+  private Append toAppend(List<PersistentRepr> events) {
     var first = events.getFirst();
     var sealed = new ArrayList<Append.Event>(events.size());
     for (var event : events) {
@@ -70,27 +70,29 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
               event.sequenceNr(),
               event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp(),
               event.manifest(),
-              journal.sealing().sealEvent(payload, event.persistenceId(), event.sequenceNr())));
+              journal.sealer().sealEvent(payload, event.persistenceId(), event.sequenceNr())));
     }
     return new Append(first.persistenceId(), first.writerUuid(), sealed, new CompletableFuture<>());
   }
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    var pending = underWay.get(persistenceId);
+    var pending = pendingWrites.get(persistenceId);
     // A restarted entity must see the writes of its previous instance, so wait for their results.
-    var settled = pending == null ? journal.led() : settled(pending);
+    var ready = pending == null ? journal.whenLeading() : afterWrite(pending);
     return FutureConverters.asScala(
-        settled.thenApplyAsync(
-            led -> highest(persistenceId, fromSequenceNr), context().dispatcher()));
+        ready.thenApplyAsync(
+            ignored -> highestSequenceNr(persistenceId, fromSequenceNr), context().dispatcher()));
   }
 
-  private CompletableFuture<Void> settled(CompletableFuture<Void> write) {
-    return write.exceptionallyCompose(failed -> journal.led()).thenCompose(done -> journal.led());
+  private CompletableFuture<Void> afterWrite(CompletableFuture<Void> write) {
+    return write
+        .exceptionallyCompose(failed -> journal.whenLeading())
+        .thenCompose(done -> journal.whenLeading());
   }
 
-  private long highest(String persistenceId, long from) {
-    return Math.max(from, journal.tail().head(persistenceId).last());
+  private long highestSequenceNr(String persistenceId, long from) {
+    return Math.max(from, journal.commits().rangeOf(persistenceId).last());
   }
 
   @Override
@@ -103,7 +105,7 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
     return FutureConverters.asScala(
         CompletableFuture.runAsync(
             () ->
-                journal.entities(
+                journal.queryEntities(
                     table ->
                         replay(table, persistenceId, fromSequenceNr, toSequenceNr, max, replay)),
             context().dispatcher()));
@@ -119,26 +121,26 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
     if (max <= 0) {
       return max;
     }
-    long[] left = {max};
-    table.readWhole(
+    long[] remaining = {max};
+    table.readCommitted(
         persistenceId,
         from,
         to,
-        journal.tail(),
+        journal.commits(),
         stored -> {
-          if (stored.inLog(persistenceId).isEmptied()) {
+          if (stored.toLogRow(persistenceId).isEmptied()) {
             return true;
           }
-          replay.accept(repr(persistenceId, stored));
-          return --left[0] > 0;
+          replay.accept(toPersistentRepr(persistenceId, stored));
+          return --remaining[0] > 0;
         });
-    return left[0];
+    return remaining[0];
   }
 
-  private PersistentRepr repr(String persistenceId, EntityTable.Stored stored) {
+  private PersistentRepr toPersistentRepr(String persistenceId, EntityTable.EntityRow stored) {
     return PersistentRepr.apply(
             journal
-                .sealing()
+                .sealer()
                 .readEvent(stored.event().payload(), persistenceId, stored.sequenceNr()),
             stored.sequenceNr(),
             persistenceId,
@@ -153,8 +155,8 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
     var done =
         journal
-            .led()
-            .thenApplyAsync(led -> highest(persistenceId, 0), context().dispatcher())
+            .whenLeading()
+            .thenApplyAsync(ignored -> highestSequenceNr(persistenceId, 0), context().dispatcher())
             .thenAccept(highest -> delete(persistenceId, Math.min(toSequenceNr, highest)));
     return FutureConverters.asScala(done);
   }
@@ -164,7 +166,7 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
    * with higher numbers, and deleting up to those would hide future events.
    */
   private void delete(String persistenceId, long to) {
-    journal.entities(
+    journal.queryEntities(
         table -> {
           table.delete(persistenceId, to);
           return to;

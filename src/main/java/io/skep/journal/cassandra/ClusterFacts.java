@@ -8,21 +8,21 @@ import java.util.Optional;
  * The nodes and keyspace settings that a Cassandra cluster reports.
  *
  * @param journal the keyspace of the journal; empty if it does not exist yet
- * @param logins the keyspace {@code system_auth}; empty if this manager uses no password
+ * @param auth the keyspace {@code system_auth}; empty if this manager uses no password
  */
-record ClusterFacts(List<Member> nodes, Optional<Keyspace> journal, Optional<Keyspace> logins) {
+record ClusterFacts(List<Member> nodes, Optional<Keyspace> journal, Optional<Keyspace> auth) {
   record Member(String address, String datacenter, Sync sync) {}
 
   /** When a node syncs its commit log to disk. */
   sealed interface Sync {
     /** Before it acknowledges a write: the modes batch and group. */
-    record First() implements Sync {}
+    record BeforeAck() implements Sync {}
 
     /** After it has acknowledged a write, at this period. */
     record Periodic(String period) implements Sync {}
 
     /** The node denied access to the setting, or reported an unknown mode. */
-    record Withheld(String reason) implements Sync {}
+    record Unknown(String reason) implements Sync {}
 
     /** The node did not respond. */
     record Unreachable(String reason) implements Sync {}

@@ -3,9 +3,9 @@ package io.skep.journal.cassandra;
 /**
  * A setting or state of a Cassandra cluster that can lose events or stop writes.
  *
- * @param words what was found, what it risks and how to fix it
+ * @param message what was found, what it risks and how to fix it
  */
-public record ClusterRisk(Kind kind, String words) {
+public record ClusterRisk(Kind kind, String message) {
   public enum Kind {
     /** A power cut can lose acknowledged events, or the sync mode is unknown. */
     SYNC,

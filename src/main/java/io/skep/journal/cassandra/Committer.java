@@ -11,15 +11,15 @@ import java.util.function.Consumer;
  */
 final class Committer {
   private final Tables tables;
-  private final LogTail tail;
-  private final LogTakeover leadership;
-  private final SizeCheck sizes;
+  private final CommitTracker commits;
+  private final LogTakeover takeover;
+  private final SizeCheck sizeCheck;
 
-  Committer(Tables tables, LogTail tail, LogTakeover leadership) {
-    this.tail = tail;
+  Committer(Tables tables, CommitTracker commits, LogTakeover takeover) {
+    this.commits = commits;
     this.tables = tables;
-    this.leadership = leadership;
-    this.sizes = new SizeCheck(tables.log());
+    this.takeover = takeover;
+    this.sizeCheck = new SizeCheck(tables.log());
   }
 
   /**
@@ -35,17 +35,18 @@ final class Committer {
    * @throws EventsLostException if the last event is gone
    * @throws com.datastax.oss.driver.api.core.DriverException if Cassandra does not respond
    */
-  void commit(Batch batch, long term, boolean backToBack, Consumer<List<LogRow>> committed) {
-    sizes.require(batch.rows());
-    var before = tail.lastPlace();
-    var continues = backToBack ? CompletableFuture.completedFuture(true) : tables.log().has(before);
-    tables.entityRows().write(batch.rows());
-    if (!Replies.await(continues)) {
-      throw new EventsLostException(Loss.upTo(before.index(), before));
+  void commit(Batch batch, long term, boolean backToBack, Consumer<List<LogRow>> onCommitted) {
+    sizeCheck.requireFits(batch.rows());
+    var previous = commits.lastPosition();
+    var previousExists =
+        backToBack ? CompletableFuture.completedFuture(true) : tables.log().existsAsync(previous);
+    tables.entityWriter().write(batch.rows());
+    if (!Replies.await(previousExists)) {
+      throw new EventsLostException(Loss.upTo(previous.index(), previous));
     }
     tables.log().write(batch.rows());
-    leadership.requireOpen(term);
-    committed.accept(batch.rows());
-    batch.done();
+    takeover.requireStillLeader(term);
+    onCommitted.accept(batch.rows());
+    batch.complete();
   }
 }

@@ -15,9 +15,9 @@ import java.util.List;
  */
 final class DriverSettings {
   private static final String QUORUM = "QUORUM";
-  private static final int IN_FLIGHT = 900;
-  private static final int QUEUED = 200_000;
-  private static final int NODES_OF_ANOTHER_DATACENTER = 64;
+  private static final int MAX_CONCURRENT_REQUESTS = 900;
+  private static final int MAX_QUEUED_REQUESTS = 200_000;
+  private static final int MAX_NODES_PER_REMOTE_DC = 64;
   private static final List<String> PLUGIN_PROFILES =
       List.of(
           "pekko-persistence-cassandra-profile", "pekko-persistence-cassandra-snapshot-profile");
@@ -36,7 +36,7 @@ final class DriverSettings {
             // Nodes of other datacenters are tried only after the local ones.
             .withInt(
                 DefaultDriverOption.LOAD_BALANCING_DC_FAILOVER_MAX_NODES_PER_REMOTE_DC,
-                NODES_OF_ANOTHER_DATACENTER)
+                MAX_NODES_PER_REMOTE_DC)
             .withString(DefaultDriverOption.SESSION_NAME, "skep")
             // NodeOutages logs connection errors instead, once per outage.
             .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
@@ -46,8 +46,10 @@ final class DriverSettings {
             .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, Duration.ofSeconds(4))
             // A silent node gets no more requests after this plus the driver's 5 s timeout.
             .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, Duration.ofSeconds(5))
-            .withClass(DefaultDriverOption.SPECULATIVE_EXECUTION_POLICY_CLASS, SpareRequests.class)
-            .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, ReadsElsewhere.class)
+            .withClass(
+                DefaultDriverOption.SPECULATIVE_EXECUTION_POLICY_CLASS,
+                SpeculativeRequestPolicy.class)
+            .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, ReadRetryPolicy.class)
             // By default, closing a session takes two seconds, in which its threads do nothing.
             .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
             .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
@@ -62,8 +64,10 @@ final class DriverSettings {
             .withClass(
                 DefaultDriverOption.REQUEST_THROTTLER_CLASS,
                 ConcurrencyLimitingRequestThrottler.class)
-            .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS, IN_FLIGHT)
-            .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE, QUEUED);
+            .withInt(
+                DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS,
+                MAX_CONCURRENT_REQUESTS)
+            .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE, MAX_QUEUED_REQUESTS);
     for (var profile : PLUGIN_PROFILES) {
       loader
           .startProfile(profile)

@@ -34,9 +34,10 @@ record EncryptedBlob(int serializerId, String manifest, byte[] bytes) {
   }
 
   /** Returns a stream to which the format version has already been written. */
-  static DataOutputStream form(ByteArrayOutputStream to, int form) throws IOException {
-    var out = new DataOutputStream(to);
-    out.writeByte(form);
+  static DataOutputStream versionedOutput(ByteArrayOutputStream target, int version)
+      throws IOException {
+    var out = new DataOutputStream(target);
+    out.writeByte(version);
     return out;
   }
 }

@@ -19,33 +19,34 @@ import java.util.function.Predicate;
  */
 final class EntityTable {
   private final CqlSession session;
-  private final LargeRows large;
+  private final LargeRows largeRows;
   private final long partitionSize;
-  private final PreparedStatement forward;
-  private final PreparedStatement deletedTo;
-  private final PreparedStatement hide;
-  private final PreparedStatement remove;
+  private final PreparedStatement selectEvents;
+  private final PreparedStatement selectDeletedTo;
+  private final PreparedStatement markDeleted;
+  private final PreparedStatement deleteRows;
 
   /**
    * @param partitionSize the plugin's {@code target-partition-size}
    */
-  EntityTable(CqlSession session, String keyspace, long partitionSize, LargeRows large) {
+  EntityTable(CqlSession session, String keyspace, long partitionSize, LargeRows largeRows) {
     this.session = session;
-    this.large = large;
+    this.largeRows = largeRows;
     this.partitionSize = partitionSize;
-    var one = " FROM " + keyspace + ".messages WHERE persistence_id = ? AND partition_nr = ?";
-    this.forward =
+    var fromPartition =
+        " FROM " + keyspace + ".messages WHERE persistence_id = ? AND partition_nr = ?";
+    this.selectEvents =
         session.prepare(
             "SELECT sequence_nr, timestamp, writer_uuid, event_manifest, event"
-                + one
+                + fromPartition
                 + " AND sequence_nr >= ? AND sequence_nr <= ?");
-    this.deletedTo =
+    this.selectDeletedTo =
         session.prepare(
             "SELECT deleted_to FROM " + keyspace + ".metadata WHERE persistence_id = ?");
-    this.hide =
+    this.markDeleted =
         session.prepare(
             "INSERT INTO " + keyspace + ".metadata (persistence_id, deleted_to) VALUES (?, ?)");
-    this.remove =
+    this.deleteRows =
         session.prepare(
             "DELETE FROM "
                 + keyspace
@@ -54,10 +55,10 @@ final class EntityTable {
   }
 
   /** An event as stored by the plugin. */
-  record Stored(
+  record EntityRow(
       long sequenceNr, long writtenAt, String writer, String adapterManifest, SealedEvent event) {
 
-    LogRow inLog(String persistenceId) {
+    LogRow toLogRow(String persistenceId) {
       return new LogRow(
           event.index(),
           event.term(),
@@ -75,7 +76,7 @@ final class EntityTable {
    * The sequence number up to which events are deleted, so that recovery ignores them; 0 for none.
    */
   long deletedTo(String persistenceId) {
-    var row = session.execute(deletedTo.bind(persistenceId)).one();
+    var row = session.execute(selectDeletedTo.bind(persistenceId)).one();
     return row == null ? 0 : row.getLong("deleted_to");
   }
 
@@ -83,10 +84,10 @@ final class EntityTable {
   void delete(String persistenceId, long to) {
     long before = deletedTo(persistenceId);
     if (to > before) {
-      session.execute(hide.bind(persistenceId, to));
+      session.execute(markDeleted.bind(persistenceId, to));
     }
     for (long partition = partition(before + 1); partition <= partition(to) + 1; partition++) {
-      session.execute(remove.bind(persistenceId, partition, to));
+      session.execute(deleteRows.bind(persistenceId, partition, to));
     }
   }
 
@@ -95,28 +96,33 @@ final class EntityTable {
    *
    * @throws EventsLostException if the log has an event that is missing from this table
    */
-  void readWhole(String persistenceId, long from, long to, LogTail tail, Predicate<Stored> taken) {
-    var head = tail.head(persistenceId);
-    long last = Math.min(to, head.last());
+  void readCommitted(
+      String persistenceId,
+      long from,
+      long to,
+      CommitTracker commits,
+      Predicate<EntityRow> consumer) {
+    var range = commits.rangeOf(persistenceId);
+    long last = Math.min(to, range.last());
     if (from > last) {
       return;
     }
     long first = Math.max(from, deletedTo(persistenceId) + 1);
-    var run = new EntityRun(persistenceId, Math.max(first, head.first()), last);
-    boolean[] wanted = {true};
+    var gapCheck = new SequenceGapCheck(persistenceId, Math.max(first, range.first()), last);
+    boolean[] wantsMore = {true};
     read(
         persistenceId,
         first,
         last,
-        tail::counts,
-        stored -> {
-          if (!run.accepts(stored.sequenceNr())) {
+        commits::isCommitted,
+        entityRow -> {
+          if (!gapCheck.accept(entityRow.sequenceNr())) {
             return false;
           }
-          wanted[0] = taken.test(stored);
-          return wanted[0];
+          wantsMore[0] = consumer.test(entityRow);
+          return wantsMore[0];
         });
-    var loss = wanted[0] ? run.missing(this) : Optional.<Loss>empty();
+    var loss = wantsMore[0] ? gapCheck.missing(this) : Optional.<Loss>empty();
     if (loss.isPresent()) {
       throw new EventsLostException(loss.get());
     }
@@ -126,28 +132,28 @@ final class EntityTable {
    * Passes the valid events to a consumer, in order and without duplicates; both bounds are
    * inclusive.
    *
-   * @param counts whether the event with this term and index is valid
-   * @param taken the consumer; returns whether it wants more events
+   * @param isValid whether the event with this term and index is valid
+   * @param consumer the consumer; returns whether it wants more events
    */
   void read(
       String persistenceId,
       long from,
       long to,
-      BiPredicate<Long, Long> counts,
-      Predicate<Stored> taken) {
+      BiPredicate<Long, Long> isValid,
+      Predicate<EntityRow> consumer) {
     long last = from - 1;
     for (long partition = partition(from); ; partition++) {
       var rows =
-          large.read(
-              forward.bind(persistenceId, partition, from, to),
+          largeRows.read(
+              selectEvents.bind(persistenceId, partition, from, to),
               LargeRows.Series.ofEntity(persistenceId),
               last + 1);
       while (rows.hasNext()) {
-        var stored = stored(rows.next());
-        if (stored.sequenceNr() > last
-            && counts.test(stored.event().term(), stored.event().index())) {
-          last = stored.sequenceNr();
-          if (!taken.test(stored)) {
+        var entityRow = toEntityRow(rows.next());
+        if (entityRow.sequenceNr() > last
+            && isValid.test(entityRow.event().term(), entityRow.event().index())) {
+          last = entityRow.sequenceNr();
+          if (!consumer.test(entityRow)) {
             return;
           }
         }
@@ -166,8 +172,8 @@ final class EntityTable {
     return Math.max(0, (sequenceNr - 1) / partitionSize);
   }
 
-  static Stored stored(Row row) {
-    return new Stored(
+  static EntityRow toEntityRow(Row row) {
+    return new EntityRow(
         row.getLong("sequence_nr"),
         Uuids.unixTimestamp(Objects.requireNonNull(row.getUuid("timestamp"))),
         Objects.requireNonNullElse(row.getString("writer_uuid"), ""),
@@ -176,7 +182,7 @@ final class EntityTable {
   }
 
   private static SealedEvent event(Row row) {
-    return SealedSerializer.event(
+    return SealedSerializer.readEvent(
         ByteUtils.getArray(Objects.requireNonNull(row.getByteBuffer("event"))));
   }
 }

@@ -12,21 +12,21 @@ final class EventsLostException extends RuntimeException {
     this(loss, "", false);
   }
 
-  private EventsLostException(Loss loss, String witness, boolean confirmed) {
+  private EventsLostException(Loss loss, String reporter, boolean confirmed) {
     super(
         "it has lost "
-            + loss.words()
-            + (witness.isEmpty() ? "" : ", as manager " + witness + " reports")
+            + loss.describe()
+            + (reporter.isEmpty() ? "" : ", as manager " + reporter + " reports")
             + "; run 'skep journal check' on "
-            + (witness.isEmpty() ? "this" : "that")
+            + (reporter.isEmpty() ? "this" : "that")
             + " manager");
     this.loss = loss;
     this.confirmed = confirmed;
   }
 
   /** For a loss that was verified and reported, by the named manager or (if empty) by this one. */
-  static EventsLostException confirmed(Loss loss, String witness) {
-    return new EventsLostException(loss, witness, true);
+  static EventsLostException confirmed(Loss loss, String reporter) {
+    return new EventsLostException(loss, reporter, true);
   }
 
   boolean isConfirmed() {

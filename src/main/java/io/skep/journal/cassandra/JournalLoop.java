@@ -5,7 +5,7 @@ import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.JournalUnavailableException.Reason;
 import io.skep.journal.WriteFencedException;
 import io.skep.journal.WriteTooLargeException;
-import io.skep.raft.LeadershipSignals;
+import io.skep.raft.LeadershipNotifier;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -32,11 +32,11 @@ final class JournalLoop implements Runnable {
 
   private final Supplier<Connection> connect;
   private final CassandraConfig config;
-  private final LogTail tail;
+  private final CommitTracker commits;
   private final CassandraEventLog log;
-  private final Witness witness;
+  private final LossDetection lossDetection;
   private final WriteQueue queue;
-  private final LeadershipSignals leadership;
+  private final LeadershipNotifier leadership;
   private final Outage outage;
   private final InstantSource clock;
   private final Thread thread;
@@ -44,75 +44,75 @@ final class JournalLoop implements Runnable {
   private @Nullable Connection connection;
   private @Nullable Batch batch;
   private long openTerm;
-  private Election openedFor = Election.NONE;
-  private Election fencedFor = Election.NONE;
-  private long lastCheck;
-  private boolean ownSwarm;
+  private Election openTermElection = Election.NONE;
+  private Election fencedElection = Election.NONE;
+  private long lastCheckNanos;
+  private boolean keyspaceVerified;
 
   /** Whether the next batch was already waiting when the last one was committed. */
-  private boolean hasWaited;
+  private boolean nextBatchWasQueued;
 
   private volatile Election elected = Election.NONE;
   private volatile boolean closed;
-  private volatile CompletableFuture<Void> led = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> leading = new CompletableFuture<>();
 
   JournalLoop(
       Supplier<Connection> connect,
       CassandraConfig config,
-      LogTail tail,
+      CommitTracker commits,
       CassandraEventLog log,
-      Witness witness,
-      LeadershipSignals leadership,
+      LossDetection lossDetection,
+      LeadershipNotifier leadership,
       InstantSource clock) {
     this.connect = connect;
     this.config = config;
-    this.tail = tail;
+    this.commits = commits;
     this.log = log;
-    this.witness = witness;
+    this.lossDetection = lossDetection;
     this.leadership = leadership;
     this.clock = clock;
-    this.queue = new WriteQueue(config.waitingBytes(), this::wake);
-    this.outage = new Outage(config.holdFor());
+    this.queue = new WriteQueue(config.maxQueuedBytes(), this::wake);
+    this.outage = new Outage(config.holdTimeout());
     this.thread = Thread.ofPlatform().daemon().name("skep-cassandra").unstarted(this);
   }
 
   /** The collaborators that exist only after the first connection to Cassandra. */
-  record Connection(Tables tables, LogTakeover takeOver, Committer committer) {}
+  record Connection(Tables tables, LogTakeover takeover, Committer committer) {}
 
   /**
    * The means to detect that Cassandra has lost events.
    *
-   * @param hearing how long the other managers need after an outage to report a loss
+   * @param reportWait how long the other managers need after an outage to report a loss
    */
-  record Witness(LocalTail local, LogGuard guard, Supplier<Duration> hearing) {}
+  record LossDetection(LocalTail localTail, LogGuard guard, Supplier<Duration> reportWait) {}
 
   void start() {
     thread.start();
   }
 
   /** Called when this manager has won an election. */
-  void elected(Election won) {
+  void onElected(Election won) {
     elected = won;
     wake();
   }
 
   /** Called when another manager may have become the leader. */
-  void deposed() {
+  void onDeposed() {
     elected = Election.NONE;
-    if (led.isDone()) {
-      led = new CompletableFuture<>();
+    if (leading.isDone()) {
+      leading = new CompletableFuture<>();
     }
-    leadership.lost();
+    leadership.loseLeadership();
     wake();
   }
 
   /** Completes when this manager is the leader and knows all acknowledged events. */
-  CompletableFuture<Void> led() {
-    return led;
+  CompletableFuture<Void> whenLeading() {
+    return leading;
   }
 
   /** Whether this manager has taken over the log after winning the election for this Raft term. */
-  boolean writesFor(long term) {
+  boolean isWriterFor(long term) {
     return elected.term() == term && leadership.isReady();
   }
 
@@ -126,9 +126,9 @@ final class JournalLoop implements Runnable {
 
   void close() {
     closed = true;
-    var why = new JournalUnavailableException(Reason.CLOSED, "the journal is closed");
-    outage.end(why);
-    queue.refuse(why);
+    var cause = new JournalUnavailableException(Reason.CLOSED, "the journal is closed");
+    outage.close(cause);
+    queue.refuse(cause);
     wake();
     try {
       // The current step may be waiting for actors that have already stopped.
@@ -141,20 +141,20 @@ final class JournalLoop implements Runnable {
     }
   }
 
-  private void work() {
+  private void loop() {
     while (!closed) {
       try {
         step();
-        answered();
+        onStepSucceeded();
       } catch (WriteFencedException e) {
-        fenced(e);
+        onFenced(e);
       } catch (EventsLostException e) {
-        lost(e);
+        onEventsLost(e);
       } catch (DriverException | AnotherSwarmException e) {
-        failed(e);
+        onStepFailed(e);
       } catch (IllegalStateException e) {
         // The driver throws this if the session is closed during a request, at shutdown.
-        failed(e);
+        onStepFailed(e);
       }
     }
   }
@@ -162,134 +162,134 @@ final class JournalLoop implements Runnable {
   @Override
   public void run() {
     try {
-      work();
+      loop();
     } finally {
-      var why =
+      var cause =
           closed
               ? new JournalUnavailableException(Reason.CLOSED, "the journal is closed")
               : new JournalUnavailableException(
                   Reason.IO_ERROR, "the journal's thread has failed: restart this manager");
-      outage.end(why);
-      queue.refuse(why);
-      abandon(why);
-      witness.local().close();
+      outage.close(cause);
+      queue.refuse(cause);
+      failPendingWrites(cause);
+      lossDetection.localTail().close();
     }
   }
 
   private void step() {
-    var open = connection;
-    if (open == null) {
+    var connected = connection;
+    if (connected == null) {
       connection = connect.get();
       return;
     }
-    if (openTerm != 0 && !openedFor.equals(elected)) {
+    if (openTerm != 0 && !openTermElection.equals(elected)) {
       stepDown(new WriteFencedException(openTerm));
     }
-    if (!ownSwarm) {
-      open.takeOver().requireOwnSwarm();
-      ownSwarm = true;
+    if (!keyspaceVerified) {
+      connected.takeover().requireOwnSwarm();
+      keyspaceVerified = true;
     }
-    witness.guard().check(open.tables());
+    lossDetection.guard().check(connected.tables());
     if (openTerm != 0) {
-      write(open);
-    } else if (elected.equals(Election.NONE) || othersMayReport()) {
-      follow(open);
+      write(connected);
+    } else if (elected.equals(Election.NONE) || isAwaitingLossReports()) {
+      follow(connected);
     } else {
-      takeOver(open);
+      takeOver(connected);
     }
   }
 
   /** Whether to delay a takeover, so that a manager that has seen more events can report a loss. */
-  private boolean othersMayReport() {
-    return outage.sinceSilence().compareTo(witness.hearing().get()) < 0;
+  private boolean isAwaitingLossReports() {
+    return outage.timeSinceLastFailure().compareTo(lossDetection.reportWait().get()) < 0;
   }
 
-  private void follow(Connection open) {
-    var rows = tail.follow(open.tables());
+  private void follow(Connection connected) {
+    var rows = commits.readNewlyCommitted(connected.tables());
     if (rows.isEmpty()) {
-      LockSupport.parkNanos(this, config.poll().toNanos());
+      LockSupport.parkNanos(this, config.pollInterval().toNanos());
     } else {
       publish(rows);
     }
   }
 
-  private void takeOver(Connection open) {
-    var now = elected;
-    if (now.equals(Election.NONE)) {
+  private void takeOver(Connection connected) {
+    var election = elected;
+    if (election.equals(Election.NONE)) {
       return;
     }
-    openTerm = open.takeOver().open(now, clock.instant(), this::publish);
-    openedFor = now;
-    lastCheck = System.nanoTime();
+    openTerm = connected.takeover().takeOver(election, clock.instant(), this::publish);
+    openTermElection = election;
+    lastCheckNanos = System.nanoTime();
     // Writers of the new term start only after it has been announced, so the waiting writes are
     // from an earlier term.
-    queue.fail(new WriteFencedException(openTerm));
-    if (elected.equals(now)) {
-      led.complete(null);
-      leadership.opened(openTerm);
+    queue.failAll(new WriteFencedException(openTerm));
+    if (elected.equals(election)) {
+      leading.complete(null);
+      leadership.becomeLeader(openTerm);
     }
   }
 
-  private void write(Connection open) {
+  private void write(Connection connected) {
     if (batch == null) {
-      var appends = queue.take();
-      batch = appends.isEmpty() ? null : new Batch(appends, openTerm, tail.last() + 1);
+      var appends = queue.takeBatch();
+      batch = appends.isEmpty() ? null : new Batch(appends, openTerm, commits.lastIndex() + 1);
     }
     var next = batch;
     if (next != null) {
-      boolean backToBack = hasWaited;
-      hasWaited = false;
+      boolean backToBack = nextBatchWasQueued;
+      nextBatchWasQueued = false;
       try {
-        open.committer().commit(next, openTerm, backToBack, this::committed);
+        connected.committer().commit(next, openTerm, backToBack, this::onCommitted);
       } catch (WriteTooLargeException e) {
         next.fail(e);
       }
       batch = null;
-      lastCheck = System.nanoTime();
-    } else if (System.nanoTime() - lastCheck >= CHECK_NANOS) {
-      open.takeOver().requireOpen(openTerm);
-      lastCheck = System.nanoTime();
+      lastCheckNanos = System.nanoTime();
+    } else if (System.nanoTime() - lastCheckNanos >= CHECK_NANOS) {
+      connected.takeover().requireStillLeader(openTerm);
+      lastCheckNanos = System.nanoTime();
     } else if (queue.isEmpty()) {
       LockSupport.parkNanos(this, CHECK_NANOS);
     }
   }
 
-  private void committed(List<LogRow> rows) {
-    hasWaited = !queue.isEmpty();
-    publish(tail.advance(rows));
+  private void onCommitted(List<LogRow> rows) {
+    nextBatchWasQueued = !queue.isEmpty();
+    publish(commits.advance(rows));
   }
 
   private void publish(List<LogRow> rows) {
-    witness.local().add(rows);
-    log.committed(rows);
+    lossDetection.localTail().add(rows);
+    log.addCommitted(rows);
     // Track the newest term, because agents trust the manager that names the highest.
-    rows.forEach(row -> leadership.seen(row.term()));
+    rows.forEach(row -> leadership.observeTerm(row.term()));
   }
 
   /** An unconfirmed loss is verified before it is announced, to learn its extent. */
-  private void lost(EventsLostException why) {
-    if (why.isConfirmed()) {
-      failed(why);
+  private void onEventsLost(EventsLostException cause) {
+    if (cause.isConfirmed()) {
+      onStepFailed(cause);
       LockSupport.parkNanos(this, CHECK_NANOS);
     } else {
-      witness.guard().noticed(why.loss());
+      lossDetection.guard().recordLoss(cause.loss());
       LockSupport.parkNanos(this, RETRY_NANOS / 10);
     }
   }
 
-  private void answered() {
-    if (outage.isOver()) {
-      LOG.info("{} takes writes again", config.place());
-      queue.accept();
+  private void onStepSucceeded() {
+    if (outage.recordSuccess()) {
+      LOG.info("{} takes writes again", config.description());
+      queue.resume();
     }
   }
 
-  private void failed(RuntimeException why) {
+  private void onStepFailed(RuntimeException cause) {
     if (closed) {
       return;
     }
-    witness.guard().doubt();
-    var refusal = outage.failed(config.place(), why);
+    lossDetection.guard().requestFullCheck();
+    var refusal = outage.recordFailure(config.description(), cause);
     if (refusal != null) {
       queue.refuse(refusal);
       if (batch != null) {
@@ -301,35 +301,35 @@ final class JournalLoop implements Runnable {
   }
 
   /** Another manager has taken over the log. This manager's Raft member may not know that yet. */
-  private void fenced(WriteFencedException why) {
-    if (!fencedFor.equals(elected)) {
-      fencedFor = elected;
-      LOG.warn("another manager has taken over the journal: {}", why.getMessage());
+  private void onFenced(WriteFencedException cause) {
+    if (!fencedElection.equals(elected)) {
+      fencedElection = elected;
+      LOG.warn("another manager has taken over the journal: {}", cause.getMessage());
     }
-    stepDown(why);
-    witness.guard().doubt();
+    stepDown(cause);
+    lossDetection.guard().requestFullCheck();
     LockSupport.parkNanos(this, RETRY_NANOS);
   }
 
   /** Gives up leadership. Needed even if Raft has already reported losing it between two steps. */
-  private void stepDown(WriteFencedException why) {
-    if (led.isDone()) {
-      led = new CompletableFuture<>();
+  private void stepDown(WriteFencedException cause) {
+    if (leading.isDone()) {
+      leading = new CompletableFuture<>();
     }
-    leadership.lost();
-    abandon(why);
+    leadership.loseLeadership();
+    failPendingWrites(cause);
   }
 
-  private void abandon(RuntimeException why) {
+  private void failPendingWrites(RuntimeException cause) {
     openTerm = 0;
-    hasWaited = false;
-    openedFor = Election.NONE;
-    var left = batch;
+    nextBatchWasQueued = false;
+    openTermElection = Election.NONE;
+    var unfinished = batch;
     batch = null;
-    if (left != null) {
-      left.fail(why);
+    if (unfinished != null) {
+      unfinished.fail(cause);
     }
-    queue.fail(why);
+    queue.failAll(cause);
   }
 
   private void wake() {

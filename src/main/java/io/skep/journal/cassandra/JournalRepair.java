@@ -33,22 +33,23 @@ public final class JournalRepair implements AutoCloseable {
   /**
    * The result of a check.
    *
-   * @param events how many events the log should have
-   * @param whole the index of the last event before the first gap
+   * @param expectedEvents how many events the log should have
+   * @param lastContiguousIndex the index of the last event before the first gap
    * @param missing descriptions of what is missing; empty if the keyspace is complete
    * @param replaced whether a later leader reused indexes of lost events, making them unrestorable
    */
-  public record Findings(long events, long whole, List<String> missing, boolean replaced) {}
+  public record Findings(
+      long expectedEvents, long lastContiguousIndex, List<String> missing, boolean replaced) {}
 
   /** Creates the events that record an accepted loss in the log. */
-  public interface Notice {
+  public interface LossNotice {
     /**
      * Returns the events to append to the log, in the term of its last event.
      *
      * @param lost descriptions of the lost events
-     * @param shared the index of the last event before the lost ones
+     * @param lastIntactIndex the index of the last event before the lost ones
      */
-    List<CopiedEvent> of(EventSource log, List<String> lost, long shared);
+    List<CopiedEvent> createEvents(EventSource log, List<String> lost, long lastIntactIndex);
   }
 
   JournalRepair(Tables tables, KeyspaceScans scans, PayloadCipher cipher, TailFiles files) {
@@ -60,13 +61,13 @@ public final class JournalRepair implements AutoCloseable {
 
   /** Reads the whole keyspace and changes nothing. Safe while managers are running. */
   public Findings check() throws IOException {
-    var seen = files.seen();
-    var survey = asking(() -> LogSurvey.of(tables, scans, seen));
+    var lastSeen = files.lastSeen();
+    var inventory = translateErrors(() -> LogInventory.scan(tables, scans, lastSeen));
     return new Findings(
-        survey.end(),
-        survey.present().nextClearBit(1) - 1L,
-        survey.words(),
-        !survey.replaced().isEmpty());
+        inventory.end(),
+        inventory.present().nextClearBit(1) - 1L,
+        inventory.describeMissing(),
+        !inventory.replaced().isEmpty());
   }
 
   /**
@@ -74,30 +75,30 @@ public final class JournalRepair implements AutoCloseable {
    * returns how many were restored. Safe while managers are running.
    */
   public long refill(@Nullable EventSource backup) throws IOException {
-    var seen = files.seen();
-    var copies = new ArrayList<LogRefill.Copies>();
-    copies.add(this::ownRows);
+    var lastSeen = files.lastSeen();
+    var copies = new ArrayList<LogRefill.RowSource>();
+    copies.add(this::readLocalRows);
     if (backup != null) {
-      copies.add(taken -> rowsOf(backup, taken));
+      copies.add(consumer -> readBackupRows(backup, consumer));
     }
-    return asking(() -> new LogRefill(tables, scans, cipher).run(seen, copies));
+    return translateErrors(() -> new LogRefill(tables, scans, cipher).run(lastSeen, copies));
   }
 
-  private void ownRows(Consumer<LogRow> taken) {
+  private void readLocalRows(Consumer<LogRow> consumer) {
     try {
-      for (var file : files.all()) {
-        RowFile.read(file).forEach(taken);
+      for (var file : files.rowFiles()) {
+        RowFile.read(file).forEach(consumer);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static void rowsOf(EventSource backup, Consumer<LogRow> taken) {
-    for (var events = backup.after(0);
+  private static void readBackupRows(EventSource backup, Consumer<LogRow> consumer) {
+    for (var events = backup.readAfter(0);
         !events.isEmpty();
-        events = backup.after(events.getLast().index())) {
-      events.stream().map(LogRow::of).forEach(taken);
+        events = backup.readAfter(events.getLast().index())) {
+      events.stream().map(LogRow::of).forEach(consumer);
     }
   }
 
@@ -109,46 +110,51 @@ public final class JournalRepair implements AutoCloseable {
    * @return where the local copy of events was moved; empty if there is none or nothing was lost
    * @throws CopyFailedException if valid events follow a gap
    */
-  public Optional<Path> acceptLoss(String node, Instant now, Notice notice) throws IOException {
-    var seen = files.seen();
-    boolean gaveUp = asking(() -> giveUp(LogSurvey.of(tables, scans, seen), node, now, notice));
-    if (!gaveUp || !Files.exists(files.folder())) {
+  public Optional<Path> acceptLoss(String node, Instant now, LossNotice notice) throws IOException {
+    var lastSeen = files.lastSeen();
+    boolean accepted =
+        translateErrors(
+            () -> recordLoss(LogInventory.scan(tables, scans, lastSeen), node, now, notice));
+    if (!accepted || !Files.exists(files.directory())) {
       return Optional.empty();
     }
-    var aside =
+    var movedTo =
         files
-            .folder()
+            .directory()
             .resolveSibling(
-                files.folder().getFileName()
+                files.directory().getFileName()
                     + ".lost-"
-                    + seen.index()
+                    + lastSeen.index()
                     + "-"
                     + now.getEpochSecond());
-    Directories.move(files.folder(), aside);
-    return Optional.of(aside);
+    Directories.move(files.directory(), movedTo);
+    return Optional.of(movedTo);
   }
 
-  private boolean giveUp(LogSurvey survey, String node, Instant now, Notice notice) {
-    var holes = survey.holes();
-    if (holes.isEmpty() && survey.replaced().isEmpty()) {
+  private boolean recordLoss(LogInventory inventory, String node, Instant now, LossNotice notice) {
+    var holes = inventory.gaps();
+    if (holes.isEmpty() && inventory.replaced().isEmpty()) {
       return false;
     }
-    if (!holes.isEmpty() && survey.present().length() > holes.getFirst().from()) {
+    if (!holes.isEmpty() && inventory.present().length() > holes.getFirst().from()) {
       throw new CopyFailedException(
           "the log goes on after the missing "
-              + holes.getFirst().words()
+              + holes.getFirst().describe()
               + ", and later events are never given up (expected: a repair from another manager or with --backup; or 'skep restore --at "
               + (holes.getFirst().from() - 1)
               + " --to NEW-DIRECTORY --advertise-addr ADDRESS --take-over')");
     }
     // Snapshots may include the effects of the lost events.
     scans.deleteSnapshots();
-    long last = closeLog(survey, node, now);
-    long shared =
-        survey.replaced().stream().mapToLong(loss -> loss.from() - 1).reduce(last, Math::min);
+    long last = fenceLostRows(inventory, node, now);
+    long lastIntactIndex =
+        inventory.replaced().stream().mapToLong(loss -> loss.from() - 1).reduce(last, Math::min);
     try (var log = new CassandraEventSource(tables, () -> {})) {
-      var rows = notice.of(log, survey.words(), shared).stream().map(LogRow::of).toList();
-      tables.entityRows().write(rows);
+      var rows =
+          notice.createEvents(log, inventory.describeMissing(), lastIntactIndex).stream()
+              .map(LogRow::of)
+              .toList();
+      tables.entityWriter().write(rows);
       tables.log().write(rows);
     }
     tables.reports().all().forEach(tables.reports()::remove);
@@ -159,31 +165,34 @@ public final class JournalRepair implements AutoCloseable {
    * Opens a new term after the last complete write, so that rows of the lost events can never
    * become valid again. Returns the index of that write's last event.
    */
-  private long closeLog(LogSurvey survey, String node, Instant now) {
+  private long fenceLostRows(LogInventory inventory, String node, Instant now) {
     long last;
     try (var source = new CassandraEventSource(tables, () -> {})) {
-      last = source.last();
+      last = source.lastIndex();
     }
     if (last == 0) {
       throw new CopyFailedException(
           "the keyspace has no events (expected: a repair with --backup, or 'skep restore')");
     }
-    var open = tables.terms().agreed();
-    long term = Math.max(open.term(), survey.highestTerm()) + 1;
-    var process = UUID.randomUUID();
-    LogRefill.requireUndisturbed(
-        tables.terms().take(open, term, process, open.election(), new KeyCheck(cipher).create())
-            && tables.terms().record(term, last + 1, node, now));
+    var openTerm = tables.terms().readOpenTermSerial();
+    long term = Math.max(openTerm.term(), inventory.highestTerm()) + 1;
+    var processId = UUID.randomUUID();
+    LogRefill.requireApplied(
+        tables
+                .terms()
+                .claim(
+                    openTerm, term, processId, openTerm.election(), new KeyCheck(cipher).create())
+            && tables.terms().recordStart(term, last + 1, node, now));
     tables
         .log()
         .write(
             List.of(
                 LogRow.termOpened(
-                    last + 1, new TermOpened(term, node), process, now.toEpochMilli())));
+                    last + 1, new TermOpened(term, node), processId, now.toEpochMilli())));
     return last;
   }
 
-  private static <T> T asking(Supplier<T> work) {
+  private static <T> T translateErrors(Supplier<T> work) {
     try {
       return work.get();
     } catch (DriverException e) {

@@ -7,17 +7,17 @@ import java.util.Arrays;
 
 /** Encrypts a known text with the swarm's key, so that managers can recognize their keyspace. */
 record KeyCheck(PayloadCipher cipher) {
-  private static final String PLACE = "skep#key-check";
+  private static final String CONTEXT = "skep#key-check";
   private static final byte[] TEXT = "skep".getBytes(StandardCharsets.US_ASCII);
 
   byte[] create() {
-    return cipher.seal(TEXT, PLACE);
+    return cipher.seal(TEXT, CONTEXT);
   }
 
   /** Whether the bytes were produced by {@link #create} with the same key. */
-  boolean isOfThisKey(byte[] check) {
+  boolean matches(byte[] check) {
     try {
-      return Arrays.equals(cipher.open(check, PLACE), TEXT);
+      return Arrays.equals(cipher.open(check, CONTEXT), TEXT);
     } catch (EventUnreadableException anotherKey) {
       return false;
     }

@@ -10,42 +10,43 @@ import java.util.function.Consumer;
 
 /** Full table scans for checking or repairing the journal. A running manager never uses them. */
 record KeyspaceScans(CqlSession session, String keyspace) {
-  private static final int PAGE = 200;
+  private static final int PAGE_SIZE = 200;
 
   /** The page size for events if the keyspace has any {@link LargeRows}. */
-  private static final int SHORT_PAGE = 16;
+  private static final int SMALL_PAGE_SIZE = 16;
 
   /** The first index of the log's last partition, even if partitions before it are missing. */
-  long lastBucket() {
+  long lastBucketStart() {
     long last = 0;
-    for (var row : all("SELECT DISTINCT bucket FROM %s.skep_log")) {
+    for (var row : scan("SELECT DISTINCT bucket FROM %s.skep_log")) {
       last = Math.max(last, row.getLong(0));
     }
-    return last * LogTable.BUCKET;
+    return last * LogTable.BUCKET_SIZE;
   }
 
   /** Passes every row of the per-entity table, valid or not, to the consumer, in any order. */
-  void entityRows(Consumer<LogRow> taken) {
-    boolean large = false;
-    for (var row : all("SELECT DISTINCT bucket FROM %s.skep_log")) {
-      large |= row.getLong(0) <= LargeRows.NOTES;
+  void forEachEntityRow(Consumer<LogRow> consumer) {
+    boolean hasLargeRows = false;
+    for (var row : scan("SELECT DISTINCT bucket FROM %s.skep_log")) {
+      hasLargeRows |= row.getLong(0) <= LargeRows.FIRST_HINT_PARTITION;
     }
     for (var row :
-        all(
+        scan(
             "SELECT persistence_id, sequence_nr, timestamp, writer_uuid, event_manifest, event FROM %s.messages",
-            large ? SHORT_PAGE : PAGE)) {
-      taken.accept(
-          EntityTable.stored(row).inLog(Objects.requireNonNull(row.getString("persistence_id"))));
+            hasLargeRows ? SMALL_PAGE_SIZE : PAGE_SIZE)) {
+      consumer.accept(
+          EntityTable.toEntityRow(row)
+              .toLogRow(Objects.requireNonNull(row.getString("persistence_id"))));
     }
   }
 
   /** Passes the consumer each recorded term's first event, rebuilt from the table of terms. */
-  void termRows(Consumer<LogRow> taken) {
-    for (var row : all("SELECT term, first_index, node, opened_at FROM %s.skep_terms")) {
+  void forEachTermRow(Consumer<LogRow> consumer) {
+    for (var row : scan("SELECT term, first_index, node, opened_at FROM %s.skep_terms")) {
       var node = row.getString("node");
       var time = row.getInstant("opened_at");
       if (node != null && time != null) {
-        taken.accept(
+        consumer.accept(
             LogRow.termOpened(
                 row.getLong("first_index"),
                 new TermOpened(row.getLong("term"), node),
@@ -57,23 +58,23 @@ record KeyspaceScans(CqlSession session, String keyspace) {
 
   /** Whether the events of any entity are marked as deleted. */
   boolean hasDeletions() {
-    return all("SELECT persistence_id FROM %s.metadata LIMIT 1").one() != null;
+    return scan("SELECT persistence_id FROM %s.metadata LIMIT 1").one() != null;
   }
 
   /** Deletes all snapshots. Entities then recover from their events. */
   void deleteSnapshots() {
     var delete = session.prepare("DELETE FROM " + keyspace + ".snapshots WHERE persistence_id = ?");
-    for (var row : all("SELECT DISTINCT persistence_id FROM %s.snapshots")) {
+    for (var row : scan("SELECT DISTINCT persistence_id FROM %s.snapshots")) {
       session.execute(delete.bind(Objects.requireNonNull(row.getString(0))));
     }
   }
 
-  private ResultSet all(String query) {
-    return all(query, PAGE);
+  private ResultSet scan(String query) {
+    return scan(query, PAGE_SIZE);
   }
 
-  private ResultSet all(String query, int page) {
+  private ResultSet scan(String query, int pageSize) {
     return session.execute(
-        SimpleStatement.newInstance(query.replace("%s", keyspace)).setPageSize(page));
+        SimpleStatement.newInstance(query.replace("%s", keyspace)).setPageSize(pageSize));
   }
 }

@@ -29,32 +29,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeRows {
   /** The highest partition number that holds hints. */
-  static final long NOTES = -3;
+  static final long FIRST_HINT_PARTITION = -3;
 
   /** Most reads fit in a first page of this many rows, and so need no hints. */
-  private static final int FIRST = 16;
+  private static final int FIRST_PAGE_ROWS = 16;
 
   /** The number of positions whose hints are fetched in one query. */
-  private static final int AHEAD = 1_024;
+  private static final int HINT_READ_AHEAD = 1_024;
 
   private final CqlSession session;
   private final PreparedStatement insert;
   private final PreparedStatement select;
 
   /** The series that have returned a large page, so their hints are read before the first page. */
-  private final Set<Series> known = ConcurrentHashMap.newKeySet();
+  private final Set<Series> largeSeries = ConcurrentHashMap.newKeySet();
 
   /**
    * A sequence of rows that is read in order.
    *
    * @param partition the partition that holds the hints for these rows
-   * @param position the column by which the rows are ordered
-   * @param content the column that may be large
+   * @param positionColumn the column by which the rows are ordered
+   * @param contentColumn the column that may be large
    */
-  record Series(long partition, String position, String content) {
+  record Series(long partition, String positionColumn, String contentColumn) {
     /** The partition of the log with this index. */
     static Series ofLog(long index) {
-      return new Series(NOTES - index / LogTable.BUCKET, "log_index", "payload");
+      return new Series(
+          FIRST_HINT_PARTITION - index / LogTable.BUCKET_SIZE, "log_index", "payload");
     }
 
     /** The events of an entity. */
@@ -79,81 +80,83 @@ final class LargeRows {
   }
 
   /** Writes hints for the large rows among these; must be called before they go to the log. */
-  void note(List<LogRow> rows) {
+  void writeHints(List<LogRow> rows) {
     var sent = new ArrayList<CompletionStage<?>>();
     for (var row : rows) {
-      if (row.size() > PageSizes.LARGE) {
-        sent.add(note(Series.ofLog(row.index()), row.index(), row));
-        sent.add(note(Series.ofEntity(row.persistenceId()), row.sequenceNr(), row));
+      if (row.size() > PageSizes.LARGE_ROW_BYTES) {
+        sent.add(writeHint(Series.ofLog(row.index()), row.index(), row));
+        sent.add(writeHint(Series.ofEntity(row.persistenceId()), row.sequenceNr(), row));
       }
     }
     Replies.awaitAll(sent);
   }
 
-  private CompletionStage<?> note(Series series, long position, LogRow row) {
+  private CompletionStage<?> writeHint(Series series, long position, LogRow row) {
     return session.executeAsync(insert.bind(series.partition(), position, row.size()));
   }
 
   /** Lazily reads the rows of a query that starts at the given position. */
   Iterator<Row> read(BoundStatement query, Series series, long from) {
-    var reading = new Reading(query, series);
-    return Pages.stream(() -> reading.first(from), reading::after).iterator();
+    var pagedRead = new PagedRead(query, series);
+    return Pages.stream(() -> pagedRead.firstPage(from), pagedRead::pageAfter).iterator();
   }
 
-  private final class Reading {
+  private final class PagedRead {
     private final BoundStatement query;
     private final Series series;
-    private final NavigableMap<Long, Integer> noted = new TreeMap<>();
-    private long notedUntil;
-    private int largest;
-    private @Nullable ByteBuffer rest;
+    private final NavigableMap<Long, Integer> hints = new TreeMap<>();
+    private long hintsEnd;
+    private int maxRowBytes;
+    private @Nullable ByteBuffer pagingState;
 
-    Reading(BoundStatement query, Series series) {
+    PagedRead(BoundStatement query, Series series) {
       this.query = query;
       this.series = series;
     }
 
-    List<Row> first(long from) {
-      return answer(known.contains(series) ? size(from) : FIRST);
+    List<Row> firstPage(long from) {
+      return fetchPage(largeSeries.contains(series) ? pageSize(from) : FIRST_PAGE_ROWS);
     }
 
-    List<Row> after(Row last) {
-      return rest == null ? List.of() : answer(size(last.getLong(series.position()) + 1));
+    List<Row> pageAfter(Row last) {
+      return pagingState == null
+          ? List.of()
+          : fetchPage(pageSize(last.getLong(series.positionColumn()) + 1));
     }
 
-    private int size(long from) {
-      if (from + PageSizes.MOST > notedUntil) {
-        notedUntil = from + AHEAD;
-        noted.clear();
-        for (var note : session.execute(select.bind(series.partition(), from, notedUntil))) {
-          noted.put(note.getLong(0), note.getInt(1));
+    private int pageSize(long from) {
+      if (from + PageSizes.MAX_PAGE_ROWS > hintsEnd) {
+        hintsEnd = from + HINT_READ_AHEAD;
+        hints.clear();
+        for (var hint : session.execute(select.bind(series.partition(), from, hintsEnd))) {
+          hints.put(hint.getLong(0), hint.getInt(1));
         }
-        if (noted.isEmpty()) {
-          known.remove(series);
+        if (hints.isEmpty()) {
+          largeSeries.remove(series);
         }
       }
-      return PageSizes.next(from, noted, largest);
+      return PageSizes.next(from, hints, maxRowBytes);
     }
 
     /** Fetches the next non-empty page; Cassandra may return an empty page although more follow. */
-    private List<Row> answer(int size) {
+    private List<Row> fetchPage(int size) {
       var rows = new ArrayList<Row>();
       do {
-        ResultSet answer = session.execute(query.setPageSize(size).setPagingState(rest));
-        rest = answer.getExecutionInfo().getPagingState();
-        for (int left = answer.getAvailableWithoutFetching(); left > 0; left--) {
-          rows.add(Objects.requireNonNull(answer.one()));
+        ResultSet result = session.execute(query.setPageSize(size).setPagingState(pagingState));
+        pagingState = result.getExecutionInfo().getPagingState();
+        for (int left = result.getAvailableWithoutFetching(); left > 0; left--) {
+          rows.add(Objects.requireNonNull(result.one()));
         }
-      } while (rows.isEmpty() && rest != null);
-      largest = rows.stream().mapToInt(this::bytes).max().orElse(0);
+      } while (rows.isEmpty() && pagingState != null);
+      maxRowBytes = rows.stream().mapToInt(this::bytes).max().orElse(0);
       if (rows.stream().mapToLong(this::bytes).sum() > LogTable.PAGE_BYTES) {
-        known.add(series);
+        largeSeries.add(series);
       }
       return rows;
     }
 
     private int bytes(Row row) {
-      var content = row.getBytesUnsafe(series.content());
+      var content = row.getBytesUnsafe(series.contentColumn());
       return content == null ? 0 : content.remaining();
     }
   }

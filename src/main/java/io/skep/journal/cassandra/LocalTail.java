@@ -38,10 +38,10 @@ final class LocalTail implements AutoCloseable {
   private final InstantSource clock;
   private final ExecutorService background =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("skep-cassandra-tail").factory());
-  private volatile LogPlace seen;
-  private @Nullable FileChannel current;
-  private Instant began = Instant.EPOCH;
-  private Instant trimmed = Instant.EPOCH;
+  private volatile LogRowPosition lastSeen;
+  private @Nullable FileChannel currentFile;
+  private Instant fileStartedAt = Instant.EPOCH;
+  private Instant lastTrimAt = Instant.EPOCH;
   private long bytes;
   private boolean unsynced;
   private boolean failing;
@@ -58,102 +58,104 @@ final class LocalTail implements AutoCloseable {
     this.files = files;
     this.limits = limits;
     this.clock = clock;
-    this.seen = files.seen();
+    this.lastSeen = files.lastSeen();
   }
 
   /** The newest event that this manager has ever seen committed. */
-  LogPlace seen() {
-    return seen;
+  LogRowPosition lastSeen() {
+    return lastSeen;
   }
 
   /** Appends the committed rows that the copy does not have yet; must be called in order. */
   void add(List<LogRow> committed) {
-    var rows = committed.stream().filter(row -> row.index() > seen.index()).toList();
+    var rows = committed.stream().filter(row -> row.index() > lastSeen.index()).toList();
     if (rows.isEmpty()) {
       return;
     }
-    seen = rows.getLast().place();
+    lastSeen = rows.getLast().position();
     try {
       var file = fileFor(rows.getFirst().index());
-      for (var next = RowFile.bytes(rows); next.hasRemaining(); ) {
+      for (var next = RowFile.encode(rows); next.hasRemaining(); ) {
         bytes += file.write(next);
       }
       unsynced = true;
       failing = false;
     } catch (IOException e) {
       if (!failing) {
-        LOG.warn("the newest events are not copied to {}: {}", files.folder(), e.toString());
+        LOG.warn("the newest events are not copied to {}: {}", files.directory(), e.toString());
       }
       failing = true;
-      endFile();
+      closeCurrentFile();
     }
   }
 
   private FileChannel fileFor(long index) throws IOException {
-    var file = current;
+    var file = currentFile;
     if (file == null || bytes > limits.bytes() / FILES) {
-      endFile();
-      Files.createDirectories(files.folder());
+      closeCurrentFile();
+      Files.createDirectories(files.directory());
       file =
           FileChannel.open(
-              files.startingAt(index),
+              files.fileStartingAt(index),
               StandardOpenOption.CREATE,
               StandardOpenOption.TRUNCATE_EXISTING,
               StandardOpenOption.WRITE);
-      current = file;
-      began = clock.instant();
-      trimmed = Instant.EPOCH;
+      currentFile = file;
+      fileStartedAt = clock.instant();
+      lastTrimAt = Instant.EPOCH;
       bytes = 0;
-      later(() -> Directories.sync(files.folder()));
+      inBackground(() -> Directories.sync(files.directory()));
     }
     return file;
   }
 
   /** Syncs new rows and deletes old ones. Call only while Cassandra is known to have all rows. */
-  void tidy() {
-    var file = current;
+  void syncAndTrim() {
+    var file = currentFile;
     var now = clock.instant();
-    var share = limits.age().dividedBy(FILES);
-    if (file != null && now.isAfter(began.plus(share))) {
-      endFile();
+    var maxFileAge = limits.age().dividedBy(FILES);
+    if (file != null && now.isAfter(fileStartedAt.plus(maxFileAge))) {
+      closeCurrentFile();
     } else if (file != null && unsynced) {
-      later(() -> file.force(false));
+      inBackground(() -> file.force(false));
     }
     unsynced = false;
-    if (now.isAfter(trimmed.plus(share))) {
-      trimmed = now;
-      var upTo = seen;
-      boolean keepsNewest = current != null;
-      later(() -> trim(upTo, now.minus(limits.age()), keepsNewest));
+    if (now.isAfter(lastTrimAt.plus(maxFileAge))) {
+      lastTrimAt = now;
+      var upTo = lastSeen;
+      boolean keepNewestFile = currentFile != null;
+      inBackground(() -> trim(upTo, now.minus(limits.age()), keepNewestFile));
     }
   }
 
-  private void trim(LogPlace upTo, Instant oldest, boolean keepsNewest) throws IOException {
-    var newest = files.startingAt(upTo.index());
-    var all = files.all().stream().filter(file -> file.compareTo(newest) <= 0).toList();
-    var old = new ArrayList<Path>();
-    long newer = 0;
+  private void trim(LogRowPosition upTo, Instant cutoff, boolean keepNewestFile)
+      throws IOException {
+    var newest = files.fileStartingAt(upTo.index());
+    var all = files.rowFiles().stream().filter(file -> file.compareTo(newest) <= 0).toList();
+    var expired = new ArrayList<Path>();
+    long newerBytes = 0;
     for (var file : all.reversed()) {
       boolean isOld =
-          newer > limits.bytes() || Files.getLastModifiedTime(file).toInstant().isBefore(oldest);
-      if (isOld && !(keepsNewest && file.equals(all.getLast()))) {
-        old.add(file);
+          newerBytes > limits.bytes()
+              || Files.getLastModifiedTime(file).toInstant().isBefore(cutoff);
+      if (isOld && !(keepNewestFile && file.equals(all.getLast()))) {
+        expired.add(file);
       }
-      newer += Files.size(file);
+      newerBytes += Files.size(file);
     }
-    if (!old.isEmpty()) {
-      files.mark(upTo);
+    if (!expired.isEmpty()) {
+      files.writeSeenFile(upTo);
     }
-    for (var file : old) {
+    for (var file : expired) {
       Files.deleteIfExists(file);
     }
   }
 
-  private void endFile() {
-    var file = current;
-    current = null;
+  private void closeCurrentFile() {
+    var file = currentFile;
+    currentFile = null;
     if (file != null) {
-      later(
+      inBackground(
           () -> {
             try (file) {
               file.force(false);
@@ -166,22 +168,22 @@ final class LocalTail implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private void later(DiskWork work) {
+  private void inBackground(DiskWork work) {
     background.execute(
         () -> {
           try {
             work.run();
           } catch (ClosedChannelException | NoSuchFileException e) {
-            LOG.debug("{} is closed or removed", files.folder(), e);
+            LOG.debug("{} is closed or removed", files.directory(), e);
           } catch (IOException e) {
-            LOG.warn("{} cannot be synced or trimmed: {}", files.folder(), e.toString());
+            LOG.warn("{} cannot be synced or trimmed: {}", files.directory(), e.toString());
           }
         });
   }
 
   @Override
   public void close() {
-    endFile();
+    closeCurrentFile();
     background.close();
   }
 }

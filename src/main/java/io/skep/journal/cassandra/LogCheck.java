@@ -14,15 +14,15 @@ final class LogCheck {
   }
 
   /** Returns the missing events up to one that a manager has seen; empty if that event is there. */
-  Optional<Loss> before(LogPlace seen) {
+  Optional<Loss> lossUpTo(LogRowPosition seen) {
     if (seen.index() == 0) {
       return Optional.empty();
     }
-    var terms = tables.terms().since(TermHistory.NONE);
+    var terms = tables.terms().readHistory(TermHistory.NONE);
     if (terms.termAt(seen.index()) > seen.term()) {
-      return Optional.of(Loss.upTo(terms.endOf(seen.term()) + 1, seen));
+      return Optional.of(Loss.upTo(terms.lastIndexOf(seen.term()) + 1, seen));
     }
-    if (terms.counts(seen.term(), seen.index()) && Replies.await(tables.log().has(seen))) {
+    if (terms.isValid(seen.term(), seen.index()) && Replies.await(tables.log().existsAsync(seen))) {
       return Optional.empty();
     }
     return Optional.of(Loss.upTo(lastValidBefore(seen.index(), terms) + 1, seen));
@@ -30,61 +30,65 @@ final class LogCheck {
 
   private long lastValidBefore(long index, TermHistory terms) {
     long found = 0;
-    for (long to = index - 1; found == 0 && to > 0; to -= LogTable.PAGE) {
-      for (var places = tables.log().places(Math.max(1, to - LogTable.PAGE + 1), to);
-          places.hasNext(); ) {
-        var place = places.next();
-        found = terms.counts(place.term(), place.index()) ? place.index() : found;
+    for (long to = index - 1; found == 0 && to > 0; to -= LogTable.PAGE_SIZE) {
+      for (var positions = tables.log().positions(Math.max(1, to - LogTable.PAGE_SIZE + 1), to);
+          positions.hasNext(); ) {
+        var position = positions.next();
+        found = terms.isValid(position.term(), position.index()) ? position.index() : found;
       }
     }
     return found;
   }
 
   /** Returns the first gap after an index: missing events that are followed by later ones. */
-  Optional<Loss> holeAfter(long index) {
-    long highest = tables.log().highest(index);
+  Optional<Loss> gapAfter(long index) {
+    long highest = tables.log().highestIndex(index);
     // A term is recorded before its rows are written, so these terms explain all rows seen so far.
-    var terms = tables.terms().since(TermHistory.NONE);
+    var terms = tables.terms().readHistory(TermHistory.NONE);
     long next = index + 1;
-    for (var places = tables.log().places(next, highest); places.hasNext(); ) {
-      var place = places.next();
-      if (place.term() > terms.newest()) {
-        return before(place);
+    for (var positions = tables.log().positions(next, highest); positions.hasNext(); ) {
+      var position = positions.next();
+      if (position.term() > terms.newestTerm()) {
+        return lossUpTo(position);
       }
-      if (terms.counts(place.term(), place.index())) {
-        if (place.index() > next) {
+      if (terms.isValid(position.term(), position.index())) {
+        if (position.index() > next) {
           // Read the gap again: its rows may have been written while this read was running.
-          return holeIn(next, place.index() - 1);
+          return gapIn(next, position.index() - 1);
         }
         next++;
       }
     }
-    return holeIn(next, terms.newestBeginning() - 1);
+    return gapIn(next, terms.newestTermStart() - 1);
   }
 
   /** Returns the first gap in a range of committed events. Both bounds are inclusive. */
-  Optional<Loss> holeIn(long from, long to) {
+  Optional<Loss> gapIn(long from, long to) {
     return from > to
         ? Optional.empty()
-        : tables.terms().since(TermHistory.NONE).firstHole(tables.log().places(from, to), from, to);
+        : tables
+            .terms()
+            .readHistory(TermHistory.NONE)
+            .firstGap(tables.log().positions(from, to), from, to);
   }
 
   /** Returns the part of a loss that is still missing; empty if the rows are back. */
-  Optional<Loss> left(Loss loss) {
-    if (loss.isOfLog()) {
-      var seen = loss.term() == 0 ? LogPlace.START : new LogPlace(loss.to(), loss.term());
-      return before(seen).or(() -> holeIn(loss.from(), loss.to()));
+  Optional<Loss> remainingLoss(Loss loss) {
+    if (loss.isInLog()) {
+      var seen =
+          loss.term() == 0 ? LogRowPosition.START : new LogRowPosition(loss.to(), loss.term());
+      return lossUpTo(seen).or(() -> gapIn(loss.from(), loss.to()));
     }
-    var rows = new EntityRun(loss.entity(), loss.from(), loss.to());
-    var terms = tables.terms().since(TermHistory.NONE);
+    var gapCheck = new SequenceGapCheck(loss.entity(), loss.from(), loss.to());
+    var terms = tables.terms().readHistory(TermHistory.NONE);
     tables
         .entities()
         .read(
             loss.entity(),
             loss.from(),
             loss.to(),
-            terms::counts,
-            stored -> rows.accepts(stored.sequenceNr()));
-    return rows.missing(tables.entities());
+            terms::isValid,
+            stored -> gapCheck.accept(stored.sequenceNr()));
+    return gapCheck.missing(tables.entities());
   }
 }

@@ -13,65 +13,68 @@ import org.jspecify.annotations.Nullable;
  * in effect until the rows are restored. Used by the journal's thread.
  */
 final class LogGuard {
-  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long SCRUB_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SCRUB_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int SCRUB_EVENTS = 1_000;
 
-  private final LogTail tail;
-  private final LocalTail local;
+  private final CommitTracker commits;
+  private final LocalTail localTail;
   private final String node;
-  private final AtomicReference<@Nullable Loss> known = new AtomicReference<>();
-  private volatile boolean inDoubt = true;
+  private final AtomicReference<@Nullable Loss> knownLoss = new AtomicReference<>();
+  private volatile boolean needsFullCheck = true;
   private long lastCheck;
-  private long lastScrub = System.nanoTime() - SCRUB_NANOS;
-  private long lastAtCheck = -1;
-  private long scrubbed;
+  private long lastScrub = System.nanoTime() - SCRUB_INTERVAL_NANOS;
+  private long indexAtLastCheck = -1;
+  private long scrubbedUpTo;
 
   /**
    * @param node this manager's name in its reports
    */
-  LogGuard(LogTail tail, LocalTail local, String node) {
-    this.tail = tail;
-    this.local = local;
+  LogGuard(CommitTracker commits, LocalTail localTail, String node) {
+    this.commits = commits;
+    this.localTail = localTail;
     this.node = node;
   }
 
   /** Records a loss that a read has found. May be called by any thread. */
-  void noticed(Loss loss) {
-    known.compareAndSet(null, loss);
-    inDoubt = true;
+  void recordLoss(Loss loss) {
+    knownLoss.compareAndSet(null, loss);
+    needsFullCheck = true;
   }
 
   /** The highest index that this manager has ever seen. May be called by any thread. */
-  long seen() {
-    return local.seen().index();
+  long highestSeenIndex() {
+    return localTail.lastSeen().index();
   }
 
   /** Forces a full check before the journal's next step, because Cassandra may have restarted. */
-  void doubt() {
-    inDoubt = true;
+  void requestFullCheck() {
+    needsFullCheck = true;
   }
 
   /** Checks the log if a check is due; throws {@link EventsLostException} if rows are missing. */
   void check(Tables tables) {
-    if (!inDoubt && known.get() == null && System.nanoTime() - lastCheck < CHECK_NANOS) {
+    if (!needsFullCheck
+        && knownLoss.get() == null
+        && System.nanoTime() - lastCheck < CHECK_INTERVAL_NANOS) {
       return;
     }
     var check = new LogCheck(tables);
-    var before = known.get();
+    var previousLoss = knownLoss.get();
     // Prefer to report a missing end of the log over the part of it that a read encountered.
     var loss =
-        Optional.ofNullable(before)
-            .flatMap(part -> check.before(local.seen()).or(() -> check.left(part)))
-            .or(() -> search(tables, check));
-    known.compareAndSet(before, loss.orElse(null));
+        Optional.ofNullable(previousLoss)
+            .flatMap(
+                part -> check.lossUpTo(localTail.lastSeen()).or(() -> check.remainingLoss(part)))
+            .or(() -> findLoss(tables, check));
+    knownLoss.compareAndSet(previousLoss, loss.orElse(null));
     if (loss.isPresent()) {
-      throw reported(tables, loss.get());
+      throw report(tables, loss.get());
     }
     requireNoReport(tables, check);
-    inDoubt = false;
+    needsFullCheck = false;
     lastCheck = System.nanoTime();
-    local.tidy();
+    localTail.syncAndTrim();
   }
 
   /**
@@ -79,46 +82,49 @@ final class LogGuard {
    *
    * @throws EventsLostException if there are later events, or a manager has seen later ones
    */
-  void requireEnd(Tables tables) {
+  void requireNoLaterEvents(Tables tables) {
     var check = new LogCheck(tables);
-    var seen = local.seen();
-    var loss = check.holeAfter(tail.last()).or(() -> check.before(seen));
-    if (loss.isEmpty() && tail.last() < seen.index()) {
-      loss = Optional.of(Loss.upTo(tail.last() + 1, seen));
+    var lastSeen = localTail.lastSeen();
+    var loss = check.gapAfter(commits.lastIndex()).or(() -> check.lossUpTo(lastSeen));
+    if (loss.isEmpty() && commits.lastIndex() < lastSeen.index()) {
+      loss = Optional.of(Loss.upTo(commits.lastIndex() + 1, lastSeen));
     }
     if (loss.isPresent()) {
-      noticed(loss.get());
-      throw reported(tables, loss.get());
+      recordLoss(loss.get());
+      throw report(tables, loss.get());
     }
     requireNoReport(tables, check);
   }
 
-  private Optional<Loss> search(Tables tables, LogCheck check) {
-    var seen = local.seen();
-    boolean isThere =
-        !inDoubt && tail.counts(seen.term(), seen.index()) && Replies.await(tables.log().has(seen));
-    var loss = isThere ? Optional.<Loss>empty() : check.before(seen);
-    boolean stands = lastAtCheck == tail.last();
-    lastAtCheck = tail.last();
-    if (loss.isPresent() || (!inDoubt && System.nanoTime() - lastScrub < SCRUB_NANOS)) {
+  private Optional<Loss> findLoss(Tables tables, LogCheck check) {
+    var lastSeen = localTail.lastSeen();
+    boolean lastSeenExists =
+        !needsFullCheck
+            && commits.isCommitted(lastSeen.term(), lastSeen.index())
+            && Replies.await(tables.log().existsAsync(lastSeen));
+    var loss = lastSeenExists ? Optional.<Loss>empty() : check.lossUpTo(lastSeen);
+    boolean isStalled = indexAtLastCheck == commits.lastIndex();
+    indexAtLastCheck = commits.lastIndex();
+    if (loss.isPresent()
+        || (!needsFullCheck && System.nanoTime() - lastScrub < SCRUB_INTERVAL_NANOS)) {
       return loss;
     }
     lastScrub = System.nanoTime();
     // If reading has made no progress since the last check, it may be stuck at a gap.
-    return stands ? scrub(check).or(() -> check.holeAfter(tail.last())) : scrub(check);
+    return isStalled ? scrub(check).or(() -> check.gapAfter(commits.lastIndex())) : scrub(check);
   }
 
   /** Checks the next range of already read events for gaps, wrapping around at the end. */
   private Optional<Loss> scrub(LogCheck check) {
-    long to = Math.min(tail.last(), scrubbed + SCRUB_EVENTS);
-    var hole = check.holeIn(scrubbed + 1, to);
-    if (hole.isEmpty()) {
-      scrubbed = to == tail.last() ? 0 : to;
+    long to = Math.min(commits.lastIndex(), scrubbedUpTo + SCRUB_EVENTS);
+    var gap = check.gapIn(scrubbedUpTo + 1, to);
+    if (gap.isEmpty()) {
+      scrubbedUpTo = to == commits.lastIndex() ? 0 : to;
     }
-    return hole;
+    return gap;
   }
 
-  private EventsLostException reported(Tables tables, Loss loss) {
+  private EventsLostException report(Tables tables, Loss loss) {
     var report = new LossReports.Report(loss, node);
     if (tables.reports().all().stream().noneMatch(other -> other.loss().equals(loss))) {
       tables.reports().add(report);
@@ -128,10 +134,10 @@ final class LogGuard {
 
   private void requireNoReport(Tables tables, LogCheck check) {
     for (var report : tables.reports().all()) {
-      var left = check.left(report.loss());
-      if (left.isPresent()) {
+      var remaining = check.remainingLoss(report.loss());
+      if (remaining.isPresent()) {
         throw EventsLostException.confirmed(
-            left.get(), report.witness().equals(node) ? "" : report.witness());
+            remaining.get(), report.reporter().equals(node) ? "" : report.reporter());
       }
       tables.reports().remove(report);
     }

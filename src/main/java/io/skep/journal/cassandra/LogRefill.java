@@ -26,8 +26,8 @@ final class LogRefill {
   private final PayloadCipher cipher;
 
   /** A source of copies of committed rows, in any order. Can be read several times. */
-  interface Copies {
-    void each(Consumer<LogRow> taken);
+  interface RowSource {
+    void forEach(Consumer<LogRow> consumer);
   }
 
   LogRefill(Tables tables, KeyspaceScans scans, PayloadCipher cipher) {
@@ -39,39 +39,44 @@ final class LogRefill {
   /**
    * Restores the missing events and returns their number.
    *
-   * @param seen the newest event that this manager has seen
-   * @param copies the sources, in order of preference
+   * @param lastSeen the newest event that this manager has seen
+   * @param sources the sources, in order of preference
    */
-  long run(LogPlace seen, List<Copies> copies) {
-    Copies log =
-        taken ->
-            tables.log().rows(1, tables.log().highest(scans.lastBucket())).forEachRemaining(taken);
-    recordTerms(Stream.concat(copies.stream(), Stream.of(log)).toList());
-    var survey = LogSurvey.of(tables, scans, seen);
+  long run(LogRowPosition lastSeen, List<RowSource> sources) {
+    RowSource log =
+        consumer ->
+            tables
+                .log()
+                .rows(1, tables.log().highestIndex(scans.lastBucketStart()))
+                .forEachRemaining(consumer);
+    recordTerms(Stream.concat(sources.stream(), Stream.of(log)).toList());
+    var inventory = LogInventory.scan(tables, scans, lastSeen);
     // The keyspace's other tables may also have events that were never committed.
-    Copies others =
-        taken -> {
-          Consumer<LogRow> written =
+    RowSource otherTables =
+        consumer -> {
+          Consumer<LogRow> upToEnd =
               row -> {
-                if (row.index() <= survey.end()) {
-                  taken.accept(row);
+                if (row.index() <= inventory.end()) {
+                  consumer.accept(row);
                 }
               };
-          scans.entityRows(written);
-          scans.termRows(written);
+          scans.forEachEntityRow(upToEnd);
+          scans.forEachTermRow(upToEnd);
         };
-    return refillLog(survey, Stream.concat(copies.stream(), Stream.of(others)).toList())
-        + refillEntities(survey);
+    return refillLog(inventory, Stream.concat(sources.stream(), Stream.of(otherTables)).toList())
+        + refillEntities(inventory);
   }
 
   /** Restores missing terms from their first events, unless a later term has replaced them. */
-  private void recordTerms(List<Copies> copies) {
-    var known = tables.terms().since(TermHistory.NONE);
+  private void recordTerms(List<RowSource> sources) {
+    var known = tables.terms().readHistory(TermHistory.NONE);
     var lost = new TreeMap<Long, LogRow>();
-    for (var copy : copies) {
-      copy.each(
+    for (var source : sources) {
+      source.forEach(
           row -> {
-            if (row.isOwn() && !known.has(row.term()) && row.index() <= known.endOf(row.term())) {
+            if (row.isTermOpened()
+                && !known.has(row.term())
+                && row.index() <= known.lastIndexOf(row.term())) {
               lost.putIfAbsent(row.term(), row);
             }
           });
@@ -79,107 +84,116 @@ final class LogRefill {
     if (lost.isEmpty()) {
       return;
     }
-    var open = tables.terms().agreed();
-    long term = Math.max(open.term(), lost.lastKey());
-    requireUndisturbed(
-        term == open.term()
+    var openTerm = tables.terms().readOpenTermSerial();
+    long term = Math.max(openTerm.term(), lost.lastKey());
+    requireApplied(
+        term == openTerm.term()
             || tables
                 .terms()
-                .take(
-                    open, term, UUID.randomUUID(), open.election(), new KeyCheck(cipher).create()));
+                .claim(
+                    openTerm,
+                    term,
+                    UUID.randomUUID(),
+                    openTerm.election(),
+                    new KeyCheck(cipher).create()));
     for (var row : lost.values()) {
       var node = TermOpened.read(row.payload().bytes()).node();
-      requireUndisturbed(
+      requireApplied(
           tables
               .terms()
-              .record(row.term(), row.index(), node, Instant.ofEpochMilli(row.writtenAt()), term));
+              .recordStart(
+                  row.term(), row.index(), node, Instant.ofEpochMilli(row.writtenAt()), term));
     }
   }
 
-  static void requireUndisturbed(boolean applied) {
+  static void requireApplied(boolean applied) {
     if (!applied) {
       throw new CopyFailedException("a manager has opened a term meanwhile; run the command again");
     }
   }
 
   /** Restores log rows up to a gap that cannot be filled, as later rows would not be contiguous. */
-  private long refillLog(LogSurvey survey, List<Copies> copies) {
-    var available = (BitSet) survey.present().clone();
+  private long refillLog(LogInventory inventory, List<RowSource> sources) {
+    var available = (BitSet) inventory.present().clone();
     var emptied = new BitSet();
-    for (var copy : copies) {
-      copy.each(
+    for (var source : sources) {
+      source.forEach(
           row -> {
-            if (LogSurvey.mark(available, row, survey.terms()) && row.isEmptied()) {
-              emptied.set(LogSurvey.bit(row.index()));
+            if (LogInventory.markIfValid(available, row, inventory.terms()) && row.isEmptied()) {
+              emptied.set(LogInventory.bit(row.index()));
             }
           });
     }
     boolean hasDeletions = scans.hasDeletions();
-    int stop = Math.max(available.nextClearBit(1), survey.present().length());
-    var done = (BitSet) survey.present().clone();
-    var waiting = new Waiting(true);
-    for (var copy : copies) {
-      copy.each(
+    int endExclusive = Math.max(available.nextClearBit(1), inventory.present().length());
+    var restored = (BitSet) inventory.present().clone();
+    var buffer = new RowBuffer(true);
+    for (var source : sources) {
+      source.forEach(
           row -> {
-            if (row.index() < stop
-                && !done.get(LogSurvey.bit(row.index()))
-                && LogSurvey.mark(done, row, survey.terms())) {
+            if (row.index() < endExclusive
+                && !restored.get(LogInventory.bit(row.index()))
+                && LogInventory.markIfValid(restored, row, inventory.terms())) {
               boolean removed =
-                  emptied.get(LogSurvey.bit(row.index())) || (hasDeletions && isDeleted(row));
-              waiting.add(removed && !row.isEmptied() ? Sealing.emptied(cipher, row) : row);
+                  emptied.get(LogInventory.bit(row.index())) || (hasDeletions && isDeleted(row));
+              buffer.add(removed && !row.isEmptied() ? PayloadSealer.emptied(cipher, row) : row);
             }
           });
     }
-    waiting.write();
-    return done.cardinality() - (long) survey.present().cardinality();
+    buffer.flush();
+    return restored.cardinality() - (long) inventory.present().cardinality();
   }
 
   /** Whether history retention has deleted the event since the copy was made. */
   private boolean isDeleted(LogRow row) {
-    return !row.isOwn() && tables.entities().deletedTo(row.persistenceId()) >= row.sequenceNr();
+    return !row.isTermOpened()
+        && tables.entities().deletedTo(row.persistenceId()) >= row.sequenceNr();
   }
 
-  private long refillEntities(LogSurvey survey) {
-    var lacking = survey.notInEntities();
-    var waiting = new Waiting(false);
-    if (!lacking.isEmpty()) {
+  private long refillEntities(LogInventory inventory) {
+    var missing = inventory.notInEntities();
+    var buffer = new RowBuffer(false);
+    if (!missing.isEmpty()) {
       tables
           .log()
-          .rows(lacking.nextSetBit(0), lacking.length() - 1L)
+          .rows(missing.nextSetBit(0), missing.length() - 1L)
           .forEachRemaining(
               row -> {
-                if (lacking.get(LogSurvey.bit(row.index()))
-                    && survey.terms().counts(row.term(), row.index())) {
-                  waiting.add(row);
+                if (missing.get(LogInventory.bit(row.index()))
+                    && inventory.terms().isValid(row.term(), row.index())) {
+                  buffer.add(row);
                 }
               });
     }
-    waiting.write();
-    return lacking.cardinality();
+    buffer.flush();
+    return missing.cardinality();
   }
 
   /** Buffers rows and writes them in batches: first to the per-entity table, as a commit does. */
-  private final class Waiting {
+  private final class RowBuffer {
     private final List<LogRow> rows = new ArrayList<>();
     private final boolean toLog;
     private long bytes;
 
-    Waiting(boolean toLog) {
+    RowBuffer(boolean toLog) {
       this.toLog = toLog;
     }
 
     void add(LogRow row) {
       if (rows.size() == BATCH_ROWS || bytes + row.size() > BATCH_BYTES) {
-        write();
+        flush();
       }
       rows.add(row);
       bytes += row.size();
     }
 
-    void write() {
+    void flush() {
       tables
-          .entityRows()
-          .write(rows.stream().filter(row -> !row.isOwn() && !(toLog && row.isEmptied())).toList());
+          .entityWriter()
+          .write(
+              rows.stream()
+                  .filter(row -> !row.isTermOpened() && !(toLog && row.isEmptied()))
+                  .toList());
       if (toLog) {
         tables.log().write(rows.stream().sorted(Comparator.comparingLong(LogRow::index)).toList());
       }

@@ -23,7 +23,7 @@ record LogRow(
     String writer,
     String adapterManifest,
     EncryptedBlob payload) {
-  static final String TERM_OPENED = "TermOpened/1";
+  static final String TERM_OPENED_MANIFEST = "TermOpened/1";
 
   static LogRow termOpened(long index, TermOpened opened, UUID opener, long writtenAt) {
     return new LogRow(
@@ -35,7 +35,7 @@ record LogRow(
         opened.term(),
         opener.toString(),
         "",
-        new EncryptedBlob(TermOpened.SERIALIZER_ID, TERM_OPENED, opened.toBytes()));
+        new EncryptedBlob(TermOpened.SERIALIZER_ID, TERM_OPENED_MANIFEST, opened.toBytes()));
   }
 
   static LogRow of(CopiedEvent event) {
@@ -53,7 +53,7 @@ record LogRow(
 
   /** Returns the same event with only the digest of its payload. */
   LogRow emptied(byte[] digest) {
-    var left =
+    var digestOnly =
         new EncryptedBlob(payload.serializerId(), payload.manifest(), EmptiedPayload.of(digest));
     return new LogRow(
         index,
@@ -64,20 +64,20 @@ record LogRow(
         sequenceNr,
         writer,
         adapterManifest,
-        left);
+        digestOnly);
   }
 
-  LogPlace place() {
-    return new LogPlace(index, term);
+  LogRowPosition position() {
+    return new LogRowPosition(index, term);
   }
 
   /** Whether history retention has replaced the payload with its digest. */
   boolean isEmptied() {
-    return !isOwn() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
+    return !isTermOpened() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
   }
 
   /** Whether this is a leader's first event, which the journal writes itself, unencrypted. */
-  boolean isOwn() {
+  boolean isTermOpened() {
     return payload.serializerId() == TermOpened.SERIALIZER_ID;
   }
 

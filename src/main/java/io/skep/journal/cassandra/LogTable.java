@@ -25,29 +25,29 @@ import java.util.function.LongFunction;
  * consecutive indexes. Calls block and throw the driver's exceptions.
  */
 final class LogTable {
-  static final long BUCKET = 10_000;
+  static final long BUCKET_SIZE = 10_000;
 
   /** The number of indexes that are read at once. */
-  static final int PAGE = 1_000;
+  static final int PAGE_SIZE = 1_000;
 
   /** A page ends after this many bytes, so that large events do not fill the heap. */
   static final long PAGE_BYTES = 4 << 20;
 
   /** The log is taken to have ended after this many consecutive empty partitions. */
-  private static final int EMPTY_BUCKETS = 3;
+  private static final int MAX_EMPTY_BUCKETS = 3;
 
   private final CqlSession session;
-  private final LargeRows large;
+  private final LargeRows largeRows;
   private final PreparedStatement insert;
   private final PreparedStatement select;
-  private final PreparedStatement places;
-  private final PreparedStatement probe;
+  private final PreparedStatement selectKeys;
+  private final PreparedStatement insertProbe;
   private final PreparedStatement exists;
-  private final PreparedStatement highest;
+  private final PreparedStatement selectHighest;
 
-  LogTable(CqlSession session, String keyspace, LargeRows large) {
+  LogTable(CqlSession session, String keyspace, LargeRows largeRows) {
     this.session = session;
-    this.large = large;
+    this.largeRows = largeRows;
     this.insert =
         session.prepare(
             "INSERT INTO "
@@ -59,8 +59,8 @@ final class LogTable {
     var range =
         " FROM " + keyspace + ".skep_log WHERE bucket = ? AND log_index >= ? AND log_index <= ?";
     this.select = session.prepare("SELECT *" + range);
-    this.places = session.prepare("SELECT log_index, term" + range);
-    this.probe =
+    this.selectKeys = session.prepare("SELECT log_index, term" + range);
+    this.insertProbe =
         session.prepare(
             "INSERT INTO "
                 + keyspace
@@ -70,7 +70,7 @@ final class LogTable {
             "SELECT term FROM "
                 + keyspace
                 + ".skep_log WHERE bucket = ? AND log_index = ? AND term = ?");
-    this.highest =
+    this.selectHighest =
         session.prepare(
             "SELECT log_index FROM "
                 + keyspace
@@ -79,13 +79,13 @@ final class LogTable {
 
   /** Writes rows, atomically within each partition. Writing the same rows again has no effect. */
   void write(List<LogRow> rows) {
-    large.note(rows);
+    largeRows.writeHints(rows);
     var statements = new ArrayList<BatchableStatement<?>>();
     long bucket = -1;
     for (var row : rows) {
-      if (row.index() / BUCKET != bucket) {
+      if (row.index() / BUCKET_SIZE != bucket) {
         execute(statements);
-        bucket = row.index() / BUCKET;
+        bucket = row.index() / BUCKET_SIZE;
       }
       statements.add(statement(row));
     }
@@ -94,26 +94,26 @@ final class LogTable {
 
   /** Writes rows concurrently and one by one, so they may be of any total size. */
   void writeEach(List<LogRow> rows) {
-    large.note(rows);
+    largeRows.writeHints(rows);
     Replies.awaitAll(
         rows.stream().map(row -> session.executeAsync((Statement<?>) statement(row))).toList());
   }
 
   /** Reads an inclusive index range, by index and term, including deposed leaders' invalid rows. */
-  List<LogRow> between(long from, long to) {
+  List<LogRow> readRange(long from, long to) {
     var rows = new ArrayList<LogRow>();
     rows(from, to).forEachRemaining(rows::add);
     return rows;
   }
 
-  /** Like {@link #between}, but lazy. */
+  /** Like {@link #readRange}, but lazy. */
   Iterator<LogRow> rows(long from, long to) {
     return range(
         from,
         to,
         first ->
-            large.read(
-                select.bind(first / BUCKET, first, to), LargeRows.Series.ofLog(first), first),
+            largeRows.read(
+                select.bind(first / BUCKET_SIZE, first, to), LargeRows.Series.ofLog(first), first),
         LogTable::row);
   }
 
@@ -133,42 +133,45 @@ final class LogTable {
       bytes += row.size();
     }
     long to = rows.isEmpty() ? after : rows.getLast().index();
-    int left =
+    int remaining =
         rows.stream().filter(row -> row.index() == to).mapToInt(LogRow::atomicLeft).max().orElse(0);
-    if (left > 0 && (to == after + count || bytes > PAGE_BYTES)) {
-      rows.addAll(between(to + 1, to + left));
+    if (remaining > 0 && (to == after + count || bytes > PAGE_BYTES)) {
+      rows.addAll(readRange(to + 1, to + remaining));
     }
     return rows;
   }
 
-  /** Like {@link #between}, but lazy, and reads only the keys. */
-  Iterator<LogPlace> places(long from, long to) {
+  /** Like {@link #readRange}, but lazy, and reads only the keys. */
+  Iterator<LogRowPosition> positions(long from, long to) {
     return range(
         from,
         to,
         first ->
             session
-                .execute(places.bind(first / BUCKET, first, to).setPageSize(PAGE + 1))
+                .execute(selectKeys.bind(first / BUCKET_SIZE, first, to).setPageSize(PAGE_SIZE + 1))
                 .iterator(),
-        row -> new LogPlace(row.getLong(0), row.getLong(1)));
+        row -> new LogRowPosition(row.getLong(0), row.getLong(1)));
   }
 
   /** Writes a dummy row outside the log, to test whether this size is accepted. Expires in 1 s. */
-  void probe(int bytes) {
-    session.execute(probe.bind(ByteBuffer.allocate(bytes)));
+  void probeSize(int bytes) {
+    session.execute(insertProbe.bind(ByteBuffer.allocate(bytes)));
   }
 
-  CompletionStage<Boolean> has(LogPlace place) {
+  CompletionStage<Boolean> existsAsync(LogRowPosition position) {
     return session
-        .executeAsync(exists.bind(place.index() / BUCKET, place.index(), place.term()))
+        .executeAsync(
+            exists.bind(position.index() / BUCKET_SIZE, position.index(), position.term()))
         .thenApply(rows -> rows.one() != null);
   }
 
   /** The highest index of any row, including deposed leaders' rows; at least {@code from}. */
-  long highest(long from) {
+  long highestIndex(long from) {
     long found = from;
-    for (long bucket = from / BUCKET; bucket <= found / BUCKET + EMPTY_BUCKETS; bucket++) {
-      var row = session.execute(highest.bind(bucket)).one();
+    for (long bucket = from / BUCKET_SIZE;
+        bucket <= found / BUCKET_SIZE + MAX_EMPTY_BUCKETS;
+        bucket++) {
+      var row = session.execute(selectHighest.bind(bucket)).one();
       if (row != null) {
         found = Math.max(found, row.getLong(0));
       }
@@ -178,7 +181,7 @@ final class LogTable {
 
   /** Iterates across partitions; {@code partition} reads from an index to its partition's end. */
   private static <T> Iterator<T> range(
-      long from, long to, LongFunction<Iterator<Row>> partition, Function<Row, T> read) {
+      long from, long to, LongFunction<Iterator<Row>> partition, Function<Row, T> mapper) {
     return new Iterator<>() {
       private long next = from;
       private Iterator<Row> rows = Collections.emptyIterator();
@@ -187,7 +190,7 @@ final class LogTable {
       public boolean hasNext() {
         while (!rows.hasNext() && next <= to) {
           rows = partition.apply(next);
-          next = (next / BUCKET + 1) * BUCKET;
+          next = (next / BUCKET_SIZE + 1) * BUCKET_SIZE;
         }
         return rows.hasNext();
       }
@@ -197,7 +200,7 @@ final class LogTable {
         if (!hasNext()) {
           throw new NoSuchElementException();
         }
-        return read.apply(rows.next());
+        return mapper.apply(rows.next());
       }
     };
   }
@@ -215,7 +218,7 @@ final class LogTable {
   private BatchableStatement<?> statement(LogRow row) {
     var payload = row.payload();
     return insert.bind(
-        row.index() / BUCKET,
+        row.index() / BUCKET_SIZE,
         row.index(),
         row.term(),
         row.atomicLeft(),

@@ -21,134 +21,139 @@ final class LogTakeover {
   private static final Logger LOG = LoggerFactory.getLogger(LogTakeover.class);
 
   private final Tables tables;
-  private final LogTail tail;
+  private final CommitTracker commits;
   private final LogGuard guard;
-  private final Sealing sealing;
-  private final UUID process;
+  private final PayloadSealer sealer;
+  private final UUID processId;
   private final String node;
-  private final Home home;
-  private long taken;
-  private @Nullable Start start;
+  private final Keyspace keyspace;
+  private long claimedTerm;
+  private @Nullable TermStart start;
 
   /**
-   * @param process identifies this process, so that it recognizes its own terms
+   * @param processId identifies this process, so that it recognizes its own terms
    * @param node this manager's name in {@link TermOpened}
    */
   LogTakeover(
       Tables tables,
-      LogTail tail,
+      CommitTracker commits,
       LogGuard guard,
-      Sealing sealing,
-      UUID process,
+      PayloadSealer sealer,
+      UUID processId,
       String node,
-      Home home) {
+      Keyspace keyspace) {
     this.tables = tables;
-    this.tail = tail;
+    this.commits = commits;
     this.guard = guard;
-    this.sealing = sealing;
-    this.process = process;
+    this.sealer = sealer;
+    this.processId = processId;
     this.node = node;
-    this.home = home;
+    this.keyspace = keyspace;
   }
 
   /** A swarm's keyspace, which may be empty only while the swarm is being created. */
-  record Home(String keyspace, boolean mayBeEmpty) {}
+  record Keyspace(String name, boolean mayBeEmpty) {}
 
   /**
    * Where a term starts. An attempt to record it may take effect after its timeout, so all attempts
    * must name the same index.
    */
-  private record Start(long term, long index, Instant time) {}
+  private record TermStart(long term, long index, Instant time) {}
 
   /**
    * Takes over the log.
    *
    * @param elected the election that this manager has won. Its Raft term is used, or a higher one
    *     if Cassandra already has a higher one
-   * @param committed gets the committed events in order
+   * @param onCommitted gets the committed events in order
    * @return the new term
    * @throws WriteFencedException if another manager takes over at the same time, or has done so
    *     after a later election
    * @throws EventsLostException if the log has a hole, or is shorter than a manager has seen it
    * @throws AnotherSwarmException if the keyspace belongs to another swarm
    */
-  long open(Election elected, Instant now, Consumer<List<LogRow>> committed) {
+  long takeOver(Election elected, Instant now, Consumer<List<LogRow>> onCommitted) {
     long term = fence(elected);
-    var begun = start;
-    if (begun == null || begun.term() != term) {
-      for (var rows = tail.takeOver(tables); !rows.isEmpty(); rows = tail.takeOver(tables)) {
-        committed.accept(rows);
+    var termStart = start;
+    if (termStart == null || termStart.term() != term) {
+      for (var rows = commits.readAfterTakeover(tables);
+          !rows.isEmpty();
+          rows = commits.readAfterTakeover(tables)) {
+        onCommitted.accept(rows);
       }
-      guard.requireEnd(tables);
-      begun = new Start(term, tail.last() + 1, now);
-      start = begun;
+      guard.requireNoLaterEvents(tables);
+      termStart = new TermStart(term, commits.lastIndex() + 1, now);
+      start = termStart;
     }
-    if (tail.last() < begun.index()) {
-      begin(begun);
-      committed.accept(announce(term, begun.time()));
+    if (commits.lastIndex() < termStart.index()) {
+      recordTermStart(termStart);
+      onCommitted.accept(writeTermOpened(term, termStart.time()));
     }
-    taken = 0;
-    LOG.info("term {} is open in Cassandra; the log ends with event {}", term, tail.last());
+    claimedTerm = 0;
+    LOG.info("term {} is open in Cassandra; the log ends with event {}", term, commits.lastIndex());
     return term;
   }
 
-  private void begin(Start begun) {
-    if (!tables.terms().record(begun.term(), begun.index(), node, begun.time())) {
-      throw new WriteFencedException(tables.terms().agreed().term());
+  private void recordTermStart(TermStart termStart) {
+    if (!tables.terms().recordStart(termStart.term(), termStart.index(), node, termStart.time())) {
+      throw new WriteFencedException(tables.terms().readOpenTermSerial().term());
     }
-    tail.begin(begun.term());
+    commits.beginTerm(termStart.term());
   }
 
-  private List<LogRow> announce(long term, Instant now) {
+  private List<LogRow> writeTermOpened(long term, Instant now) {
     var opened =
         List.of(
             LogRow.termOpened(
-                tail.last() + 1, new TermOpened(term, node), process, now.toEpochMilli()));
+                commits.lastIndex() + 1,
+                new TermOpened(term, node),
+                processId,
+                now.toEpochMilli()));
     tables.log().write(opened);
-    requireOpen(term);
-    return tail.advance(opened);
+    requireStillLeader(term);
+    return commits.advance(opened);
   }
 
   /** Throws {@link WriteFencedException} if another manager has taken over since. */
-  void requireOpen(long term) {
-    var open = tables.terms().open();
-    if (!open.isOf(term, process)) {
-      throw new WriteFencedException(open.term());
+  void requireStillLeader(long term) {
+    var current = tables.terms().readOpenTerm();
+    if (!current.isHeldBy(term, processId)) {
+      throw new WriteFencedException(current.term());
     }
   }
 
   private long fence(Election elected) {
-    var before = tables.terms().agreed();
+    var before = tables.terms().readOpenTermSerial();
     requireOwnSwarm(before);
-    if (taken == 0 || !before.isOf(taken, process)) {
+    if (claimedTerm == 0 || !before.isHeldBy(claimedTerm, processId)) {
       if (elected.isBefore(before.election())) {
         throw new WriteFencedException(before.term());
       }
-      long wanted = Math.max(elected.term(), before.term() + 1);
-      taken = wanted;
-      if (!tables.terms().take(before, wanted, process, elected, sealing.keyCheck().create())
-          && !tables.terms().agreed().isOf(wanted, process)) {
-        throw new WriteFencedException(tables.terms().agreed().term());
+      long newTerm = Math.max(elected.term(), before.term() + 1);
+      claimedTerm = newTerm;
+      if (!tables.terms().claim(before, newTerm, processId, elected, sealer.keyCheck().create())
+          && !tables.terms().readOpenTermSerial().isHeldBy(newTerm, processId)) {
+        throw new WriteFencedException(tables.terms().readOpenTermSerial().term());
       }
     }
     // The term is now stored on a quorum, so every later quorum read sees it.
-    requireOpen(taken);
-    return taken;
+    requireStillLeader(claimedTerm);
+    return claimedTerm;
   }
 
   /**
    * Throws {@link AnotherSwarmException} if the keyspace does not belong to this manager's swarm.
    */
   void requireOwnSwarm() {
-    requireOwnSwarm(tables.terms().open());
+    requireOwnSwarm(tables.terms().readOpenTerm());
   }
 
-  private void requireOwnSwarm(TermTable.Open open) {
-    if (open.keyCheck().isPresent() && !sealing.keyCheck().isOfThisKey(open.keyCheck().get())) {
-      throw AnotherSwarmException.taken(home.keyspace());
+  private void requireOwnSwarm(TermTable.OpenTerm current) {
+    if (current.keyCheck().isPresent() && !sealer.keyCheck().matches(current.keyCheck().get())) {
+      throw AnotherSwarmException.wrongKey(keyspace.name());
     }
-    if (open.term() == 0 && !home.mayBeEmpty()) {
-      throw AnotherSwarmException.empty(home.keyspace());
+    if (current.term() == 0 && !keyspace.mayBeEmpty()) {
+      throw AnotherSwarmException.emptyKeyspace(keyspace.name());
     }
   }
 }

@@ -14,7 +14,7 @@ record Loss(String entity, long from, long to, long term) {
   }
 
   /** A loss in the log, from an index up to an event that a manager has seen. */
-  static Loss upTo(long from, LogPlace seen) {
+  static Loss upTo(long from, LogRowPosition seen) {
     return new Loss("", Math.min(from, seen.index()), seen.index(), seen.term());
   }
 
@@ -22,7 +22,7 @@ record Loss(String entity, long from, long to, long term) {
     return new Loss(entity, from, to, 0);
   }
 
-  boolean isOfLog() {
+  boolean isInLog() {
     return entity.isEmpty();
   }
 
@@ -31,9 +31,9 @@ record Loss(String entity, long from, long to, long term) {
     return entity.equals(row.persistenceId()) && row.sequenceNr() >= from && row.sequenceNr() <= to;
   }
 
-  String words() {
+  String describe() {
     var events = from == to ? "event " + from : "events " + from + " to " + to;
-    if (!isOfLog()) {
+    if (!isInLog()) {
       return events + " of " + entity + " in the table messages";
     }
     return events + " of the log" + (term == 0 ? "" : " (term " + term + ")");

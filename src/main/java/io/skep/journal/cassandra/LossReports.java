@@ -19,7 +19,7 @@ final class LossReports {
   private final PreparedStatement select;
   private final PreparedStatement delete;
 
-  record Report(Loss loss, String witness) {}
+  record Report(Loss loss, String reporter) {}
 
   LossReports(CqlSession session, String keyspace) {
     var table = keyspace + ".skep_log";
@@ -42,7 +42,7 @@ final class LossReports {
   void add(Report report) {
     var loss = report.loss();
     session.execute(
-        insert.bind(loss.to(), loss.term(), loss.from(), loss.entity(), report.witness()));
+        insert.bind(loss.to(), loss.term(), loss.from(), loss.entity(), report.reporter()));
   }
 
   List<Report> all() {

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 /** Logs once per outage why a Cassandra node is down; the driver logs every attempt or none. */
 final class NodeOutages extends NodeStateListenerBase {
   private static final Logger LOG = LoggerFactory.getLogger(NodeOutages.class);
-  private static final int LIMIT_MILLIS = 2_000;
+  private static final int PROBE_TIMEOUT_MILLIS = 2_000;
 
   private final Optional<NodeTls> tls;
-  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+  private final Set<String> reportedDown = ConcurrentHashMap.newKeySet();
   private volatile boolean ready;
 
   NodeOutages(Optional<NodeTls> tls) {
@@ -45,7 +45,7 @@ final class NodeOutages extends NodeStateListenerBase {
 
   @Override
   public void onUp(Node node) {
-    if (logged.remove(address(node))) {
+    if (reportedDown.remove(address(node))) {
       LOG.info("Cassandra node {} is connected again", address(node));
     }
   }
@@ -63,16 +63,16 @@ final class NodeOutages extends NodeStateListenerBase {
 
   /** Finds out why a node is unreachable by connecting to it again. May block for seconds. */
   String reason(Node node) {
-    var given = (InetSocketAddress) node.getEndPoint().resolve();
+    var endPoint = (InetSocketAddress) node.getEndPoint().resolve();
     var target =
-        given.isUnresolved()
-            ? new InetSocketAddress(given.getHostString(), given.getPort())
-            : given;
+        endPoint.isUnresolved()
+            ? new InetSocketAddress(endPoint.getHostString(), endPoint.getPort())
+            : endPoint;
     try (var socket = new Socket()) {
-      socket.connect(target, LIMIT_MILLIS);
-      socket.setSoTimeout(LIMIT_MILLIS);
+      socket.connect(target, PROBE_TIMEOUT_MILLIS);
+      socket.setSoTimeout(PROBE_TIMEOUT_MILLIS);
       if (tls.isPresent()) {
-        tls.get().shakeHands(socket, given);
+        tls.get().handshake(socket, endPoint);
       }
       return "it accepts connections, but does not answer or refuses the login";
     } catch (IOException e) {
@@ -82,7 +82,7 @@ final class NodeOutages extends NodeStateListenerBase {
 
   private void report(Node node) {
     var reason = reason(node);
-    if (node.getState() != NodeState.UP && logged.add(address(node))) {
+    if (node.getState() != NodeState.UP && reportedDown.add(address(node))) {
       LOG.warn("no connection to Cassandra node {}: {}", address(node), reason);
     }
   }

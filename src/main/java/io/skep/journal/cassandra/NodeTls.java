@@ -40,32 +40,33 @@ final class NodeTls implements SslEngineFactory {
   @Override
   public SSLEngine newSslEngine(EndPoint endPoint) {
     var node = (InetSocketAddress) endPoint.resolve();
-    var engine = context.createSSLEngine(host(node), node.getPort());
+    var engine = context.createSSLEngine(expectedHost(node), node.getPort());
     engine.setUseClientMode(true);
-    engine.setSSLParameters(checked(engine.getSSLParameters(), node));
+    engine.setSSLParameters(withHostVerification(engine.getSSLParameters(), node));
     return engine;
   }
 
   /** Performs a TLS handshake on a connected socket, as the driver would, and closes the socket. */
-  void shakeHands(Socket connected, InetSocketAddress node) throws IOException {
+  void handshake(Socket connected, InetSocketAddress node) throws IOException {
     var factory = context.getSocketFactory();
-    try (var tls = (SSLSocket) factory.createSocket(connected, host(node), node.getPort(), true)) {
-      tls.setSSLParameters(checked(tls.getSSLParameters(), node));
+    try (var tls =
+        (SSLSocket) factory.createSocket(connected, expectedHost(node), node.getPort(), true)) {
+      tls.setSSLParameters(withHostVerification(tls.getSSLParameters(), node));
       tls.startHandshake();
     }
   }
 
   /** The name or address that the certificate of a node must contain. */
-  static String host(
+  static String expectedHost(
       InetSocketAddress node,
       List<String> contactPoints,
-      Function<String, List<InetAddress>> addressesOf) {
+      Function<String, List<InetAddress>> resolver) {
     if (node.isUnresolved()) {
       return node.getHostString();
     }
     return contactPoints.stream()
         .map(point -> point.substring(0, Math.max(0, point.lastIndexOf(':'))))
-        .filter(host -> !host.isEmpty() && addressesOf.apply(host).contains(node.getAddress()))
+        .filter(host -> !host.isEmpty() && resolver.apply(host).contains(node.getAddress()))
         .findFirst()
         .orElse(node.getAddress().getHostAddress());
   }
@@ -73,15 +74,15 @@ final class NodeTls implements SslEngineFactory {
   @Override
   public void close() {}
 
-  private String host(InetSocketAddress node) {
-    return host(node, contactPoints, NodeTls::lookUp);
+  private String expectedHost(InetSocketAddress node) {
+    return expectedHost(node, contactPoints, NodeTls::lookUp);
   }
 
-  private SSLParameters checked(SSLParameters parameters, InetSocketAddress node) {
+  private SSLParameters withHostVerification(SSLParameters parameters, InetSocketAddress node) {
     if (checkHost) {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       InetAddress address = node.getAddress();
-      if (hasOwnCa && address != null && host(node).equals(address.getHostAddress())) {
+      if (hasOwnCa && address != null && expectedHost(node).equals(address.getHostAddress())) {
         // The JDK accepts a certificate that matches either the SNI name or the peer host.
         parameters.setServerNames(reverseName(address));
       }

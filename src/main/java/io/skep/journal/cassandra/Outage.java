@@ -16,17 +16,17 @@ final class Outage {
   private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
 
   /** The minimum hold time before the first connection, because creating the tables is slow. */
-  private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long MIN_INITIAL_HOLD_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final long holdNanos;
-  private boolean reached;
-  private long since;
-  private long lastSilence = System.nanoTime();
+  private boolean everReached;
+  private long failingSinceNanos;
+  private long lastNoResponseNanos = System.nanoTime();
   private boolean failing;
   private volatile @Nullable JournalUnavailableException refusal;
 
-  Outage(Duration hold) {
-    this.holdNanos = hold.toNanos();
+  Outage(Duration holdTimeout) {
+    this.holdNanos = holdTimeout.toNanos();
   }
 
   /** Why writes are refused; null if they are accepted. */
@@ -39,57 +39,58 @@ final class Outage {
    *
    * @return the exception to refuse writes with from now on; null if nothing changes
    */
-  @Nullable JournalUnavailableException failed(String place, RuntimeException why) {
-    boolean foreign = why instanceof AnotherSwarmException;
+  @Nullable JournalUnavailableException recordFailure(String description, RuntimeException cause) {
+    boolean wrongKeyspace = cause instanceof AnotherSwarmException;
     // Waiting does not help with a wrong keyspace or lost events.
-    boolean lasts = foreign || why instanceof EventsLostException;
+    boolean permanent = wrongKeyspace || cause instanceof EventsLostException;
     if (!failing) {
       failing = true;
-      since = System.nanoTime();
-      if (!lasts) {
-        announce(place, why);
+      failingSinceNanos = System.nanoTime();
+      if (!permanent) {
+        logStart(description, cause);
       }
     }
-    if (!lasts) {
-      lastSilence = System.nanoTime();
+    if (!permanent) {
+      lastNoResponseNanos = System.nanoTime();
     }
-    var words = "the journal takes no writes: " + place + ": " + why.getMessage();
-    var before = refusal;
-    if (lasts
-        ? before != null && words.equals(before.getMessage())
-        : before != null || System.nanoTime() - since < hold()) {
+    var message = "the journal takes no writes: " + description + ": " + cause.getMessage();
+    var previous = refusal;
+    if (permanent
+        ? previous != null && message.equals(previous.getMessage())
+        : previous != null || System.nanoTime() - failingSinceNanos < currentHoldNanos()) {
       return null;
     }
     var refused =
-        new JournalUnavailableException(foreign ? Reason.ANOTHER_SWARM : Reason.DATABASE, words);
+        new JournalUnavailableException(
+            wrongKeyspace ? Reason.ANOTHER_SWARM : Reason.DATABASE, message);
     refusal = refused;
     LOG.error("writes are refused: {}", refused.getMessage());
     return refused;
   }
 
-  private void announce(String place, RuntimeException why) {
-    if (reached) {
-      LOG.warn("{} does not respond, writes are held: {}", place, why.toString());
+  private void logStart(String description, RuntimeException cause) {
+    if (everReached) {
+      LOG.warn("{} does not respond, writes are held: {}", description, cause.toString());
     } else {
-      LOG.info("waiting for {}: {}", place, why.getMessage());
+      LOG.info("waiting for {}: {}", description, cause.getMessage());
     }
   }
 
   /** The time since Cassandra last failed to respond, or since this manager started. */
-  Duration sinceSilence() {
-    return Duration.ofNanos(System.nanoTime() - lastSilence);
+  Duration timeSinceLastFailure() {
+    return Duration.ofNanos(System.nanoTime() - lastNoResponseNanos);
   }
 
-  private long hold() {
-    return reached ? holdNanos : Math.max(holdNanos, CONNECT_NANOS);
+  private long currentHoldNanos() {
+    return everReached ? holdNanos : Math.max(holdNanos, MIN_INITIAL_HOLD_NANOS);
   }
 
   /** Records a successful step; returns whether writes were refused until now. */
-  boolean isOver() {
+  boolean recordSuccess() {
     failing = false;
-    reached = true;
-    var was = refusal;
-    if (was == null || was.reason() == Reason.CLOSED) {
+    everReached = true;
+    var previous = refusal;
+    if (previous == null || previous.reason() == Reason.CLOSED) {
       return false;
     }
     refusal = null;
@@ -97,7 +98,7 @@ final class Outage {
   }
 
   /** Refuses all further writes, because the journal is closed. */
-  void end(JournalUnavailableException why) {
-    refusal = why;
+  void close(JournalUnavailableException cause) {
+    refusal = cause;
   }
 }

@@ -20,16 +20,16 @@ import java.util.zip.CRC32C;
  * length, its CRC-32C and its columns. Payloads stay encrypted.
  */
 final class RowFile {
-  private static final int FORM = 1;
-  private static final int LARGEST = 1 << 28;
+  private static final int FORMAT_VERSION = 1;
+  private static final int MAX_ROW_BYTES = 1 << 28;
 
   private RowFile() {}
 
-  static ByteBuffer bytes(List<LogRow> rows) throws IOException {
+  static ByteBuffer encode(List<LogRow> rows) throws IOException {
     var all = new ByteArrayOutputStream();
     var out = new DataOutputStream(all);
     for (var row : rows) {
-      byte[] columns = columns(row);
+      byte[] columns = encodeRow(row);
       out.writeInt(columns.length);
       out.writeInt(checksum(columns));
       out.write(columns);
@@ -44,20 +44,20 @@ final class RowFile {
       while (true) {
         int length = in.readInt();
         int checksum = in.readInt();
-        byte[] columns = in.readNBytes(Math.clamp(length, 0, LARGEST));
-        if (columns.length == 0 || checksum(columns) != checksum || columns[0] != FORM) {
+        byte[] columns = in.readNBytes(Math.clamp(length, 0, MAX_ROW_BYTES));
+        if (columns.length == 0 || checksum(columns) != checksum || columns[0] != FORMAT_VERSION) {
           return rows;
         }
-        rows.add(row(columns));
+        rows.add(decodeRow(columns));
       }
     } catch (EOFException | NoSuchFileException ended) {
       return rows;
     }
   }
 
-  private static byte[] columns(LogRow row) throws IOException {
+  private static byte[] encodeRow(LogRow row) throws IOException {
     var bytes = new ByteArrayOutputStream(row.size() + 100);
-    var out = EncryptedBlob.form(bytes, FORM);
+    var out = EncryptedBlob.versionedOutput(bytes, FORMAT_VERSION);
     out.writeLong(row.index());
     out.writeLong(row.term());
     out.writeInt(row.atomicLeft());
@@ -70,7 +70,7 @@ final class RowFile {
     return bytes.toByteArray();
   }
 
-  private static LogRow row(byte[] columns) throws IOException {
+  private static LogRow decodeRow(byte[] columns) throws IOException {
     var in = new DataInputStream(new ByteArrayInputStream(columns, 1, columns.length - 1));
     return new LogRow(
         in.readLong(),

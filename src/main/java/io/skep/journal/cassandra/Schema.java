@@ -27,7 +27,10 @@ final class Schema {
             .replaceAll("(?<=KEYSPACE IF NOT EXISTS )\\w+", config.keyspace())
             .replace(
                 "'datacenter1': 3", "'" + config.datacenter() + "': " + config.replicationFactor());
-    return Stream.of(text.split(";")).map(String::strip).filter(one -> !one.isEmpty()).toList();
+    return Stream.of(text.split(";"))
+        .map(String::strip)
+        .filter(statement -> !statement.isEmpty())
+        .toList();
   }
 
   /** Creates what is missing. The statements run one after the other, as Cassandra requires. */
@@ -37,13 +40,14 @@ final class Schema {
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     for (var statement : statements(config, script)) {
       done =
-          done.thenCompose(before -> session.executeAsync(slow(statement))).thenAccept(made -> {});
+          done.thenCompose(before -> session.executeAsync(withLongTimeout(statement)))
+              .thenAccept(result -> {});
     }
-    return done.whenComplete((made, error) -> session.setSchemaMetadataEnabled(null));
+    return done.whenComplete((result, error) -> session.setSchemaMetadataEnabled(null));
   }
 
   /** Extends the timeout, since creating a table takes longer than other requests. */
-  private static SimpleStatement slow(String statement) {
+  private static SimpleStatement withLongTimeout(String statement) {
     return SimpleStatement.newInstance(statement).setTimeout(Duration.ofSeconds(30));
   }
 

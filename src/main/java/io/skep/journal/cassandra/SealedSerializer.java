@@ -13,9 +13,9 @@ public final class SealedSerializer extends SerializerWithStringManifest {
   /** Stored with every event; must never change. */
   static final int ID = 0x534b4c;
 
-  private static final String EVENT = "e1";
-  private static final String SNAPSHOT = "s1";
-  private static final int FORM = 1;
+  private static final String EVENT_MANIFEST = "e1";
+  private static final String SNAPSHOT_MANIFEST = "s1";
+  private static final int FORMAT_VERSION = 1;
 
   /** Called by Pekko. */
   public SealedSerializer() {}
@@ -28,8 +28,8 @@ public final class SealedSerializer extends SerializerWithStringManifest {
   @Override
   public String manifest(Object object) {
     return switch (object) {
-      case SealedEvent event -> EVENT;
-      case SealedSnapshot snapshot -> SNAPSHOT;
+      case SealedEvent event -> EVENT_MANIFEST;
+      case SealedSnapshot snapshot -> SNAPSHOT_MANIFEST;
       default -> throw new IllegalArgumentException(object.getClass().getName());
     };
   }
@@ -37,7 +37,7 @@ public final class SealedSerializer extends SerializerWithStringManifest {
   @Override
   public byte[] toBinary(Object object) {
     var bytes = new ByteArrayOutputStream();
-    try (var out = EncryptedBlob.form(bytes, FORM)) {
+    try (var out = EncryptedBlob.versionedOutput(bytes, FORMAT_VERSION)) {
       switch (object) {
         case SealedEvent event -> {
           out.writeLong(event.index());
@@ -56,30 +56,30 @@ public final class SealedSerializer extends SerializerWithStringManifest {
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
     return switch (manifest) {
-      case EVENT -> event(bytes);
-      case SNAPSHOT -> read(bytes, in -> new SealedSnapshot(EncryptedBlob.readFrom(in)));
+      case EVENT_MANIFEST -> readEvent(bytes);
+      case SNAPSHOT_MANIFEST -> read(bytes, in -> new SealedSnapshot(EncryptedBlob.readFrom(in)));
       default ->
           throw new EventUnreadableException("sealed as " + manifest + ": a newer Skep wrote it");
     };
   }
 
-  static SealedEvent event(byte[] bytes) {
+  static SealedEvent readEvent(byte[] bytes) {
     return read(
         bytes, in -> new SealedEvent(in.readLong(), in.readLong(), EncryptedBlob.readFrom(in)));
   }
 
-  private interface Form<T> {
+  private interface Decoder<T> {
     T readFrom(DataInputStream in) throws IOException;
   }
 
-  private static <T> T read(byte[] bytes, Form<T> form) {
+  private static <T> T read(byte[] bytes, Decoder<T> decoder) {
     try (var in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-      int found = in.readByte();
-      if (found != FORM) {
+      int version = in.readByte();
+      if (version != FORMAT_VERSION) {
         throw new EventUnreadableException(
-            "form " + found + " (expected: " + FORM + "); a newer Skep wrote it");
+            "form " + version + " (expected: " + FORMAT_VERSION + "); a newer Skep wrote it");
       }
-      return form.readFrom(in);
+      return decoder.readFrom(in);
     } catch (IOException e) {
       throw new EventUnreadableException("a blob of " + bytes.length + " bytes is damaged", e);
     }

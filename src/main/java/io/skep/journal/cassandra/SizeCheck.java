@@ -15,37 +15,37 @@ import java.util.List;
  */
 final class SizeCheck {
   /** The same limit as in the Raft journal, so that events can be copied there. */
-  private static final long LARGEST = GroupConfig.LARGEST_ENTRY - 4_096;
+  private static final long MAX_WRITE_BYTES = GroupConfig.MAX_ENTRY_BYTES - 4_096;
 
   /** An upper bound on the bytes of a row besides {@link LogRow#size}. */
-  private static final int OVERHEAD = 200;
+  private static final int ROW_OVERHEAD_BYTES = 200;
 
   private final LogTable log;
 
   /** Starts above the maximum size of a multi-write batch, so that only single writes can fail. */
-  private long accepted = 768 << 10;
+  private long maxAcceptedBytes = 768 << 10;
 
   SizeCheck(LogTable log) {
     this.log = log;
   }
 
   /** Throws {@link WriteTooLargeException} if the rows cannot be stored. */
-  void require(List<LogRow> rows) {
-    long bytes = rows.stream().mapToLong(row -> row.size() + OVERHEAD).sum();
-    if (bytes <= accepted) {
+  void requireFits(List<LogRow> rows) {
+    long bytes = rows.stream().mapToLong(row -> row.size() + ROW_OVERHEAD_BYTES).sum();
+    if (bytes <= maxAcceptedBytes) {
       return;
     }
-    if (bytes > LARGEST) {
-      throw new WriteTooLargeException(bytes, LARGEST);
+    if (bytes > MAX_WRITE_BYTES) {
+      throw new WriteTooLargeException(bytes, MAX_WRITE_BYTES);
     }
     try {
-      log.probe((int) bytes);
+      log.probeSize((int) bytes);
     } catch (QueryValidationException | WriteFailureException e) {
-      log.probe(0); // fails too if the size is not the reason
+      log.probeSize(0); // fails too if the size is not the reason
       throw new WriteTooLargeException(
           bytes,
           "less than Cassandra's max_mutation_size, which is half of its commitlog_segment_size by default");
     }
-    accepted = bytes;
+    maxAcceptedBytes = bytes;
   }
 }

@@ -7,16 +7,16 @@ record Tables(
     LogTable log,
     TermTable terms,
     EntityTable entities,
-    EntityRows entityRows,
+    EntityRowWriter entityWriter,
     LossReports reports) {
 
-  static Tables on(CqlSession session, String keyspace, long partitionSize) {
-    var large = new LargeRows(session, keyspace);
+  static Tables prepare(CqlSession session, String keyspace, long partitionSize) {
+    var largeRows = new LargeRows(session, keyspace);
     return new Tables(
-        new LogTable(session, keyspace, large),
+        new LogTable(session, keyspace, largeRows),
         new TermTable(session, keyspace),
-        new EntityTable(session, keyspace, partitionSize, large),
-        new EntityRows(session, keyspace, partitionSize),
+        new EntityTable(session, keyspace, partitionSize, largeRows),
+        new EntityRowWriter(session, keyspace, partitionSize),
         new LossReports(session, keyspace));
   }
 }

@@ -13,54 +13,54 @@ import java.util.Locale;
  * The directory of a {@link LocalTail}, the on-disk copy of the newest log rows. Each file of rows
  * is named by its first index; the file {@code seen} identifies the last event if all are deleted.
  */
-record TailFiles(Path folder) {
-  private static final String ROWS = ".rows";
+record TailFiles(Path directory) {
+  private static final String ROWS_SUFFIX = ".rows";
 
   /** The files within the directory of a manager's journal. */
-  static TailFiles in(Path journal) {
+  static TailFiles inJournal(Path journal) {
     return new TailFiles(journal.resolve("cassandra-tail"));
   }
 
-  Path startingAt(long index) {
-    return folder.resolve(String.format(Locale.ROOT, "%019d%s", index, ROWS));
+  Path fileStartingAt(long index) {
+    return directory.resolve(String.format(Locale.ROOT, "%019d%s", index, ROWS_SUFFIX));
   }
 
   /** The files of rows, the oldest first. */
-  List<Path> all() throws IOException {
-    try (var files = Files.list(folder)) {
-      return files.filter(file -> file.toString().endsWith(ROWS)).sorted().toList();
+  List<Path> rowFiles() throws IOException {
+    try (var files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(ROWS_SUFFIX)).sorted().toList();
     } catch (NoSuchFileException none) {
       return List.of();
     }
   }
 
   /** The newest event that the manager has seen. */
-  LogPlace seen() throws IOException {
-    var marked = marked();
-    for (var file : all().reversed()) {
+  LogRowPosition lastSeen() throws IOException {
+    var recorded = readSeenFile();
+    for (var file : rowFiles().reversed()) {
       var rows = RowFile.read(file);
       if (!rows.isEmpty()) {
-        return rows.getLast().index() > marked.index() ? rows.getLast().place() : marked;
+        return rows.getLast().index() > recorded.index() ? rows.getLast().position() : recorded;
       }
     }
-    return marked;
+    return recorded;
   }
 
-  private LogPlace marked() throws IOException {
-    var file = folder.resolve("seen");
+  private LogRowPosition readSeenFile() throws IOException {
+    var file = directory.resolve("seen");
     var text =
         Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "0 0";
     if (!text.matches("[0-9]{1,18} [0-9]{1,18}")) {
       throw new IOException(file + " is damaged (expected: an index and a term)");
     }
     var numbers = text.split(" ");
-    return new LogPlace(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
+    return new LogRowPosition(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
   }
 
   /** Records the newest event durably. */
-  void mark(LogPlace seen) throws IOException {
+  void writeSeenFile(LogRowPosition seen) throws IOException {
     var text = seen.index() + " " + seen.term() + "\n";
     AtomicFile.replace(
-        folder.resolve("seen"), text.getBytes(StandardCharsets.US_ASCII), AtomicFile.PUBLIC);
+        directory.resolve("seen"), text.getBytes(StandardCharsets.US_ASCII), AtomicFile.PUBLIC);
   }
 }

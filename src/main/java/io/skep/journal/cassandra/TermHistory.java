@@ -24,13 +24,13 @@ final class TermHistory {
   }
 
   TermHistory with(long term, long firstIndex) {
-    var more = new TreeMap<>(firstIndexByTerm);
-    more.put(term, firstIndex);
-    return new TermHistory(more);
+    var copy = new TreeMap<>(firstIndexByTerm);
+    copy.put(term, firstIndex);
+    return new TermHistory(copy);
   }
 
   /** The newest term with a recorded start, 0 for none. */
-  long newest() {
+  long newestTerm() {
     return firstIndexByTerm.isEmpty() ? 0 : firstIndexByTerm.lastKey();
   }
 
@@ -39,26 +39,26 @@ final class TermHistory {
   }
 
   /** The index at which the newest term starts, 0 for none. */
-  long newestBeginning() {
+  long newestTermStart() {
     return firstIndexByTerm.isEmpty() ? 0 : firstIndexByTerm.lastEntry().getValue();
   }
 
   /** The term that an index belongs to, 0 for none. */
   long termAt(long index) {
-    for (var tenure : firstIndexByTerm.descendingMap().entrySet()) {
-      if (tenure.getValue() <= index) {
-        return tenure.getKey();
+    for (var termStart : firstIndexByTerm.descendingMap().entrySet()) {
+      if (termStart.getValue() <= index) {
+        return termStart.getKey();
       }
     }
     return 0;
   }
 
-  boolean counts(long term, long index) {
+  boolean isValid(long term, long index) {
     return term != 0 && termAt(index) == term;
   }
 
   /** The last index before a newer term starts; {@code Long.MAX_VALUE} if none does. */
-  long endOf(long term) {
+  long lastIndexOf(long term) {
     return firstIndexByTerm.tailMap(term, false).values().stream()
         .mapToLong(first -> first - 1)
         .min()
@@ -68,15 +68,15 @@ final class TermHistory {
   /**
    * Returns the first run of indexes without a valid row, within inclusive bounds.
    *
-   * @param places the keys of the rows in that range, in order
+   * @param positions the keys of the rows in that range, in order
    */
-  Optional<Loss> firstHole(Iterator<LogPlace> places, long from, long to) {
+  Optional<Loss> firstGap(Iterator<LogRowPosition> positions, long from, long to) {
     long next = from;
-    while (places.hasNext()) {
-      var place = places.next();
-      if (counts(place.term(), place.index())) {
-        if (place.index() > next) {
-          return Optional.of(Loss.ofLog(next, place.index() - 1));
+    while (positions.hasNext()) {
+      var position = positions.next();
+      if (isValid(position.term(), position.index())) {
+        if (position.index() > next) {
+          return Optional.of(Loss.ofLog(next, position.index() - 1));
         }
         next++;
       }
@@ -85,9 +85,9 @@ final class TermHistory {
   }
 
   /** The start indexes of all terms with valid rows, in order. */
-  List<Long> beginnings() {
+  List<Long> termStarts() {
     return firstIndexByTerm.entrySet().stream()
-        .filter(tenure -> counts(tenure.getKey(), tenure.getValue()))
+        .filter(termStart -> isValid(termStart.getKey(), termStart.getValue()))
         .map(java.util.Map.Entry::getValue)
         .toList();
   }
@@ -97,22 +97,22 @@ final class TermHistory {
    *
    * @param rows in order of index and term
    */
-  List<LogRow> run(List<LogRow> rows, long from) {
-    var run = new ArrayList<LogRow>();
-    int whole = 0;
+  List<LogRow> contiguousRows(List<LogRow> rows, long from) {
+    var valid = new ArrayList<LogRow>();
+    int completeCount = 0;
     long next = from;
     for (var row : rows) {
       if (row.index() > next) {
         break;
       }
-      if (row.index() == next && counts(row.term(), next)) {
-        run.add(row);
+      if (row.index() == next && isValid(row.term(), next)) {
+        valid.add(row);
         next++;
         if (row.atomicLeft() == 0) {
-          whole = run.size();
+          completeCount = valid.size();
         }
       }
     }
-    return List.copyOf(run.subList(0, whole));
+    return List.copyOf(valid.subList(0, completeCount));
   }
 }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * driver's exceptions; after one, the table must be read to learn whether the write took effect.
  */
 final class TermTable {
-  private static final String SWARM = "skep";
-  private static final int EXPECTED_TERM = 6;
+  private static final String PARTITION_KEY = "skep";
+  private static final int EXPECTED_TERM_BIND_INDEX = 6;
 
   private final CqlSession session;
-  private final PreparedStatement newest;
-  private final PreparedStatement since;
-  private final PreparedStatement take;
-  private final PreparedStatement record;
+  private final PreparedStatement selectNewest;
+  private final PreparedStatement selectNewer;
+  private final PreparedStatement updateOpenTerm;
+  private final PreparedStatement updateStart;
 
   TermTable(CqlSession session, String keyspace) {
     var table = keyspace + ".skep_terms";
@@ -34,16 +34,16 @@ final class TermTable {
         "SELECT open_term, opener, raft_group, raft_term, key_check, term, first_index FROM "
             + table;
     this.session = session;
-    this.newest = session.prepare(columns + " WHERE swarm = ? LIMIT 1");
-    this.since = session.prepare(columns + " WHERE swarm = ? AND term > ?");
-    this.take =
+    this.selectNewest = session.prepare(columns + " WHERE swarm = ? LIMIT 1");
+    this.selectNewer = session.prepare(columns + " WHERE swarm = ? AND term > ?");
+    this.updateOpenTerm =
         session.prepare(
             "UPDATE "
                 + table
                 + " SET open_term = ?, opener = ?, raft_group = ?, raft_term = ?, key_check = ?"
                 + " WHERE swarm = ?"
                 + " IF open_term = ?");
-    this.record =
+    this.updateStart =
         session.prepare(
             "UPDATE "
                 + table
@@ -58,36 +58,37 @@ final class TermTable {
    * @param opener the process that claimed the term
    * @param election the election that this process won
    * @param keyCheck a constant text encrypted with the swarm's key
-   * @param recorded the newest term with a recorded start, 0 for none
+   * @param newestRecordedTerm the newest term with a recorded start, 0 for none
    */
-  record Open(
+  record OpenTerm(
       long term,
       Optional<UUID> opener,
       Election election,
       Optional<byte[]> keyCheck,
-      long recorded) {
-    static final Open NOBODY = new Open(0, Optional.empty(), Election.NONE, Optional.empty(), 0);
+      long newestRecordedTerm) {
+    static final OpenTerm NONE =
+        new OpenTerm(0, Optional.empty(), Election.NONE, Optional.empty(), 0);
 
-    boolean isOf(long wanted, UUID process) {
-      return term == wanted && opener.filter(process::equals).isPresent();
+    boolean isHeldBy(long expectedTerm, UUID processId) {
+      return term == expectedTerm && opener.filter(processId::equals).isPresent();
     }
   }
 
   /** Reads the current state with a quorum. */
-  Open open() {
-    return open(DefaultConsistencyLevel.QUORUM);
+  OpenTerm readOpenTerm() {
+    return readOpenTerm(DefaultConsistencyLevel.QUORUM);
   }
 
   /** Reads the current state with serial consistency, which completes a pending compare-and-set. */
-  Open agreed() {
-    return open(DefaultConsistencyLevel.SERIAL);
+  OpenTerm readOpenTermSerial() {
+    return readOpenTerm(DefaultConsistencyLevel.SERIAL);
   }
 
-  private Open open(ConsistencyLevel level) {
-    var row = session.execute(newest.bind(SWARM).setConsistencyLevel(level)).one();
+  private OpenTerm readOpenTerm(ConsistencyLevel level) {
+    var row = session.execute(selectNewest.bind(PARTITION_KEY).setConsistencyLevel(level)).one();
     return row == null
-        ? Open.NOBODY
-        : new Open(
+        ? OpenTerm.NONE
+        : new OpenTerm(
             row.getLong("open_term"),
             Optional.ofNullable(row.getUuid("opener")),
             new Election(
@@ -98,27 +99,34 @@ final class TermTable {
   }
 
   /** Returns the given history plus all newer terms that have a recorded start. */
-  TermHistory since(TermHistory known) {
-    var more = known;
-    for (var row : session.execute(since.bind(SWARM, known.newest()))) {
+  TermHistory readHistory(TermHistory known) {
+    var history = known;
+    for (var row : session.execute(selectNewer.bind(PARTITION_KEY, known.newestTerm()))) {
       if (!row.isNull("first_index")) {
-        more = more.with(row.getLong("term"), row.getLong("first_index"));
+        history = history.with(row.getLong("term"), row.getLong("first_index"));
       }
     }
-    return more;
+    return history;
   }
 
   /** Tries to claim a new term with compare-and-set; returns whether this call succeeded. */
-  boolean take(Open before, long term, UUID opener, Election election, byte[] keyCheck) {
+  boolean claim(OpenTerm before, long term, UUID opener, Election election, byte[] keyCheck) {
     var bound =
-        take.bind(term, opener, election.group(), election.term(), ByteBuffer.wrap(keyCheck), SWARM)
+        updateOpenTerm
+            .bind(
+                term,
+                opener,
+                election.group(),
+                election.term(),
+                ByteBuffer.wrap(keyCheck),
+                PARTITION_KEY)
             .setIdempotent(false);
     return wasApplied(
         session
             .execute(
-                before.equals(Open.NOBODY)
-                    ? bound.setToNull(EXPECTED_TERM)
-                    : bound.setLong(EXPECTED_TERM, before.term()))
+                before.equals(OpenTerm.NONE)
+                    ? bound.setToNull(EXPECTED_TERM_BIND_INDEX)
+                    : bound.setLong(EXPECTED_TERM_BIND_INDEX, before.term()))
             .one());
   }
 
@@ -127,23 +135,23 @@ final class TermTable {
    *
    * @return false if another manager has taken over since
    */
-  boolean record(long term, long firstIndex, String node, Instant now) {
-    return record(term, firstIndex, node, now, term);
+  boolean recordStart(long term, long firstIndex, String node, Instant now) {
+    return recordStart(term, firstIndex, node, now, term);
   }
 
   /** Records the start of an earlier term; returns false if {@code openTerm} is no longer open. */
-  boolean record(long term, long firstIndex, String node, Instant openedAt, long openTerm) {
-    var bound = record.bind(firstIndex, node, openedAt, SWARM, term, openTerm);
+  boolean recordStart(long term, long firstIndex, String node, Instant openedAt, long openTerm) {
+    var bound = updateStart.bind(firstIndex, node, openedAt, PARTITION_KEY, term, openTerm);
     var row = session.execute(bound.setIdempotent(false)).one();
     return wasApplied(row)
         || (row != null && has(row, "open_term", openTerm) && has(row, "first_index", firstIndex));
   }
 
   /** Whether the response to a rejected compare-and-set has this value in the column. */
-  private static boolean has(Row answer, String column, long value) {
-    return answer.getColumnDefinitions().contains(column)
-        && !answer.isNull(column)
-        && answer.getLong(column) == value;
+  private static boolean has(Row response, String column, long value) {
+    return response.getColumnDefinitions().contains(column)
+        && !response.isNull(column)
+        && response.getLong(column) == value;
   }
 
   private static boolean wasApplied(@Nullable Row row) {

@@ -74,9 +74,9 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
     try {
       var context = SSLContext.getInstance("TLS");
       context.init(
-          client.isPresent() ? keys(client.get()).getKeyManagers() : null,
+          client.isPresent() ? keyManagers(client.get()).getKeyManagers() : null,
           trust.isPresent()
-              ? trusted(trust.get()).getTrustManagers()
+              ? trustManagers(trust.get()).getTrustManagers()
               : new TrustManager[] {HostTrust.shared()},
           null);
       return context;
@@ -85,9 +85,9 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
     }
   }
 
-  private static TrustManagerFactory trusted(Path file)
+  private static TrustManagerFactory trustManagers(Path file)
       throws IOException, GeneralSecurityException {
-    var store = empty();
+    var store = emptyKeyStore();
     int number = 0;
     for (var certificate : certificates(file)) {
       store.setCertificateEntry("ca-" + number++, certificate);
@@ -97,9 +97,9 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
     return factory;
   }
 
-  private static KeyManagerFactory keys(Client client)
+  private static KeyManagerFactory keyManagers(Client client)
       throws IOException, GeneralSecurityException {
-    var store = empty();
+    var store = emptyKeyStore();
     store.setKeyEntry(
         "client",
         key(client.key()),
@@ -110,7 +110,7 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
     return factory;
   }
 
-  private static KeyStore empty() throws IOException, GeneralSecurityException {
+  private static KeyStore emptyKeyStore() throws IOException, GeneralSecurityException {
     var store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     return store;
@@ -123,13 +123,13 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
         text.contains("-----BEGIN")
             ? text.strip().getBytes(StandardCharsets.US_ASCII)
             : Files.readAllBytes(file);
-    var read =
+    var parsed =
         CertificateFactory.getInstance("X.509")
             .generateCertificates(new ByteArrayInputStream(bytes));
-    if (read.isEmpty()) {
+    if (parsed.isEmpty()) {
       throw new IOException(file + ": no certificate (expected: PEM)");
     }
-    return List.copyOf(read);
+    return List.copyOf(parsed);
   }
 
   private static PrivateKey key(Path file) throws IOException, GeneralSecurityException {
@@ -144,21 +144,21 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
       // The cause is left out, since its message would contain the key.
       throw new IOException(file + ": no private key (expected: PKCS #8 in PEM, not encrypted)");
     }
-    for (var kind : List.of("EC", "RSA", "Ed25519")) {
-      var read = key(kind, bytes);
-      if (read.isPresent()) {
-        return read.get();
+    for (var algorithm : List.of("EC", "RSA", "Ed25519")) {
+      var parsed = key(algorithm, bytes);
+      if (parsed.isPresent()) {
+        return parsed.get();
       }
     }
     throw new IOException(file + ": unsupported private key (expected: EC, RSA, Ed25519)");
   }
 
-  private static Optional<PrivateKey> key(String kind, byte[] bytes)
+  private static Optional<PrivateKey> key(String algorithm, byte[] bytes)
       throws NoSuchAlgorithmException {
     try {
       return Optional.of(
-          KeyFactory.getInstance(kind).generatePrivate(new PKCS8EncodedKeySpec(bytes)));
-    } catch (InvalidKeySpecException ofAnotherKind) {
+          KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(bytes)));
+    } catch (InvalidKeySpecException wrongAlgorithm) {
       return Optional.empty();
     }
   }

@@ -11,28 +11,28 @@ import org.jspecify.annotations.Nullable;
  * A bounded queue of waiting writes. Refuses writes immediately while the journal is unavailable.
  */
 final class WriteQueue {
-  private static final int BATCH_EVENTS = 256;
-  private static final int BATCH_BYTES = 1 << 19;
+  private static final int MAX_BATCH_EVENTS = 256;
+  private static final int MAX_BATCH_BYTES = 1 << 19;
 
-  private final long limit;
-  private final Runnable filled;
+  private final long maxBytes;
+  private final Runnable onAdded;
   private final ArrayDeque<Append> waiting = new ArrayDeque<>();
   private long bytes;
   private @Nullable JournalUnavailableException refusal;
 
   /**
-   * @param limit the maximum size of all waiting writes, in bytes
-   * @param filled called when a write was added
+   * @param maxBytes the maximum size of all waiting writes, in bytes
+   * @param onAdded called when a write was added
    */
-  WriteQueue(long limit, Runnable filled) {
-    this.limit = limit;
-    this.filled = filled;
+  WriteQueue(long maxBytes, Runnable onAdded) {
+    this.maxBytes = maxBytes;
+    this.onAdded = onAdded;
   }
 
   void offer(Append append) {
     var refused = add(append);
     if (refused == null) {
-      filled.run();
+      onAdded.run();
     } else {
       append.done().completeExceptionally(refused);
     }
@@ -42,9 +42,9 @@ final class WriteQueue {
     if (refusal != null) {
       return refusal;
     }
-    if (bytes + append.size() > limit) {
+    if (bytes + append.size() > maxBytes) {
       return new JournalUnavailableException(
-          Reason.OVERLOADED, bytes + " bytes wait to be written (expected: <= " + limit + ")");
+          Reason.OVERLOADED, bytes + " bytes wait to be written (expected: <= " + maxBytes + ")");
     }
     waiting.add(append);
     bytes += append.size();
@@ -52,14 +52,14 @@ final class WriteQueue {
   }
 
   /** Removes the writes for the next batch: at least one, unless the queue is empty. */
-  synchronized List<Append> take() {
+  synchronized List<Append> takeBatch() {
     var taken = new ArrayList<Append>();
     int events = 0;
     int size = 0;
     for (var next = waiting.peek(); next != null; next = waiting.peek()) {
       events += next.events().size();
       size += next.size();
-      if (!taken.isEmpty() && (events > BATCH_EVENTS || size > BATCH_BYTES)) {
+      if (!taken.isEmpty() && (events > MAX_BATCH_EVENTS || size > MAX_BATCH_BYTES)) {
         break;
       }
       taken.add(waiting.remove());
@@ -72,27 +72,27 @@ final class WriteQueue {
     return waiting.isEmpty();
   }
 
-  /** Fails all waiting writes and, until {@link #accept}, all new ones. */
-  void refuse(JournalUnavailableException why) {
+  /** Fails all waiting writes and, until {@link #resume}, all new ones. */
+  void refuse(JournalUnavailableException cause) {
     synchronized (this) {
-      refusal = why;
+      refusal = cause;
     }
-    fail(why);
+    failAll(cause);
   }
 
   /** Accepts new writes again. */
-  synchronized void accept() {
+  synchronized void resume() {
     refusal = null;
   }
 
   /** Fails all waiting writes. */
-  void fail(RuntimeException why) {
+  void failAll(RuntimeException cause) {
     List<Append> failed;
     synchronized (this) {
       failed = List.copyOf(waiting);
       waiting.clear();
       bytes = 0;
     }
-    failed.forEach(append -> append.done().completeExceptionally(why));
+    failed.forEach(append -> append.done().completeExceptionally(cause));
   }
 }

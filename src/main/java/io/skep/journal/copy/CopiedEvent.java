@@ -50,7 +50,7 @@ public record CopiedEvent(
         "",
         serializerId,
         manifest,
-        cipher.seal(payload, place(persistenceId, sequenceNr)));
+        cipher.seal(payload, associatedData(persistenceId, sequenceNr)));
   }
 
   /** Whether this is the marker event that the journal writes at the start of a term. */
@@ -69,11 +69,11 @@ public record CopiedEvent(
    * @throws EventUnreadableException if the key is wrong or the bytes were changed
    */
   public byte[] payload(PayloadCipher cipher) {
-    return opensTerm() ? sealed : cipher.open(sealed, place(persistenceId, sequenceNr));
+    return opensTerm() ? sealed : cipher.open(sealed, associatedData(persistenceId, sequenceNr));
   }
 
   /** Returns the same event, encrypted with another key. */
-  public CopiedEvent resealed(PayloadCipher old, PayloadCipher next) {
+  public CopiedEvent resealed(PayloadCipher oldCipher, PayloadCipher newCipher) {
     return opensTerm() || isEmptied()
         ? this
         : new CopiedEvent(
@@ -86,11 +86,11 @@ public record CopiedEvent(
             adapterManifest,
             serializerId,
             manifest,
-            next.seal(payload(old), place(persistenceId, sequenceNr)));
+            newCipher.seal(payload(oldCipher), associatedData(persistenceId, sequenceNr)));
   }
 
   /** The associated data that ties a ciphertext to its event; the same in all journals. */
-  private static String place(String persistenceId, long sequenceNr) {
+  private static String associatedData(String persistenceId, long sequenceNr) {
     return persistenceId + '#' + sequenceNr;
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 public interface EventSource extends AutoCloseable {
 
   /** The index of the last event, 0 if there is none. */
-  long last();
+  long lastIndex();
 
   /** The last event that has moved to an archive; the log has no gaps after that event. */
   default LogStart start() {
@@ -15,7 +15,7 @@ public interface EventSource extends AutoCloseable {
   }
 
   /** The next page of events after an index, in order; empty after the last event. */
-  List<CopiedEvent> after(long index);
+  List<CopiedEvent> readAfter(long index);
 
   @Override
   void close();

@@ -11,7 +11,7 @@ import java.util.List;
 public interface EventTarget extends AutoCloseable {
 
   /** The index of the last event written by an earlier, interrupted copy; 0 for none. */
-  long begun();
+  long lastCopiedIndex();
 
   /**
    * Declares that the events up to {@code start} were archived, so that some of them will be
@@ -32,7 +32,7 @@ public interface EventTarget extends AutoCloseable {
   void add(List<CopiedEvent> events);
 
   /** Returns a source that reads back the events added so far. */
-  EventSource written();
+  EventSource asSource();
 
   /** Makes the journal usable. Call this after all events have been added. */
   void complete() throws IOException;

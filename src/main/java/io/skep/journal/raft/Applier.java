@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * then rejected ("fenced"). Only one thread may apply entries; {@link #head} is thread-safe.
  */
 final class Applier {
-  private static final int HEADS_IN_MEMORY = 50_000;
+  private static final int MAX_CACHED_HEADS = 50_000;
 
   private final EventStore store;
   private final ConcurrentHashMap<String, EntityHead> heads = new ConcurrentHashMap<>();
@@ -36,15 +36,15 @@ final class Applier {
 
   /** Returns an entity's latest sequence numbers, as of the last applied entry. */
   EntityHead head(String persistenceId) {
-    var known = heads.get(persistenceId);
-    return known != null ? known : store.head(persistenceId);
+    var cached = heads.get(persistenceId);
+    return cached != null ? cached : store.head(persistenceId);
   }
 
   /** Returns the event that opened the latest term; empty if the store does not have it. */
-  Optional<TermOpened> lastOpened() {
+  Optional<TermOpened> lastOpenedTerm() {
     String id = TermOpened.PERSISTENCE_ID;
     return store
-        .event(store.indexOf(id, head(id).highest()))
+        .event(store.indexOf(id, head(id).highestSequenceNr()))
         .map(row -> TermOpened.read(row.body().payload().sealed()));
   }
 
@@ -64,15 +64,15 @@ final class Applier {
    * Returns the result of a write that will not be retried; empty if it was not committed. Must be
    * called after all entries that may contain the operation have been applied.
    */
-  Optional<OperationResult> settled(byte[] operation) {
+  Optional<OperationResult> committedResult(byte[] operation) {
     return LogEntry.decodeOperation(operation) instanceof Operation.WriteEvents write
-        ? indexOfEarlierTry(write, head(write.persistenceId())).map(Done::new)
+        ? indexOfEarlierAttempt(write, head(write.persistenceId())).map(Done::new)
         : Optional.empty();
   }
 
   /** The index of the write's first event, if an earlier attempt by the same writer stored it. */
-  private Optional<Long> indexOfEarlierTry(Operation.WriteEvents write, EntityHead entityHead) {
-    if (write.lastSequenceNr() > entityHead.highest()) {
+  private Optional<Long> indexOfEarlierAttempt(Operation.WriteEvents write, EntityHead entityHead) {
+    if (write.lastSequenceNr() > entityHead.highestSequenceNr()) {
       return Optional.empty();
     }
     long first = store.indexOf(write.persistenceId(), write.firstSequenceNr());
@@ -82,25 +82,25 @@ final class Applier {
   /** Advances the applied index past a Raft-internal entry, which carries no operations. */
   void skip(long term, long index) {
     if (index > state.appliedIndex()) {
-      state = state.applied(term, index);
+      state = state.withApplied(term, index);
     }
   }
 
   /** Applies an entry atomically: after a {@link StoreFailedException}, nothing has changed. */
-  Applied apply(long term, long index, LogEntry entry) {
-    try (var change = store.change()) {
-      var work = new Work(change, entry);
+  ApplyResult apply(long term, long index, LogEntry entry) {
+    try (var change = store.newBatch()) {
+      var application = new EntryApplication(change, entry);
       for (var operation : entry.operations()) {
-        work.outcomes.add(work.apply(operation));
+        application.outcomes.add(application.apply(operation));
       }
-      var after = work.state.applied(term, index);
+      var after = application.state.withApplied(term, index);
       change.commit(after);
-      if (heads.size() > HEADS_IN_MEMORY) {
+      if (heads.size() > MAX_CACHED_HEADS) {
         heads.clear();
       }
       heads.putAll(change.heads());
       state = after;
-      return new Applied(work.outcomes, work.events, work.freed);
+      return new ApplyResult(application.outcomes, application.events, application.freedBytes);
     }
   }
 
@@ -109,20 +109,21 @@ final class Applier {
    *
    * @param outcomes one result per operation
    * @param events the events that were added
-   * @param freed the size of the rows that were replaced or deleted
+   * @param freedBytes the size of the rows that were replaced or deleted
    */
-  record Applied(List<OperationResult> outcomes, List<EventStore.IndexedRow> events, long freed) {}
+  record ApplyResult(
+      List<OperationResult> outcomes, List<EventStore.IndexedRow> events, long freedBytes) {}
 
   /** Applies a single entry. Each operation sees the changes of the ones before it. */
-  private final class Work {
-    private final StoreChange change;
+  private final class EntryApplication {
+    private final StoreBatch change;
     private final LogEntry entry;
     private final List<OperationResult> outcomes = new ArrayList<>();
     private final List<EventStore.IndexedRow> events = new ArrayList<>();
     private StoreState state = Applier.this.state;
-    private long freed;
+    private long freedBytes;
 
-    Work(StoreChange change, LogEntry entry) {
+    EntryApplication(StoreBatch change, LogEntry entry) {
       this.change = change;
       this.entry = entry;
     }
@@ -132,7 +133,7 @@ final class Applier {
         return openTerm(open);
       }
       if (operation instanceof Operation.WriteEvents write) {
-        var earlier = indexOfEarlierTry(write, headOf(write.persistenceId()));
+        var earlier = indexOfEarlierAttempt(write, headOf(write.persistenceId()));
         if (earlier.isPresent()) {
           return new Done(earlier.get());
         }
@@ -154,31 +155,33 @@ final class Applier {
 
     private OperationResult openTerm(Operation.OpenTerm open) {
       // The result is 1 if the same process opened the previous term too, otherwise 0.
-      boolean again = entry.incarnation().equals(state.opener());
-      if (open.term() == state.openTerm() && again) {
+      boolean sameProcess = entry.processId().equals(state.leaderProcessId());
+      if (open.term() == state.openTerm() && sameProcess) {
         return new Done(1);
       }
       if (open.term() <= state.openTerm()) {
         return new Fenced(state.openTerm());
       }
       var entityHead = headOf(TermOpened.PERSISTENCE_ID);
-      long index = state.lastEvent() + 1;
+      long index = state.lastEventIndex() + 1;
       var opened = new TermOpened(open.term(), open.node());
       add(
           index,
           EventRow.termOpened(
-              opened, entityHead.highest() + 1, entry.incarnation(), open.writtenAt()));
-      change.putHead(TermOpened.PERSISTENCE_ID, entityHead.withHighest(entityHead.highest() + 1));
-      state = state.withLastEvent(index).opened(open.term(), entry.incarnation());
-      return new Done(again ? 1 : 0);
+              opened, entityHead.highestSequenceNr() + 1, entry.processId(), open.writtenAt()));
+      change.putHead(
+          TermOpened.PERSISTENCE_ID,
+          entityHead.withHighestSequenceNr(entityHead.highestSequenceNr() + 1));
+      state = state.withLastEvent(index).withOpenTerm(open.term(), entry.processId());
+      return new Done(sameProcess ? 1 : 0);
     }
 
     private OperationResult write(Operation.WriteEvents write) {
       var entityHead = headOf(write.persistenceId());
-      if (write.firstSequenceNr() != entityHead.highest() + 1) {
-        return new OutOfSequence(entityHead.highest());
+      if (write.firstSequenceNr() != entityHead.highestSequenceNr() + 1) {
+        return new OutOfSequence(entityHead.highestSequenceNr());
       }
-      long first = state.lastEvent() + 1;
+      long first = state.lastEventIndex() + 1;
       long index = first;
       long number = write.firstSequenceNr();
       for (var body : write.events()) {
@@ -186,26 +189,26 @@ final class Applier {
             index++,
             new EventRow(entry.term(), write.persistenceId(), number++, write.writer(), body));
       }
-      change.putHead(write.persistenceId(), entityHead.withHighest(number - 1));
+      change.putHead(write.persistenceId(), entityHead.withHighestSequenceNr(number - 1));
       state = state.withLastEvent(index - 1);
       return new Done(first);
     }
 
     private OperationResult skip(Operation.SkipNumbers skip) {
       var entityHead = headOf(skip.persistenceId());
-      if (skip.lastSequenceNr() <= entityHead.highest()) {
+      if (skip.lastSequenceNr() <= entityHead.highestSequenceNr()) {
         return new Done(0);
       }
-      if (skip.firstSequenceNr() != entityHead.highest() + 1) {
-        return new OutOfSequence(entityHead.highest());
+      if (skip.firstSequenceNr() != entityHead.highestSequenceNr() + 1) {
+        return new OutOfSequence(entityHead.highestSequenceNr());
       }
-      change.putHead(skip.persistenceId(), entityHead.withHighest(skip.lastSequenceNr()));
+      change.putHead(skip.persistenceId(), entityHead.withHighestSequenceNr(skip.lastSequenceNr()));
       return new Done(0);
     }
 
     private OperationResult delete(Operation.DeleteEvents delete) {
       var entityHead = headOf(delete.persistenceId());
-      long to = Math.min(delete.toSequenceNr(), entityHead.highest());
+      long to = Math.min(delete.toSequenceNr(), entityHead.highestSequenceNr());
       if (to > entityHead.deletedTo()) {
         change.hideEvents(delete.persistenceId(), entityHead.deletedTo() + 1, to);
         change.putHead(delete.persistenceId(), entityHead.withDeletedTo(to));
@@ -218,8 +221,8 @@ final class Applier {
       for (var event : empty.events()) {
         var row = store.event(event.index());
         if (row.isPresent() && row.get().persistenceId().equals(empty.persistenceId())) {
-          change.replaceEvent(event.index(), row.get().emptied(event.sha256()).toBytes());
-          freed += row.get().toBytes().length;
+          change.replaceEvent(event.index(), row.get().withDigestOnly(event.sha256()).toBytes());
+          freedBytes += row.get().toBytes().length;
         }
       }
       if (headOf(empty.persistenceId()).newestSnapshot() > 0) {
@@ -232,7 +235,7 @@ final class Applier {
 
     private OperationResult remove(Operation.RemoveEvents remove) {
       long start = remove.start().index();
-      if (start > state.start().index() && start < state.lastEvent()) {
+      if (start > state.start().index() && start < state.lastEventIndex()) {
         state = state.withStart(remove.start());
       }
       for (long index : remove.indexes()) {
@@ -245,9 +248,10 @@ final class Applier {
 
     private void remove(long index, EventRow row) {
       var entityHead = headOf(row.persistenceId());
-      boolean isLast = row.sequenceNr() >= entityHead.highest();
-      freed += change.removeEvent(index, row);
-      change.putHead(row.persistenceId(), isLast ? EntityHead.NONE : entityHead.shortened());
+      boolean isLast = row.sequenceNr() >= entityHead.highestSequenceNr();
+      freedBytes += change.removeEvent(index, row);
+      change.putHead(
+          row.persistenceId(), isLast ? EntityHead.NONE : entityHead.withArchivedEvents());
     }
 
     private OperationResult save(Operation.SaveSnapshot save) {
@@ -276,8 +280,8 @@ final class Applier {
     }
 
     private EntityHead headOf(String persistenceId) {
-      var touched = change.heads().get(persistenceId);
-      return touched != null ? touched : head(persistenceId);
+      var uncommitted = change.heads().get(persistenceId);
+      return uncommitted != null ? uncommitted : head(persistenceId);
     }
   }
 }

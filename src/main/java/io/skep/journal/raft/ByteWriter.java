@@ -13,14 +13,14 @@ final class ByteWriter {
   }
 
   ByteWriter put(int value) {
-    room(1);
+    ensureCapacity(1);
     bytes[size++] = (byte) value;
     return this;
   }
 
   /** Writes a varint: seven bits per byte, lowest first. Negative numbers need ten bytes. */
   ByteWriter varLong(long value) {
-    room(10);
+    ensureCapacity(10);
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
       bytes[size++] = (byte) (rest | 0x80);
@@ -32,7 +32,7 @@ final class ByteWriter {
 
   /** Writes eight bytes in big-endian order, so that keys are sorted numerically. */
   ByteWriter fixedLong(long value) {
-    room(8);
+    ensureCapacity(8);
     for (int shift = 56; shift >= 0; shift -= 8) {
       bytes[size++] = (byte) (value >>> shift);
     }
@@ -40,20 +40,20 @@ final class ByteWriter {
   }
 
   ByteWriter string(String text) {
-    return sized(text.getBytes(StandardCharsets.UTF_8));
+    return lengthPrefixed(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  ByteWriter sized(byte[] run) {
-    return varLong(run.length).raw(run, 0, run.length);
+  ByteWriter lengthPrefixed(byte[] data) {
+    return varLong(data.length).raw(data, 0, data.length);
   }
 
-  ByteWriter raw(byte[] run) {
-    return raw(run, 0, run.length);
+  ByteWriter raw(byte[] data) {
+    return raw(data, 0, data.length);
   }
 
-  ByteWriter raw(byte[] run, int offset, int length) {
-    room(length);
-    System.arraycopy(run, offset, bytes, size, length);
+  ByteWriter raw(byte[] data, int offset, int length) {
+    ensureCapacity(length);
+    System.arraycopy(data, offset, bytes, size, length);
     size += length;
     return this;
   }
@@ -62,9 +62,9 @@ final class ByteWriter {
     return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }
 
-  private void room(int more) {
-    if (size + more > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(size + more, bytes.length * 2));
+  private void ensureCapacity(int extraBytes) {
+    if (size + extraBytes > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(size + extraBytes, bytes.length * 2));
     }
   }
 }

@@ -17,12 +17,12 @@ import org.apache.ratis.util.MemoizedSupplier;
  */
 final class CheckpointSnapshot implements SnapshotInfo {
   private final Path directory;
-  private final TermIndex place;
+  private final TermIndex termIndex;
   private final MemoizedSupplier<List<FileInfo>> files;
 
   CheckpointSnapshot(Path directory, long term, long index) {
     this.directory = directory;
-    this.place = TermIndex.valueOf(term, index);
+    this.termIndex = TermIndex.valueOf(term, index);
     this.files = MemoizedSupplier.valueOf(() -> list(directory));
   }
 
@@ -32,7 +32,7 @@ final class CheckpointSnapshot implements SnapshotInfo {
 
   @Override
   public TermIndex getTermIndex() {
-    return place;
+    return termIndex;
   }
 
   @Override
@@ -46,7 +46,7 @@ final class CheckpointSnapshot implements SnapshotInfo {
   }
 
   /** Whether a file belongs to the checkpoint, unlike Ratis's MD5 files and RocksDB's logs. */
-  static boolean isPart(Path file) {
+  static boolean isCheckpointFile(Path file) {
     var name = file.getFileName().toString();
     return !name.endsWith(MD5FileUtil.MD5_SUFFIX) && !name.startsWith("LOG");
   }
@@ -54,7 +54,7 @@ final class CheckpointSnapshot implements SnapshotInfo {
   private static List<FileInfo> list(Path directory) {
     try (var entries = Files.list(directory)) {
       return entries
-          .filter(CheckpointSnapshot::isPart)
+          .filter(CheckpointSnapshot::isCheckpointFile)
           .sorted()
           .map(CheckpointSnapshot::digest)
           .toList();

@@ -37,36 +37,36 @@ final class Checkpoints implements StateMachineStorage {
   private static final Pattern NAME = Pattern.compile("checkpoint\\.(\\d+)_(\\d+)");
 
   /** Compact when a tenth of the store is garbage, so that each byte is rewritten rarely. */
-  private static final int COMPACTED_PART = 10;
+  private static final int GARBAGE_DIVISOR = 10;
 
-  private static final long LEAST_COMPACTED = 1L << 20;
+  private static final long MIN_GARBAGE_BYTES = 1L << 20;
 
   /** The delay from a compaction to the second checkpoint, which releases the old files. */
-  private static final long REPLACED_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long RELEASE_DELAY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final EventStore store;
   private final Executor background;
-  private final long everyBytes;
-  private final Runnable made;
-  private final AtomicLong logged = new AtomicLong();
-  private final AtomicLong loggedInAll = new AtomicLong();
+  private final long intervalBytes;
+  private final Runnable onCreated;
+  private final AtomicLong bytesSinceCheckpoint = new AtomicLong();
+  private final AtomicLong totalLoggedBytes = new AtomicLong();
   private final AtomicBoolean running = new AtomicBoolean();
-  private final AtomicLong unused = new AtomicLong();
+  private final AtomicLong garbageBytes = new AtomicLong();
   private volatile long compactedAt;
   private volatile @Nullable Path directory;
   private volatile @Nullable CheckpointSnapshot newest;
 
-  Checkpoints(EventStore store, Executor background, long everyBytes, Runnable made) {
+  Checkpoints(EventStore store, Executor background, long intervalBytes, Runnable onCreated) {
     this.store = store;
     this.background = background;
-    this.everyBytes = everyBytes;
-    this.made = made;
+    this.intervalBytes = intervalBytes;
+    this.onCreated = onCreated;
   }
 
   /** Sets the state machine's directory and finds the newest checkpoint in it. */
-  synchronized void use(Path machineDirectory) throws IOException {
-    directory = machineDirectory;
-    newest = all(machineDirectory).stream().findFirst().orElse(null);
+  synchronized void load(Path stateMachineDir) throws IOException {
+    directory = stateMachineDir;
+    newest = listCheckpoints(stateMachineDir).stream().findFirst().orElse(null);
   }
 
   @Nullable CheckpointSnapshot newest() {
@@ -74,63 +74,64 @@ final class Checkpoints implements StateMachineStorage {
   }
 
   /** Counts bytes applied from the log, and starts a checkpoint if one is due. */
-  void logged(int bytes) {
-    loggedInAll.addAndGet(bytes);
-    boolean due = logged.addAndGet(bytes) >= everyBytes || isBeforeCompaction();
+  void recordLogged(int bytes) {
+    totalLoggedBytes.addAndGet(bytes);
+    boolean due = bytesSinceCheckpoint.addAndGet(bytes) >= intervalBytes || isReleaseDue();
     if (due && running.compareAndSet(false, true)) {
-      logged.set(0);
+      bytesSinceCheckpoint.set(0);
       compactedAt = 0;
-      background.execute(this::makeAndRelease);
+      background.execute(this::createAndNotify);
     }
   }
 
-  long loggedInAll() {
-    return loggedInAll.get();
+  long totalLoggedBytes() {
+    return totalLoggedBytes.get();
   }
 
   /** Whether it is time to drop the checkpoint that holds the files from before a compaction. */
-  private boolean isBeforeCompaction() {
-    long then = compactedAt;
-    return then != 0 && System.nanoTime() - then > REPLACED_NANOS;
+  private boolean isReleaseDue() {
+    long compactionNanos = compactedAt;
+    return compactionNanos != 0 && System.nanoTime() - compactionNanos > RELEASE_DELAY_NANOS;
   }
 
   /** Counts bytes deleted from the store, and starts a compaction if one is due. */
-  void freed(long bytes) {
+  void recordFreed(long bytes) {
     if (bytes > 0
-        && unused.addAndGet(bytes) >= Math.max(LEAST_COMPACTED, store.bytes() / COMPACTED_PART)
+        && garbageBytes.addAndGet(bytes)
+            >= Math.max(MIN_GARBAGE_BYTES, store.bytes() / GARBAGE_DIVISOR)
         && running.compareAndSet(false, true)) {
-      background.execute(this::compactAndMake);
+      background.execute(this::compactAndCreate);
     }
   }
 
   /** The size of deleted rows that await compaction, counted since this process started. */
-  long unused() {
-    return unused.get();
+  long garbageBytes() {
+    return garbageBytes.get();
   }
 
-  private void compactAndMake() {
-    long before = unused.get();
+  private void compactAndCreate() {
+    long before = garbageBytes.get();
     try {
       store.compact();
-      unused.addAndGet(-before);
+      garbageBytes.addAndGet(-before);
       compactedAt = Math.max(1, System.nanoTime());
     } catch (StoreFailedException | JournalUnavailableException e) {
       LOG.warn("could not compact the store; it stays larger than it need be", e);
     } finally {
-      makeAndRelease();
+      createAndNotify();
     }
   }
 
   /** Reloads the checkpoints after Ratis has replaced them with a received one. */
-  synchronized void lookAgain() throws IOException {
-    var known = directory;
-    if (known != null) {
-      use(known);
+  synchronized void reload() throws IOException {
+    var current = directory;
+    if (current != null) {
+      load(current);
     }
   }
 
   /** Creates a checkpoint, unless nothing was applied since the last one. */
-  synchronized void make() throws IOException {
+  synchronized void create() throws IOException {
     var target = directory;
     var before = newest;
     long applied = store.state().appliedIndex();
@@ -145,17 +146,17 @@ final class Checkpoints implements StateMachineStorage {
         target.resolve("checkpoint." + state.appliedTerm() + "_" + state.appliedIndex());
     Directories.move(unfinished, checkpoint);
     newest = new CheckpointSnapshot(checkpoint, state.appliedTerm(), state.appliedIndex());
-    for (var old : all(target)) {
+    for (var old : listCheckpoints(target)) {
       if (before != null && old.getIndex() < before.getIndex()) {
         Directories.delete(old.directory());
       }
     }
   }
 
-  private void makeAndRelease() {
+  private void createAndNotify() {
     try {
-      make();
-      made.run();
+      create();
+      onCreated.run();
     } catch (IOException | StoreFailedException | JournalUnavailableException e) {
       LOG.warn("could not create a checkpoint; the Raft log is not purged", e);
     } finally {
@@ -178,12 +179,12 @@ final class Checkpoints implements StateMachineStorage {
   public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
 
   /** Lists the checkpoints, newest first, and deletes unfinished ones. */
-  private static List<CheckpointSnapshot> all(Path machineDirectory) throws IOException {
+  private static List<CheckpointSnapshot> listCheckpoints(Path stateMachineDir) throws IOException {
     var found = new ArrayList<CheckpointSnapshot>();
-    if (!Files.isDirectory(machineDirectory)) {
+    if (!Files.isDirectory(stateMachineDir)) {
       return found;
     }
-    try (var entries = Files.newDirectoryStream(machineDirectory, "checkpoint.*")) {
+    try (var entries = Files.newDirectoryStream(stateMachineDir, "checkpoint.*")) {
       for (var entry : entries) {
         var name = NAME.matcher(entry.getFileName().toString());
         if (name.matches()) {

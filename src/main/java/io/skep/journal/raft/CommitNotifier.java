@@ -15,64 +15,65 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitNotifier {
   /** A longer delay saves more heartbeats; a shorter one shows writes sooner on followers. */
-  private static final long PATIENCE_MILLIS = 20;
+  private static final long NOTIFY_DELAY_MILLIS = 20;
 
-  private static final long LONGEST_MILLIS = 5_000;
+  private static final long MAX_BACKOFF_MILLIS = 5_000;
 
   private final JournalThreads threads;
 
   /** Returns the local Raft member, or null while it is stopped. */
-  private final Supplier<@Nullable ManagerGroup> running;
+  private final Supplier<@Nullable ManagerGroup> currentMember;
 
-  private final AtomicBoolean planned = new AtomicBoolean();
-  private final AtomicLong rounds = new AtomicLong();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final AtomicLong latestRound = new AtomicLong();
   private volatile long committedAt;
 
-  CommitNotifier(JournalThreads threads, Supplier<@Nullable ManagerGroup> running) {
+  CommitNotifier(JournalThreads threads, Supplier<@Nullable ManagerGroup> currentMember) {
     this.threads = threads;
-    this.running = running;
+    this.currentMember = currentMember;
   }
 
   /** Called after each commit. */
-  void committed() {
+  void onCommit() {
     committedAt = System.nanoTime();
-    var group = running.get();
-    if (group != null && group.hasListeners() && planned.compareAndSet(false, true)) {
-      threads.afterMillis(PATIENCE_MILLIS, this::told);
+    var group = currentMember.get();
+    if (group != null && group.hasFollowers() && scheduled.compareAndSet(false, true)) {
+      threads.scheduleOnMain(NOTIFY_DELAY_MILLIS, this::notifyWhenIdle);
     }
   }
 
-  private void told() {
-    long left = PATIENCE_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - committedAt);
-    if (left > 0) {
-      threads.afterMillis(left, this::told);
+  private void notifyWhenIdle() {
+    long remainingMillis =
+        NOTIFY_DELAY_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - committedAt);
+    if (remainingMillis > 0) {
+      threads.scheduleOnMain(remainingMillis, this::notifyWhenIdle);
       return;
     }
-    planned.set(false);
-    repeat(rounds.incrementAndGet(), PATIENCE_MILLIS);
+    scheduled.set(false);
+    notifyWithRetry(latestRound.incrementAndGet(), NOTIFY_DELAY_MILLIS);
   }
 
   /**
    * Sends the commit index, and retries with backoff until all followers have it or a newer round
    * starts. A follower that has not written the entry yet ignores the index.
    */
-  private void repeat(long round, long pause) {
-    if (round == rounds.get() && tell() && pause < LONGEST_MILLIS) {
-      threads.afterMillis(4 * pause, () -> repeat(round, 4 * pause));
+  private void notifyWithRetry(long round, long backoffMillis) {
+    if (round == latestRound.get() && sendCommitIndex() && backoffMillis < MAX_BACKOFF_MILLIS) {
+      threads.scheduleOnMain(4 * backoffMillis, () -> notifyWithRetry(round, 4 * backoffMillis));
     }
   }
 
   /** Sends one follower everything that is committed, without the delay. */
-  void hurry(String follower) {
-    var group = running.get();
+  void notifyNow(String follower) {
+    var group = currentMember.get();
     if (group != null) {
-      group.hurry(follower);
+      group.sendCommittedNow(follower);
     }
   }
 
   /** Sends the commit index to the followers that lack it; returns false if none does. */
-  private boolean tell() {
-    var group = running.get();
-    return group != null && group.tellCommitted();
+  private boolean sendCommitIndex() {
+    var group = currentMember.get();
+    return group != null && group.sendCommitIndex();
   }
 }

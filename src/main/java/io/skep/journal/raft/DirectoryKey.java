@@ -21,15 +21,15 @@ final class DirectoryKey {
    * @param mayCreate whether a missing key may be created; must be false if there is already data
    * @throws IOException if the key is missing, has the wrong size, or is readable by others
    */
-  static byte[] load(Path keys, boolean mayCreate) throws IOException {
-    var file = keys.resolve(FILE);
+  static byte[] load(Path keysDir, boolean mayCreate) throws IOException {
+    var file = keysDir.resolve(FILE);
     if (Files.exists(file)) {
       return read(file);
     }
     if (!mayCreate) {
       throw new IOException(file + " is missing (expected: the key of the journal beside it)");
     }
-    return create(keys, file);
+    return create(keysDir, file);
   }
 
   private static byte[] read(Path file) throws IOException {
@@ -44,9 +44,10 @@ final class DirectoryKey {
     return key;
   }
 
-  private static byte[] create(Path keys, Path file) throws IOException {
+  private static byte[] create(Path keysDir, Path file) throws IOException {
     Files.createDirectories(
-        keys, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        keysDir,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     var key = new byte[BYTES];
     new SecureRandom().nextBytes(key);
     AtomicFile.replace(file, key, AtomicFile.PRIVATE);

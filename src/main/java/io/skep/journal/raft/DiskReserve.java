@@ -17,35 +17,35 @@ final class DiskReserve {
   static final int FILE_BYTES = 1 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
-  private static final long MOST_BYTES = 64L * FILE_BYTES;
+  private static final long MAX_RESERVE_BYTES = 64L * FILE_BYTES;
 
   /** The number of files created in the first batch, even if the disk is nearly full. */
-  private static final int FIRST_FILES = 16;
+  private static final int INITIAL_FILES = 16;
 
   /** How long to watch whether another process takes freed space; a busy host reacts slowly. */
-  private static final Duration OTHER_WRITER = Duration.ofMillis(1_500);
+  private static final Duration WATCH_DURATION = Duration.ofMillis(1_500);
 
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Path dir;
   private final DiskSpace disk;
-  private final long leastFreeBytes;
-  private final int wanted;
-  private int files;
+  private final long minFreeBytes;
+  private final int targetFileCount;
+  private int fileCount;
 
   /**
    * Counts the ballast files that an earlier process has left.
    *
-   * @param leastFreeBytes the space that must stay free besides the reserve; also the size of the
+   * @param minFreeBytes the space that must stay free besides the reserve; also the size of the
    *     reserve, up to 64 MiB
    */
-  DiskReserve(Path dir, DiskSpace disk, long leastFreeBytes) {
+  DiskReserve(Path dir, DiskSpace disk, long minFreeBytes) {
     this.dir = dir;
     this.disk = disk;
-    this.leastFreeBytes = leastFreeBytes;
-    this.wanted = (int) (Math.min(MOST_BYTES, leastFreeBytes) / FILE_BYTES);
-    while (file(files).toFile().length() == FILE_BYTES) {
-      files++;
+    this.minFreeBytes = minFreeBytes;
+    this.targetFileCount = (int) (Math.min(MAX_RESERVE_BYTES, minFreeBytes) / FILE_BYTES);
+    while (file(fileCount).toFile().length() == FILE_BYTES) {
+      fileCount++;
     }
   }
 
@@ -56,21 +56,21 @@ final class DiskReserve {
   /** Adds ballast files up to the target size, unless the disk would get close to its limit. */
   synchronized void grow() {
     try {
-      while (files < wanted && disk.hasFree(mustStayFree())) {
+      while (fileCount < targetFileCount && disk.hasFree(freeBytesNeededToGrow())) {
         Files.createDirectories(dir);
-        Files.write(file(files), new byte[FILE_BYTES]);
-        if (++files >= FIRST_FILES) {
+        Files.write(file(fileCount), new byte[FILE_BYTES]);
+        if (++fileCount >= INITIAL_FILES) {
           return;
         }
       }
     } catch (IOException e) {
       LOG.debug("the reserve in {} cannot grow", dir, e);
-      var _ = file(files).toFile().delete();
+      var _ = file(fileCount).toFile().delete();
     }
   }
 
-  private long mustStayFree() {
-    return leastFreeBytes + (files < FIRST_FILES ? 2 * DiskSpace.RESUME_BYTES : leastFreeBytes);
+  private long freeBytesNeededToGrow() {
+    return minFreeBytes + (fileCount < INITIAL_FILES ? 2 * DiskSpace.RESUME_BYTES : minFreeBytes);
   }
 
   /**
@@ -79,30 +79,30 @@ final class DiskReserve {
    *
    * @return whether there is enough space
    */
-  synchronized boolean provide(long bytes) {
-    long missing = bytes - disk.writable(bytes);
-    int before = files;
-    while (missing > 0 && files > 0 && file(files - 1).toFile().delete()) {
-      files--;
-      missing -= FILE_BYTES;
-      if (missing > 0 && files == before - 1 && isTakenAtOnce()) {
+  synchronized boolean releaseFor(long bytes) {
+    long missingBytes = bytes - disk.probeWritableBytes(bytes);
+    int countBefore = fileCount;
+    while (missingBytes > 0 && fileCount > 0 && file(fileCount - 1).toFile().delete()) {
+      fileCount--;
+      missingBytes -= FILE_BYTES;
+      if (missingBytes > 0 && fileCount == countBefore - 1 && isFreedSpaceTaken()) {
         break;
       }
     }
-    if (files < before) {
+    if (fileCount < countBefore) {
       LOG.warn(
           "the disk of {} is full: gave up {} MiB of its reserve, {} MiB are left",
           dir.getParent(),
-          before - files,
-          files);
+          countBefore - fileCount,
+          fileCount);
     }
-    return missing <= 0;
+    return missingBytes <= 0;
   }
 
-  private boolean isTakenAtOnce() {
-    for (long poll = 0; poll < OTHER_WRITER.dividedBy(POLL); poll++) {
-      LockSupport.parkNanos(POLL.toNanos());
-      if (disk.writable(1) == 0) {
+  private boolean isFreedSpaceTaken() {
+    for (long poll = 0; poll < WATCH_DURATION.dividedBy(POLL_INTERVAL); poll++) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      if (disk.probeWritableBytes(1) == 0) {
         return true;
       }
     }

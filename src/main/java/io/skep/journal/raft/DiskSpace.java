@@ -17,26 +17,26 @@ final class DiskSpace {
   /** The extra free space needed before writes resume: one segment of the Raft log. */
   static final long RESUME_BYTES = 4L << 20;
 
-  private static final int PROBE_BLOCK = 64 << 10;
-  private static final String FULL = "No space left on device";
-  private static final String READ_ONLY = "Read-only file system";
-  private static final List<String> REFUSALS =
-      List.of("No space left", "quota exceeded", READ_ONLY);
+  private static final int PROBE_BLOCK_BYTES = 64 << 10;
+  private static final String ENOSPC_MESSAGE = "No space left on device";
+  private static final String EROFS_MESSAGE = "Read-only file system";
+  private static final List<String> WRITE_ERROR_MESSAGES =
+      List.of("No space left", "quota exceeded", EROFS_MESSAGE);
 
   private final Path dir;
-  private final long reserveBytes;
+  private final long minFreeBytes;
 
   /** Cached, because looking it up reads the whole mount table. */
   private volatile @Nullable FileStore store;
 
-  DiskSpace(Path dir, long reserveBytes) {
+  DiskSpace(Path dir, long minFreeBytes) {
     this.dir = dir;
-    this.reserveBytes = reserveBytes;
+    this.minFreeBytes = minFreeBytes;
   }
 
   /** Whether there is enough space to continue writing. */
   boolean isEnough() {
-    return hasFree(reserveBytes);
+    return hasFree(minFreeBytes);
   }
 
   /**
@@ -44,19 +44,19 @@ final class DiskSpace {
    * #isEnough}, so that writes do not stop again immediately.
    */
   boolean isEnoughToResume() {
-    return hasFree(reserveBytes + RESUME_BYTES);
+    return hasFree(minFreeBytes + RESUME_BYTES);
   }
 
   /** Whether a failure was caused by a full disk, according to its message or the free space. */
-  boolean wasMissing(Throwable error) {
-    return isRefusal(error) || !isEnough();
+  boolean isCausedByFullDisk(Throwable error) {
+    return isFullOrReadOnly(error) || !isEnough();
   }
 
   /** Whether an error reports a full or read-only disk, which may accept the write later. */
-  static boolean isRefusal(Throwable error) {
-    for (Throwable at = error; at != null; at = at.getCause()) {
-      var message = at.getMessage();
-      if (message != null && REFUSALS.stream().anyMatch(message::contains)) {
+  static boolean isFullOrReadOnly(Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      var message = cause.getMessage();
+      if (message != null && WRITE_ERROR_MESSAGES.stream().anyMatch(message::contains)) {
         return true;
       }
     }
@@ -64,17 +64,17 @@ final class DiskSpace {
   }
 
   static boolean isReadOnly(String error) {
-    return error.contains(READ_ONLY);
+    return error.contains(EROFS_MESSAGE);
   }
 
   /** Probes why writes fail, and returns the error text of ENOSPC or EROFS. */
-  String refusal() {
+  String writeErrorMessage() {
     Path probe = dir.resolve("probe");
     try {
       Files.write(probe, new byte[1]);
-      return FULL;
+      return ENOSPC_MESSAGE;
     } catch (IOException e) {
-      return isReadOnly(String.valueOf(e.getMessage())) ? READ_ONLY : FULL;
+      return isReadOnly(String.valueOf(e.getMessage())) ? EROFS_MESSAGE : ENOSPC_MESSAGE;
     } finally {
       var _ = probe.toFile().delete();
     }
@@ -84,9 +84,9 @@ final class DiskSpace {
    * Returns how many of {@code bytes} can be written, by writing a probe file. The reported free
    * space ignores quotas, inodes, a read-only disk and the blocks reserved for root.
    */
-  long writable(long bytes) {
+  long probeWritableBytes(long bytes) {
     Path probe = dir.resolve("probe");
-    byte[] block = new byte[PROBE_BLOCK];
+    byte[] block = new byte[PROBE_BLOCK_BYTES];
     long written = 0;
     try (OutputStream out = Files.newOutputStream(probe)) {
       for (; written < bytes; written += block.length) {
@@ -101,12 +101,12 @@ final class DiskSpace {
 
   boolean hasFree(long bytes) {
     try {
-      FileStore known = store;
-      if (known == null) {
-        known = Files.getFileStore(dir);
-        store = known;
+      FileStore cached = store;
+      if (cached == null) {
+        cached = Files.getFileStore(dir);
+        store = cached;
       }
-      return known.getUsableSpace() >= bytes;
+      return cached.getUsableSpace() >= bytes;
     } catch (IOException e) {
       LOG.warn("cannot ask for the free space of {}", dir, e);
       return true;

@@ -16,7 +16,7 @@ final class Divergence {
   private Divergence() {}
 
   /** Whether the request contradicts the store. Only meaningful if the leader is current. */
-  static boolean isShownBy(AppendEntriesRequestProto request, StoreState store) {
+  static boolean isRevealedBy(AppendEntriesRequestProto request, StoreState store) {
     var previous = request.getPreviousLog();
     return (request.hasPreviousLog()
             && isOutOfOrder(previous.getTerm(), previous.getIndex(), store))
@@ -28,7 +28,7 @@ final class Divergence {
   }
 
   /** Whether the log shows another leader for the request's term. Works for heartbeats too. */
-  static boolean isShownBy(AppendEntriesRequestProto request, TermOpened opened) {
+  static boolean isRevealedBy(AppendEntriesRequestProto request, TermOpened opened) {
     return request.getLeaderTerm() == opened.term()
         && !request.getServerRequest().getRequestorId().toStringUtf8().equals(opened.node());
   }
@@ -50,9 +50,9 @@ final class Divergence {
     ByteString data = entry.getStateMachineLogEntry().getLogData();
     LogEntry header =
         LogEntry.decodeHeader(
-            data.substring(0, Math.min(data.size(), LogEntry.HEADER_BYTES)).toByteArray());
+            data.substring(0, Math.min(data.size(), LogEntry.MAX_HEADER_BYTES)).toByteArray());
     return header.term() == store.openTerm()
-        && !header.incarnation().equals(store.opener())
+        && !header.processId().equals(store.leaderProcessId())
         && !(LogEntry.decode(data.toByteArray()).operations().getFirst()
             instanceof Operation.OpenTerm);
   }

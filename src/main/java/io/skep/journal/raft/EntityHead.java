@@ -3,33 +3,38 @@ package io.skep.journal.raft;
 /**
  * The latest sequence numbers of a persistent entity, stored apart from its events.
  *
- * @param highest the highest sequence number ever written, retained after deletes; 0 for none
+ * @param highestSequenceNr the highest sequence number ever written, retained after deletes; 0 for
+ *     none
  * @param deletedTo recovery ignores events up to this sequence number; 0 for none
  * @param newestSnapshot the highest sequence number of a snapshot that may exist; 0 for none
- * @param isShortened whether some events have moved to an archive; serialized only if true
+ * @param hasArchivedEvents whether some events have moved to an archive; serialized only if true
  */
-record EntityHead(long highest, long deletedTo, long newestSnapshot, boolean isShortened) {
+record EntityHead(
+    long highestSequenceNr, long deletedTo, long newestSnapshot, boolean hasArchivedEvents) {
   static final EntityHead NONE = new EntityHead(0, 0, 0, false);
 
-  EntityHead withHighest(long sequenceNr) {
-    return new EntityHead(sequenceNr, deletedTo, newestSnapshot, isShortened);
+  EntityHead withHighestSequenceNr(long sequenceNr) {
+    return new EntityHead(sequenceNr, deletedTo, newestSnapshot, hasArchivedEvents);
   }
 
   EntityHead withDeletedTo(long sequenceNr) {
-    return new EntityHead(highest, Math.max(deletedTo, sequenceNr), newestSnapshot, isShortened);
+    return new EntityHead(
+        highestSequenceNr, Math.max(deletedTo, sequenceNr), newestSnapshot, hasArchivedEvents);
   }
 
   EntityHead withSnapshot(long sequenceNr) {
-    return new EntityHead(highest, deletedTo, Math.max(newestSnapshot, sequenceNr), isShortened);
+    return new EntityHead(
+        highestSequenceNr, deletedTo, Math.max(newestSnapshot, sequenceNr), hasArchivedEvents);
   }
 
-  EntityHead shortened() {
-    return new EntityHead(highest, deletedTo, newestSnapshot, true);
+  EntityHead withArchivedEvents() {
+    return new EntityHead(highestSequenceNr, deletedTo, newestSnapshot, true);
   }
 
   byte[] toBytes() {
-    var out = new ByteWriter(16).varLong(highest).varLong(deletedTo).varLong(newestSnapshot);
-    return (isShortened ? out.put(1) : out).toBytes();
+    var out =
+        new ByteWriter(16).varLong(highestSequenceNr).varLong(deletedTo).varLong(newestSnapshot);
+    return (hasArchivedEvents ? out.put(1) : out).toBytes();
   }
 
   static EntityHead of(byte[] bytes) {

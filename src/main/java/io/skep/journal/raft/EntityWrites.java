@@ -15,27 +15,27 @@ import org.jspecify.annotations.Nullable;
 /** Writes the events of entities, and tracks each entity's write in flight. Thread-safe. */
 final class EntityWrites {
   private final RaftJournal journal;
-  private final Map<String, CompletableFuture<?>> underWay = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
 
   /** The prefix of writer ids, which distinguish a retried write from another writer's. */
-  private final String writer = UUID.randomUUID().toString();
+  private final String writerPrefix = UUID.randomUUID().toString();
 
-  private final AtomicLong begun = new AtomicLong();
+  private final AtomicLong writerCounter = new AtomicLong();
 
   EntityWrites(RaftJournal journal) {
     this.journal = journal;
   }
 
   /** Returns the entity's latest write if that is still in flight, otherwise null. */
-  @Nullable CompletableFuture<?> underWay(String persistenceId) {
-    return underWay.get(persistenceId);
+  @Nullable CompletableFuture<?> inFlight(String persistenceId) {
+    return inFlight.get(persistenceId);
   }
 
   CompletableFuture<Optional<Exception>> write(Operation.WriteEvents operation) {
     CompletableFuture<Optional<Exception>> done =
-        journal.write(operation).thenApply(RaftWriteJournal::accepted);
-    underWay.put(operation.persistenceId(), done);
-    return done.whenComplete((result, error) -> underWay.remove(operation.persistenceId(), done));
+        journal.write(operation).thenApply(RaftWriteJournal::requireApplied);
+    inFlight.put(operation.persistenceId(), done);
+    return done.whenComplete((result, error) -> inFlight.remove(operation.persistenceId(), done));
   }
 
   /**
@@ -43,35 +43,35 @@ final class EntityWrites {
    * nothing, if the entity has events or an actor, or if the journal has not caught up. See {@link
    * SwarmJournal#begin}.
    */
-  Optional<CompletionStage<?>> begin(
+  Optional<CompletionStage<?>> writeFirstEvents(
       String persistenceId, List<?> events, BooleanSupplier hasNoActor) {
     // The claim counts as a write in flight, so an actor that starts now waits to recover.
     CompletableFuture<Void> claim = new CompletableFuture<>();
-    if (!journal.caughtUp().isDone() || underWay.putIfAbsent(persistenceId, claim) != null) {
+    if (!journal.caughtUp().isDone() || inFlight.putIfAbsent(persistenceId, claim) != null) {
       return Optional.empty();
     }
     CompletableFuture<?> done = CompletableFuture.completedFuture(null);
     try {
-      if (!hasNoActor.getAsBoolean() || journal.head(persistenceId).highest() > 0) {
+      if (!hasNoActor.getAsBoolean() || journal.head(persistenceId).highestSequenceNr() > 0) {
         return Optional.empty();
       }
-      done = write(first(persistenceId, events));
+      done = write(firstWrite(persistenceId, events));
       return Optional.of(done);
     } catch (RuntimeException invalid) {
       return Optional.of(CompletableFuture.failedFuture(invalid));
     } finally {
-      underWay.remove(persistenceId, claim);
+      inFlight.remove(persistenceId, claim);
       var _ = done.whenComplete((result, error) -> claim.complete(null));
     }
   }
 
-  private Operation.WriteEvents first(String persistenceId, List<?> events) {
+  private Operation.WriteEvents firstWrite(String persistenceId, List<?> events) {
     List<EventBody> bodies = new ArrayList<>(events.size());
     for (Object event : events) {
       PayloadBody sealed = journal.sealEvent(event, persistenceId, bodies.size() + 1L);
       bodies.add(new EventBody(System.currentTimeMillis(), "", sealed));
     }
     return new Operation.WriteEvents(
-        persistenceId, 1, writer + "-" + begun.incrementAndGet(), bodies);
+        persistenceId, 1, writerPrefix + "-" + writerCounter.incrementAndGet(), bodies);
   }
 }

@@ -23,13 +23,13 @@ final class EventReader {
   StoredEvent event(EventStore.IndexedRow indexed) {
     var row = indexed.row();
     var payload = row.body().payload();
-    var event = stored(indexed.index(), row, payload);
+    var event = toStoredEvent(indexed.index(), row, payload);
     return payload.serializerId() == TermOpened.SERIALIZER_ID
         ? event
         : EmptiedPayload.digestIn(payload.sealed()).map(event::emptied).orElse(event);
   }
 
-  private StoredEvent stored(long index, EventRow row, PayloadBody payload) {
+  private StoredEvent toStoredEvent(long index, EventRow row, PayloadBody payload) {
     return new StoredEvent(
         index,
         row.term(),
@@ -38,7 +38,7 @@ final class EventReader {
         row.sequenceNr(),
         payload.serializerId(),
         payload.manifest(),
-        () -> bytes(row),
+        () -> plaintext(row),
         this::decode);
   }
 
@@ -48,16 +48,16 @@ final class EventReader {
       return TermOpened.read(payload.sealed());
     }
     return codec.decode(
-        new PayloadCodec.Encoded(payload.serializerId(), payload.manifest(), bytes(row)));
+        new PayloadCodec.Encoded(payload.serializerId(), payload.manifest(), plaintext(row)));
   }
 
   Object payload(String persistenceId, SnapshotRow row) {
-    var place = SnapshotRow.place(persistenceId, row.sequenceNr());
+    var associatedData = SnapshotRow.associatedData(persistenceId, row.sequenceNr());
     return codec.decode(
         new PayloadCodec.Encoded(
             row.payload().serializerId(),
             row.payload().manifest(),
-            cipher.open(row.payload().sealed(), place)));
+            cipher.open(row.payload().sealed(), associatedData)));
   }
 
   private Object decode(StoredEvent event) {
@@ -68,10 +68,11 @@ final class EventReader {
         new PayloadCodec.Encoded(event.serializerId(), event.manifest(), event.bytes()));
   }
 
-  private byte[] bytes(EventRow row) {
+  private byte[] plaintext(EventRow row) {
     var payload = row.body().payload();
     return payload.serializerId() == TermOpened.SERIALIZER_ID
         ? payload.sealed()
-        : cipher.open(payload.sealed(), EventRow.place(row.persistenceId(), row.sequenceNr()));
+        : cipher.open(
+            payload.sealed(), EventRow.associatedData(row.persistenceId(), row.sequenceNr()));
   }
 }

@@ -15,27 +15,28 @@ record EventRow(long term, String persistenceId, long sequenceNr, String writer,
   private static final int FORMAT = 1;
 
   /** Creates the unencrypted marker event with which a leader process starts its term. */
-  static EventRow termOpened(TermOpened opened, long sequenceNr, UUID opener, long writtenAt) {
+  static EventRow termOpened(
+      TermOpened opened, long sequenceNr, UUID leaderProcess, long writtenAt) {
     var bytes = new ByteWriter(64).varLong(opened.term()).string(opened.node()).toBytes();
     return new EventRow(
         opened.term(),
         TermOpened.PERSISTENCE_ID,
         sequenceNr,
-        opener.toString(),
+        leaderProcess.toString(),
         new EventBody(
             writtenAt, "", new PayloadBody(TermOpened.SERIALIZER_ID, "TermOpened/1", bytes)));
   }
 
   /** Returns a copy whose payload is replaced by its digest, and which has no writer. */
-  EventRow emptied(byte[] digest) {
+  EventRow withDigestOnly(byte[] digest) {
     var old = body.payload();
     var payload = new PayloadBody(old.serializerId(), old.manifest(), EmptiedPayload.of(digest));
-    var left = new EventBody(body.writtenAt(), body.adapterManifest(), payload);
-    return new EventRow(term, persistenceId, sequenceNr, "", left);
+    var digestBody = new EventBody(body.writtenAt(), body.adapterManifest(), payload);
+    return new EventRow(term, persistenceId, sequenceNr, "", digestBody);
   }
 
   /** The associated data for the cipher, which ties a ciphertext to its event. */
-  static String place(String persistenceId, long sequenceNr) {
+  static String associatedData(String persistenceId, long sequenceNr) {
     return persistenceId + '#' + sequenceNr;
   }
 
@@ -48,7 +49,7 @@ record EventRow(long term, String persistenceId, long sequenceNr, String writer,
 
   static EventRow of(byte[] bytes) {
     var in = new ByteReader(bytes);
-    int format = in.get();
+    int format = in.readByte();
     if (format != FORMAT) {
       throw new EventUnreadableException(
           "event of format " + format + " (expected: " + FORMAT + "); a newer Skep wrote it");

@@ -32,19 +32,19 @@ import org.rocksdb.WriteOptions;
  */
 final class EventStore implements AutoCloseable {
   /** Events per compaction step. The files can be closed or replaced between two steps. */
-  private static final long COMPACTED_TOGETHER = 200_000;
+  private static final long COMPACTION_BATCH_SIZE = 200_000;
 
   /** Only events above this size count towards the byte limit of {@link #eventsAfter}. */
-  static final int LARGE = 8 << 10;
+  static final int LARGE_EVENT_BYTES = 8 << 10;
 
   /** The byte limit of a page of events, so that large events do not fill the heap. */
-  private static final long PAGE_BYTES = 4 << 20;
+  private static final long MAX_PAGE_BYTES = 4 << 20;
 
   private final Path directory;
-  private final ReentrantLock writing = new ReentrantLock();
+  private final ReentrantLock batchLock = new ReentrantLock();
   private StoreFiles files;
-  private final WriteOptions noLog = new WriteOptions().setDisableWAL(true);
-  private final ReentrantReadWriteLock open = new ReentrantReadWriteLock();
+  private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
+  private final ReentrantReadWriteLock filesLock = new ReentrantReadWriteLock();
   private boolean closed;
 
   private EventStore(Path directory, StoreFiles files) {
@@ -74,15 +74,15 @@ final class EventStore implements AutoCloseable {
 
   /** Replaces the content with that of a checkpoint. Readers wait while the files are replaced. */
   void replaceBy(Path checkpoint) throws IOException {
-    var place = new StoreDirectory(directory);
-    place.prepare(checkpoint);
-    reopen(place::swap);
+    var storeDirectory = new StoreDirectory(directory);
+    storeDirectory.prepare(checkpoint);
+    reopen(storeDirectory::swap);
   }
 
-  private void reopen(Exchange whileClosed) throws IOException {
-    open.writeLock().lock();
+  private void reopen(FileAction whileClosed) throws IOException {
+    filesLock.writeLock().lock();
     try {
-      check();
+      requireOpen();
       files.close();
       closed = true;
       whileClosed.run();
@@ -91,17 +91,17 @@ final class EventStore implements AutoCloseable {
     } catch (RocksDBException e) {
       throw new IOException("cannot reopen the event store in " + directory, e);
     } finally {
-      open.writeLock().unlock();
+      filesLock.writeLock().unlock();
     }
   }
 
-  private interface Exchange {
+  private interface FileAction {
     void run() throws IOException;
   }
 
   /** Whether the database was opened read-only because the disk was full. */
   boolean isReadOnly() {
-    return reading(() -> files.isReadOnly());
+    return withOpenFiles(() -> files.isReadOnly());
   }
 
   StoreState state() {
@@ -121,25 +121,25 @@ final class EventStore implements AutoCloseable {
 
   /** The log index of an entity's event, or 0 if no event has this sequence number. */
   long indexOf(String persistenceId, long sequenceNr) {
-    var bytes = get(StoreFiles::replay, StoreKeys.numbered(persistenceId, sequenceNr));
+    var bytes = get(StoreFiles::replay, StoreKeys.sequenceKey(persistenceId, sequenceNr));
     return bytes == null ? 0 : new ByteReader(bytes).varLong();
   }
 
   /** At most {@code limit} events after an index, in order; fewer if they are large. */
   List<IndexedRow> eventsAfter(long afterIndex, int limit) {
-    return reading(
+    return withOpenFiles(
         () -> {
           var found = new ArrayList<IndexedRow>(Math.min(limit, 1024));
-          try (var at = files.db().newIterator(files.events())) {
-            at.seek(StoreKeys.event(afterIndex + 1));
+          try (var iterator = files.db().newIterator(files.events())) {
+            iterator.seek(StoreKeys.event(afterIndex + 1));
             for (long bytes = 0;
-                at.isValid() && found.size() < limit && bytes < PAGE_BYTES;
-                at.next()) {
-              byte[] row = at.value();
-              bytes += row.length > LARGE ? row.length : 0;
-              found.add(new IndexedRow(StoreKeys.eventIndex(at.key()), EventRow.of(row)));
+                iterator.isValid() && found.size() < limit && bytes < MAX_PAGE_BYTES;
+                iterator.next()) {
+              byte[] row = iterator.value();
+              bytes += row.length > LARGE_EVENT_BYTES ? row.length : 0;
+              found.add(new IndexedRow(StoreKeys.eventIndex(iterator.key()), EventRow.of(row)));
             }
-            at.status();
+            iterator.status();
             return found;
           } catch (RocksDBException e) {
             throw failed("cannot read events after " + afterIndex, e);
@@ -155,10 +155,10 @@ final class EventStore implements AutoCloseable {
   }
 
   private List<IndexedRow> pageOf(String persistenceId, long from, long to) {
-    return reading(
+    return withOpenFiles(
         () -> {
           try {
-            return files.eventsOf(persistenceId, from, to, PAGE_BYTES);
+            return files.eventsOf(persistenceId, from, to, MAX_PAGE_BYTES);
           } catch (RocksDBException e) {
             throw failed("cannot read the events of " + persistenceId, e);
           }
@@ -167,7 +167,7 @@ final class EventStore implements AutoCloseable {
 
   /** An entity's snapshots with sequence numbers within these bounds, the newest first. */
   List<SnapshotRow> snapshots(String persistenceId, long from, long to) {
-    return reading(
+    return withOpenFiles(
         () -> {
           try {
             return files.snapshots(persistenceId, from, to);
@@ -177,22 +177,22 @@ final class EventStore implements AutoCloseable {
         });
   }
 
-  /** Starts a write batch, which becomes visible with {@link StoreChange#commit}. */
-  StoreChange change() {
-    return new StoreChange(this, files);
+  /** Starts a write batch, which becomes visible with {@link StoreBatch#commit}. */
+  StoreBatch newBatch() {
+    return new StoreBatch(this, files);
   }
 
   void write(WriteBatch batch) {
-    reading(
+    withOpenFiles(
         () -> {
-          writing.lock();
+          batchLock.lock();
           try {
-            files.db().write(noLog, batch);
+            files.db().write(withoutWal, batch);
             return true;
           } catch (RocksDBException e) {
             throw failed("cannot write to the event store", e);
           } finally {
-            writing.unlock();
+            batchLock.unlock();
           }
         });
   }
@@ -204,19 +204,19 @@ final class EventStore implements AutoCloseable {
    * flush and the links, so that the checkpoint has exactly the returned state.
    */
   StoreState checkpoint(Path target) {
-    return reading(
+    return withOpenFiles(
         () -> {
           try (var flush = new FlushOptions().setWaitForFlush(true);
               var checkpoint = Checkpoint.create(files.db())) {
             files.db().flush(flush, files.families());
-            writing.lock();
+            batchLock.lock();
             try {
               var state = state();
               files.db().flush(flush, files.families());
               checkpoint.createCheckpoint(target.toString());
               return state;
             } finally {
-              writing.unlock();
+              batchLock.unlock();
             }
           } catch (RocksDBException e) {
             throw failed("cannot make a checkpoint in " + target, e);
@@ -226,11 +226,11 @@ final class EventStore implements AutoCloseable {
 
   /** The size of the files in bytes, without those that only a checkpoint needs. */
   long bytes() {
-    return reading(() -> files.bytes());
+    return withOpenFiles(() -> files.bytes());
   }
 
   long unflushedBytes() {
-    return reading(() -> files.unflushedBytes());
+    return withOpenFiles(() -> files.unflushedBytes());
   }
 
   /**
@@ -239,19 +239,19 @@ final class EventStore implements AutoCloseable {
    */
   void compact() {
     var state = state();
-    for (long first = 0; first <= state.lastEvent(); ) {
+    for (long first = 0; first <= state.lastEventIndex(); ) {
       long from = first;
-      long until = Math.max(first, state.start().index()) + COMPACTED_TOGETHER;
-      reading(() -> compacted(files.events(), from, until));
+      long until = Math.max(first, state.start().index()) + COMPACTION_BATCH_SIZE;
+      withOpenFiles(() -> compactRange(files.events(), from, until));
       first = until;
     }
     for (var family : List.of(files.replay(), files.entities(), files.snapshots())) {
-      reading(() -> compacted(family, -1, -1));
+      withOpenFiles(() -> compactRange(family, -1, -1));
     }
   }
 
   /** Compacts a range of event indexes, or the whole column family if {@code from} is negative. */
-  private boolean compacted(ColumnFamilyHandle family, long from, long until) {
+  private boolean compactRange(ColumnFamilyHandle family, long from, long until) {
     try {
       if (from < 0) {
         files.db().compactRange(family);
@@ -266,49 +266,49 @@ final class EventStore implements AutoCloseable {
 
   @Override
   public void close() {
-    open.writeLock().lock();
+    filesLock.writeLock().lock();
     try {
       if (!closed) {
         closed = true;
         files.close();
       }
-      noLog.close();
+      withoutWal.close();
     } finally {
-      open.writeLock().unlock();
+      filesLock.writeLock().unlock();
     }
   }
 
   private byte @Nullable [] get(Function<StoreFiles, ColumnFamilyHandle> family, byte[] key) {
-    open.readLock().lock();
+    filesLock.readLock().lock();
     try {
-      check();
+      requireOpen();
       return files.db().get(family.apply(files), key);
     } catch (RocksDBException e) {
       throw failed("cannot read", e);
     } finally {
-      open.readLock().unlock();
+      filesLock.readLock().unlock();
     }
   }
 
-  private <T> T reading(Supplier<T> use) {
-    open.readLock().lock();
+  private <T> T withOpenFiles(Supplier<T> action) {
+    filesLock.readLock().lock();
     try {
-      check();
-      return use.get();
+      requireOpen();
+      return action.get();
     } finally {
-      open.readLock().unlock();
+      filesLock.readLock().unlock();
     }
   }
 
-  private void check() {
+  private void requireOpen() {
     if (closed) {
       throw new JournalUnavailableException(
           JournalUnavailableException.Reason.CLOSED, "the journal in " + directory + " is closed");
     }
   }
 
-  private StoreFailedException failed(String what, RocksDBException cause) {
-    return new StoreFailedException(what + " (" + directory + ")", cause);
+  private StoreFailedException failed(String message, RocksDBException cause) {
+    return new StoreFailedException(message + " (" + directory + ")", cause);
   }
 
   record IndexedRow(long index, EventRow row) {}

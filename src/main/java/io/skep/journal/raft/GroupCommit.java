@@ -32,34 +32,34 @@ import org.jspecify.annotations.Nullable;
  * for an entry.
  */
 final class GroupCommit {
-  private static final int ENTRIES_UNDER_WAY = 2;
-  private static final long RETRY_MILLIS = 50;
+  private static final int MAX_ENTRIES_IN_FLIGHT = 2;
+  private static final long RETRY_DELAY_MILLIS = 50;
 
   /**
    * The maximum size of the writes in one entry, which leaves space for headers. A larger entry
    * makes Ratis step down as the leader, and would do so again at each retry.
    */
-  static final int LARGEST = GroupConfig.LARGEST_ENTRY - 4_096;
+  static final int MAX_WRITE_BYTES = GroupConfig.MAX_ENTRY_BYTES - 4_096;
 
-  private final UUID incarnation;
+  private final UUID processId;
   private final Limits limits;
-  private final Executor thread;
+  private final Executor executor;
   private final PendingWrites waiting = new PendingWrites();
-  private final List<Batch> underWay = new ArrayList<>();
-  private long offered;
+  private final List<Batch> inFlight = new ArrayList<>();
+  private long nextOrder;
   private long openTerm;
-  private long unbrokenSince;
+  private long leaderSinceTerm;
   private long ownNewestTerm;
-  private long fencedBy;
-  private boolean retryPlanned;
-  private boolean pumping;
-  private @Nullable Function<byte[], CompletableFuture<List<OperationResult>>> log;
+  private long fencedByTerm;
+  private boolean retryScheduled;
+  private boolean submitting;
+  private @Nullable Function<byte[], CompletableFuture<List<OperationResult>>> submitEntry;
   private @Nullable JournalUnavailableException unavailable;
 
-  GroupCommit(UUID incarnation, Limits limits, Executor thread) {
-    this.incarnation = incarnation;
+  GroupCommit(UUID processId, Limits limits, Executor executor) {
+    this.processId = processId;
     this.limits = limits;
-    this.thread = thread;
+    this.executor = executor;
   }
 
   /**
@@ -74,49 +74,49 @@ final class GroupCommit {
   /** An entry in flight. */
   private record Batch(
       long term,
-      Function<byte[], CompletableFuture<List<OperationResult>>> log,
+      Function<byte[], CompletableFuture<List<OperationResult>>> submitEntry,
       List<PendingWrite> writes) {}
 
   /** Submits an operation. The future completes on the thread that applies the log. */
-  CompletableFuture<OperationResult> offer(byte[] operation) {
+  CompletableFuture<OperationResult> enqueue(byte[] operation) {
     var done = new CompletableFuture<OperationResult>();
     synchronized (this) {
-      var refusal = refusal(operation);
-      if (refusal != null) {
-        done.completeExceptionally(refusal);
+      var rejection = rejectionOf(operation);
+      if (rejection != null) {
+        done.completeExceptionally(rejection);
         return done;
       }
-      waiting.add(new PendingWrite(offered++, openTerm, System.nanoTime(), operation, done));
+      waiting.add(new PendingWrite(nextOrder++, openTerm, System.nanoTime(), operation, done));
     }
-    pump();
+    submitWaiting();
     return done;
   }
 
   /**
    * Starts writing, after this process has opened a term.
    *
-   * @param unbroken whether this process also opened the previous term. Only then may writes from
-   *     before the new term be retried, because their writers' state is still valid
+   * @param ledPreviousTerm whether this process also opened the previous term. Only then may writes
+   *     from before the new term be retried, because their writers' state is still valid
    */
   void open(
       long term,
-      boolean unbroken,
+      boolean ledPreviousTerm,
       Function<byte[], CompletableFuture<List<OperationResult>>> submit) {
     List<PendingWrite> fenced;
     synchronized (this) {
-      log = submit;
+      submitEntry = submit;
       unavailable = null;
-      fencedBy = 0;
+      fencedByTerm = 0;
       openTerm = term;
-      if (!unbroken) {
-        unbrokenSince = term;
+      if (!ledPreviousTerm) {
+        leaderSinceTerm = term;
       }
-      if (underWay.isEmpty()) {
-        waiting.requeueUnanswered();
+      if (inFlight.isEmpty()) {
+        waiting.requeueRetries();
       }
-      fenced = waiting.take(write -> !holds(write));
+      fenced = waiting.removeMatching(write -> !isStillValid(write));
     }
-    pump();
+    submitWaiting();
     fenced.forEach(write -> write.done().completeExceptionally(new WriteFencedException(term)));
   }
 
@@ -124,34 +124,34 @@ final class GroupCommit {
    * Called before this process opens a term. Holds all writes, and remembers the term so that the
    * writes which it fences are retried instead of failed.
    */
-  synchronized void opening(long term) {
-    log = null;
+  synchronized void beginOpening(long term) {
+    submitEntry = null;
     ownNewestTerm = term;
   }
 
   /** Holds all writes until the next {@link #open}. */
   synchronized void hold() {
-    log = null;
+    submitEntry = null;
   }
 
   /**
    * Ends all writes, because another process has opened a newer term. All earlier entries have been
    * applied, so a write is either committed already or never will be, and then fails.
    *
-   * @param settled returns the result of an operation that was committed
+   * @param committedResult returns the result of an operation that was committed
    */
-  void fence(long term, Function<byte[], Optional<OperationResult>> settled) {
-    List<PendingWrite> over;
+  void fence(long term, Function<byte[], Optional<OperationResult>> committedResult) {
+    List<PendingWrite> abandoned;
     synchronized (this) {
       if (openTerm == 0 || openTerm > term) {
         return;
       }
-      log = null;
-      fencedBy = term;
-      over = drain();
+      submitEntry = null;
+      fencedByTerm = term;
+      abandoned = drain();
     }
-    for (var write : over) {
-      settled
+    for (var write : abandoned) {
+      committedResult
           .apply(write.bytes())
           .ifPresentOrElse(
               write.done()::complete,
@@ -163,7 +163,7 @@ final class GroupCommit {
   void refuse(JournalUnavailableException reason) {
     List<PendingWrite> failed;
     synchronized (this) {
-      log = null;
+      submitEntry = null;
       unavailable = reason;
       failed = drain();
     }
@@ -171,41 +171,42 @@ final class GroupCommit {
   }
 
   /** Completes when all writes submitted before this call have succeeded or failed. */
-  synchronized CompletableFuture<Void> settled() {
+  synchronized CompletableFuture<Void> whenDrained() {
     return CompletableFuture.allOf(
-        all()
+        allWrites()
             .map(write -> write.done().handle((answer, failure) -> write))
             .toArray(CompletableFuture[]::new));
   }
 
   /** How long the oldest write has been waiting for its result; zero if there is none. */
-  synchronized Duration longestWait() {
+  synchronized Duration oldestWriteAge() {
     long now = System.nanoTime();
-    return Duration.ofNanos(all().mapToLong(write -> now - write.offeredAt()).max().orElse(0));
+    return Duration.ofNanos(
+        allWrites().mapToLong(write -> now - write.submittedAtNanos()).max().orElse(0));
   }
 
-  private Stream<PendingWrite> all() {
+  private Stream<PendingWrite> allWrites() {
     return Stream.concat(
-        underWay.stream().flatMap(batch -> batch.writes().stream()), waiting.all());
+        inFlight.stream().flatMap(batch -> batch.writes().stream()), waiting.all());
   }
 
   private List<PendingWrite> drain() {
     var all = new ArrayList<PendingWrite>();
-    underWay.forEach(batch -> all.addAll(batch.writes()));
-    underWay.clear();
+    inFlight.forEach(batch -> all.addAll(batch.writes()));
+    inFlight.clear();
     all.addAll(waiting.drain());
     return all;
   }
 
-  private @Nullable RuntimeException refusal(byte[] operation) {
-    if (operation.length > LARGEST) {
-      return new WriteTooLargeException(operation.length, LARGEST);
+  private @Nullable RuntimeException rejectionOf(byte[] operation) {
+    if (operation.length > MAX_WRITE_BYTES) {
+      return new WriteTooLargeException(operation.length, MAX_WRITE_BYTES);
     }
     if (unavailable != null) {
       return unavailable;
     }
-    if (fencedBy != 0) {
-      return new WriteFencedException(fencedBy);
+    if (fencedByTerm != 0) {
+      return new WriteFencedException(fencedByTerm);
     }
     if (waiting.bytes() + operation.length > limits.waitingBytes()) {
       return new JournalUnavailableException(
@@ -219,28 +220,33 @@ final class GroupCommit {
   }
 
   /** Submits waiting writes. Runs on one thread at a time, without holding the lock. */
-  private void pump() {
+  private void submitWaiting() {
     synchronized (this) {
-      if (pumping) {
+      if (submitting) {
         return;
       }
-      pumping = true;
+      submitting = true;
     }
-    for (var batch = take(); batch != null; batch = take()) {
+    for (var batch = nextBatch(); batch != null; batch = nextBatch()) {
       submit(batch);
     }
   }
 
-  private synchronized @Nullable Batch take() {
-    if (log == null
-        || retryPlanned
+  private synchronized @Nullable Batch nextBatch() {
+    if (submitEntry == null
+        || retryScheduled
         || waiting.isEmpty()
-        || underWay.size() >= (waiting.bytes() < limits.overlapBytes() ? 1 : ENTRIES_UNDER_WAY)) {
-      pumping = false;
+        || inFlight.size()
+            >= (waiting.bytes() < limits.overlapBytes() ? 1 : MAX_ENTRIES_IN_FLIGHT)) {
+      submitting = false;
       return null;
     }
-    var batch = new Batch(openTerm, log, waiting.next(Math.min(LARGEST, limits.entryBytes())));
-    underWay.add(batch);
+    var batch =
+        new Batch(
+            openTerm,
+            submitEntry,
+            waiting.pollBatch(Math.min(MAX_WRITE_BYTES, limits.entryBytes())));
+    inFlight.add(batch);
     return batch;
   }
 
@@ -248,41 +254,41 @@ final class GroupCommit {
     var operations = batch.writes().stream().map(PendingWrite::bytes).toList();
     var _ =
         batch
-            .log()
-            .apply(LogEntry.encode(batch.term(), incarnation, operations))
-            .whenComplete((outcomes, error) -> answered(batch, error == null ? outcomes : null));
+            .submitEntry()
+            .apply(LogEntry.encode(batch.term(), processId, operations))
+            .whenComplete((outcomes, error) -> onResult(batch, error == null ? outcomes : null));
   }
 
-  private void answered(Batch batch, @Nullable List<OperationResult> outcomes) {
+  private void onResult(Batch batch, @Nullable List<OperationResult> outcomes) {
     var writes = new ArrayList<PendingWrite>(batch.writes().size());
-    var answers = new ArrayList<OperationResult>(batch.writes().size());
-    boolean more;
+    var results = new ArrayList<OperationResult>(batch.writes().size());
+    boolean hasMore;
     synchronized (this) {
-      if (!underWay.remove(batch)) {
+      if (!inFlight.remove(batch)) {
         return;
       }
       for (int i = 0; i < batch.writes().size(); i++) {
         var write = batch.writes().get(i);
-        if (outcomes == null || mustRepeat(write, outcomes.get(i))) {
-          waiting.unanswered(write);
+        if (outcomes == null || mustRetry(write, outcomes.get(i))) {
+          waiting.addRetry(write);
         } else {
           writes.add(write);
-          answers.add(outcomes.get(i));
+          results.add(outcomes.get(i));
         }
       }
-      if (waiting.hasUnanswered() && underWay.isEmpty()) {
-        waiting.requeueUnanswered();
-        planRetry();
+      if (waiting.hasRetries() && inFlight.isEmpty()) {
+        waiting.requeueRetries();
+        scheduleRetry();
       }
-      more = !waiting.isEmpty();
+      hasMore = !waiting.isEmpty();
     }
-    if (more) {
+    if (hasMore) {
       // This thread applies the log. Submitting here could block on a resource that only this
       // thread releases.
-      thread.execute(this::pump);
+      executor.execute(this::submitWaiting);
     }
     for (int i = 0; i < writes.size(); i++) {
-      writes.get(i).done().complete(answers.get(i));
+      writes.get(i).done().complete(results.get(i));
     }
   }
 
@@ -290,31 +296,32 @@ final class GroupCommit {
    * Whether a write must be retried: it was rejected because this process itself has opened a newer
    * term, or because an earlier write of the same entity is still to be retried.
    */
-  private boolean mustRepeat(PendingWrite write, OperationResult operationResult) {
+  private boolean mustRetry(PendingWrite write, OperationResult operationResult) {
     return switch (operationResult) {
       case OperationResult.Done done -> false;
-      case OperationResult.Fenced fenced -> fenced.currentTerm() == ownNewestTerm && holds(write);
-      case OperationResult.OutOfSequence other -> waiting.isBehindUnanswered(write);
+      case OperationResult.Fenced fenced ->
+          fenced.currentTerm() == ownNewestTerm && isStillValid(write);
+      case OperationResult.OutOfSequence other -> waiting.hasEarlierRetry(write);
     };
   }
 
   /** Whether no other process has been the leader since the write was submitted. */
-  private boolean holds(PendingWrite write) {
-    return write.term() == 0 || write.term() >= unbrokenSince;
+  private boolean isStillValid(PendingWrite write) {
+    return write.term() == 0 || write.term() >= leaderSinceTerm;
   }
 
-  private void planRetry() {
-    if (!retryPlanned) {
-      retryPlanned = true;
-      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, thread)
+  private void scheduleRetry() {
+    if (!retryScheduled) {
+      retryScheduled = true;
+      CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, executor)
           .execute(this::retry);
     }
   }
 
   private void retry() {
     synchronized (this) {
-      retryPlanned = false;
+      retryScheduled = false;
     }
-    pump();
+    submitWaiting();
   }
 }

@@ -32,7 +32,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   /** How many bytes must be waiting before a second Raft entry is sent in parallel. */
   private static final int OVERLAP_BYTES = 32 * 1024;
 
-  private static final long HAND_OVER_MILLIS = 1_500;
+  private static final long TRANSFER_TIMEOUT_MILLIS = 1_500;
 
   /** The disk space needed to start the member: a log segment and a few small files. */
   private static final long START_BYTES = 6L << 20;
@@ -40,8 +40,8 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   /** The space needed to restart after a store failure, when the store must flush its memory. */
   private static final long FLUSH_BYTES = 40L << 20;
 
-  private static final long ROOM_MILLIS = 10_000;
-  private static final long ROOM_POLL_MILLIS = 20;
+  private static final long SPACE_TIMEOUT_MILLIS = 10_000;
+  private static final long SPACE_POLL_MILLIS = 20;
 
   private final RaftJournalConfig config;
   private final EventStore store;
@@ -50,12 +50,12 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   private final JournalThreads threads = new JournalThreads();
   private final DiskSpace disk;
   private final DiskReserve reserve;
-  private final LowSpace lowSpace = new LowSpace();
+  private final LowSpacePolicy lowSpace = new LowSpacePolicy();
   private final Checkpoints checkpoints;
-  private final GroupCommit commit;
-  private final LeaderTerm term;
+  private final GroupCommit groupCommit;
+  private final LeaderTerm leaderTerm;
   private final RaftManagers managers;
-  private final CommitNotifier news;
+  private final CommitNotifier commitNotifier;
   private volatile @Nullable ManagerGroup group;
   private boolean broken;
   private boolean removed;
@@ -82,75 +82,83 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
             store,
             threads.checkpoints(),
             config.limits().checkpointBytes(),
-            () -> threads.later(this::purge));
-    this.news = new CommitNotifier(threads, () -> group);
-    var incarnation = UUID.randomUUID();
-    this.commit =
+            () -> threads.runOnMain(this::purge));
+    this.commitNotifier = new CommitNotifier(threads, () -> group);
+    var processId = UUID.randomUUID();
+    this.groupCommit =
         new GroupCommit(
-            incarnation,
+            processId,
             new GroupCommit.Limits(
                 config.limits().entryBytes(), config.limits().waitingBytes(), OVERLAP_BYTES),
             threads.commits());
-    this.term =
+    this.leaderTerm =
         new LeaderTerm(
-            config.node(), incarnation, commit, applier, threads, () -> group, this::mayWrite);
+            config.node(), processId, groupCommit, applier, threads, () -> group, this::mayWrite);
   }
 
   /** Starts the member. On a full disk, an existing journal opens anyway and retries later. */
   void start(boolean isNew) throws IOException {
     try {
       if (!disk.isEnough()) {
-        var _ = reserve.provide(START_BYTES);
+        var _ = reserve.releaseFor(START_BYTES);
       }
       requireWritableStore();
       group = startGroup(false);
     } catch (IOException | RuntimeException e) {
-      if (isNew || config.start() == GroupConfig.Start.FORCE_NEW_GROUP || !DiskSpace.isRefusal(e)) {
+      if (isNew
+          || config.start() == GroupConfig.Start.FORCE_NEW_GROUP
+          || !DiskSpace.isFullOrReadOnly(e)) {
         throw e;
       }
-      failed(e);
+      onFailed(e);
     }
     // The member may have been elected before the group was assigned, so check again.
-    term.elected();
-    long pause = managers.lookInterval().toMillis();
-    var _ = threads.main().scheduleWithFixedDelay(this::watch, pause, pause, TimeUnit.MILLISECONDS);
+    leaderTerm.onElected();
+    long intervalMillis = managers.pollInterval().toMillis();
+    var _ =
+        threads
+            .main()
+            .scheduleWithFixedDelay(
+                this::monitor, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
   }
 
   private void requireWritableStore() throws IOException {
     if (store.isReadOnly()) {
-      throw new IOException(disk.refusal());
+      throw new IOException(disk.writeErrorMessage());
     }
   }
 
   /**
    * Lets a journal with a full disk write a little from its disk reserve, for a request that may
-   * free space. See {@link io.skep.journal.SwarmJournal#makeRoom}.
+   * free space. See {@link io.skep.journal.SwarmJournal#releaseReserve}.
    */
   CompletionStage<Void> makeRoom() {
-    if (!config.reserves() || (unavailable == null && disk.isEnough())) {
+    if (!config.hasDiskReserve() || (unavailable == null && disk.isEnough())) {
       return CompletableFuture.completedStage(null);
     }
     var done =
-        new CompletableFuture<Void>().completeOnTimeout(null, ROOM_MILLIS, TimeUnit.MILLISECONDS);
-    threads.later(
+        new CompletableFuture<Void>()
+            .completeOnTimeout(null, SPACE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    threads.runOnMain(
         () -> {
-          lowSpace.asked();
+          lowSpace.grantCleanupAllowance();
           if (isFull() && !isStopped()) {
-            term.elected();
+            leaderTerm.onElected();
           }
-          watch();
-          awaitRoom(done);
+          monitor();
+          awaitSpace(done);
         });
     // Asynchronous, so that the caller does not continue on the journal's main thread.
     return done.thenRunAsync(() -> {});
   }
 
-  private void awaitRoom(CompletableFuture<Void> done) {
-    boolean follows = managers.leader().filter(leader -> !leader.equals(config.node())).isPresent();
-    if (!isFull() || follows || (isStopped() && !lowSpace.hasStarts())) {
+  private void awaitSpace(CompletableFuture<Void> done) {
+    boolean isFollower =
+        managers.leader().filter(leader -> !leader.equals(config.node())).isPresent();
+    if (!isFull() || isFollower || (isStopped() && !lowSpace.hasStartsLeft())) {
       done.complete(null);
     } else if (!done.isDone()) {
-      threads.afterMillis(ROOM_POLL_MILLIS, () -> awaitRoom(done));
+      threads.scheduleOnMain(SPACE_POLL_MILLIS, () -> awaitSpace(done));
     }
   }
 
@@ -165,7 +173,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   Leadership leadership() {
-    return term.leadership();
+    return leaderTerm.leadership();
   }
 
   Managers managers() {
@@ -178,73 +186,73 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   /** Completes when all acknowledged events are applied here, so that entities may recover. */
   CompletableFuture<Void> caughtUp() {
-    return term.caughtUp();
+    return leaderTerm.caughtUp();
   }
 
-  GroupCommit commit() {
-    return commit;
+  GroupCommit groupCommit() {
+    return groupCommit;
   }
 
   @Override
-  public void applied(List<EventStore.IndexedRow> events) {
-    term.applied();
-    log.applied(events);
-    if (term.leadership().isReady()) {
-      news.committed();
+  public void onApplied(List<EventStore.IndexedRow> events) {
+    leaderTerm.onApplied();
+    log.onApplied(events);
+    if (leaderTerm.leadership().isReady()) {
+      commitNotifier.onCommit();
     }
   }
 
   /** The size of the store, without deleted payloads that await compaction. */
   long storedBytes() {
-    return Math.max(0, store.bytes() + store.unflushedBytes() - checkpoints.unused());
+    return Math.max(0, store.bytes() + store.unflushedBytes() - checkpoints.garbageBytes());
   }
 
   long flushedBytes() {
-    return Math.max(0, store.bytes() - checkpoints.unused());
+    return Math.max(0, store.bytes() - checkpoints.garbageBytes());
   }
 
-  CommitNotifier news() {
-    return news;
-  }
-
-  @Override
-  public void installed() {
-    term.applied();
-    log.moreInStore();
+  CommitNotifier commitNotifier() {
+    return commitNotifier;
   }
 
   @Override
-  public void elected() {
-    term.elected();
+  public void onCheckpointInstalled() {
+    leaderTerm.onApplied();
+    log.wakeSubscribers();
   }
 
   @Override
-  public void deposed() {
-    term.deposed();
+  public void onElected() {
+    leaderTerm.onElected();
   }
 
   @Override
-  public void groupChanged() {
-    managers.look();
+  public void onDeposed() {
+    leaderTerm.onDeposed();
   }
 
   @Override
-  public void removed() {
-    threads.later(this::endRemoved);
+  public void onGroupChanged() {
+    managers.poll();
   }
 
-  private void endRemoved() {
+  @Override
+  public void onRemoved() {
+    threads.runOnMain(this::handleRemoval);
+  }
+
+  private void handleRemoval() {
     if (!removed) {
       removed = true;
-      refuse(Reason.REMOVED, config.node() + " is no longer a manager of its group");
-      term.behind();
-      managers.toldRemoved();
+      refuseWrites(Reason.REMOVED, config.node() + " is no longer a manager of its group");
+      leaderTerm.markBehind();
+      managers.onRemoved();
     }
   }
 
   @Override
-  public void diverged() {
-    refuse(
+  public void onDiverged() {
+    refuseWrites(
         Reason.DIVERGED,
         "this manager has events that the leader lacks, as after another manager was put back to a"
             + " snapshot. It keeps them, and does not follow that leader. Choose which events to go"
@@ -253,19 +261,19 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   @Override
-  public void failed(Throwable cause) {
-    var reason = disk.wasMissing(cause) ? Reason.DISK_FULL : Reason.IO_ERROR;
-    refuse(reason, "the journal cannot write to " + config.dir() + ": " + cause.getMessage());
+  public void onFailed(Throwable cause) {
+    var reason = disk.isCausedByFullDisk(cause) ? Reason.DISK_FULL : Reason.IO_ERROR;
+    refuseWrites(reason, "the journal cannot write to " + config.dir() + ": " + cause.getMessage());
     stopMember(cause instanceof StoreFailedException);
   }
 
-  private void stopMember(boolean ofStore) {
-    term.behind();
-    threads.later(
+  private void stopMember(boolean isStoreFailure) {
+    leaderTerm.markBehind();
+    threads.runOnMain(
         () -> {
           broken = true;
-          storeFailed |= ofStore;
-          endBroken();
+          storeFailed |= isStoreFailure;
+          closeFailedMember();
         });
   }
 
@@ -273,10 +281,10 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
    * Stops the Raft member after a failure. A member that cannot write would still respond to the
    * leader, which would count it for the majority and wait for it at each write.
    */
-  private void endBroken() {
+  private void closeFailedMember() {
     var running = group;
     if (running != null) {
-      newestTerm = running.newestTerm();
+      newestTerm = running.termIfRunning();
       group = null;
       try {
         running.close();
@@ -288,13 +296,13 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   @Override
   public void close() {
-    refuse(Reason.CLOSED, "the journal in " + config.dir() + " is closed");
-    term.close();
+    refuseWrites(Reason.CLOSED, "the journal in " + config.dir() + " is closed");
+    leaderTerm.close();
     // Spares the other managers an election timeout. If the transfer fails, they hold an election.
     managers
         .handOver()
         .toCompletableFuture()
-        .completeOnTimeout(null, HAND_OVER_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, TRANSFER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .join();
     managers.close();
     try {
@@ -314,57 +322,57 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
       running.close();
     }
     if (!broken && disk.isEnough()) {
-      checkpoints.make();
+      checkpoints.create();
     }
     return null;
   }
 
-  private ManagerGroup startGroup(boolean again) throws IOException {
-    return new MemberStart(config, applier, checkpoints, this, disk::isEnough)
-        .start(newestTerm, again);
+  private ManagerGroup startGroup(boolean isRestart) throws IOException {
+    return new MemberStarter(config, applier, checkpoints, this, disk::isEnough)
+        .start(newestTerm, isRestart);
   }
 
   private void purge() {
     var running = group;
     if (running != null) {
-      var _ = running.purgeBehindCheckpoint().whenComplete((reply, error) -> purged(error));
+      var _ = running.purgeLog().whenComplete((reply, error) -> logPurgeFailure(error));
     }
   }
 
-  private static void purged(@Nullable Throwable error) {
+  private static void logPurgeFailure(@Nullable Throwable error) {
     if (error != null) {
       LOG.warn("the Raft log was not purged behind the checkpoint", error);
     }
   }
 
   /** Whether the small write allowance for a nearly full disk is not used up yet. */
-  private boolean mayWriteLittle() {
-    return config.reserves() && lowSpace.mayWrite(checkpoints.loggedInAll());
+  private boolean hasLowSpaceAllowance() {
+    return config.hasDiskReserve() && lowSpace.mayWrite(checkpoints.totalLoggedBytes());
   }
 
   private boolean mayWrite() {
-    if (disk.isEnough() || mayWriteLittle()) {
+    if (disk.isEnough() || hasLowSpaceAllowance()) {
       unavailable = null;
       return true;
     }
     return false;
   }
 
-  private void watch() {
-    managers.look();
+  private void monitor() {
+    managers.poll();
     try {
       var running = group;
       if (running != null) {
-        running.keepNotes();
+        running.backUpMetadata();
       }
       if (unavailable == null) {
-        watchHealthy(running);
+        monitorWhileAvailable(running);
       } else if (isFull() && isStopped()) {
         restartIfPossible(running);
       } else if (isFull() && disk.isEnoughToResume()) {
         resume();
       }
-      if (term.leadership().isReady()
+      if (leaderTerm.leadership().isReady()
           && !disk.isEnough()
           && lowSpace.mayOfferLeadership(System.nanoTime())) {
         managers.offerLeadership();
@@ -374,22 +382,22 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
-  private void watchHealthy(@Nullable ManagerGroup running) {
+  private void monitorWhileAvailable(@Nullable ManagerGroup running) {
     if (disk.isEnoughToResume()) {
-      lowSpace.ended();
+      lowSpace.reset();
       threads.checkpoints().execute(reserve::grow);
     }
-    if (!disk.isEnough() && !(term.leadership().isReady() && mayWriteLittle())) {
-      refuse(
+    if (!disk.isEnough() && !(leaderTerm.leadership().isReady() && hasLowSpaceAllowance())) {
+      refuseWrites(
           Reason.DISK_FULL,
           "less than %d bytes are free in %s: writes are refused until there is more"
               .formatted(config.limits().minFreeBytes(), config.dir()));
     } else if (running != null && !running.isAlive() && running.isRemoved()) {
-      endRemoved();
+      handleRemoval();
     } else if (running != null && !running.isAlive()) {
-      failed(new IOException("the Raft member has stopped"));
+      onFailed(new IOException("the Raft member has stopped"));
     } else {
-      term.look();
+      leaderTerm.openIfOverdue();
     }
   }
 
@@ -398,21 +406,22 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
       // Another manager is the leader. This one checks the disk again when it is elected.
       unavailable = null;
     }
-    term.elected();
+    leaderTerm.onElected();
   }
 
   private void restartIfPossible(@Nullable ManagerGroup running) throws IOException {
-    long needed = storeFailed ? FLUSH_BYTES : START_BYTES;
-    boolean hasSpace = disk.isEnoughToResume() && disk.writable(needed) == needed;
-    if (!hasSpace && !(config.reserves() && lowSpace.mayStart())) {
+    long neededBytes = storeFailed ? FLUSH_BYTES : START_BYTES;
+    boolean hasSpace =
+        disk.isEnoughToResume() && disk.probeWritableBytes(neededBytes) == neededBytes;
+    if (!hasSpace && !(config.hasDiskReserve() && lowSpace.tryUseStart())) {
       return;
     }
     if (running != null) {
-      newestTerm = running.newestTerm();
+      newestTerm = running.termIfRunning();
       running.close();
     }
     group = null;
-    if (!hasSpace && !reserve.provide(needed)) {
+    if (!hasSpace && !reserve.releaseFor(neededBytes)) {
       return;
     }
     LOG.info("{} has free space again: restarting the Raft member", config.dir());
@@ -426,18 +435,18 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     broken = false;
   }
 
-  private void refuse(Reason reason, String message) {
+  private void refuseWrites(Reason reason, String message) {
     String remedy =
-        reason == Reason.DISK_FULL && config.reserves() && !DiskSpace.isReadOnly(message)
+        reason == Reason.DISK_FULL && config.hasDiskReserve() && !DiskSpace.isReadOnly(message)
             ? "; free some space there (removing a service or scaling it down still works)"
             : "";
-    var why = new JournalUnavailableException(reason, message + remedy);
-    unavailable = why;
+    var error = new JournalUnavailableException(reason, message + remedy);
+    unavailable = error;
     if (reason == Reason.CLOSED || reason == Reason.REMOVED) {
       LOG.info(message);
     } else {
-      LOG.error(why.getMessage());
+      LOG.error(error.getMessage());
     }
-    commit.refuse(why);
+    groupCommit.refuse(error);
   }
 }

@@ -39,7 +39,7 @@ final class JournalStateMachine extends BaseStateMachine {
   private final Checkpoints checkpoints;
   private final Listener listener;
   private volatile boolean hasDiverged;
-  private volatile TermOpened opened = new TermOpened(0, "");
+  private volatile TermOpened lastOpenedTerm = new TermOpened(0, "");
 
   JournalStateMachine(Applier applier, Checkpoints checkpoints, Listener listener) {
     this.applier = applier;
@@ -50,28 +50,28 @@ final class JournalStateMachine extends BaseStateMachine {
   /** Callbacks for changes of this member's state. They must not block. */
   interface Listener {
     /** These events are in the store and can be read. */
-    void applied(java.util.List<EventStore.IndexedRow> events);
+    void onApplied(java.util.List<EventStore.IndexedRow> events);
 
     /** This member was elected and has applied all earlier entries. */
-    void elected();
+    void onElected();
 
     /** This member is no longer the leader. */
-    void deposed();
+    void onDeposed();
 
-    /** A checkpoint from the leader was installed. Its events bypassed {@link #applied}. */
-    void installed();
+    /** A checkpoint from the leader was installed. Its events bypassed {@link #onApplied}. */
+    void onCheckpointInstalled();
 
     /** The leader or the members may have changed. */
-    void groupChanged();
+    void onGroupChanged();
 
     /** This member was removed from the group and has stopped. */
-    void removed();
+    void onRemoved();
 
     /** The leader is missing entries that the store has, so its entries are rejected. */
-    void diverged();
+    void onDiverged();
 
     /** The disk of the Raft log or the store has failed. No more entries are applied. */
-    void failed(Throwable cause);
+    void onFailed(Throwable cause);
   }
 
   @Override
@@ -82,7 +82,7 @@ final class JournalStateMachine extends BaseStateMachine {
         .startAndTransition(
             () -> {
               var state = applier.state();
-              checkpoints.use(storage.getStorageDir().getStateMachineDir().toPath());
+              checkpoints.load(storage.getStorageDir().getStateMachineDir().toPath());
               setLastAppliedTermIndex(TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
             });
   }
@@ -94,10 +94,10 @@ final class JournalStateMachine extends BaseStateMachine {
   boolean mayAppend(AppendEntriesRequestProto request) {
     // Read the store before the term: a leader of that term or later must have all stored entries.
     if (!hasDiverged
-        && (Divergence.isShownBy(request, applier.state()) || isSecondLeader(request))
+        && (Divergence.isRevealedBy(request, applier.state()) || isSecondLeader(request))
         && request.getLeaderTerm() >= currentTerm()) {
       hasDiverged = true;
-      listener.diverged();
+      listener.onDiverged();
     }
     return !hasDiverged;
   }
@@ -105,10 +105,10 @@ final class JournalStateMachine extends BaseStateMachine {
   /** Whether the store records another leader for the request's term. */
   private boolean isSecondLeader(AppendEntriesRequestProto request) {
     try {
-      if (opened.term() != applier.state().openTerm()) {
-        applier.lastOpened().ifPresent(term -> opened = term);
+      if (lastOpenedTerm.term() != applier.state().openTerm()) {
+        applier.lastOpenedTerm().ifPresent(term -> lastOpenedTerm = term);
       }
-      return Divergence.isShownBy(request, opened);
+      return Divergence.isRevealedBy(request, lastOpenedTerm);
     } catch (StoreFailedException | EventUnreadableException | JournalUnavailableException e) {
       return false; // The leader's next entry would reveal the divergence too.
     }
@@ -129,18 +129,18 @@ final class JournalStateMachine extends BaseStateMachine {
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
     var data = log.getStateMachineLogEntry().getLogData();
-    Applier.Applied applied;
+    Applier.ApplyResult applied;
     try {
       applied = applier.apply(log.getTerm(), log.getIndex(), LogEntry.decode(data.toByteArray()));
     } catch (RuntimeException e) {
-      listener.failed(e);
+      listener.onFailed(e);
       throw e;
     }
     updateLastAppliedTermIndex(log.getTerm(), log.getIndex());
-    checkpoints.logged(data.size());
-    checkpoints.freed(applied.freed());
+    checkpoints.recordLogged(data.size());
+    checkpoints.recordFreed(applied.freedBytes());
     if (!applied.events().isEmpty()) {
-      listener.applied(applied.events());
+      listener.onApplied(applied.events());
     }
     var reply = UnsafeByteOperations.unsafeWrap(OperationResult.encode(applied.outcomes()));
     return CompletableFuture.completedFuture(Message.valueOf(reply));
@@ -164,7 +164,7 @@ final class JournalStateMachine extends BaseStateMachine {
   @Override
   public void reinitialize() throws IOException {
     try {
-      checkpoints.lookAgain();
+      checkpoints.reload();
       var received = checkpoints.newest();
       if (received != null && received.getIndex() > applier.state().appliedIndex()) {
         applier.install(received.directory());
@@ -173,10 +173,10 @@ final class JournalStateMachine extends BaseStateMachine {
       setLastAppliedTermIndex(TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
       getLifeCycle().startAndTransition(() -> {});
     } catch (IOException | RuntimeException e) {
-      listener.failed(e);
+      listener.onFailed(e);
       throw e;
     }
-    listener.installed();
+    listener.onCheckpointInstalled();
   }
 
   /** Returns the index of the latest background checkpoint, up to which Ratis purges the log. */
@@ -198,39 +198,39 @@ final class JournalStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderReady() {
-    listener.elected();
+    listener.onElected();
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
-    listener.deposed();
+    listener.onDeposed();
   }
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     if (!member.getPeerId().equals(leader)) {
-      listener.deposed();
+      listener.onDeposed();
     }
-    listener.groupChanged();
+    listener.onGroupChanged();
   }
 
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
-    listener.groupChanged();
+    listener.onGroupChanged();
   }
 
   /** Ratis passes {@code allServer} as true on close, and as false if the member was removed. */
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
     if (!allServer) {
-      listener.removed();
+      listener.onRemoved();
     }
   }
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
-    listener.failed(cause);
+    listener.onFailed(cause);
   }
 
   @Override

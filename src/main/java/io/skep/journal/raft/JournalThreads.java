@@ -14,11 +14,11 @@ final class JournalThreads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalThreads.class);
 
   private final ScheduledExecutorService main =
-      Executors.newSingleThreadScheduledExecutor(daemon("skep-journal"));
+      Executors.newSingleThreadScheduledExecutor(daemonFactory("skep-journal"));
   private final ExecutorService checkpoints =
-      Executors.newSingleThreadExecutor(daemon("skep-journal-checkpoint"));
+      Executors.newSingleThreadExecutor(daemonFactory("skep-journal-checkpoint"));
   private final ExecutorService commits =
-      Executors.newSingleThreadExecutor(daemon("skep-journal-commit"));
+      Executors.newSingleThreadExecutor(daemonFactory("skep-journal-commit"));
 
   /** The main thread, which makes all decisions about the Raft member. */
   ScheduledExecutorService main() {
@@ -35,7 +35,7 @@ final class JournalThreads implements AutoCloseable {
   }
 
   /** Runs a task on the main thread. Has no effect after the journal was closed. */
-  void later(Runnable task) {
+  void runOnMain(Runnable task) {
     try {
       main.execute(task);
     } catch (RejectedExecutionException closed) {
@@ -44,9 +44,9 @@ final class JournalThreads implements AutoCloseable {
   }
 
   /** Runs a task on the main thread after a delay. */
-  void afterMillis(long millis, Runnable task) {
+  void scheduleOnMain(long delayMillis, Runnable task) {
     try {
-      var _ = main.schedule(task, millis, TimeUnit.MILLISECONDS);
+      var _ = main.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
       LOG.debug("dropped: the journal is closed", closed);
     }
@@ -59,7 +59,7 @@ final class JournalThreads implements AutoCloseable {
     commits.close();
   }
 
-  private static ThreadFactory daemon(String name) {
+  private static ThreadFactory daemonFactory(String name) {
     return Thread.ofPlatform().daemon().name(name).factory();
   }
 }

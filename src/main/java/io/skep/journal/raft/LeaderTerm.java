@@ -1,7 +1,7 @@
 package io.skep.journal.raft;
 
 import io.skep.raft.Leadership;
-import io.skep.raft.LeadershipSignals;
+import io.skep.raft.LeadershipNotifier;
 import io.skep.raft.group.ManagerGroup;
 import java.io.IOException;
 import java.util.List;
@@ -24,45 +24,45 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderTerm implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
-  private static final long REOPEN_MILLIS = 50;
-  private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long RETRY_DELAY_MILLIS = 50;
+  private static final long OPEN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final String node;
-  private final UUID incarnation;
-  private final GroupCommit commit;
+  private final UUID processId;
+  private final GroupCommit groupCommit;
   private final Applier applier;
   private final JournalThreads threads;
-  private final Supplier<@Nullable ManagerGroup> running;
+  private final Supplier<@Nullable ManagerGroup> currentMember;
   private final BooleanSupplier mayWrite;
-  private final LeadershipSignals leadership = new LeadershipSignals();
+  private final LeadershipNotifier leadership = new LeadershipNotifier();
   private volatile CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private volatile long appliedTerm;
-  private long triedAt = System.nanoTime();
+  private long lastAttemptNanos = System.nanoTime();
 
   /**
    * Creates the tracker, initially without leadership.
    *
-   * @param incarnation identifies this process in log entries
-   * @param running returns the local Raft member, or null while it is stopped
+   * @param processId identifies this process in log entries
+   * @param currentMember returns the local Raft member, or null while it is stopped
    * @param mayWrite whether there is enough disk space; checked when a term has been opened
    */
   LeaderTerm(
       String node,
-      UUID incarnation,
-      GroupCommit commit,
+      UUID processId,
+      GroupCommit groupCommit,
       Applier applier,
       JournalThreads threads,
-      Supplier<@Nullable ManagerGroup> running,
+      Supplier<@Nullable ManagerGroup> currentMember,
       BooleanSupplier mayWrite) {
     this.node = node;
-    this.incarnation = incarnation;
-    this.commit = commit;
+    this.processId = processId;
+    this.groupCommit = groupCommit;
     this.applier = applier;
     this.threads = threads;
-    this.running = running;
+    this.currentMember = currentMember;
     this.mayWrite = mayWrite;
     this.appliedTerm = applier.state().openTerm();
-    leadership.seen(appliedTerm);
+    leadership.observeTerm(appliedTerm);
   }
 
   Leadership leadership() {
@@ -75,19 +75,19 @@ final class LeaderTerm implements AutoCloseable {
   }
 
   /** Called when this member may be the leader. Opens its term on the main thread. */
-  void elected() {
-    threads.later(this::open);
+  void onElected() {
+    threads.runOnMain(this::open);
   }
 
   /**
    * Opens a term if this member has been the leader for a while without one, which happens if a
    * late callback ended the wrong term. Called periodically on the main thread.
    */
-  void look() {
-    var group = running.get();
+  void openIfOverdue() {
+    var group = currentMember.get();
     if (group != null
         && !leadership.isReady()
-        && System.nanoTime() - triedAt > MISSED_NANOS
+        && System.nanoTime() - lastAttemptNanos > OPEN_TIMEOUT_NANOS
         && group.isLeaderReady()) {
       LOG.warn("this member is the leader but has no open term; opening it again");
       open();
@@ -95,36 +95,36 @@ final class LeaderTerm implements AutoCloseable {
   }
 
   /** Called when another member may be the leader. */
-  void deposed() {
-    commit.hold();
-    behind();
+  void onDeposed() {
+    groupCommit.hold();
+    markBehind();
     // Check again later, so that a term which is just being opened does not stay active.
-    threads.later(this::endUnlessLeading);
+    threads.runOnMain(this::endUnlessLeading);
   }
 
   /** Gives up readiness, because the store may lack committed entries or must be reloaded. */
-  void behind() {
+  void markBehind() {
     if (caughtUp.isDone()) {
       caughtUp = new CompletableFuture<>();
     }
-    leadership.lost();
+    leadership.loseLeadership();
   }
 
   /** Called after entries were applied. Fences local writes if another process opened a term. */
-  void applied() {
+  void onApplied() {
     var state = applier.state();
     if (state.openTerm() == appliedTerm) {
       return;
     }
     appliedTerm = state.openTerm();
-    leadership.seen(state.openTerm());
-    if (!state.opener().equals(incarnation)) {
-      commit.fence(state.openTerm(), applier::settled);
+    leadership.observeTerm(state.openTerm());
+    if (!state.leaderProcessId().equals(processId)) {
+      groupCommit.fence(state.openTerm(), applier::committedResult);
     }
   }
 
   private void open() {
-    var group = running.get();
+    var group = currentMember.get();
     if (group == null || !group.isLeaderReady()) {
       return;
     }
@@ -135,18 +135,19 @@ final class LeaderTerm implements AutoCloseable {
       LOG.warn("the Raft member ended before its term could be opened", e);
       return;
     }
-    triedAt = System.nanoTime();
-    leadership.seen(term);
-    commit.opening(term);
+    lastAttemptNanos = System.nanoTime();
+    leadership.observeTerm(term);
+    groupCommit.beginOpening(term);
     var open = new Operation.OpenTerm(term, node, System.currentTimeMillis());
     var _ =
         OperationResult.of(
-                group.submit(LogEntry.encode(term, incarnation, List.of(LogEntry.encode(open)))))
+                group.submit(LogEntry.encode(term, processId, List.of(LogEntry.encode(open)))))
             .whenComplete(
-                (outcomes, error) -> threads.later(() -> opened(group, term, outcomes, error)));
+                (outcomes, error) ->
+                    threads.runOnMain(() -> onOpenResult(group, term, outcomes, error)));
   }
 
-  private void opened(
+  private void onOpenResult(
       ManagerGroup group,
       long term,
       @Nullable List<OperationResult> outcomes,
@@ -158,31 +159,31 @@ final class LeaderTerm implements AutoCloseable {
     if (outcomes != null && outcomes.getFirst() instanceof OperationResult.Done done) {
       if (mayWrite.getAsBoolean()) {
         // The result is 1 if this process also opened the previous term.
-        commit.open(term, done.index() == 1, entry -> OperationResult.of(group.submit(entry)));
+        groupCommit.open(term, done.index() == 1, entry -> OperationResult.of(group.submit(entry)));
       }
       caughtUp.complete(null);
-      leadership.opened(term);
+      leadership.becomeLeader(term);
       LOG.info("term {} is open", term);
       endUnlessLeading();
     } else {
       LOG.warn("term {} could not be opened: {}", term, outcomes, error);
-      var _ = threads.main().schedule(this::open, REOPEN_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = threads.main().schedule(this::open, RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
   private void endUnlessLeading() {
-    var group = running.get();
+    var group = currentMember.get();
     if (leadership.isReady()
         && (group == null || !group.isLeaderReady() || !isTermOf(group, leadership.term()))) {
-      commit.hold();
-      behind();
+      groupCommit.hold();
+      markBehind();
     }
   }
 
   private static boolean isTermOf(ManagerGroup group, long term) {
     try {
       return group.term() == term;
-    } catch (IOException ended) {
+    } catch (IOException stopped) {
       return false;
     }
   }

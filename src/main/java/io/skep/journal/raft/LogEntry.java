@@ -12,9 +12,9 @@ import java.util.UUID;
  * <p>The format is described in {@code docs/dev/storage-format.md}; its first byte is the version.
  *
  * @param term the Raft term in which the operations were submitted
- * @param incarnation a random id of the process that created the entry
+ * @param processId a random id of the process that created the entry
  */
-record LogEntry(long term, UUID incarnation, List<Operation> operations) {
+record LogEntry(long term, UUID processId, List<Operation> operations) {
   static final int VERSION = 1;
   private static final int WRITE_EVENTS = 1;
   private static final int DELETE_EVENTS = 2;
@@ -26,15 +26,15 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
   private static final int REMOVE_EVENTS = 8;
 
   /** The maximum size of the header, which precedes the operations. */
-  static final int HEADER_BYTES = 40;
+  static final int MAX_HEADER_BYTES = 40;
 
-  static byte[] encode(long term, UUID incarnation, List<byte[]> operations) {
+  static byte[] encode(long term, UUID processId, List<byte[]> operations) {
     int size = operations.stream().mapToInt(operation -> operation.length).sum();
-    var out = new ByteWriter(size + HEADER_BYTES);
+    var out = new ByteWriter(size + MAX_HEADER_BYTES);
     out.put(VERSION)
         .varLong(term)
-        .fixedLong(incarnation.getMostSignificantBits())
-        .fixedLong(incarnation.getLeastSignificantBits())
+        .fixedLong(processId.getMostSignificantBits())
+        .fixedLong(processId.getLeastSignificantBits())
         .varLong(operations.size());
     operations.forEach(out::raw);
     return out.toBytes();
@@ -48,16 +48,16 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
     for (int i = 0; i < count; i++) {
       operations.add(readOperation(in));
     }
-    return new LogEntry(header.term(), header.incarnation(), operations);
+    return new LogEntry(header.term(), header.processId(), operations);
   }
 
-  /** Decodes an entry without its operations, from at most {@link #HEADER_BYTES} bytes. */
+  /** Decodes an entry without its operations, from at most {@link #MAX_HEADER_BYTES} bytes. */
   static LogEntry decodeHeader(byte[] bytes) {
     return readHeader(new ByteReader(bytes));
   }
 
   private static LogEntry readHeader(ByteReader in) {
-    int version = in.get();
+    int version = in.readByte();
     if (version != VERSION) {
       throw new IllegalArgumentException(
           "entry of version " + version + " (expected: " + VERSION + "); a newer Skep wrote it");
@@ -74,7 +74,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
             .varLong(write.firstSequenceNr())
             .string(write.writer())
             .varLong(write.events().size());
-        write.events().forEach(event -> out.sized(event.toBytes()));
+        write.events().forEach(event -> out.lengthPrefixed(event.toBytes()));
       }
       case Operation.SkipNumbers skip ->
           out.put(SKIP_NUMBERS)
@@ -104,7 +104,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
             .string(save.persistenceId())
             .varLong(save.sequenceNr())
             .varLong(save.writtenAt())
-            .sized(payload.toBytes());
+            .lengthPrefixed(payload.toBytes());
       }
       case Operation.DeleteSnapshots delete ->
           out.put(DELETE_SNAPSHOTS)
@@ -124,7 +124,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
   }
 
   private static Operation readOperation(ByteReader in) {
-    int kind = in.get();
+    int kind = in.readByte();
     return switch (kind) {
       case WRITE_EVENTS -> readWrite(in);
       case DELETE_EVENTS -> new Operation.DeleteEvents(in.string(), in.varLong());
@@ -133,7 +133,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
               in.string(),
               in.varLong(),
               in.varLong(),
-              PayloadBody.readFrom(new ByteReader(in.sized())));
+              PayloadBody.readFrom(new ByteReader(in.readLengthPrefixed())));
       case DELETE_SNAPSHOTS ->
           new Operation.DeleteSnapshots(
               in.string(), in.varLong(), in.varLong(), in.varLong(), in.varLong());
@@ -153,7 +153,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
     int count = in.varInt();
     var events = new ArrayList<Operation.Digest>(Math.min(count, in.remaining()));
     for (int i = 0; i < count; i++) {
-      events.add(new Operation.Digest(in.varLong(), in.take(EmptiedPayload.DIGEST_BYTES)));
+      events.add(new Operation.Digest(in.varLong(), in.readBytes(EmptiedPayload.DIGEST_BYTES)));
     }
     return new Operation.EmptyEvents(persistenceId, to, events);
   }
@@ -175,7 +175,7 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
     int count = in.varInt();
     var events = new ArrayList<EventBody>(Math.min(count, in.remaining()));
     for (int i = 0; i < count; i++) {
-      events.add(EventBody.readFrom(new ByteReader(in.sized())));
+      events.add(EventBody.readFrom(new ByteReader(in.readLengthPrefixed())));
     }
     return new Operation.WriteEvents(persistenceId, first, writer, events);
   }

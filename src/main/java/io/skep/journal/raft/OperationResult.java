@@ -21,16 +21,16 @@ sealed interface OperationResult {
   record Fenced(long currentTerm) implements OperationResult {}
 
   /** The operation was rejected, because its sequence numbers do not continue the entity's. */
-  record OutOfSequence(long highest) implements OperationResult {}
+  record OutOfSequence(long highestSequenceNr) implements OperationResult {}
 
   /** Decodes the results from Raft's reply; fails if the reply reports an error. */
   static CompletableFuture<List<OperationResult>> of(CompletableFuture<RaftClientReply> reply) {
     return reply.thenApply(
-        answer -> {
-          if (!answer.isSuccess()) {
-            throw new CompletionException(answer.getException());
+        response -> {
+          if (!response.isSuccess()) {
+            throw new CompletionException(response.getException());
           }
-          return decode(answer.getMessage().getContent().toByteArray());
+          return decode(response.getMessage().getContent().toByteArray());
         });
   }
 
@@ -41,7 +41,7 @@ sealed interface OperationResult {
       switch (operationResult) {
         case Done done -> out.put(0).varLong(done.index());
         case Fenced fenced -> out.put(1).varLong(fenced.currentTerm());
-        case OutOfSequence other -> out.put(2).varLong(other.highest());
+        case OutOfSequence other -> out.put(2).varLong(other.highestSequenceNr());
       }
     }
     return out.toBytes();
@@ -52,7 +52,7 @@ sealed interface OperationResult {
     int count = in.varInt();
     var outcomes = new ArrayList<OperationResult>(Math.min(count, bytes.length));
     for (int i = 0; i < count; i++) {
-      int kind = in.get();
+      int kind = in.readByte();
       long value = in.varLong();
       outcomes.add(
           switch (kind) {

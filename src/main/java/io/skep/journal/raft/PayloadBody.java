@@ -14,6 +14,6 @@ record PayloadBody(int serializerId, String manifest, byte[] sealed) {
   }
 
   static PayloadBody readFrom(ByteReader in) {
-    return new PayloadBody(in.varInt(), in.string(), in.rest());
+    return new PayloadBody(in.varInt(), in.string(), in.readRemaining());
   }
 }

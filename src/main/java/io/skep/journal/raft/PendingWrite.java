@@ -7,9 +7,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param order the position among all operations submitted by this process; a retry keeps it
  * @param term the latest Raft term that this process had led at submission; 0 for none
- * @param offeredAt the time of submission, by {@link System#nanoTime}
+ * @param submittedAtNanos the time of submission, by {@link System#nanoTime}
  * @param bytes the encoded operation
  * @param done completes with the result, or fails when it is known that there will be none
  */
 record PendingWrite(
-    long order, long term, long offeredAt, byte[] bytes, CompletableFuture<OperationResult> done) {}
+    long order,
+    long term,
+    long submittedAtNanos,
+    byte[] bytes,
+    CompletableFuture<OperationResult> done) {}

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** The writes that await a Raft entry or a retry, in submission order. Not thread-safe. */
 final class PendingWrites {
   private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
-  private final List<PendingWrite> unanswered = new ArrayList<>();
+  private final List<PendingWrite> retries = new ArrayList<>();
   private long queuedBytes;
 
   void add(PendingWrite write) {
@@ -28,11 +28,11 @@ final class PendingWrites {
   }
 
   /** Removes and returns the first writes: as many as fit into an entry, but at least one. */
-  List<PendingWrite> next(int entryBytes) {
+  List<PendingWrite> pollBatch(int maxEntryBytes) {
     var batch = new ArrayList<PendingWrite>();
     int size = 0;
     for (var next = queue.peek();
-        next != null && (batch.isEmpty() || size + next.bytes().length <= entryBytes);
+        next != null && (batch.isEmpty() || size + next.bytes().length <= maxEntryBytes);
         next = queue.peek()) {
       batch.add(queue.remove());
       size += next.bytes().length;
@@ -41,45 +41,45 @@ final class PendingWrites {
     return batch;
   }
 
-  void unanswered(PendingWrite write) {
-    unanswered.add(write);
+  void addRetry(PendingWrite write) {
+    retries.add(write);
   }
 
-  boolean hasUnanswered() {
-    return !unanswered.isEmpty();
+  boolean hasRetries() {
+    return !retries.isEmpty();
   }
 
   /** Whether a write that was submitted before this one must be retried. */
-  boolean isBehindUnanswered(PendingWrite write) {
-    return unanswered.stream().anyMatch(earlier -> earlier.order() < write.order());
+  boolean hasEarlierRetry(PendingWrite write) {
+    return retries.stream().anyMatch(earlier -> earlier.order() < write.order());
   }
 
   /** Moves the writes to retry back to the front of the queue, in their original order. */
-  void requeueUnanswered() {
-    unanswered.sort(Comparator.comparingLong(PendingWrite::order).reversed());
-    for (var write : unanswered) {
+  void requeueRetries() {
+    retries.sort(Comparator.comparingLong(PendingWrite::order).reversed());
+    for (var write : retries) {
       queue.addFirst(write);
       queuedBytes += write.bytes().length;
     }
-    unanswered.clear();
+    retries.clear();
   }
 
-  List<PendingWrite> take(Predicate<PendingWrite> which) {
-    var taken = queue.stream().filter(which).toList();
+  List<PendingWrite> removeMatching(Predicate<PendingWrite> filter) {
+    var taken = queue.stream().filter(filter).toList();
     queue.removeAll(taken);
     taken.forEach(write -> queuedBytes -= write.bytes().length);
     return taken;
   }
 
   Stream<PendingWrite> all() {
-    return Stream.concat(unanswered.stream(), queue.stream());
+    return Stream.concat(retries.stream(), queue.stream());
   }
 
   /** Removes and returns all writes. */
   List<PendingWrite> drain() {
-    var all = new ArrayList<>(unanswered);
+    var all = new ArrayList<>(retries);
     all.addAll(queue);
-    unanswered.clear();
+    retries.clear();
     queue.clear();
     queuedBytes = 0;
     return all;

@@ -22,34 +22,34 @@ import java.util.regex.Pattern;
  */
 public final class RaftEventSource implements EventSource {
   private static final Pattern CHECKPOINT = Pattern.compile("checkpoint\\.(\\d+)_(\\d+)");
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final EventStore store;
-  private final Runnable end;
+  private final Runnable onClose;
 
-  private RaftEventSource(EventStore store, Runnable end) {
+  private RaftEventSource(EventStore store, Runnable onClose) {
     this.store = store;
-    this.end = end;
+    this.onClose = onClose;
   }
 
   /**
    * Opens the journal in a directory for reading.
    *
-   * @param work a directory that does not exist yet; the caller deletes it afterwards
+   * @param workDir a directory that does not exist yet; the caller deletes it afterwards
    * @throws IOException if a file is unreadable or damaged, or if the running journal has deleted
    *     it in the meantime
    */
-  public static RaftEventSource open(Path journal, Path work) throws IOException {
-    var group = GroupConfig.alone(journal.resolve("raft"), "reader").groupDir();
-    var store = EventStore.open(work);
+  public static RaftEventSource open(Path journalDir, Path workDir) throws IOException {
+    var groupDir = GroupConfig.standalone(journalDir.resolve("raft"), "reader").groupDir();
+    var store = EventStore.open(workDir);
     try {
-      var checkpoint = newestCheckpoint(group.resolve("sm"));
+      var checkpoint = newestCheckpoint(groupDir.resolve("sm"));
       if (checkpoint.isPresent()) {
         store.replaceBy(checkpoint.get());
       }
       var applier = new Applier(store);
       RaftLogReader.read(
-          group.resolve("current"),
+          groupDir.resolve("current"),
           applier.state().appliedIndex() + 1,
           (term, index, entry) -> {
             if (entry.length == 0) {
@@ -70,11 +70,11 @@ public final class RaftEventSource implements EventSource {
     return new RaftEventSource(store, () -> {});
   }
 
-  static Optional<Path> newestCheckpoint(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
+  static Optional<Path> newestCheckpoint(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
       return Optional.empty();
     }
-    try (var entries = Files.list(folder)) {
+    try (var entries = Files.list(directory)) {
       return entries
           .filter(entry -> CHECKPOINT.matcher(entry.getFileName().toString()).matches())
           .max(Comparator.comparingLong(RaftEventSource::raftIndex));
@@ -87,8 +87,8 @@ public final class RaftEventSource implements EventSource {
   }
 
   @Override
-  public long last() {
-    return store.state().lastEvent();
+  public long lastIndex() {
+    return store.state().lastEventIndex();
   }
 
   @Override
@@ -97,8 +97,8 @@ public final class RaftEventSource implements EventSource {
   }
 
   @Override
-  public List<CopiedEvent> after(long index) {
-    return store.eventsAfter(index, PAGE).stream().map(RaftEventSource::event).toList();
+  public List<CopiedEvent> readAfter(long index) {
+    return store.eventsAfter(index, PAGE_SIZE).stream().map(RaftEventSource::event).toList();
   }
 
   private static CopiedEvent event(EventStore.IndexedRow indexed) {
@@ -119,6 +119,6 @@ public final class RaftEventSource implements EventSource {
 
   @Override
   public void close() {
-    end.run();
+    onClose.run();
   }
 }

@@ -21,13 +21,13 @@ import java.util.List;
  * later receive them like any snapshot.
  */
 public final class RaftEventTarget implements EventTarget {
-  private final Path journal;
+  private final Path journalDir;
   private final String node;
   private final String address;
   private final EventStore store;
 
-  private RaftEventTarget(Path journal, String node, String address, EventStore store) {
-    this.journal = journal;
+  private RaftEventTarget(Path journalDir, String node, String address, EventStore store) {
+    this.journalDir = journalDir;
     this.node = node;
     this.address = address;
     this.store = store;
@@ -36,37 +36,41 @@ public final class RaftEventTarget implements EventTarget {
   /**
    * Creates an empty journal.
    *
-   * @param journal a directory that does not exist yet
+   * @param journalDir a directory that does not exist yet
    * @param node the name of the only member
    * @param address host and port at which other managers will reach the member
    */
-  public static RaftEventTarget create(Path journal, String node, String address)
+  public static RaftEventTarget create(Path journalDir, String node, String address)
       throws IOException {
-    Files.createDirectories(journal);
-    return new RaftEventTarget(journal, node, address, EventStore.open(journal.resolve("store")));
+    Files.createDirectories(journalDir);
+    return new RaftEventTarget(
+        journalDir, node, address, EventStore.open(journalDir.resolve("store")));
   }
 
   @Override
-  public long begun() {
+  public long lastCopiedIndex() {
     return 0;
   }
 
   @Override
   public void startAt(LogStart start) {
-    try (var change = store.change()) {
+    try (var change = store.newBatch()) {
       change.commit(store.state().withStart(start));
     }
   }
 
   @Override
   public void add(List<CopiedEvent> events) {
-    try (var change = store.change()) {
+    try (var change = store.newBatch()) {
       var state = store.state();
       for (var event : events) {
         change.putEvent(event.index(), row(event));
-        var before = change.heads().computeIfAbsent(event.persistenceId(), store::head);
-        boolean followsGap = state.start().index() > 0 && event.sequenceNr() > before.highest() + 1;
-        var entityHead = (followsGap ? before.shortened() : before).withHighest(event.sequenceNr());
+        var previousHead = change.heads().computeIfAbsent(event.persistenceId(), store::head);
+        boolean followsGap =
+            state.start().index() > 0 && event.sequenceNr() > previousHead.highestSequenceNr() + 1;
+        var entityHead =
+            (followsGap ? previousHead.withArchivedEvents() : previousHead)
+                .withHighestSequenceNr(event.sequenceNr());
         // Hide events without a payload from recovery only if all earlier ones are hidden too.
         if (event.isEmptied() && event.sequenceNr() == entityHead.deletedTo() + 1) {
           change.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
@@ -75,7 +79,7 @@ public final class RaftEventTarget implements EventTarget {
         change.putHead(event.persistenceId(), entityHead);
         state = state.withLastEvent(event.index());
         if (event.opensTerm()) {
-          state = state.opened(event.term(), StoreState.EMPTY.opener());
+          state = state.withOpenTerm(event.term(), StoreState.EMPTY.leaderProcessId());
         }
       }
       change.commit(state);
@@ -95,7 +99,7 @@ public final class RaftEventTarget implements EventTarget {
   }
 
   @Override
-  public EventSource written() {
+  public EventSource asSource() {
     return RaftEventSource.of(store);
   }
 
@@ -108,14 +112,14 @@ public final class RaftEventTarget implements EventTarget {
   @Override
   public void complete() throws IOException {
     var state = store.state();
-    try (var change = store.change()) {
-      change.commit(state.applied(state.openTerm(), state.lastEvent()));
+    try (var change = store.newBatch()) {
+      change.commit(state.withApplied(state.openTerm(), state.lastEventIndex()));
     }
-    var group = GroupConfig.alone(journal.resolve("raft"), node).groupDir();
-    var checkpoints = Files.createDirectories(group.resolve("sm"));
+    var groupDir = GroupConfig.standalone(journalDir.resolve("raft"), node).groupDir();
+    var checkpoints = Files.createDirectories(groupDir.resolve("sm"));
     store.checkpoint(
-        checkpoints.resolve("checkpoint." + state.openTerm() + "_" + state.lastEvent()));
-    GroupStorage.create(group, node, address, state.openTerm(), state.lastEvent());
+        checkpoints.resolve("checkpoint." + state.openTerm() + "_" + state.lastEventIndex()));
+    GroupStorage.create(groupDir, node, address, state.openTerm(), state.lastEventIndex());
   }
 
   @Override

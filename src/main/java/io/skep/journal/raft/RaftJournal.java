@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 public final class RaftJournal implements SwarmJournal {
 
   /** The limit per operation, because each digest takes about 36 bytes of a Raft entry. */
-  private static final int EMPTIED_TOGETHER = 5_000;
+  private static final int MAX_DIGESTS_PER_OPERATION = 5_000;
 
   private final EventStore store;
   private final Applier applier;
@@ -47,7 +47,7 @@ public final class RaftJournal implements SwarmJournal {
   private final PayloadCodec codec;
   private final JournalServer server;
   private final EntityWrites entities = new EntityWrites(this);
-  private volatile LongConsumer taken = nanos -> {};
+  private volatile LongConsumer writeLatencyListener = nanos -> {};
 
   private RaftJournal(
       EventStore store,
@@ -82,9 +82,11 @@ public final class RaftJournal implements SwarmJournal {
     var disk = new DiskSpace(config.dir(), config.limits().minFreeBytes());
     var reserve =
         new DiskReserve(
-            config.reserveDir(), disk, config.reserves() ? config.limits().minFreeBytes() : 0);
+            config.reserveDir(),
+            disk,
+            config.hasDiskReserve() ? config.limits().minFreeBytes() : 0);
     if (!disk.isEnough()) {
-      var _ = reserve.provide(DiskReserve.FILE_BYTES);
+      var _ = reserve.releaseFor(DiskReserve.FILE_BYTES);
     }
     var store = StoreRepair.open(config);
     try {
@@ -99,13 +101,16 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   /** The number of managers in the stored Raft configuration of a stopped journal; 0 if none. */
-  public static int members(Path journal) throws IOException {
-    return GroupStorage.members(GroupConfig.alone(journal.resolve("raft"), "reader").groupDir());
+  public static int memberCount(Path journalDir) throws IOException {
+    return GroupStorage.memberCount(
+        GroupConfig.standalone(journalDir.resolve("raft"), "reader").groupDir());
   }
 
   private static byte[] key(RaftJournalConfig config, boolean isNew) throws IOException {
-    var shared = config.key();
-    return shared.isPresent() ? shared.get().bytes() : DirectoryKey.load(config.keysDir(), isNew);
+    var swarmKey = config.key();
+    return swarmKey.isPresent()
+        ? swarmKey.get().bytes()
+        : DirectoryKey.load(config.keysDir(), isNew);
   }
 
   @Override
@@ -129,36 +134,38 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   @Override
-  public CompletionStage<Void> makeRoom() {
+  public CompletionStage<Void> releaseReserve() {
     return server.makeRoom();
   }
 
   @Override
-  public CompletableFuture<Void> settled() {
-    return server.commit().settled();
+  public CompletableFuture<Void> awaitPendingWrites() {
+    return server.groupCommit().whenDrained();
   }
 
   @Override
-  public Duration longestWait() {
-    return server.commit().longestWait();
+  public Duration oldestWriteAge() {
+    return server.groupCommit().oldestWriteAge();
   }
 
   @Override
-  public CompletionStage<OptionalLong> lengthIfLeading() {
+  public CompletionStage<OptionalLong> lastIndexIfLeader() {
     // A confirmed leader has applied all entries of earlier terms.
     return managers()
-        .confirm()
-        .thenApply(led -> led == 0 ? OptionalLong.empty() : OptionalLong.of(log.lastIndex()));
+        .confirmLeadership()
+        .thenApply(
+            leaderTerm ->
+                leaderTerm == 0 ? OptionalLong.empty() : OptionalLong.of(log.lastIndex()));
   }
 
   @Override
-  public void spread(String manager) {
-    server.news().hurry(manager);
+  public void notifyOfCommits(String manager) {
+    server.commitNotifier().notifyNow(manager);
   }
 
   @Override
-  public void measure(LongConsumer listener) {
-    taken = listener;
+  public void setLatencyListener(LongConsumer listener) {
+    writeLatencyListener = listener;
   }
 
   @Override
@@ -167,37 +174,39 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   @Override
-  public CompletionStage<?> empty(String persistenceId, long toIndex) {
+  public CompletionStage<?> removePayloads(String persistenceId, long toIndex) {
     var operations = new ArrayList<Operation>();
     eventsOf(persistenceId, 1, Long.MAX_VALUE)
         .map(reader::event)
         .takeWhile(event -> event.index() <= toIndex)
         .map(event -> Map.entry(event.sequenceNr(), digest(event)))
-        .gather(Gatherers.windowFixed(EMPTIED_TOGETHER))
+        .gather(Gatherers.windowFixed(MAX_DIGESTS_PER_OPERATION))
         .forEach(
-            part ->
+            batch ->
                 operations.add(
                     new Operation.EmptyEvents(
                         persistenceId,
-                        part.getLast().getKey(),
-                        part.stream().map(Map.Entry::getValue).toList())));
+                        batch.getLast().getKey(),
+                        batch.stream().map(Map.Entry::getValue).toList())));
     CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
     for (var operation : operations) {
       written =
-          written.thenCompose(done -> write(operation)).thenAccept(RaftWriteJournal::accepted);
+          written
+              .thenCompose(done -> write(operation))
+              .thenAccept(RaftWriteJournal::requireApplied);
     }
     return written;
   }
 
   @Override
-  public CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes) {
+  public CompletionStage<?> removePayloadsAt(String persistenceId, List<Long> indexes) {
     var digests =
         indexes.stream()
             .flatMap(index -> log.get(index).stream())
             .map(RaftJournal::digest)
             .toList();
     return write(new Operation.EmptyEvents(persistenceId, 0, digests))
-        .thenAccept(RaftWriteJournal::accepted);
+        .thenAccept(RaftWriteJournal::requireApplied);
   }
 
   @Override
@@ -206,8 +215,9 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   @Override
-  public CompletionStage<?> remove(LogStart start, List<Long> indexes) {
-    return write(new Operation.RemoveEvents(start, indexes)).thenAccept(RaftWriteJournal::accepted);
+  public CompletionStage<?> removeArchived(LogStart start, List<Long> indexes) {
+    return write(new Operation.RemoveEvents(start, indexes))
+        .thenAccept(RaftWriteJournal::requireApplied);
   }
 
   private static Operation.Digest digest(StoredEvent event) {
@@ -230,22 +240,23 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   CompletableFuture<OperationResult> write(Operation operation) {
-    long offered = System.nanoTime();
-    CompletableFuture<OperationResult> done = server.commit().offer(LogEntry.encode(operation));
+    long startNanos = System.nanoTime();
+    CompletableFuture<OperationResult> done =
+        server.groupCommit().enqueue(LogEntry.encode(operation));
     var _ =
         done.thenAccept(
             operationResult -> {
               if (operationResult instanceof OperationResult.Done) {
-                taken.accept(System.nanoTime() - offered);
+                writeLatencyListener.accept(System.nanoTime() - startNanos);
               }
             });
     return done;
   }
 
   @Override
-  public Optional<CompletionStage<?>> begin(
+  public Optional<CompletionStage<?>> writeFirstEvents(
       String persistenceId, List<?> events, BooleanSupplier hasNoActor) {
-    return entities.begin(persistenceId, events, hasNoActor);
+    return entities.writeFirstEvents(persistenceId, events, hasNoActor);
   }
 
   EntityWrites entities() {
@@ -257,18 +268,18 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   PayloadBody sealEvent(Object payload, String persistenceId, long sequenceNr) {
-    return seal(payload, EventRow.place(persistenceId, sequenceNr));
+    return seal(payload, EventRow.associatedData(persistenceId, sequenceNr));
   }
 
   PayloadBody sealSnapshot(Object payload, String persistenceId, long sequenceNr) {
-    return seal(payload, SnapshotRow.place(persistenceId, sequenceNr));
+    return seal(payload, SnapshotRow.associatedData(persistenceId, sequenceNr));
   }
 
   /** The events of an entity that are not deleted, in order; both bounds are inclusive. */
   Stream<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to) {
     var entityHead = head(persistenceId);
     long first = Math.max(from, entityHead.deletedTo() + 1);
-    return store.eventsOf(persistenceId, first, Math.min(to, entityHead.highest()));
+    return store.eventsOf(persistenceId, first, Math.min(to, entityHead.highestSequenceNr()));
   }
 
   /** The snapshots of an entity, the newest first. */
@@ -280,10 +291,10 @@ public final class RaftJournal implements SwarmJournal {
     return reader;
   }
 
-  private PayloadBody seal(Object payload, String place) {
+  private PayloadBody seal(Object payload, String associatedData) {
     var encoded = codec.encode(payload);
     return new PayloadBody(
-        encoded.serializerId(), encoded.manifest(), cipher.seal(encoded.bytes(), place));
+        encoded.serializerId(), encoded.manifest(), cipher.seal(encoded.bytes(), associatedData));
   }
 
   /** Refuses new writes, fails the waiting ones, flushes the store and closes it. */

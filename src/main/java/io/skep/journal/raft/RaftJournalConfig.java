@@ -12,15 +12,15 @@ import java.util.Optional;
  * The settings of the Raft journal. The configurable ones are documented under {@code
  * skep.raft-journal} in {@code reference.conf}.
  *
- * <p>{@link #of} and {@link #alone} create the settings of a standalone journal, which opens no
- * port. A swarm manager adds {@link #listening} and {@link #sealedWith}.
+ * <p>{@link #of} and {@link #standalone} create the settings of a standalone journal, which opens
+ * no port. A swarm manager adds {@link #withListen} and {@link #withKey}.
  *
  * @param dir the directory of the log, the store and the keys
  * @param node this manager's name in the Raft group; must not change for a directory
  * @param start whether this manager creates or joins its group
  * @param listen where other managers reach this one; empty for a standalone journal
  * @param key the swarm's encryption key; if empty, the directory gets a key of its own
- * @param reserves whether to reserve disk space, which allows a few writes on a full disk
+ * @param hasDiskReserve whether to reserve disk space, which allows a few writes on a full disk
  */
 public record RaftJournalConfig(
     Path dir,
@@ -29,7 +29,7 @@ public record RaftJournalConfig(
     Optional<GroupConfig.Listen> listen,
     Optional<PayloadKey> key,
     Limits limits,
-    boolean reserves) {
+    boolean hasDiskReserve) {
 
   public RaftJournalConfig {
     if (node.isBlank()) {
@@ -57,10 +57,10 @@ public record RaftJournalConfig(
         new Limits(Duration.ofMillis(300), 1 << 20, 64L << 20, 32L << 20, 64L << 20);
 
     public Limits {
-      positive("election-timeout", electionTimeout.toMillis());
-      positive("entry-bytes", entryBytes);
-      positive("waiting-bytes", waitingBytes);
-      positive("checkpoint-bytes", checkpointBytes);
+      requirePositive("election-timeout", electionTimeout.toMillis());
+      requirePositive("entry-bytes", entryBytes);
+      requirePositive("waiting-bytes", waitingBytes);
+      requirePositive("checkpoint-bytes", checkpointBytes);
       if (minFreeBytes < 0) {
         throw new IllegalArgumentException("min-free-bytes: " + minFreeBytes + " (expected: >= 0)");
       }
@@ -73,7 +73,7 @@ public record RaftJournalConfig(
     if (dir.isBlank()) {
       throw new IllegalArgumentException("skep.raft-journal.dir: blank (expected: a directory)");
     }
-    return alone(
+    return standalone(
         Path.of(dir),
         raft.getString("node"),
         new Limits(
@@ -84,28 +84,30 @@ public record RaftJournalConfig(
             raft.getBytes("min-free-bytes")));
   }
 
-  public static RaftJournalConfig alone(Path dir, String node, Limits limits) {
+  public static RaftJournalConfig standalone(Path dir, String node, Limits limits) {
     return new RaftJournalConfig(
         dir, node, GroupConfig.Start.FOUND, Optional.empty(), Optional.empty(), limits, false);
   }
 
   /** Returns a copy that listens for the other managers of a swarm. */
-  public RaftJournalConfig listening(GroupConfig.Listen where, GroupConfig.Start how) {
-    return new RaftJournalConfig(dir, node, how, Optional.of(where), key, limits, reserves);
+  public RaftJournalConfig withListen(GroupConfig.Listen address, GroupConfig.Start startMode) {
+    return new RaftJournalConfig(
+        dir, node, startMode, Optional.of(address), key, limits, hasDiskReserve);
   }
 
   /** Returns a copy with the encryption key that all managers of the swarm share. */
-  public RaftJournalConfig sealedWith(PayloadKey shared) {
-    return new RaftJournalConfig(dir, node, start, listen, Optional.of(shared), limits, reserves);
+  public RaftJournalConfig withKey(PayloadKey swarmKey) {
+    return new RaftJournalConfig(
+        dir, node, start, listen, Optional.of(swarmKey), limits, hasDiskReserve);
   }
 
-  /** Returns a copy that reserves disk space, see {@link SwarmJournal#makeRoom}. */
-  public RaftJournalConfig reserving() {
+  /** Returns a copy that reserves disk space, see {@link SwarmJournal#releaseReserve}. */
+  public RaftJournalConfig withDiskReserve() {
     return new RaftJournalConfig(dir, node, start, listen, key, limits, true);
   }
 
   Path reserveDir() {
-    return dir.resolve(SwarmJournal.RESERVE);
+    return dir.resolve(SwarmJournal.RESERVE_DIRECTORY);
   }
 
   Path storeDir() {
@@ -117,11 +119,11 @@ public record RaftJournalConfig(
   }
 
   GroupConfig group() {
-    return GroupConfig.alone(dir.resolve("raft").toAbsolutePath(), node)
+    return GroupConfig.standalone(dir.resolve("raft").toAbsolutePath(), node)
         .with(start, listen, limits.electionTimeout());
   }
 
-  private static void positive(String key, long value) {
+  private static void requirePositive(String key, long value) {
     if (value < 1) {
       throw new IllegalArgumentException(key + ": " + value + " (expected: >= 1)");
     }

@@ -1,6 +1,6 @@
 package io.skep.journal.raft;
 
-import io.skep.journal.PekkoPayloads;
+import io.skep.journal.PekkoPayloadCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.pekko.actor.AbstractExtensionId;
@@ -33,14 +33,14 @@ public final class RaftJournalExtension implements Extension {
 
   /** Opens a manager's journal, with reserved disk space. Throws if it is already open. */
   public synchronized RaftJournal start(RaftJournalConfig config) throws IOException {
-    return open(config.reserving());
+    return open(config.withDiskReserve());
   }
 
   private RaftJournal open(RaftJournalConfig config) throws IOException {
     if (journal != null) {
       throw new IllegalStateException("the journal of " + system.name() + " is open already");
     }
-    var opened = RaftJournal.open(config, new PekkoPayloads(system));
+    var opened = RaftJournal.open(config, new PekkoPayloadCodec(system));
     journal = opened;
     system.registerOnTermination(opened::close);
     return opened;

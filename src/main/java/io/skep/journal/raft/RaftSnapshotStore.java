@@ -77,10 +77,10 @@ public final class RaftSnapshotStore extends SnapshotStore {
   }
 
   private Future<Void> write(Operation operation) {
-    return FutureConverters.asScala(journal.write(operation).thenAccept(this::require));
+    return FutureConverters.asScala(journal.write(operation).thenAccept(this::throwIfFenced));
   }
 
-  private void require(OperationResult operationResult) {
+  private void throwIfFenced(OperationResult operationResult) {
     if (operationResult instanceof OperationResult.Fenced fenced) {
       throw new WriteFencedException(fenced.currentTerm());
     }

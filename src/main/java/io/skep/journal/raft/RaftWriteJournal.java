@@ -40,11 +40,13 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
     switch (message) {
-      case WriteMessages write when isOneAtomicWrite(write) -> writeAtOnce(write);
+      case WriteMessages write when isOneAtomicWrite(write) -> writeDirectly(write);
       case ReplayMessages replay when hasNothingToReplay(replay) ->
           replay
               .persistentActor()
-              .tell(new RecoverySuccess(journal.head(replay.persistenceId()).highest()), self());
+              .tell(
+                  new RecoverySuccess(journal.head(replay.persistenceId()).highestSequenceNr()),
+                  self());
       default -> super.aroundReceive(receive, message);
     }
   }
@@ -55,18 +57,19 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
 
   private boolean hasNothingToReplay(ReplayMessages replay) {
     return journal.caughtUp().isDone()
-        && entities.underWay(replay.persistenceId()) == null
-        && journal.head(replay.persistenceId()).highest() < Math.max(1, replay.fromSequenceNr());
+        && entities.inFlight(replay.persistenceId()) == null
+        && journal.head(replay.persistenceId()).highestSequenceNr()
+            < Math.max(1, replay.fromSequenceNr());
   }
 
-  private void writeAtOnce(WriteMessages request) {
+  private void writeDirectly(WriteMessages request) {
     var self = self();
     AtomicWrite write;
     try {
       write = preparePersistentBatch(request.messages()).head();
     } catch (RuntimeException e) {
       // An event adapter has failed. Pekko's own implementation treats this as a rejection too.
-      WriteReplies.answered(request, self, Optional.of(e));
+      WriteReplies.sendResult(request, self, Optional.of(e));
       return;
     }
     var _ =
@@ -74,9 +77,9 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
             .whenComplete(
                 (rejected, error) -> {
                   if (error == null) {
-                    WriteReplies.answered(request, self, rejected);
+                    WriteReplies.sendResult(request, self, rejected);
                   } else {
-                    WriteReplies.failed(request, self, error);
+                    WriteReplies.sendFailure(request, self, error);
                   }
                 });
   }
@@ -98,10 +101,10 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
     List<PersistentRepr> events = CollectionConverters.asJava(write.payload());
     Operation.WriteEvents operation;
     try {
-      operation = operation(events);
+      operation = toOperation(events);
     } catch (RuntimeException e) {
       // The event itself is invalid, so Pekko expects a rejection and not a failure.
-      return journal.write(numbersOf(write)).thenApply(skipped -> Optional.of(e));
+      return journal.write(skipSequenceNrs(write)).thenApply(skipped -> Optional.of(e));
     }
     return entities.write(operation);
   }
@@ -110,12 +113,12 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
     return event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
   }
 
-  private static Operation numbersOf(AtomicWrite rejected) {
+  private static Operation skipSequenceNrs(AtomicWrite rejected) {
     return new Operation.SkipNumbers(
         rejected.persistenceId(), rejected.lowestSequenceNr(), rejected.highestSequenceNr());
   }
 
-  private Operation.WriteEvents operation(List<PersistentRepr> events) {
+  private Operation.WriteEvents toOperation(List<PersistentRepr> events) {
     var first = events.getFirst();
     var bodies = new ArrayList<EventBody>(events.size());
     for (var event : events) {
@@ -134,14 +137,14 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
   }
 
   /** Returns empty (Pekko's "not rejected") if the operation was applied, otherwise throws. */
-  static Optional<Exception> accepted(OperationResult operationResult) {
+  static Optional<Exception> requireApplied(OperationResult operationResult) {
     return switch (operationResult) {
       case OperationResult.Done done -> Optional.empty();
       case OperationResult.Fenced fenced -> throw new WriteFencedException(fenced.currentTerm());
       case OperationResult.OutOfSequence other ->
           throw new IllegalStateException(
               "the entity's events end at "
-                  + other.highest()
+                  + other.highestSequenceNr()
                   + ": another writer has added events");
     };
   }
@@ -151,7 +154,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
     return FutureConverters.asScala(
         journal
             .write(new Operation.DeleteEvents(persistenceId, toSequenceNr))
-            .thenAccept(RaftWriteJournal::accepted));
+            .thenAccept(RaftWriteJournal::requireApplied));
   }
 
   @Override
@@ -173,10 +176,10 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
     journal
         .eventsOf(persistenceId, from, last)
         .filter(event -> !journal.reader().event(event).isEmptied())
-        .forEach(event -> replay.accept(repr(event.row())));
+        .forEach(event -> replay.accept(toPersistentRepr(event.row())));
   }
 
-  private PersistentRepr repr(EventRow row) {
+  private PersistentRepr toPersistentRepr(EventRow row) {
     return PersistentRepr.apply(
             journal.reader().payload(row),
             row.sequenceNr(),
@@ -190,16 +193,16 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    CompletionStage<?> pending = entities.underWay(persistenceId);
+    CompletionStage<?> pending = entities.inFlight(persistenceId);
     if (pending == null && journal.caughtUp().isDone()) {
-      return Future.successful(journal.head(persistenceId).highest());
+      return Future.successful(journal.head(persistenceId).highestSequenceNr());
     }
     // A restarted entity must see the writes of its previous instance, so wait for their results.
-    var settled = pending == null ? journal.caughtUp() : pending;
+    var ready = pending == null ? journal.caughtUp() : pending;
     return FutureConverters.asScala(
-        settled
+        ready
             .handle((result, error) -> journal.caughtUp())
             .thenCompose(caughtUp -> caughtUp)
-            .thenApply(done -> journal.head(persistenceId).highest()));
+            .thenApply(done -> journal.head(persistenceId).highestSequenceNr()));
   }
 }

@@ -7,7 +7,7 @@ record SnapshotRow(long sequenceNr, long writtenAt, PayloadBody payload) {
   private static final int FORMAT = 1;
 
   /** The associated data for the cipher, which ties a ciphertext to its snapshot. */
-  static String place(String persistenceId, long sequenceNr) {
+  static String associatedData(String persistenceId, long sequenceNr) {
     return persistenceId + "#snapshot#" + sequenceNr;
   }
 
@@ -20,7 +20,7 @@ record SnapshotRow(long sequenceNr, long writtenAt, PayloadBody payload) {
 
   static SnapshotRow of(long sequenceNr, byte[] bytes) {
     var in = new ByteReader(bytes);
-    int format = in.get();
+    int format = in.readByte();
     if (format != FORMAT) {
       throw new EventUnreadableException(
           "snapshot of format " + format + " (expected: " + FORMAT + "); a newer Skep wrote it");

@@ -49,7 +49,7 @@ final class StoreDirectory {
         var name = file.getFileName().toString();
         if (name.endsWith(".sst")) {
           linkOrCopy(file, incoming.resolve(name));
-        } else if (CheckpointSnapshot.isPart(file)) {
+        } else if (CheckpointSnapshot.isCheckpointFile(file)) {
           copy(file, incoming.resolve(name));
         }
       }

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 
 /**
  * Implements {@link EventLog} on the RocksDB store, with a cache of the latest events. Up to the
- * index {@link #archived}, most events have moved to an archive, so the log has gaps.
+ * index {@link #lastArchivedIndex}, most events have moved to an archive, so the log has gaps.
  */
 final class StoreEventLog implements EventLog {
 
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final EventStore store;
   private final Applier applier;
@@ -36,7 +36,7 @@ final class StoreEventLog implements EventLog {
 
   @Override
   public long lastIndex() {
-    return applier.state().lastEvent();
+    return applier.state().lastEventIndex();
   }
 
   @Override
@@ -47,63 +47,67 @@ final class StoreEventLog implements EventLog {
     if (afterIndex >= lastIndex()) {
       return List.of();
     }
-    var known = recent.after(afterIndex, limit);
-    if (!known.isEmpty() && afterIndex >= archived()) {
-      return known;
+    var cached = recent.eventsAfter(afterIndex, limit);
+    if (!cached.isEmpty() && afterIndex >= lastArchivedIndex()) {
+      return cached;
     }
     var rows = store.eventsAfter(afterIndex, limit);
     // Read the archive boundary after the rows, so that it covers any gap in them.
     var start = store.state().start();
     if (afterIndex < start.index()) {
-      var kept =
+      var retained =
           rows.stream()
               .filter(row -> row.index() < start.index())
-              .map(row -> placed(row, start.index()))
+              .map(row -> toEvent(row, start.index()))
               .toList();
       // After the last retained event, a placeholder moves the reader past the gap.
-      return kept.isEmpty() ? List.of(start.standIn()) : kept;
+      return retained.isEmpty() ? List.of(start.placeholder()) : retained;
     }
     var stored = rows.stream().map(reader::event).toList();
-    recent.check(stored);
+    recent.clearIfAnyEmptied(stored);
     return stored;
   }
 
   @Override
-  public long archived() {
+  public long lastArchivedIndex() {
     return applier.state().start().index();
   }
 
   @Override
-  public Stream<StoredEvent> kept() {
-    long archived = archived();
+  public Stream<StoredEvent> retainedEvents() {
+    long lastArchivedIndex = lastArchivedIndex();
     return Pages.stream(
-            () -> store.eventsAfter(0, PAGE), last -> store.eventsAfter(last.index(), PAGE))
-        .takeWhile(row -> row.index() <= archived)
-        .map(row -> placed(row, archived));
+            () -> store.eventsAfter(0, PAGE_SIZE),
+            last -> store.eventsAfter(last.index(), PAGE_SIZE))
+        .takeWhile(row -> row.index() <= lastArchivedIndex)
+        .map(row -> toEvent(row, lastArchivedIndex));
   }
 
   @Override
-  public boolean isShortened(String persistenceId) {
-    return archived() > 0 && applier.head(persistenceId).isShortened();
+  public boolean isPartlyArchived(String persistenceId) {
+    return lastArchivedIndex() > 0 && applier.head(persistenceId).hasArchivedEvents();
   }
 
   /**
    * Converts a row to an event. An event in the archived range is marked as detached if its entity
    * has lost events to the archive, or was removed entirely since the row was read.
    */
-  private StoredEvent placed(EventStore.IndexedRow indexed, long archived) {
+  private StoredEvent toEvent(EventStore.IndexedRow indexed, long lastArchivedIndex) {
     var event = reader.event(indexed);
-    if (indexed.index() > archived) {
+    if (indexed.index() > lastArchivedIndex) {
       return event;
     }
     var head = applier.head(event.persistenceId());
-    boolean isDetached = event.sequenceNr() > 1 && (head.isShortened() || head.highest() == 0);
-    return event.placed(isDetached ? EventPlace.DETACHED : EventPlace.KEPT);
+    boolean isDetached =
+        event.sequenceNr() > 1 && (head.hasArchivedEvents() || head.highestSequenceNr() == 0);
+    return event.withPlace(isDetached ? EventPlace.DETACHED : EventPlace.KEPT);
   }
 
   @Override
   public Optional<StoredEvent> get(long index) {
-    return store.event(index).map(row -> placed(new EventStore.IndexedRow(index, row), archived()));
+    return store
+        .event(index)
+        .map(row -> toEvent(new EventStore.IndexedRow(index, row), lastArchivedIndex()));
   }
 
   @Override
@@ -117,8 +121,8 @@ final class StoreEventLog implements EventLog {
   }
 
   @Override
-  public long lastNumber(String persistenceId) {
-    return applier.head(persistenceId).highest();
+  public long lastSequenceNr(String persistenceId) {
+    return applier.head(persistenceId).highestSequenceNr();
   }
 
   @Override
@@ -128,8 +132,8 @@ final class StoreEventLog implements EventLog {
         .eventsOf(
             persistenceId,
             Math.max(from, entityHead.deletedTo() + 1),
-            Math.min(to, entityHead.highest()))
-        .map(row -> placed(row, archived()));
+            Math.min(to, entityHead.highestSequenceNr()))
+        .map(row -> toEvent(row, lastArchivedIndex()));
   }
 
   @Override
@@ -140,18 +144,18 @@ final class StoreEventLog implements EventLog {
     return subscription;
   }
 
-  /** Wakes the subscribers after the store got events that bypassed {@link #applied}. */
-  void moreInStore() {
+  /** Wakes the subscribers after the store got events that bypassed {@link #onApplied}. */
+  void wakeSubscribers() {
     subscriptions.forEach(LogSubscription::wake);
   }
 
   /** Called by the thread that applies the log when new events are in the store. */
-  void applied(List<EventStore.IndexedRow> events) {
+  void onApplied(List<EventStore.IndexedRow> events) {
     if (!subscriptions.isEmpty()) {
       for (var each : events) {
         int size = each.row().body().payload().sealed().length;
         // Large events are not cached, so that a page from the cache is small.
-        if (size <= EventStore.LARGE) {
+        if (size <= EventStore.LARGE_EVENT_BYTES) {
           recent.add(reader.event(each), size);
         }
       }

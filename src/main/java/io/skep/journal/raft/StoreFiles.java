@@ -28,9 +28,9 @@ import org.rocksdb.Slice;
 final class StoreFiles implements AutoCloseable {
   private static final long MEBIBYTE = 1L << 20;
   private static final long CACHE_BYTES = 16 * MEBIBYTE;
-  private static final long MEMORY_BYTES = 32 * MEBIBYTE;
-  private static final int BLOOM_BITS = 12;
-  private static final int READ_CHUNK = 256;
+  private static final long WRITE_BUFFER_BYTES = 32 * MEBIBYTE;
+  private static final int BLOOM_BITS_PER_KEY = 12;
+  private static final int READ_BATCH_SIZE = 256;
 
   private final List<AutoCloseable> resources;
   private final RocksDB db;
@@ -54,7 +54,7 @@ final class StoreFiles implements AutoCloseable {
     try {
       return open(directory, false);
     } catch (RocksDBException e) {
-      if (DiskSpace.isRefusal(e) && Files.exists(directory.resolve("CURRENT"))) {
+      if (DiskSpace.isFullOrReadOnly(e) && Files.exists(directory.resolve("CURRENT"))) {
         return open(directory, true);
       }
       throw e;
@@ -90,7 +90,7 @@ final class StoreFiles implements AutoCloseable {
 
   private static StoreFiles open(Path directory, boolean readOnly) throws RocksDBException {
     var cache = new LRUCache(CACHE_BYTES);
-    var bloom = new BloomFilter(BLOOM_BITS, false);
+    var bloom = new BloomFilter(BLOOM_BITS_PER_KEY, false);
     var plain = options(new BlockBasedTableConfig().setBlockCache(cache));
     var filtered = options(new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom));
     var database =
@@ -101,7 +101,7 @@ final class StoreFiles implements AutoCloseable {
             // On a full disk, preallocating the manifest would take the space freed for the Raft
             // log.
             .setAllowFAllocate(false)
-            .setDbWriteBufferSize(MEMORY_BYTES)
+            .setDbWriteBufferSize(WRITE_BUFFER_BYTES)
             .setMaxBackgroundJobs(2)
             .setParanoidChecks(true)
             .setMaxOpenFiles(-1)
@@ -191,20 +191,20 @@ final class StoreFiles implements AutoCloseable {
   }
 
   /** The first page of an entity's events in a range; stops once the byte limit is exceeded. */
-  List<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to, long mostBytes)
+  List<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to, long maxBytes)
       throws RocksDBException {
     var found = new ArrayList<EventStore.IndexedRow>();
     long bytes = 0;
     for (long first = from;
         first <= to;
-        first = nextNumber(persistenceId, first + READ_CHUNK, to)) {
-      for (long index : indexes(persistenceId, first, Math.min(to, first + READ_CHUNK - 1))) {
+        first = nextSequenceNr(persistenceId, first + READ_BATCH_SIZE, to)) {
+      for (long index : indexes(persistenceId, first, Math.min(to, first + READ_BATCH_SIZE - 1))) {
         var row = db.get(events(), StoreKeys.event(index));
         if (row != null) {
           found.add(new EventStore.IndexedRow(index, EventRow.of(row)));
           bytes += row.length;
         }
-        if (bytes > mostBytes) {
+        if (bytes > maxBytes) {
           break;
         }
       }
@@ -216,23 +216,23 @@ final class StoreFiles implements AutoCloseable {
   }
 
   /** The entity's first stored sequence number in the range; above {@code to} if there is none. */
-  private long nextNumber(String persistenceId, long from, long to) throws RocksDBException {
+  private long nextSequenceNr(String persistenceId, long from, long to) throws RocksDBException {
     if (from > to) {
       return from;
     }
-    try (var upper = new Slice(StoreKeys.numbered(persistenceId, to + 1));
+    try (var upper = new Slice(StoreKeys.sequenceKey(persistenceId, to + 1));
         var options = new ReadOptions().setIterateUpperBound(upper);
-        var at = db.newIterator(replay(), options)) {
-      at.seek(StoreKeys.numbered(persistenceId, from));
-      at.status();
-      return at.isValid() ? StoreKeys.sequenceNr(at.key()) : to + 1;
+        var iterator = db.newIterator(replay(), options)) {
+      iterator.seek(StoreKeys.sequenceKey(persistenceId, from));
+      iterator.status();
+      return iterator.isValid() ? StoreKeys.sequenceNr(iterator.key()) : to + 1;
     }
   }
 
   private List<Long> indexes(String persistenceId, long from, long to) throws RocksDBException {
     var keys = new ArrayList<byte[]>();
     for (long number = from; number <= to; number++) {
-      keys.add(StoreKeys.numbered(persistenceId, number));
+      keys.add(StoreKeys.sequenceKey(persistenceId, number));
     }
     var indexes = new ArrayList<Long>(keys.size());
     for (var index : db.multiGetAsList(Collections.nCopies(keys.size(), replay()), keys)) {
@@ -244,16 +244,16 @@ final class StoreFiles implements AutoCloseable {
   }
 
   List<SnapshotRow> snapshots(String persistenceId, long from, long to) throws RocksDBException {
-    var first = StoreKeys.numbered(persistenceId, from);
+    var first = StoreKeys.sequenceKey(persistenceId, from);
     var found = new ArrayList<SnapshotRow>();
     try (var lower = new Slice(first);
         var options = new ReadOptions().setIterateLowerBound(lower);
-        var at = db.newIterator(snapshots(), options)) {
-      at.seekForPrev(StoreKeys.numbered(persistenceId, to));
-      for (; at.isValid() && StoreKeys.sameEntity(first, at.key()); at.prev()) {
-        found.add(SnapshotRow.of(StoreKeys.sequenceNr(at.key()), at.value()));
+        var iterator = db.newIterator(snapshots(), options)) {
+      iterator.seekForPrev(StoreKeys.sequenceKey(persistenceId, to));
+      for (; iterator.isValid() && StoreKeys.isSameEntity(first, iterator.key()); iterator.prev()) {
+        found.add(SnapshotRow.of(StoreKeys.sequenceNr(iterator.key()), iterator.value()));
       }
-      at.status();
+      iterator.status();
     }
     return found;
   }

@@ -21,18 +21,18 @@ final class StoreKeys {
   }
 
   /** The key of an event or snapshot. The id is length-prefixed, so entities never overlap. */
-  static byte[] numbered(String persistenceId, long sequenceNr) {
+  static byte[] sequenceKey(String persistenceId, long sequenceNr) {
     var name = entity(persistenceId);
-    return new ByteWriter(name.length + 10).sized(name).fixedLong(sequenceNr).toBytes();
+    return new ByteWriter(name.length + 10).lengthPrefixed(name).fixedLong(sequenceNr).toBytes();
   }
 
-  static long sequenceNr(byte[] numbered) {
-    var in = new ByteReader(numbered);
-    in.take(numbered.length - Long.BYTES);
+  static long sequenceNr(byte[] key) {
+    var in = new ByteReader(key);
+    in.readBytes(key.length - Long.BYTES);
     return in.fixedLong();
   }
 
-  static boolean sameEntity(byte[] one, byte[] other) {
+  static boolean isSameEntity(byte[] one, byte[] other) {
     return one.length == other.length
         && java.util.Arrays.equals(
             one, 0, one.length - Long.BYTES, other, 0, other.length - Long.BYTES);

@@ -23,13 +23,13 @@ public final class StoreRepair {
     try {
       return EventStore.open(config.storeDir());
     } catch (IOException e) {
-      if (!isDamage(e)) {
+      if (!isCorruption(e)) {
         throw e;
       }
-      dropNeedlessCheckpoints(config.group().groupDir());
-      Path aside = new StoreDirectory(config.storeDir()).setAside();
+      discardCheckpointsIfLogComplete(config.group().groupDir());
+      Path movedTo = new StoreDirectory(config.storeDir()).setAside();
       LOG.warn(
-          "{}; moved it to {}, and building it again from the Raft log", e.getMessage(), aside);
+          "{}; moved it to {}, and building it again from the Raft log", e.getMessage(), movedTo);
       return EventStore.open(config.storeDir());
     }
   }
@@ -38,25 +38,25 @@ public final class StoreRepair {
    * Moves the checkpoints aside if the Raft log is complete and so makes them unnecessary.
    * Checkpoints share files with the store through hard links, so they may be corrupt too.
    */
-  private static void dropNeedlessCheckpoints(Path group) throws IOException {
-    var log = LogInspection.inspect(group.resolve("current"));
-    var newest = RaftEventSource.newestCheckpoint(group.resolve("sm"));
+  private static void discardCheckpointsIfLogComplete(Path groupDir) throws IOException {
+    var log = LogInspection.inspect(groupDir.resolve("current"));
+    var newest = RaftEventSource.newestCheckpoint(groupDir.resolve("sm"));
     if (newest.isPresent()
         && log.first() == 0
         && log.next() > RaftEventSource.raftIndex(newest.get())) {
-      var _ = new StoreDirectory(group.resolve("sm")).setAside();
+      var _ = new StoreDirectory(groupDir.resolve("sm")).setAside();
     }
   }
 
   /** Whether a failure means corrupt or missing files, not a lock, permission or full disk. */
-  public static boolean isDamage(Throwable failure) {
+  public static boolean isCorruption(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LogCorruptException) {
         return true;
       }
-      if (cause instanceof RocksDBException store && store.getStatus() != null) {
-        return store.getStatus().getCode() == Status.Code.Corruption
-            || String.valueOf(store.getMessage()).contains("No such file");
+      if (cause instanceof RocksDBException rocksError && rocksError.getStatus() != null) {
+        return rocksError.getStatus().getCode() == Status.Code.Corruption
+            || String.valueOf(rocksError.getMessage()).contains("No such file");
       }
     }
     return false;

@@ -8,35 +8,36 @@ import java.util.UUID;
  *
  * @param appliedTerm the Raft term of the last applied entry
  * @param appliedIndex the Raft index of that entry, -1 before the first
- * @param lastEvent the index of the latest event, 0 for none
+ * @param lastEventIndex the index of the latest event, 0 for none
  * @param openTerm the latest term that a leader has opened by logging a marker event, 0 for none
- * @param opener identifies that leader's process
+ * @param leaderProcessId identifies that leader's process
  * @param start the last event that has moved to an archive; serialized only if there is one
  */
 record StoreState(
     long appliedTerm,
     long appliedIndex,
-    long lastEvent,
+    long lastEventIndex,
     long openTerm,
-    UUID opener,
+    UUID leaderProcessId,
     LogStart start) {
   private static final int FORMAT = 1;
   static final StoreState EMPTY = new StoreState(0, -1, 0, 0, new UUID(0, 0), LogStart.NONE);
 
-  StoreState applied(long term, long index) {
-    return new StoreState(term, index, lastEvent, openTerm, opener, start);
+  StoreState withApplied(long term, long index) {
+    return new StoreState(term, index, lastEventIndex, openTerm, leaderProcessId, start);
   }
 
   StoreState withLastEvent(long index) {
-    return new StoreState(appliedTerm, appliedIndex, index, openTerm, opener, start);
+    return new StoreState(appliedTerm, appliedIndex, index, openTerm, leaderProcessId, start);
   }
 
-  StoreState opened(long term, UUID by) {
-    return new StoreState(appliedTerm, appliedIndex, lastEvent, term, by, start);
+  StoreState withOpenTerm(long term, UUID processId) {
+    return new StoreState(appliedTerm, appliedIndex, lastEventIndex, term, processId, start);
   }
 
-  StoreState withStart(LogStart next) {
-    return new StoreState(appliedTerm, appliedIndex, lastEvent, openTerm, opener, next);
+  StoreState withStart(LogStart newStart) {
+    return new StoreState(
+        appliedTerm, appliedIndex, lastEventIndex, openTerm, leaderProcessId, newStart);
   }
 
   byte[] toBytes() {
@@ -45,10 +46,10 @@ record StoreState(
             .put(FORMAT)
             .varLong(appliedTerm)
             .varLong(appliedIndex)
-            .varLong(lastEvent)
+            .varLong(lastEventIndex)
             .varLong(openTerm)
-            .fixedLong(opener.getMostSignificantBits())
-            .fixedLong(opener.getLeastSignificantBits());
+            .fixedLong(leaderProcessId.getMostSignificantBits())
+            .fixedLong(leaderProcessId.getLeastSignificantBits());
     if (start.index() > 0) {
       out.varLong(start.index()).varLong(start.writtenAt());
     }
@@ -57,7 +58,7 @@ record StoreState(
 
   static StoreState of(byte[] bytes) {
     var in = new ByteReader(bytes);
-    int format = in.get();
+    int format = in.readByte();
     if (format != FORMAT) {
       throw new IllegalArgumentException(
           "store of format " + format + " (expected: " + FORMAT + "); a newer Skep wrote it");

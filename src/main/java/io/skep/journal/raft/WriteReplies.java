@@ -19,24 +19,25 @@ final class WriteReplies {
   private WriteReplies() {}
 
   /** Replies that the write was committed, or was rejected because an event is invalid. */
-  static void answered(WriteMessages request, ActorRef journal, Optional<Exception> rejected) {
+  static void sendResult(WriteMessages request, ActorRef journal, Optional<Exception> rejected) {
     int instance = request.actorInstanceId();
     request.persistentActor().tell(WriteMessagesSuccessful$.MODULE$, journal);
     if (rejected.isEmpty()) {
-      each(request, event -> new WriteMessageSuccess(event, instance));
+      replyPerEvent(request, event -> new WriteMessageSuccess(event, instance));
     } else {
-      each(request, event -> new WriteMessageRejected(event, rejected.get(), instance));
+      replyPerEvent(request, event -> new WriteMessageRejected(event, rejected.get(), instance));
     }
   }
 
   /** Replies that the write failed. It may still have been committed, as recovery will show. */
-  static void failed(WriteMessages request, ActorRef journal, Throwable error) {
+  static void sendFailure(WriteMessages request, ActorRef journal, Throwable error) {
     var cause = Failures.unwrap(error);
     request.persistentActor().tell(new WriteMessagesFailed(cause, 1), journal);
-    each(request, event -> new WriteMessageFailure(event, cause, request.actorInstanceId()));
+    replyPerEvent(
+        request, event -> new WriteMessageFailure(event, cause, request.actorInstanceId()));
   }
 
-  private static void each(WriteMessages request, Function<PersistentRepr, Object> reply) {
+  private static void replyPerEvent(WriteMessages request, Function<PersistentRepr, Object> reply) {
     var write = (AtomicWrite) request.messages().head();
     for (var event : CollectionConverters.asJava(write.payload())) {
       request.persistentActor().tell(reply.apply(event), event.sender());

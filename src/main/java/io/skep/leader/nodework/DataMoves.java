@@ -17,13 +17,13 @@ public final class DataMoves implements NodeWork<MoveId> {
   }
 
   @Override
-  public Stream<MoveId> all(SwarmView view) {
+  public Stream<MoveId> pendingJobs(SwarmView view) {
     return view.shared().moves().underWay().keySet().stream();
   }
 
   /** Wakes a move on its own events, and on every event while it waits for tasks to stop. */
   @Override
-  public Stream<MoveId> after(SwarmView view, List<LoggedEvent> events) {
+  public Stream<MoveId> affectedJobs(SwarmView view, List<LoggedEvent> events) {
     return view.shared().moves().underWay().entrySet().stream()
         .filter(
             move ->

@@ -3,7 +3,7 @@ package io.skep.leader.nodework;
 import io.skep.leader.term.Term;
 import io.skep.model.Feature;
 import io.skep.model.Meta;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.image.ImageDeliveries;
 import io.skep.orchestrator.image.ImageNeed;
 import io.skep.state.LoggedEvent;
@@ -28,36 +28,37 @@ public final class ImageSender implements NodeWork<ImageNeed> {
   }
 
   @Override
-  public Stream<ImageNeed> all(SwarmView view) {
+  public Stream<ImageNeed> pendingJobs(SwarmView view) {
     return ImageNeed.all(view);
   }
 
   @Override
-  public Stream<ImageNeed> after(SwarmView view, List<LoggedEvent> events) {
+  public Stream<ImageNeed> affectedJobs(SwarmView view, List<LoggedEvent> events) {
     return events.stream().flatMap(event -> ImageNeed.after(view, event));
   }
 
   @Override
   public void run(ImageNeed need, NodeJob job) {
-    while (lasts(need, job)) {
-      meet(need, job);
-      if (lasts(need, job)) {
-        job.sleep(NodeQuestions.RETRY_INTERVAL);
+    while (isOpen(need, job)) {
+      deliver(need, job);
+      if (isOpen(need, job)) {
+        job.sleep(NodeClient.RETRY_INTERVAL);
       }
     }
   }
 
-  private static boolean lasts(ImageNeed need, NodeJob job) {
-    return !job.isEnded() && need.cause(job.view()).isPresent();
+  private static boolean isOpen(ImageNeed need, NodeJob job) {
+    return !job.isStopped() && need.cause(job.view()).isPresent();
   }
 
   /** Runs one delivery of the image, and records the outcome. */
-  static void meet(ImageNeed need, NodeJob job) {
+  static void deliver(ImageNeed need, NodeJob job) {
     SwarmView view = job.view();
-    long began = job.nanoTime();
-    Effort effort =
-        new Effort(job.term().limits(), () -> job.nanoTime() - began < FORECAST_TIMEOUT.toNanos());
-    ImageSending sending = new ImageSending(job, job.questions());
+    long startNanos = job.nanoTime();
+    ForecastBudget effort =
+        new ForecastBudget(
+            job.term().limits(), () -> job.nanoTime() - startNanos < FORECAST_TIMEOUT.toNanos());
+    ImageDistributor sending = new ImageDistributor(job, job.questions());
     need.cause(view)
         .ifPresent(
             cause ->
@@ -66,30 +67,31 @@ public final class ImageSender implements NodeWork<ImageNeed> {
                         need.image(),
                         ImageDeliveries.of(need, view, job.term().clock().instant(), effort),
                         cause,
-                        () -> lasts(need, job))
-                    .ifPresent(error -> conclude(sending, need, error, sending.meta(cause))));
+                        () -> isOpen(need, job))
+                    .ifPresent(error -> recordOutcome(sending, need, error, sending.meta(cause))));
   }
 
   /** Records the outcome. If that fails, the need stays open and the delivery runs again. */
-  private static void conclude(ImageSending sending, ImageNeed need, String error, Meta meta) {
+  private static void recordOutcome(
+      ImageDistributor sending, ImageNeed need, String error, Meta meta) {
     NodeJob job = sending.job();
     Term term = job.term();
     switch (need) {
       case ImageNeed.OfDeployment it ->
-          job.join(term.timed().deployment(it.id(), it.ended(error), meta));
+          job.join(term.timed().deployment(it.id(), it.resultCommand(error), meta));
       case ImageNeed.OfUpdate it ->
-          it.in(job.view())
+          it.imageWait(job.view())
               .map(
                   wait ->
                       error.isEmpty()
-                          ? wait.over()
-                          : wait.failed(error, meta.time(), term.limits()))
+                          ? wait.resumeCommand()
+                          : wait.failureCommand(error, meta.time(), term.limits()))
               .ifPresent(
-                  order -> job.join(term.timed().service(order.id(), order.command(), meta)));
+                  planned -> job.join(term.timed().service(planned.id(), planned.command(), meta)));
       case ImageNeed.OfTasks it -> {
-        var _ = sending.keep(it.node(), it.image(), error);
+        var _ = sending.retain(it.node(), it.image(), error);
       }
-      case ImageNeed.OfRelease _ -> {
+      case ImageNeed.OfService _ -> {
         if (!error.isEmpty()) {
           LOG.debug("no second copy is made: {}", error);
         }

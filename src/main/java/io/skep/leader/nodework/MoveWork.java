@@ -8,7 +8,7 @@ import io.skep.entity.move.MovePhase;
 import io.skep.entity.move.MoveSpec;
 import io.skep.entity.move.MoveSpec.Part;
 import io.skep.entity.node.NodeCommand;
-import io.skep.leader.nodework.NodeQuestions.Reply;
+import io.skep.leader.nodework.NodeClient.Reply;
 import io.skep.leader.term.Term;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
 final class MoveWork {
   private static final Logger LOG = LoggerFactory.getLogger(MoveWork.class);
   private static final Principal PRINCIPAL = Principal.system("mover");
-  private static final Duration ANSWER = Duration.ofSeconds(20);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(1);
 
   private final Term term;
   private final NodeJob job;
@@ -54,10 +54,10 @@ final class MoveWork {
   /** The log index of the move's last event. The fields below are reset when it changes. */
   private long version;
 
-  private NodeQuestions nodes;
-  private final List<Long> passes = new ArrayList<>();
+  private NodeClient nodes;
+  private final List<Long> bytesPerPass = new ArrayList<>();
   private @Nullable Instant failingSince;
-  private String place = "";
+  private String progressKey = "";
 
   MoveWork(NodeJob job, MoveId id) {
     this.term = job.term();
@@ -68,96 +68,101 @@ final class MoveWork {
 
   /** Runs until the move ends or this node stops being the leader. */
   void run() {
-    for (MoveSteps steps = now(); steps != null; steps = now()) {
+    for (MoveSteps steps = currentSteps(); steps != null; steps = currentSteps()) {
       if (steps.entry().index() != version) {
         version = steps.entry().index();
         nodes = job.questions();
-        passes.clear();
-        recovered();
-        place = VolumeCargo.place(steps.name());
+        bytesPerPass.clear();
+        clearFailure();
+        progressKey = VolumeCargo.destination(steps.partName());
       }
-      MoveStep step = tidied(steps).orElse(steps.next());
+      MoveStep step = trySetAside(steps).orElse(steps.next());
       while (step != null) {
         step = perform(steps, step);
       }
     }
-    recovered();
+    clearFailure();
   }
 
   /** Tries to set aside a moved part's old copy; on success, returns the step that records it. */
-  private Optional<MoveStep> tidied(MoveSteps steps) {
+  private Optional<MoveStep> trySetAside(MoveSteps steps) {
     return steps
-        .tidying()
+        .cleanupStep()
         .filter(_ -> steps.move().phase() != MovePhase.TIDYING)
         .flatMap(
             step ->
                 Optional.ofNullable(
-                        nodes.ask(step.node(), setAside(steps, step.part()), ANSWER).answer())
+                        nodes
+                            .ask(step.node(), setAsideRequest(steps, step.part()), REPLY_TIMEOUT)
+                            .answer())
                     .filter(done -> done.error().isEmpty())
                     .map(
                         done ->
-                            MoveSteps.finish(
+                            MoveSteps.finishPhase(
                                 new MoveEvent.OldCopyKept(step.part(), done.setAside()))));
   }
 
-  private AgentQuestion.SetVolumesAside setAside(MoveSteps steps, int number) {
-    Part part = steps.move().spec().parts().get(number);
+  private AgentQuestion.SetVolumesAside setAsideRequest(MoveSteps steps, int partIndex) {
+    Part part = steps.move().spec().parts().get(partIndex);
     return new AgentQuestion.SetVolumesAside(
-        steps.name(number), version, part.volumes(), part.to().hostname());
+        steps.partName(partIndex), version, part.volumes(), part.to().hostname());
   }
 
-  private void recovered() {
+  private void clearFailure() {
     failingSince = null;
-    job.progress().trouble(place, "");
+    job.progress().setProblem(progressKey, "");
   }
 
-  private @Nullable MoveSteps now() {
-    return job.isEnded() ? null : MoveSteps.of(job.view(), id).orElse(null);
+  private @Nullable MoveSteps currentSteps() {
+    return job.isStopped() ? null : MoveSteps.of(job.view(), id).orElse(null);
   }
 
   /** Performs the step and returns the next; null if the next must be derived from the view. */
   private @Nullable MoveStep perform(MoveSteps steps, MoveStep step) {
     int part = steps.move().part();
-    List<String> volumes = steps.move().present().volumes();
+    List<String> volumes = steps.move().currentPart().volumes();
     return switch (step) {
       case MoveStep.Wait _ -> {
-        job.awaitChange(PAUSE);
+        job.awaitChange(WAIT_TIMEOUT);
         yield null;
       }
-      case MoveStep.Tell(MoveCommand command) -> sent(term.timed().move(id, command, meta()));
+      case MoveStep.SendCommand(MoveCommand command) ->
+          awaitCommand(term.timed().move(id, command, meta()));
       case MoveStep.Drain(NodeCommand.UpdateNode update) ->
-          sent(term.timed().node(steps.move().spec().from().id(), update, meta()));
-      case MoveStep.Copy(boolean last) when last -> copy(steps, true);
+          awaitCommand(term.timed().node(steps.move().spec().from().id(), update, meta()));
+      case MoveStep.Copy(boolean finalPass) when finalPass -> copy(steps, true);
       case MoveStep.Copy _ ->
-          withoutImage(steps)
+          ensureImages(steps)
               .orElseGet(
-                  () -> LivePasses.needsAnother(passes) ? copy(steps, false) : prepare(steps));
+                  () ->
+                      LivePasses.needsAnother(bytesPerPass) ? copy(steps, false) : prepare(steps));
       case MoveStep.Adopt(NodeId node) ->
-          order(
+          request(
               steps,
               node,
-              new AgentQuestion.AdoptVolumes(steps.name(), version, volumes),
-              steps::moved);
+              new AgentQuestion.AdoptVolumes(steps.partName(), version, volumes),
+              steps::movedEvent);
       case MoveStep.SetAside(NodeId node, int moved) ->
-          order(
+          request(
               steps,
               node,
-              setAside(steps, moved),
+              setAsideRequest(steps, moved),
               names -> new MoveEvent.OldCopyKept(moved, names));
       case MoveStep.Discard(NodeId node) ->
-          order(
+          request(
               steps,
               node,
-              new AgentQuestion.DiscardVolumes(steps.name(), version, unseen(steps)),
+              new AgentQuestion.DiscardVolumes(
+                  steps.partName(), version, unconfirmedVolumes(steps)),
               kept -> new MoveEvent.CopyDiscarded(part, kept));
     };
   }
 
   /** Returns the volumes for which the source node does not confirm that it has files. */
-  private List<String> unseen(MoveSteps steps) {
-    List<String> volumes = steps.move().present().volumes();
+  private List<String> unconfirmedVolumes(MoveSteps steps) {
+    List<String> volumes = steps.move().currentPart().volumes();
     AgentAnswer.Surveyed source = survey(steps.move().spec().from().id(), volumes).answer();
-    return steps.unseen(source == null ? null : source.survey());
+    return steps.copiesToKeep(source == null ? null : source.survey());
   }
 
   private Meta meta() {
@@ -165,27 +170,31 @@ final class MoveWork {
   }
 
   /** Awaits the command. If it was not stored, returns a wait, after which the step is redone. */
-  private @Nullable MoveStep sent(CompletionStage<CommandResult> command) {
+  private @Nullable MoveStep awaitCommand(CompletionStage<CommandResult> command) {
     return job.join(command) instanceof CommandResult.Done ? null : new MoveStep.Wait("");
   }
 
   /** Gets the tasks' images onto the target node; returns the failure step if one is missing. */
-  private Optional<MoveStep> withoutImage(MoveSteps steps) {
-    MoveSpec.Host to = steps.move().present().to();
+  private Optional<MoveStep> ensureImages(MoveSteps steps) {
+    MoveSpec.Host to = steps.move().currentPart().to();
     return steps.tasks().stream()
         .map(
             task ->
-                new ImageSending(job, nodes)
-                    .ensure(to.id(), task.serviceId(), task.spec(), () -> isDue(now())))
+                new ImageDistributor(job, nodes)
+                    .ensure(
+                        to.id(), task.serviceId(), task.spec(), () -> isCurrent(currentSteps())))
         .flatMap(Optional::stream)
         .findFirst()
-        .map(lack -> failure(steps, to.hostname() + ": " + lack.why(), lack.lasting()));
+        .map(
+            missing ->
+                onFailure(steps, to.hostname() + ": " + missing.reason(), missing.permanent()));
   }
 
-  private @Nullable MoveStep copy(MoveSteps steps, boolean last) {
+  private @Nullable MoveStep copy(MoveSteps steps, boolean finalPass) {
     NodeId from = steps.move().spec().from().id();
-    NodeId to = steps.move().present().to().id();
-    Cargo cargo = new VolumeCargo(steps.name(), version, steps.move().present().volumes(), last);
+    NodeId to = steps.move().currentPart().to().id();
+    Cargo cargo =
+        new VolumeCargo(steps.partName(), version, steps.move().currentPart().volumes(), finalPass);
     Transfers.Outcome outcome =
         new Transfers(job, nodes)
             .run(
@@ -193,78 +202,79 @@ final class MoveWork {
                 to,
                 cargo,
                 (done, total) -> {
-                  job.progress().set(new TransferProgress.Line(from, to, cargo, done, total));
-                  return isDue(now());
+                  job.progress()
+                      .update(new TransferProgress.Progress(from, to, cargo, done, total));
+                  return isCurrent(currentSteps());
                 });
     job.progress().end(to, cargo);
     if (!outcome.succeeded()) {
-      return failure(steps, outcome.error(), outcome.failedOn() != null);
+      return onFailure(steps, outcome.error(), outcome.failedOn() != null);
     }
-    recovered();
-    passes.add(outcome.sent());
-    MoveSteps after = now();
-    return last && after != null && isDue(after) ? after.verified() : null;
+    clearFailure();
+    bytesPerPass.add(outcome.sent());
+    MoveSteps after = currentSteps();
+    return finalPass && after != null && isCurrent(after) ? after.afterFinalCopy() : null;
   }
 
-  private boolean isDue(@Nullable MoveSteps steps) {
+  private boolean isCurrent(@Nullable MoveSteps steps) {
     return steps != null
         && steps.entry().index() == version
-        && !(steps.next() instanceof MoveStep.Tell);
+        && !(steps.next() instanceof MoveStep.SendCommand);
   }
 
   /** Checks that the tasks can run on the target node, before they stop on the source node. */
   private @Nullable MoveStep prepare(MoveSteps steps) {
-    Part part = steps.move().present();
+    Part part = steps.move().currentPart();
     Reply<AgentAnswer.Surveyed> source = survey(steps.move().spec().from().id(), part.volumes());
     Reply<AgentAnswer.Surveyed> target = survey(part.to().id(), part.volumes());
-    MoveSteps after = now();
-    if (after == null || !isDue(after)) {
+    MoveSteps after = currentSteps();
+    if (after == null || !isCurrent(after)) {
       return null;
     }
     if (source.answer() == null) {
-      return failure(steps, steps.move().spec().from().hostname() + ": " + source.error(), false);
+      return onFailure(steps, steps.move().spec().from().hostname() + ": " + source.error(), false);
     }
     if (target.answer() == null) {
-      return failure(steps, part.to().hostname() + ": " + target.error(), false);
+      return onFailure(steps, part.to().hostname() + ": " + target.error(), false);
     }
-    passes.clear(); // If the move has to wait, the data may change, so copy again.
-    return after.copied(source.answer().survey(), target.answer().survey());
+    bytesPerPass.clear(); // If the move has to wait, the data may change, so copy again.
+    return after.afterLiveCopy(source.answer().survey(), target.answer().survey());
   }
 
-  private MoveStep order(
+  private MoveStep request(
       MoveSteps steps,
       NodeId node,
-      AgentQuestion.Typed<AgentAnswer.VolumesChanged> order,
+      AgentQuestion.Typed<AgentAnswer.VolumesChanged> question,
       Function<Map<String, String>, MoveEvent.Step> event) {
-    Reply<AgentAnswer.VolumesChanged> reply = nodes.ask(node, order, ANSWER);
+    Reply<AgentAnswer.VolumesChanged> reply = nodes.ask(node, question, REPLY_TIMEOUT);
     AgentAnswer.VolumesChanged done = reply.answer();
     if (done != null && done.error().isEmpty()) {
-      return MoveSteps.finish(event.apply(done.setAside()));
+      return MoveSteps.finishPhase(event.apply(done.setAside()));
     }
     String error = done == null ? reply.error() : done.error();
-    return failure(steps, new DisplayNames(steps.view()).node(node) + ": " + error, done != null);
+    return onFailure(steps, new DisplayNames(steps.view()).node(node) + ": " + error, done != null);
   }
 
   private Reply<AgentAnswer.Surveyed> survey(NodeId node, List<String> volumes) {
-    return nodes.ask(node, new AgentQuestion.SurveyVolumes(volumes, false), ANSWER);
+    return nodes.ask(node, new AgentQuestion.SurveyVolumes(volumes, false), REPLY_TIMEOUT);
   }
 
-  private MoveStep failure(MoveSteps steps, String why, boolean lasting) {
+  private MoveStep onFailure(MoveSteps steps, String reason, boolean permanent) {
     Instant now = term.clock().instant();
     if (failingSince == null) {
       // Include the time for which a node has already left requests unanswered.
       Duration silence =
           Collections.max(
               List.of(
-                  nodes.silence(steps.move().spec().from().id()),
-                  nodes.silence(steps.move().present().to().id())));
+                  nodes.silentFor(steps.move().spec().from().id()),
+                  nodes.silentFor(steps.move().currentPart().to().id())));
       failingSince = now.minus(silence);
-      LOG.warn("move {}: {}", id, why);
+      LOG.warn("move {}: {}", id, reason);
     }
-    job.progress().trouble(place, why);
-    MoveSteps after = now();
-    return after == null || !isDue(after)
+    job.progress().setProblem(progressKey, reason);
+    MoveSteps after = currentSteps();
+    return after == null || !isCurrent(after)
         ? new MoveStep.Wait("")
-        : steps.failed(why, lasting, Duration.between(failingSince, now));
+        : steps.afterFailure(reason, permanent, Duration.between(failingSince, now));
   }
 }

@@ -20,19 +20,19 @@ import java.util.function.Function;
 public final class NodeJob {
   private final NodeWorkDriver.Context context;
   private final Feature feature;
-  private final BooleanSupplier ended;
+  private final BooleanSupplier stopped;
   private volatile CompletableFuture<Boolean> change = new CompletableFuture<>();
 
   /**
    * Creates the context.
    *
    * @param feature the feature that a node must support to receive the job's requests
-   * @param ended whether the control loop that owns the job has stopped
+   * @param stopped whether the control loop that owns the job has stopped
    */
-  public NodeJob(NodeWorkDriver.Context context, Feature feature, BooleanSupplier ended) {
+  public NodeJob(NodeWorkDriver.Context context, Feature feature, BooleanSupplier stopped) {
     this.context = context;
     this.feature = feature;
-    this.ended = ended;
+    this.stopped = stopped;
   }
 
   Term term() {
@@ -48,13 +48,13 @@ public final class NodeJob {
   }
 
   /** Returns a new client for requests to nodes, with no memory of unanswered requests. */
-  public NodeQuestions questions() {
-    return new NodeQuestions(this, context.agents(), feature);
+  public NodeClient questions() {
+    return new NodeClient(this, context.agents(), feature);
   }
 
   /** Whether the owning control loop has stopped, in which case the job must return. */
-  boolean isEnded() {
-    return ended.getAsBoolean();
+  boolean isStopped() {
+    return stopped.getAsBoolean();
   }
 
   long nanoTime() {
@@ -96,15 +96,15 @@ public final class NodeJob {
 
   /** Applies the function to all items concurrently; returns the results in item order. */
   <K, V> Map<K, V> inParallel(List<K> items, Function<K, V> work) {
-    Map<K, CompletableFuture<V>> begun = new LinkedHashMap<>();
+    Map<K, CompletableFuture<V>> futures = new LinkedHashMap<>();
     for (K item : items) {
-      begun.put(
+      futures.put(
           item,
           CompletableFuture.supplyAsync(
               () -> work.apply(item), task -> context.workers().start(Duration.ZERO, task)));
     }
     Map<K, V> results = new LinkedHashMap<>();
-    begun.forEach((item, result) -> results.put(item, join(result)));
+    futures.forEach((item, result) -> results.put(item, join(result)));
     return results;
   }
 }

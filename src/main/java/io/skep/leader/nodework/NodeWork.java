@@ -17,10 +17,10 @@ public interface NodeWork<K> {
   Feature feature();
 
   /** Returns the keys of all jobs that may have work to do in this view. */
-  Stream<K> all(SwarmView view);
+  Stream<K> pendingJobs(SwarmView view);
 
   /** Returns the keys of the jobs that the events may have started or changed. Must not block. */
-  Stream<K> after(SwarmView view, List<LoggedEvent> events);
+  Stream<K> affectedJobs(SwarmView view, List<LoggedEvent> events);
 
   /** Runs a job until it is done or stopped. May block only through {@code job}. */
   void run(K key, NodeJob job);

@@ -26,7 +26,7 @@ public final class NodeWorkDriver<K> implements ViewListener {
   private final NodeWork<K> work;
   private final Context context;
   private final Map<K, NodeJob> running = new HashMap<>();
-  private volatile boolean ended;
+  private volatile boolean stopped;
 
   private NodeWorkDriver(NodeWork<K> work, Context context) {
     this.work = work;
@@ -34,34 +34,34 @@ public final class NodeWorkDriver<K> implements ViewListener {
   }
 
   /** Starts the pending jobs, and returns an action that stops the work. */
-  public static <K> Runnable lead(NodeWork<K> work, Context context) {
+  public static <K> Runnable run(NodeWork<K> work, Context context) {
     NodeWorkDriver<K> driver = new NodeWorkDriver<>(work, context);
-    var _ = context.term().view().listen(driver);
+    var _ = context.term().view().addListener(driver);
     driver.rescan();
     return () -> {
-      driver.ended = true;
-      context.term().view().unlisten(driver);
+      driver.stopped = true;
+      context.term().view().removeListener(driver);
     };
   }
 
   @Override
   public void changed(SwarmView view, List<LoggedEvent> events) {
-    work.after(view, events).forEach(this::start);
+    work.affectedJobs(view, events).forEach(this::startOrWake);
   }
 
   private void rescan() {
-    if (!ended) {
-      work.all(context.term().view().current()).forEach(this::start);
+    if (!stopped) {
+      work.pendingJobs(context.term().view().current()).forEach(this::startOrWake);
       context.workers().start(RESCAN_INTERVAL, this::rescan);
     }
   }
 
-  private synchronized void start(K key) {
-    NodeJob known = running.get(key);
-    if (known != null) {
-      known.signalChange();
-    } else if (!ended) {
-      NodeJob job = new NodeJob(context, work.feature(), () -> ended);
+  private synchronized void startOrWake(K key) {
+    NodeJob existing = running.get(key);
+    if (existing != null) {
+      existing.signalChange();
+    } else if (!stopped) {
+      NodeJob job = new NodeJob(context, work.feature(), () -> stopped);
       running.put(key, job);
       context
           .workers()
@@ -69,16 +69,16 @@ public final class NodeWorkDriver<K> implements ViewListener {
               Duration.ZERO,
               () -> {
                 work.run(key, job);
-                finished(key, job);
+                onFinished(key, job);
               });
     }
   }
 
   /** Restarts the job if a change was signalled that the job may have missed. */
-  private synchronized void finished(K key, NodeJob job) {
+  private synchronized void onFinished(K key, NodeJob job) {
     running.remove(key);
     if (job.hasChange()) {
-      start(key);
+      startOrWake(key);
     }
   }
 }

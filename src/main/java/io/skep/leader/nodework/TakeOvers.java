@@ -37,18 +37,18 @@ public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
   }
 
   @Override
-  public Stream<Container> all(SwarmView view) {
+  public Stream<Container> pendingJobs(SwarmView view) {
     return view.shared().deployments().underWay().keySet().stream()
         .flatMap(
             id ->
                 steps(view, id).stream()
-                    .flatMap(steps -> steps.calls().stream())
+                    .flatMap(steps -> steps.dueRequests().stream())
                     .map(call -> new Container(id, call.container())));
   }
 
   @Override
-  public Stream<Container> after(SwarmView view, List<LoggedEvent> events) {
-    return all(view);
+  public Stream<Container> affectedJobs(SwarmView view, List<LoggedEvent> events) {
+    return pendingJobs(view);
   }
 
   private Optional<TakeOverSteps> steps(SwarmView view, DeploymentId id) {
@@ -62,25 +62,25 @@ public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
   /** Retries until the deployment stops waiting for the node: the project must not run twice. */
   @Override
   public void run(Container container, NodeJob job) {
-    while (!job.isEnded() && call(container.deployment(), container.step(), job)) {
-      job.sleep(NodeQuestions.RETRY_INTERVAL);
+    while (!job.isStopped() && call(container.deployment(), container.step(), job)) {
+      job.sleep(NodeClient.RETRY_INTERVAL);
     }
   }
 
   /** Sends the pending request for the container; returns false if none is pending. */
   private boolean call(DeploymentId id, ContainerStep container, NodeJob job) {
     TakeOverSteps steps = steps(job.view(), id).orElse(null);
-    TakeOverSteps.Call call =
+    TakeOverSteps.Request call =
         steps == null
             ? null
-            : steps.calls().stream()
+            : steps.dueRequests().stream()
                 .filter(each -> each.container().equals(container))
                 .findFirst()
                 .orElse(null);
     if (steps == null || call == null) {
       return false;
     }
-    var order =
+    var request =
         new AgentQuestion.ChangeContainer(
             container.id(),
             steps.version(),
@@ -89,14 +89,14 @@ public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
             call.restart(),
             call.awaitsHealth());
     AgentAnswer.ContainerChanged answer =
-        job.questions().ask(container.node(), order, ANSWER_TIMEOUT).answer();
+        job.questions().ask(container.node(), request, ANSWER_TIMEOUT).answer();
     if (answer != null) {
       Meta meta = new Meta(term.clock().instant(), PRINCIPAL, Cause.event(steps.version()));
       // If the outcome is not stored, the request is sent again.
       var _ =
           job.join(
               term.timed()
-                  .deployment(id, steps.ended(container, answer.error()), meta)
+                  .deployment(id, steps.resultCommand(container, answer.error()), meta)
                   .handle((_, _) -> true));
     }
     return true;

@@ -25,18 +25,18 @@ import org.jspecify.annotations.Nullable;
  * Makes one node send an image or volumes to another, relayed by a manager, and polls both nodes
  * for progress. Needs storage format 4 or later. Thread-safe.
  */
-public record Transfers(NodeJob job, NodeQuestions nodes) {
-  private static final Duration ANSWER = Duration.ofSeconds(10);
+public record Transfers(NodeJob job, NodeClient nodes) {
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
   /** After a connection error, the other end gets this many polls to report the real cause. */
-  private static final int EXPLAINING = 4;
+  private static final int GRACE_POLLS = 4;
 
-  private static final int KEY = 32;
+  private static final int KEY_BYTES = 32;
 
   @FunctionalInterface
-  public interface Watcher {
+  public interface ProgressListener {
     /** Receives the progress in bytes about twice a second; returns false to cancel. */
-    boolean goesOn(long done, long total);
+    boolean onProgress(long done, long total);
   }
 
   /**
@@ -54,56 +54,62 @@ public record Transfers(NodeJob job, NodeQuestions nodes) {
   }
 
   /** Blocks until the transfer has ended or the listener cancels it. */
-  public Outcome run(NodeId from, NodeId to, Cargo cargo, Watcher watcher) {
+  public Outcome run(NodeId from, NodeId to, Cargo cargo, ProgressListener listener) {
     String id = HexFormat.of().formatHex(random(16));
-    String key = key();
-    String relay = relay(from, to);
+    String key = randomKey();
+    String relay = chooseRelay(from, to);
     Function<NodeId, Ticket> ticket =
         node ->
             new Ticket(
                 id,
-                addresses(job.view().node(node).stream()).contains(relay) ? Ticket.OWN : relay,
+                managerAddresses(job.view().node(node).stream()).contains(relay)
+                    ? Ticket.LOCAL_RELAY
+                    : relay,
                 key);
-    End sender = new End(from, new AgentQuestion.Transfer(ticket.apply(from), true, cargo));
-    End receiver = new End(to, new AgentQuestion.Transfer(ticket.apply(to), false, cargo));
-    List<End> both = List.of(sender, receiver);
-    int explaining = EXPLAINING;
-    String unwanted = "";
+    Endpoint sender =
+        new Endpoint(from, new AgentQuestion.Transfer(ticket.apply(from), true, cargo));
+    Endpoint receiver =
+        new Endpoint(to, new AgentQuestion.Transfer(ticket.apply(to), false, cargo));
+    List<Endpoint> both = List.of(sender, receiver);
+    int gracePolls = GRACE_POLLS;
+    String cancelReason = "";
     while (both.stream().anyMatch(end -> !end.state.ended())
-        && both.stream().noneMatch(End::isAtFault)
-        && (both.stream().noneMatch(End::hasFailed) || explaining-- > 0)
-        && unwanted.isEmpty()) {
-      var _ = job.join(CompletableFuture.allOf(sender.ask(), receiver.ask()));
-      Transferred further = sender.state.total() > 0 ? sender.state : receiver.state;
-      unwanted = watcher.goesOn(further.done(), further.total()) ? "" : NodeQuestions.CALLED_OFF;
+        && both.stream().noneMatch(Endpoint::isAtFault)
+        && (both.stream().noneMatch(Endpoint::hasFailed) || gracePolls-- > 0)
+        && cancelReason.isEmpty()) {
+      var _ = job.join(CompletableFuture.allOf(sender.poll(), receiver.poll()));
+      Transferred progress = sender.state.total() > 0 ? sender.state : receiver.state;
+      cancelReason =
+          listener.onProgress(progress.done(), progress.total()) ? "" : NodeClient.CANCELLED;
       if (sender.isSilent() || receiver.isSilent()) {
-        job.sleep(NodeQuestions.RETRY_INTERVAL);
+        job.sleep(NodeClient.RETRY_INTERVAL);
       }
     }
-    if (unwanted.isEmpty()) {
+    if (cancelReason.isEmpty()) {
       both.stream()
-          .filter(End::isSilent)
-          .forEach(End::giveUp); // A silent end is the likely cause of the other end's error.
+          .filter(Endpoint::isSilent)
+          .forEach(
+              Endpoint::markFailed); // A silent end is the likely cause of the other end's error.
     }
     boolean ended = both.stream().allMatch(end -> end.state.ended());
-    both.stream().filter(end -> !end.state.ended() || end.isSilent()).forEach(End::cancel);
+    both.stream().filter(end -> !end.state.ended() || end.isSilent()).forEach(Endpoint::cancel);
     long sent = sender.state.sent();
     return both.stream()
-        .filter(End::hasFailed)
+        .filter(Endpoint::hasFailed)
         .min(Comparator.comparingInt(end -> end.isAtFault() ? 0 : end.isSilent() ? 1 : 2))
-        .map(end -> new Outcome(sent, end.words(), end.isAtFault() ? end.node : null))
-        .orElse(new Outcome(sent, ended ? "" : unwanted, null));
+        .map(end -> new Outcome(sent, end.errorMessage(), end.isAtFault() ? end.node : null))
+        .orElse(new Outcome(sent, ended ? "" : cancelReason, null));
   }
 
   /** Picks the relay: an endpoint that is a manager saves a hop; else any reachable manager. */
-  private String relay(NodeId from, NodeId to) {
-    SwarmView now = job.view();
-    List<String> ends = addresses(Stream.of(to, from).flatMap(id -> now.node(id).stream()));
-    List<String> all = ends.isEmpty() ? addresses(now.nodes().values().stream()) : ends;
+  private String chooseRelay(NodeId from, NodeId to) {
+    SwarmView view = job.view();
+    List<String> ends = managerAddresses(Stream.of(to, from).flatMap(id -> view.node(id).stream()));
+    List<String> all = ends.isEmpty() ? managerAddresses(view.nodes().values().stream()) : ends;
     return all.isEmpty() ? "" : all.get(ThreadLocalRandom.current().nextInt(all.size()));
   }
 
-  private static List<String> addresses(Stream<Versioned<Node>> nodes) {
+  private static List<String> managerAddresses(Stream<Versioned<Node>> nodes) {
     return nodes
         .map(Versioned::value)
         .filter(node -> node.isReady() && !node.isOutOfReach())
@@ -113,8 +119,8 @@ public record Transfers(NodeJob job, NodeQuestions nodes) {
         .toList();
   }
 
-  private static String key() {
-    return Base64.getEncoder().encodeToString(random(KEY));
+  private static String randomKey() {
+    return Base64.getEncoder().encodeToString(random(KEY_BYTES));
   }
 
   private static byte[] random(int length) {
@@ -124,45 +130,46 @@ public record Transfers(NodeJob job, NodeQuestions nodes) {
   }
 
   /** The state of the sender or the receiver. Read only while no request is in flight. */
-  private final class End {
+  private final class Endpoint {
 
     private final NodeId node;
-    private final AgentQuestion.Transfer order;
+    private final AgentQuestion.Transfer request;
     private Transferred state = new Transferred(0, 0, 0, false, "", false);
 
     /** Why the last request got no answer; empty if it was answered. */
-    private String silence = "";
+    private String requestError = "";
 
-    End(NodeId node, AgentQuestion.Transfer order) {
+    Endpoint(NodeId node, AgentQuestion.Transfer request) {
       this.node = node;
-      this.order = order;
+      this.request = request;
     }
 
-    CompletableFuture<Void> ask() {
+    CompletableFuture<Void> poll() {
       return state.ended()
           ? CompletableFuture.allOf()
-          : nodes.send(node, order, ANSWER).thenAccept(this::heard);
+          : nodes.send(node, request, REPLY_TIMEOUT).thenAccept(this::onReply);
     }
 
-    private void heard(NodeQuestions.Reply<Transferred> reply) {
-      silence = reply.error();
+    private void onReply(NodeClient.Reply<Transferred> reply) {
+      requestError = reply.error();
       if (reply.answer() != null) {
         state = reply.answer();
       } else if (!reply.isWorthRetrying()) {
-        giveUp();
+        markFailed();
       }
     }
 
-    void giveUp() {
-      state = new Transferred(state.done(), state.total(), state.sent(), true, silence, true);
+    void markFailed() {
+      state = new Transferred(state.done(), state.total(), state.sent(), true, requestError, true);
     }
 
     boolean isSilent() {
-      return !silence.isEmpty();
+      return !requestError.isEmpty();
     }
 
     void cancel() {
-      var _ = nodes.send(node, new AgentQuestion.CancelTransfer(order.ticket().id()), ANSWER);
+      var _ =
+          nodes.send(node, new AgentQuestion.CancelTransfer(request.ticket().id()), REPLY_TIMEOUT);
     }
 
     boolean hasFailed() {
@@ -173,7 +180,7 @@ public record Transfers(NodeJob job, NodeQuestions nodes) {
       return hasFailed() && !state.passing();
     }
 
-    String words() {
+    String errorMessage() {
       String name =
           job.view()
               .node(node)

@@ -33,8 +33,8 @@ public final class CertificateIssuer {
   }
 
   /** Returns the rights that a join token grants; throws if the token is not valid. */
-  public JoinTokenGrant entrance(Cluster cluster, String token, Instant now) {
-    return JoinTokenGrant.by(token, cluster, secretCipher, now);
+  public JoinTokenGrant checkToken(Cluster cluster, String token, Instant now) {
+    return JoinTokenGrant.of(token, cluster, secretCipher, now);
   }
 
   /**
@@ -43,12 +43,12 @@ public final class CertificateIssuer {
    */
   public CompletionStage<String> sign(Cluster cluster, String request, Identity identity) {
     List<String> urls =
-        ExternalAuthorities.urls(cluster.spec().caConfig(), signing(cluster), root(cluster));
+        ExternalAuthorities.urls(cluster.spec().caConfig(), signingRoot(cluster), root(cluster));
     if (urls.isEmpty()) {
-      return CompletableFuture.completedFuture(here(cluster, request, identity));
+      return CompletableFuture.completedFuture(signLocally(cluster, request, identity));
     }
     return CompletableFuture.supplyAsync(
-        () -> outside(cluster, urls, request, identity),
+        () -> signExternally(cluster, urls, request, identity),
         task -> Thread.ofVirtual().name("external-ca").start(task));
   }
 
@@ -63,7 +63,7 @@ public final class CertificateIssuer {
             failure -> {
               RootRotation rotation = cluster.rotation();
               if (rotation != null && rotation.caKey() != null) {
-                return CompletableFuture.completedStage(here(cluster, request, identity));
+                return CompletableFuture.completedStage(signLocally(cluster, request, identity));
               }
               Sealed key = cluster.caKey();
               return key == null
@@ -73,7 +73,7 @@ public final class CertificateIssuer {
                           .sign(
                               request,
                               identity,
-                              cluster.spec().certificateLife(),
+                              cluster.spec().certificateValidity(),
                               clock.instant()));
             });
   }
@@ -85,7 +85,7 @@ public final class CertificateIssuer {
   /**
    * The root that signs. During a root rotation this is the new one, cross-signed by the old one.
    */
-  private static String signing(Cluster cluster) {
+  private static String signingRoot(Cluster cluster) {
     RootRotation rotation = cluster.rotation();
     return rotation == null ? root(cluster) : String.valueOf(rotation.tlsInfo().trustRoot());
   }
@@ -95,11 +95,13 @@ public final class CertificateIssuer {
     return rotation == null ? "" : rotation.crossSigned();
   }
 
-  private String outside(Cluster cluster, List<String> urls, String request, Identity identity) {
-    String roots = cluster.rotation() == null ? root(cluster) : root(cluster) + signing(cluster);
+  private String signExternally(
+      Cluster cluster, List<String> urls, String request, Identity identity) {
+    String roots =
+        cluster.rotation() == null ? root(cluster) : root(cluster) + signingRoot(cluster);
     try {
       return external
-          .at(urls, roots)
+          .clientFor(urls, roots)
           .sign(request, identity, intermediates(cluster), root(cluster));
     } catch (SignerUnavailable e) {
       throw new ControlException(
@@ -110,7 +112,7 @@ public final class CertificateIssuer {
     }
   }
 
-  private String here(Cluster cluster, String request, Identity identity) {
+  private String signLocally(Cluster cluster, String request, Identity identity) {
     RootRotation rotation = cluster.rotation();
     Sealed key = rotation == null ? cluster.caKey() : rotation.caKey();
     if (key == null) {
@@ -119,8 +121,8 @@ public final class CertificateIssuer {
     }
     try {
       return CertificateAuthority.of(
-              signing(cluster), secretCipher.open(key), intermediates(cluster))
-          .sign(request, identity, cluster.spec().certificateLife(), clock.instant());
+              signingRoot(cluster), secretCipher.open(key), intermediates(cluster))
+          .sign(request, identity, cluster.spec().certificateValidity(), clock.instant());
     } catch (PkiException e) {
       throw new ControlException(400, String.valueOf(e.getMessage()));
     }

@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
   /** Throws {@link JoinService#invalidToken} if the token is not valid now. */
-  public static JoinTokenGrant by(
+  public static JoinTokenGrant of(
       String token, Cluster cluster, SecretCipher secretCipher, Instant now) {
     return JoinToken.role(
             token,
             secretCipher.open(cluster.workerToken()),
             secretCipher.open(cluster.managerToken()))
         .map(role -> new JoinTokenGrant(role, null))
-        .orElseGet(() -> counted(JoinToken.fingerprint(token), cluster, now));
+        .orElseGet(() -> ofLimitedToken(JoinToken.fingerprint(token), cluster, now));
   }
 
-  private static JoinTokenGrant counted(String fingerprint, Cluster cluster, Instant now) {
+  private static JoinTokenGrant ofLimitedToken(String fingerprint, Cluster cluster, Instant now) {
     JoinPass pass =
         cluster
-            .pass(fingerprint)
+            .findPass(fingerprint)
             .filter(each -> each.isOpen(now))
             .orElseThrow(JoinService::invalidToken);
     return new JoinTokenGrant(NodeRole.of(pass.role()), fingerprint);
@@ -59,8 +59,8 @@ public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
               switch (commandResult) {
                 case CommandResult.Done done -> {}
                 case CommandResult.Refused refused -> throw JoinService.invalidToken();
-                case CommandResult.Unavailable away ->
-                    throw new ControlException(503, away.reason());
+                case CommandResult.Unavailable unavailable ->
+                    throw new ControlException(503, unavailable.reason());
               }
             });
   }

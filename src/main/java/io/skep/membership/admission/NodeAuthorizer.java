@@ -25,35 +25,35 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAuthorizer implements Predicate<Identity> {
   private final Credentials credentials;
-  private volatile @Nullable Known known;
+  private volatile @Nullable ViewSource source;
 
   /** The view, and whether this manager is the leader and so has a complete view. */
-  private record Known(LiveView view, BooleanSupplier leads) {}
+  private record ViewSource(LiveView view, BooleanSupplier isLeader) {}
 
   public NodeAuthorizer(Credentials credentials) {
     this.credentials = credentials;
   }
 
   /** Sets the view and the leadership check. Until then, only workers are accepted. */
-  public void follow(LiveView view, BooleanSupplier leads) {
-    known = new Known(view, leads);
+  public void setView(LiveView view, BooleanSupplier isLeader) {
+    source = new ViewSource(view, isLeader);
   }
 
   /** Whether this node may act in this role, on the control port and in the gossip. */
   @Override
   public boolean test(Identity peer) {
-    Known now = known;
-    if (now == null) {
+    ViewSource current = source;
+    if (current == null) {
       return !peer.isManager();
     }
-    SwarmView view = now.view().current();
+    SwarmView view = current.view().current();
     Optional<Node> node = view.node(peer.node()).map(Versioned::value);
     if (node.isEmpty()) {
       return !peer.isManager()
           && !view.removedNodes().has(peer.node())
-          && !now.leads().getAsBoolean();
+          && !current.isLeader().getAsBoolean();
     }
-    return !peer.isManager() || manages(node.get());
+    return !peer.isManager() || isManager(node.get());
   }
 
   /**
@@ -63,25 +63,25 @@ public final class NodeAuthorizer implements Predicate<Identity> {
    * io.skep.ca.Roster}.
    */
   public boolean isPeer(NodeId peer) {
-    Known now = known;
-    if (now != null) {
-      SwarmView view = now.view().current();
+    ViewSource current = source;
+    if (current != null) {
+      SwarmView view = current.view().current();
       if (view.removedNodes().has(peer)) {
         return false;
       }
-      if (view.node(peer).filter(node -> manages(node.value())).isPresent()) {
+      if (view.node(peer).filter(node -> isManager(node.value())).isPresent()) {
         return true;
       }
-      if (now.leads().getAsBoolean()) {
+      if (current.isLeader().getAsBoolean()) {
         return false;
       }
     }
-    List<NodeId> told = credentials.roster().managers();
-    return told.isEmpty() || told.contains(peer);
+    List<NodeId> rosterManagers = credentials.roster().managers();
+    return rosterManagers.isEmpty() || rosterManagers.contains(peer);
   }
 
   /** A demoted manager remains a manager until it has left the Raft group. */
-  private static boolean manages(Node node) {
+  private static boolean isManager(Node node) {
     return node.managerStatus() != null || NodeRole.MANAGER.is(node.spec().role());
   }
 }

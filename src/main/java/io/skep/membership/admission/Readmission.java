@@ -24,24 +24,24 @@ public final class Readmission {
    *
    * @throws ControlException if the node's certificate is not from this swarm
    */
-  public static NodeId applicant(Cluster cluster, RejoinRequest ask) {
+  public static NodeId verifiedNode(Cluster cluster, RejoinRequest request) {
     try {
-      Identity shown =
-          ask.proof().verify(ask.request(), String.valueOf(cluster.tlsInfo().trustRoot()));
-      if (shown.cluster().equals(cluster.id())) {
-        return shown.node();
+      Identity proven =
+          request.proof().verify(request.request(), String.valueOf(cluster.tlsInfo().trustRoot()));
+      if (proven.cluster().equals(cluster.id())) {
+        return proven.node();
       }
     } catch (PkiException e) {
-      throw foreign(String.valueOf(e.getMessage()));
+      throw wrongSwarm(String.valueOf(e.getMessage()));
     }
-    throw foreign("it names another swarm");
+    throw wrongSwarm("it names another swarm");
   }
 
-  private static ControlException foreign(String why) {
+  private static ControlException wrongSwarm(String reason) {
     return new ControlException(
         403,
         "this node's certificate is not one of the swarm at that address ("
-            + why
+            + reason
             + "): give the token and a manager of the node's own swarm");
   }
 
@@ -52,7 +52,8 @@ public final class Readmission {
    * @param role the role for its new certificate
    * @param granted the role that the token is for
    */
-  public static void require(NodeId id, @Nullable Node node, NodeRole role, NodeRole granted) {
+  public static void requireMayRejoin(
+      NodeId id, @Nullable Node node, NodeRole role, NodeRole granted) {
     if (node == null) {
       throw new ControlException(
           404,

@@ -10,7 +10,7 @@ record ConsulDiscovery(HttpStore store) implements Discovery {
   @Override
   public List<String> find() throws IOException {
     try {
-      return Discovery.addresses(
+      return Discovery.parseAddresses(
           store.send("GET", "/v1/kv/" + store.key() + "?raw", authorization(), ""));
     } catch (FileNotFoundException unset) {
       return List.of(); // Consul answers 404 for a key that is not set.

@@ -31,11 +31,11 @@ public interface Discovery {
     if (!isWritable()) {
       return;
     }
-    List<String> present = find();
-    if (!present.isEmpty() && Collections.disjoint(present, managers)) {
+    List<String> stored = find();
+    if (!stored.isEmpty() && Collections.disjoint(stored, managers)) {
       throw new IOException(
           "this swarm was restored from another one, and does not replace the managers "
-              + present
+              + stored
               + " in skep.discovery (expected: a key of its own, or that key deleted)");
     }
     announce(managers);
@@ -51,8 +51,8 @@ public interface Discovery {
     String[] parts =
         name.startsWith(SCHEME) ? name.substring(SCHEME.length()).split("/", 2) : new String[0];
     return switch (parts.length == 2 && !parts[1].isEmpty() ? parts[0] : "") {
-      case "static" -> () -> addresses(parts[1]);
-      case "file" -> () -> addresses(TextFile.readAscii(Path.of("/", parts[1])));
+      case "static" -> () -> parseAddresses(parts[1]);
+      case "file" -> () -> parseAddresses(TextFile.readAscii(Path.of("/", parts[1])));
       case "dns" -> new DnsDiscovery(parts[1]);
       case "etcd", "etcd+https" -> new EtcdDiscovery(HttpStore.of(parts[0], parts[1]));
       case "consul", "consul+https" -> new ConsulDiscovery(HttpStore.of(parts[0], parts[1]));
@@ -67,7 +67,7 @@ public interface Discovery {
   }
 
   /** Splits a list at commas, semicolons and whitespace; comments begin with {@code #}. */
-  static List<String> addresses(String text) {
+  static List<String> parseAddresses(String text) {
     return Stream.of(text.replaceAll("#.*", "").split("[,;\\s\\h]+"))
         .map(TextFile::trimmed)
         .filter(each -> !each.isEmpty())
@@ -75,14 +75,14 @@ public interface Discovery {
   }
 
   /** Returns the addresses from all sources; throws with their errors if none has any. */
-  static List<String> findAll(List<Discovery> places) throws IOException {
+  static List<String> findAll(List<Discovery> sources) throws IOException {
     Set<String> found = new LinkedHashSet<>();
     StringJoiner reasons =
         new StringJoiner("; ")
-            .add(places.isEmpty() ? "skep.discovery is not set" : "discovery finds no manager");
-    for (Discovery place : places) {
+            .add(sources.isEmpty() ? "skep.discovery is not set" : "discovery finds no manager");
+    for (Discovery source : sources) {
       try {
-        found.addAll(place.find());
+        found.addAll(source.find());
       } catch (IOException e) {
         reasons.add(e.getMessage());
       }

@@ -17,7 +17,7 @@ record EtcdDiscovery(HttpStore store) implements Discovery {
     byte[] value = call("kv/range", token(), key()).at("/kvs/0/value").binaryValue();
     return value == null
         ? List.of()
-        : Discovery.addresses(new String(value, StandardCharsets.UTF_8));
+        : Discovery.parseAddresses(new String(value, StandardCharsets.UTF_8));
   }
 
   /** Writes only if the addresses have changed, because etcd keeps every revision. */

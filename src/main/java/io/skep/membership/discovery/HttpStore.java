@@ -13,13 +13,13 @@ import java.time.Duration;
 
 /** An HTTP client for the etcd or Consul key that holds the managers' addresses. */
 record HttpStore(URI server, String key, StoreTls tls) {
-  private static final Duration CONNECT = Duration.ofSeconds(3);
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(6);
 
-  static HttpStore of(String kind, String where) {
-    URI uri = URI.create((kind.endsWith("+https") ? "https://" : "http://") + where);
+  static HttpStore of(String kind, String location) {
+    URI uri = URI.create((kind.endsWith("+https") ? "https://" : "http://") + location);
     if (uri.getHost() == null || uri.getUserInfo() != null || uri.getRawPath().length() < 2) {
-      throw new IllegalArgumentException(kind + "/" + where + " (expected: HOST:PORT/KEY)");
+      throw new IllegalArgumentException(kind + "/" + location + " (expected: HOST:PORT/KEY)");
     }
     return new HttpStore(
         uri,
@@ -36,20 +36,20 @@ record HttpStore(URI server, String key, StoreTls tls) {
     HttpResponse<byte[]> response;
     try {
       response =
-          WebCalls.once(
-              tls.secured(WebCalls.builder(), System.getenv())
-                  .connectTimeout(CONNECT)
+          WebCalls.sendOnce(
+              tls.configure(WebCalls.builder(), System.getenv())
+                  .connectTimeout(CONNECT_TIMEOUT)
                   .followRedirects(HttpClient.Redirect.NORMAL),
               request(method, path, authorization, body),
-              PATIENCE);
+              REQUEST_TIMEOUT);
     } catch (IOException e) {
       throw new IOException(server + ": " + e.getMessage(), e);
     }
     if (response.statusCode() / 100 != 2) {
-      String words = server + ": status " + response.statusCode() + " (expected: 200)";
+      String message = server + ": status " + response.statusCode() + " (expected: 200)";
       throw response.statusCode() == 404
-          ? new FileNotFoundException(words)
-          : new IOException(words);
+          ? new FileNotFoundException(message)
+          : new IOException(message);
     }
     return new String(response.body(), StandardCharsets.UTF_8);
   }

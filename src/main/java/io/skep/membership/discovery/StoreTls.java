@@ -13,36 +13,36 @@ enum StoreTls {
   ETCD("ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"),
   CONSUL("CONSUL_CACERT", "CONSUL_CLIENT_CERT", "CONSUL_CLIENT_KEY");
 
-  private final String authority;
-  private final String certificate;
-  private final String key;
+  private final String caVariable;
+  private final String certVariable;
+  private final String keyVariable;
 
-  StoreTls(String authority, String certificate, String key) {
-    this.authority = authority;
-    this.certificate = certificate;
-    this.key = key;
+  StoreTls(String caVariable, String certVariable, String keyVariable) {
+    this.caVariable = caVariable;
+    this.certVariable = certVariable;
+    this.keyVariable = keyVariable;
   }
 
   /** Configures TLS on the client from the PEM files, if any variable is set. */
-  HttpClient.Builder secured(HttpClient.Builder client, Map<String, String> environment)
+  HttpClient.Builder configure(HttpClient.Builder client, Map<String, String> environment)
       throws IOException {
-    String roots = content(environment, authority);
-    String chain = content(environment, certificate);
-    String secret = content(environment, key);
-    if (chain.isEmpty() != secret.isEmpty()) {
-      throw new IOException(certificate + " and " + key + " (expected: both or neither)");
+    String roots = readFile(environment, caVariable);
+    String chain = readFile(environment, certVariable);
+    String privateKey = readFile(environment, keyVariable);
+    if (chain.isEmpty() != privateKey.isEmpty()) {
+      throw new IOException(certVariable + " and " + keyVariable + " (expected: both or neither)");
     }
     try {
       return roots.isEmpty() && chain.isEmpty()
           ? client
-          : client.sslContext(PemContext.of(roots, chain, secret));
+          : client.sslContext(PemContext.of(roots, chain, privateKey));
     } catch (PkiException e) {
       throw new IOException(
-          authority + ", " + certificate + " or " + key + ": " + e.getMessage(), e);
+          caVariable + ", " + certVariable + " or " + keyVariable + ": " + e.getMessage(), e);
     }
   }
 
-  private static String content(Map<String, String> environment, String variable)
+  private static String readFile(Map<String, String> environment, String variable)
       throws IOException {
     String file = environment.getOrDefault(variable, "");
     if (file.isBlank()) {

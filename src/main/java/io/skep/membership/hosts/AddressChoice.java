@@ -12,58 +12,63 @@ import java.util.Optional;
  * because hosts of different providers often have addresses from the same private range.
  *
  * @param subnet the subnet that the user has named; empty for none
- * @param ofManager the address of a manager of the swarm to join; empty for a new swarm
+ * @param managerAddress the address of a manager of the swarm to join; empty for a new swarm
  */
-public record AddressChoice(List<HostFacts> hosts, String subnet, Optional<IpAddress> ofManager) {
+public record AddressChoice(
+    List<HostFacts> hosts, String subnet, Optional<IpAddress> managerAddress) {
   /** Addresses that share this many leading bits are assumed to be in the same network. */
   private static final int SAME_NETWORK_BITS = 16;
 
   /** Returns the private addresses of a host that another host should try to reach. */
-  public List<IpAddress> toProbe(HostFacts host) {
-    boolean hasChoice =
+  public List<IpAddress> addressesToProbe(HostFacts host) {
+    boolean needsProbe =
         subnet.isEmpty()
-            && ofManager.map(IpAddress::isPrivate).orElse(hosts.size() > 1)
-            && hosts.stream().anyMatch(each -> usual(each).filter(IpAddress::isPrivate).isEmpty());
-    return hasChoice ? host.addresses().stream().filter(IpAddress::isPrivate).toList() : List.of();
+            && managerAddress.map(IpAddress::isPrivate).orElse(hosts.size() > 1)
+            && hosts.stream()
+                .anyMatch(each -> defaultAddress(each).filter(IpAddress::isPrivate).isEmpty());
+    return needsProbe ? host.addresses().stream().filter(IpAddress::isPrivate).toList() : List.of();
   }
 
   /** Returns the address that a host should advertise; empty if it has no suitable one. */
-  public Optional<IpAddress> of(HostFacts host) {
+  public Optional<IpAddress> addressOf(HostFacts host) {
     if (!subnet.isEmpty()) {
       return host.addresses().stream().filter(address -> address.isIn(subnet)).findFirst();
     }
-    if (ofManager.isPresent()) {
-      IpAddress manager = ofManager.get();
-      return nearest(host.addresses(), manager)
+    if (managerAddress.isPresent()) {
+      IpAddress manager = managerAddress.get();
+      return longestPrefixMatch(host.addresses(), manager)
           .filter(address -> address.commonBits(manager) >= SAME_NETWORK_BITS)
-          .or(() -> nearest(reached(host), manager).filter(_ -> manager.isPrivate()))
-          .or(() -> usual(host).filter(address -> address.isIpv6() == manager.isIpv6()))
-          .or(() -> nearest(host.addresses(), manager));
+          .or(
+              () ->
+                  longestPrefixMatch(reachedAddresses(host), manager)
+                      .filter(_ -> manager.isPrivate()))
+          .or(() -> defaultAddress(host).filter(address -> address.isIpv6() == manager.isIpv6()))
+          .or(() -> longestPrefixMatch(host.addresses(), manager));
     }
-    return hosts.stream().noneMatch(each -> reached(each).isEmpty())
-        ? nearest(reached(host), reached(hosts.getFirst()).getFirst())
-        : usual(host);
+    return hosts.stream().noneMatch(each -> reachedAddresses(each).isEmpty())
+        ? longestPrefixMatch(reachedAddresses(host), reachedAddresses(hosts.getFirst()).getFirst())
+        : defaultAddress(host);
   }
 
-  private static List<IpAddress> reached(HostFacts host) {
+  private static List<IpAddress> reachedAddresses(HostFacts host) {
     return host.all(HostFacts.REACHED_AT).stream().map(IpAddress::new).toList();
   }
 
   /** Prefers IPv4, because an SSH connection over IPv6 does not show that other hosts have IPv6. */
-  private static Optional<IpAddress> usual(HostFacts host) {
-    Optional<IpAddress> ofSsh = IpAddress.parse(host.get(HostFacts.SSH_ADDRESS));
-    return ofSsh
+  private static Optional<IpAddress> defaultAddress(HostFacts host) {
+    Optional<IpAddress> sshAddress = IpAddress.parse(host.get(HostFacts.SSH_ADDRESS));
+    return sshAddress
         .filter(address -> !address.isIpv6())
         .or(
             () ->
                 host.addresses().stream()
                     .filter(address -> !address.isIpv6())
                     .min(Comparator.comparing(IpAddress::isPrivate)))
-        .or(() -> ofSsh)
+        .or(() -> sshAddress)
         .or(() -> host.addresses().stream().findFirst());
   }
 
-  private static Optional<IpAddress> nearest(List<IpAddress> addresses, IpAddress to) {
+  private static Optional<IpAddress> longestPrefixMatch(List<IpAddress> addresses, IpAddress to) {
     return addresses.stream()
         .filter(address -> address.isIpv6() == to.isIpv6())
         .max(Comparator.comparingInt(address -> address.commonBits(to)));

@@ -21,12 +21,12 @@ final class HostChecks {
   private HostChecks() {}
 
   /** Returns a message for each unmet requirement. Skep's HTTP proxy needs ports 80 and 443. */
-  static List<String> of(HostFacts host, boolean getsProxy) {
-    List<String> faults = new ArrayList<>();
+  static List<String> problems(HostFacts host, boolean runsProxy) {
+    List<String> problems = new ArrayList<>();
     BiConsumer<Boolean, String> require =
-        (isMet, fault) -> {
+        (isMet, problem) -> {
           if (!isMet) {
-            faults.add(fault);
+            problems.add(problem);
           }
         };
     require.accept(
@@ -59,10 +59,10 @@ final class HostChecks {
     require.accept(
         !host.has("other-skep"),
         "%s is not from the Debian package; remove it first".formatted(host.get("other-skep")));
-    Stream.concat(SWARM_PORTS.stream(), getsProxy ? WEB_PORTS.stream() : Stream.empty())
+    Stream.concat(SWARM_PORTS.stream(), runsProxy ? WEB_PORTS.stream() : Stream.empty())
         .filter(host.all("listens")::contains)
-        .forEach(port -> faults.add("another program listens on port " + port));
-    return faults;
+        .forEach(port -> problems.add("another program listens on port " + port));
+    return problems;
   }
 
   private static boolean isAtLeast(String version, int major, int minor) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** An IPv4 or IPv6 address of a host. */
 public record IpAddress(String text) {
   /** RFC 1918, the shared space of RFC 6598 that VPNs use, and unique local IPv6 addresses. */
-  private static final List<String> PRIVATE =
+  private static final List<String> PRIVATE_RANGES =
       List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7");
 
   /** Parses an IP literal; empty for other text and for loopback, link-local or wildcard ones. */
@@ -44,7 +44,7 @@ public record IpAddress(String text) {
   }
 
   public boolean isPrivate() {
-    return PRIVATE.stream().anyMatch(this::isIn);
+    return PRIVATE_RANGES.stream().anyMatch(this::isIn);
   }
 
   /** Whether this address is in a subnet, which must be valid. */

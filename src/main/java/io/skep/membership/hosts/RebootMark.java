@@ -11,10 +11,10 @@ import java.util.Optional;
  * The label on a node that {@code skep reboot} has not finished with. Because the swarm stores it,
  * an interrupted run can be resumed from any client, and reboots no host twice.
  *
- * @param boot the host's boot ID when the run began
+ * @param bootId the host's boot ID when the run began
  * @param availability the availability to restore after the node's drain
  */
-public record RebootMark(Instant began, String boot, String availability) {
+public record RebootMark(Instant began, String bootId, String availability) {
   public static final String LABEL = Maintenance.REBOOT_LABEL;
 
   /** A command after this time starts a new run, and reboots every host that it names. */
@@ -36,7 +36,7 @@ public record RebootMark(Instant began, String boot, String availability) {
    * Returns the availability to restore after a reboot. The stored value applies only while the
    * node is drained for maintenance, because otherwise an operator may have changed it since.
    */
-  public static String ownAvailability(ListedNode node) {
+  public static String originalAvailability(ListedNode node) {
     return of(node)
         .filter(_ -> node.isUnderMaintenance() && node.availability().equals("drain"))
         .map(RebootMark::availability)
@@ -50,6 +50,6 @@ public record RebootMark(Instant began, String boot, String availability) {
 
   /** Returns the value of the label. */
   public String text() {
-    return began.truncatedTo(ChronoUnit.SECONDS) + " " + boot + " " + availability;
+    return began.truncatedTo(ChronoUnit.SECONDS) + " " + bootId + " " + availability;
   }
 }

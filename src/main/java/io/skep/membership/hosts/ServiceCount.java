@@ -7,10 +7,10 @@ import java.util.List;
 /**
  * The running and desired task counts of a service, compared before and after a node's downtime.
  *
- * @param restarts whether the service's restart condition is {@code any}
+ * @param alwaysRestarts whether the service's restart condition is {@code any}
  */
 public record ServiceCount(
-    String name, long running, long desired, boolean restarts, boolean isUpdating) {
+    String name, long running, long desired, boolean alwaysRestarts, boolean isUpdating) {
   /** Parses the response to {@code GET /services?status=true}; skips jobs and stopped services. */
   public static List<ServiceCount> of(JsonNode services) {
     return services
@@ -38,7 +38,7 @@ public record ServiceCount(
    * Whether the service runs as many tasks as before a node's downtime, or all that it desires now.
    * A service that was short of tasks before need not gain any.
    */
-  public boolean isBack(ServiceCount before) {
+  public boolean hasRecovered(ServiceCount before) {
     return running >= Math.min(desired, before.running);
   }
 
@@ -46,7 +46,9 @@ public record ServiceCount(
    * Returns the baseline for a resumed run, whose earlier count is unknown: all desired tasks, or
    * the current count if tasks may have ended without being restarted.
    */
-  public ServiceCount asIfComplete() {
-    return restarts ? new ServiceCount(name, Long.MAX_VALUE, desired, true, isUpdating) : this;
+  public ServiceCount assumedBaseline() {
+    return alwaysRestarts
+        ? new ServiceCount(name, Long.MAX_VALUE, desired, true, isUpdating)
+        : this;
   }
 }

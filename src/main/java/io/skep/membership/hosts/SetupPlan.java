@@ -32,7 +32,7 @@ public record SetupPlan(
 
   public static final int MAX_HOSTS = 100;
   public static final int MAX_MANAGERS = 7;
-  private static final int USUAL_MANAGERS = 3;
+  private static final int DEFAULT_MANAGERS = 3;
   private static final long MAX_CLOCK_DIFFERENCE_SECONDS = 30;
 
   /** How a host gets into the swarm. */
@@ -54,7 +54,7 @@ public record SetupPlan(
     /**
      * Whether {@code skep setup} created this swarm. Other swarms keep their roles and defaults.
      */
-    public boolean isOwn() {
+    public boolean isCreatedBySetup() {
       return labels.containsKey(LABEL);
     }
 
@@ -81,7 +81,7 @@ public record SetupPlan(
   public record Request(
       List<HostFacts> hosts, int managers, String subnet, List<String> lost, boolean wantsProxy) {
     /** Returns the hosts that are not nodes of the swarm yet. */
-    public List<HostFacts> newcomers(@Nullable Swarm swarm) {
+    public List<HostFacts> newHosts(@Nullable Swarm swarm) {
       return hosts.stream()
           .filter(host -> swarm == null || swarm.node(host.get(HostFacts.NODE)).isEmpty())
           .toList();
@@ -89,7 +89,7 @@ public record SetupPlan(
 
     public AddressChoice addresses(@Nullable Swarm swarm) {
       return new AddressChoice(
-          newcomers(swarm), subnet, Optional.ofNullable(swarm).flatMap(Swarm::managerAddress));
+          newHosts(swarm), subnet, Optional.ofNullable(swarm).flatMap(Swarm::managerAddress));
     }
   }
 
@@ -112,19 +112,19 @@ public record SetupPlan(
   public static SetupPlan of(Request request, @Nullable Swarm swarm) {
     List<String> notes = new ArrayList<>();
     List<String> refusals = new ArrayList<>(conflicts(request.hosts()));
-    List<ListedNode> staying = new ArrayList<>(swarm == null ? List.of() : swarm.nodes());
+    List<ListedNode> remaining = new ArrayList<>(swarm == null ? List.of() : swarm.nodes());
     List<ListedNode> removals = new ArrayList<>();
     for (String name : request.lost()) {
-      List<ListedNode> called =
-          staying.stream().filter(it -> it.name().equals(name) || it.id().equals(name)).toList();
-      if (called.isEmpty()) {
+      List<ListedNode> matching =
+          remaining.stream().filter(it -> it.name().equals(name) || it.id().equals(name)).toList();
+      if (matching.isEmpty()) {
         notes.add("The swarm has no node " + PlainText.quoted(name) + " to remove.");
-      } else if (called.stream().noneMatch(ListedNode::isDown)) {
+      } else if (matching.stream().noneMatch(ListedNode::isDown)) {
         refusals.add(
             "--remove: " + name + " (expected: a node that is down; see skep drain for others)");
       }
-      called.stream().filter(ListedNode::isDown).forEach(removals::add);
-      staying.removeAll(removals);
+      matching.stream().filter(ListedNode::isDown).forEach(removals::add);
+      remaining.removeAll(removals);
     }
     List<Step> members = new ArrayList<>();
     List<Step> joins = new ArrayList<>();
@@ -135,14 +135,14 @@ public record SetupPlan(
         members.add(new Step(host, node.address(), Entry.IS_MEMBER));
         continue;
       }
-      String address = addresses.of(host).map(IpAddress::text).orElse("");
-      obstacles(host, address, request, staying)
-          .forEach(fault -> refusals.add(host.login() + ": " + fault));
+      String address = addresses.addressOf(host).map(IpAddress::text).orElse("");
+      joinProblems(host, address, request, remaining)
+          .forEach(problem -> refusals.add(host.login() + ": " + problem));
       // A reinstalled host replaces the down node that has the same address.
-      staying.stream()
+      remaining.stream()
           .filter(it -> it.isDown() && it.address().equals(address))
           .forEach(removals::add);
-      staying.removeAll(removals);
+      remaining.removeAll(removals);
       joins.add(new Step(host, address, Entry.JOINS_AS_WORKER));
     }
     // A slot's data policy says whether it may start empty elsewhere: freely, never, or later.
@@ -152,12 +152,12 @@ public record SetupPlan(
           .filter(it -> it.node().equals(node.id()) && !it.policy().equals("freely"))
           .forEach(
               it -> {
-                String fact = "%s has its data on %s, and ".formatted(it.slot(), node.name());
+                String prefix = "%s has its data on %s, and ".formatted(it.slot(), node.name());
                 if (it.policy().equals("never")) {
-                  notes.add(fact + "keeps waiting until you restore them.");
+                  notes.add(prefix + "keeps waiting until you restore them.");
                 } else {
                   refusals.add(
-                      fact
+                      prefix
                           + "would start empty; first restore them, or run skep data policy never");
                 }
               });
@@ -168,15 +168,15 @@ public record SetupPlan(
           "two hosts have the same address; choose a network that they share with --subnet");
     }
 
-    int missing = missingManagers(request, swarm, staying, joins.size(), refusals);
+    int missing = missingManagers(request, swarm, remaining, joins.size(), refusals);
     for (int i = 0; i < joins.size() && missing > 0; i++, missing--) {
       Step step = joins.get(i);
       Entry entry = swarm == null && i == 0 ? Entry.CREATES : Entry.JOINS_AS_MANAGER;
       joins.set(i, new Step(step.host(), step.address(), entry));
     }
     List<ListedNode> promotions =
-        staying.stream().filter(node -> !node.isManager() && node.isUp()).limit(missing).toList();
-    staying.stream()
+        remaining.stream().filter(node -> !node.isManager() && node.isUp()).limit(missing).toList();
+    remaining.stream()
         .filter(node -> node.isManager() && node.isDown())
         .forEach(
             node ->
@@ -213,27 +213,33 @@ public record SetupPlan(
   private static int missingManagers(
       Request request,
       @Nullable Swarm swarm,
-      List<ListedNode> staying,
+      List<ListedNode> remaining,
       int joins,
       List<String> refusals) {
-    int present = (int) staying.stream().filter(ListedNode::isManager).count();
+    int current = (int) remaining.stream().filter(ListedNode::isManager).count();
     int possible =
-        present + joins + (int) staying.stream().filter(it -> !it.isManager() && it.isUp()).count();
-    int usual =
-        swarm == null || swarm.isOwn() ? (possible >= USUAL_MANAGERS ? USUAL_MANAGERS : 1) : 0;
-    int former =
+        current
+            + joins
+            + (int) remaining.stream().filter(it -> !it.isManager() && it.isUp()).count();
+    int byDefault =
+        swarm == null || swarm.isCreatedBySetup()
+            ? (possible >= DEFAULT_MANAGERS ? DEFAULT_MANAGERS : 1)
+            : 0;
+    int previous =
         swarm == null ? 0 : (int) swarm.nodes().stream().filter(ListedNode::isManager).count();
-    int wanted =
-        request.managers() > 0 ? request.managers() : Math.max(usual, Math.min(former, possible));
-    if (wanted > possible || wanted < present) {
+    int desired =
+        request.managers() > 0
+            ? request.managers()
+            : Math.max(byDefault, Math.min(previous, possible));
+    if (desired > possible || desired < current) {
       refusals.add(
           "--managers: %d (expected: %d to %d; docker node demote makes fewer)"
-              .formatted(wanted, Math.max(1, present), possible));
+              .formatted(desired, Math.max(1, current), possible));
     }
-    return Math.max(0, wanted - present);
+    return Math.max(0, desired - current);
   }
 
-  private static List<String> obstacles(
+  private static List<String> joinProblems(
       HostFacts host, String address, Request request, List<ListedNode> nodes) {
     if (host.has("has-swarm-data") || host.has(HostFacts.NODE)) {
       return List.of(
@@ -246,9 +252,9 @@ public record SetupPlan(
                     + " answer; name its context or a manager of its swarm, or leave this host out";
           });
     }
-    List<String> faults = new ArrayList<>(HostChecks.of(host, request.wantsProxy()));
+    List<String> problems = new ArrayList<>(HostChecks.problems(host, request.wantsProxy()));
     if (address.isEmpty()) {
-      faults.add(
+      problems.add(
           "addresses: %s (expected: one %s)"
               .formatted(
                   host.addresses(),
@@ -261,35 +267,35 @@ public record SetupPlan(
         .filter(node -> node.name().equals(host.hostname()) || node.address().equals(address))
         .forEach(
             node ->
-                faults.add(
+                problems.add(
                     "the node %s at %s has its name or its address, and is not down"
                         .formatted(node.name(), node.address())));
-    return faults;
+    return problems;
   }
 
   /** Returns the conflicts between hosts: duplicates, equal host names and clock skew. */
   private static List<String> conflicts(List<HostFacts> hosts) {
-    List<String> faults = new ArrayList<>();
+    List<String> problems = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {
       HostFacts host = hosts.get(i);
       for (HostFacts other : hosts.subList(0, i)) {
         String both = other.login() + " and " + host.login();
-        long apart =
+        long skewSeconds =
             Math.abs(host.number(HostFacts.CLOCK_OFFSET) - other.number(HostFacts.CLOCK_OFFSET));
         if (host.get("boot").equals(other.get("boot"))) {
-          faults.add(both + " are the same host");
+          problems.add(both + " are the same host");
         } else if (host.hostname().equals(other.hostname())
             && !(host.has(HostFacts.NODE) && other.has(HostFacts.NODE))) {
-          faults.add(
+          problems.add(
               "%s are both called %s; rename one with hostnamectl set-hostname"
                   .formatted(both, host.hostname()));
-        } else if (apart > MAX_CLOCK_DIFFERENCE_SECONDS && other.equals(hosts.getFirst())) {
-          faults.add(
+        } else if (skewSeconds > MAX_CLOCK_DIFFERENCE_SECONDS && other.equals(hosts.getFirst())) {
+          problems.add(
               "the clocks of %s are %d s apart (expected: <= %d; install systemd-timesyncd)"
-                  .formatted(both, apart, MAX_CLOCK_DIFFERENCE_SECONDS));
+                  .formatted(both, skewSeconds, MAX_CLOCK_DIFFERENCE_SECONDS));
         }
       }
     }
-    return faults;
+    return problems;
   }
 }

@@ -42,7 +42,7 @@ public final class ComposeFile implements ComposeService.Declarations {
         .services()
         .forEach(
             (name, service) -> {
-              if (isOwn(service.path("Spec"))) {
+              if (belongsToStack(service.path("Spec"))) {
                 ComposeService translated = new ComposeService(service.path("Spec"), this);
                 String key =
                     name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
@@ -62,11 +62,11 @@ public final class ComposeFile implements ComposeService.Declarations {
                   // they must be read in Docker's stack format.
                   document.put("x-skep-format", "stack");
                 }
-                if (translated.needsNewFormat()) {
+                if (translated.needsFormat313()) {
                   document.put("version", "3.13"); // Only if needed: older clients reject 3.13.
                 }
                 translated
-                    .lost()
+                    .lostFields()
                     .forEach(
                         field ->
                             notes.add("service " + name + ": a Compose file cannot have " + field));
@@ -84,7 +84,7 @@ public final class ComposeFile implements ComposeService.Declarations {
   }
 
   public JsonNode json() {
-    return escaped(document.deepCopy());
+    return escapeDollars(document.deepCopy());
   }
 
   public String yaml() throws JsonProcessingException {
@@ -97,18 +97,18 @@ public final class ComposeFile implements ComposeService.Declarations {
   }
 
   /** Doubles dollar signs in place, so that Docker's client does not expand them as variables. */
-  private static JsonNode escaped(JsonNode value) {
+  private static JsonNode escapeDollars(JsonNode value) {
     if (value instanceof ObjectNode object) {
-      object.properties().forEach(each -> each.setValue(escaped(each.getValue())));
+      object.properties().forEach(each -> each.setValue(escapeDollars(each.getValue())));
     } else if (value instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
-        array.set(i, escaped(array.path(i)));
+        array.set(i, escapeDollars(array.path(i)));
       }
     }
     return value.isTextual() ? TextNode.valueOf(value.asText().replace("$", "$$")) : value;
   }
 
-  private boolean isOwn(JsonNode spec) {
+  private boolean belongsToStack(JsonNode spec) {
     return stack.isEmpty() || spec.path("Labels").path(StackSpec.NAMESPACE).asText().equals(stack);
   }
 
@@ -121,7 +121,7 @@ public final class ComposeFile implements ComposeService.Declarations {
     return name.replaceAll("[^a-zA-Z0-9._-]", "_");
   }
 
-  private String external(String kind, String name) {
+  private String declareExternal(String kind, String name) {
     declare(kind, name).put("external", true);
     notes.add(kind + " " + name + " must exist before the file is deployed");
     return key(name);
@@ -131,8 +131,10 @@ public final class ComposeFile implements ComposeService.Declarations {
   public String network(JsonNode attachment) {
     String name = swarm.networkName(attachment);
     JsonNode network = swarm.networks().get(name);
-    if (network == null || !isOwn(network) || !network.path("Driver").asText().equals("overlay")) {
-      return external("network", name);
+    if (network == null
+        || !belongsToStack(network)
+        || !network.path("Driver").asText().equals("overlay")) {
+      return declareExternal("network", name);
     }
     ComposeNetwork.translate(network, declare("network", name))
         .forEach(field -> notes.add("network " + name + ": a Compose file cannot have " + field));
@@ -170,8 +172,8 @@ public final class ComposeFile implements ComposeService.Declarations {
 
   private String declareClusterVolume(String name) {
     JsonNode volume = swarm.volumes().get(name);
-    if (volume == null || !isOwn(volume)) {
-      return external("volume", name);
+    if (volume == null || !belongsToStack(volume)) {
+      return declareExternal("volume", name);
     }
     ComposeVolume.translate(volume, declare("volume", name), this::secret);
     notes.add("volume " + name + " is created by skep deploy, but not by docker stack deploy");
@@ -180,7 +182,7 @@ public final class ComposeFile implements ComposeService.Declarations {
 
   @Override
   public String secret(String name) {
-    return external("secret", name);
+    return declareExternal("secret", name);
   }
 
   @Override
@@ -191,16 +193,16 @@ public final class ComposeFile implements ComposeService.Declarations {
           "warning: the content of config "
               + name
               + " is lost, as it was removed; create it again");
-      return external("config", name);
+      return declareExternal("config", name);
     }
     if (file == null || config == null) {
-      return external("config", name);
+      return declareExternal("config", name);
     }
-    String beside = file + "." + key(name);
-    configs.put(beside, Base64.getDecoder().decode(config.at("/Spec/Data").asText()));
+    String configFile = file + "." + key(name);
+    configs.put(configFile, Base64.getDecoder().decode(config.at("/Spec/Data").asText()));
     ComposeService.move(
         config.path("Spec").deepCopy(),
-        declare("config", name).put("file", "./" + beside),
+        declare("config", name).put("file", "./" + configFile),
         "Labels=labels",
         "Templating/Name=template_driver");
     return key(name);

@@ -13,10 +13,10 @@ final class ComposeNetwork {
    * Matches subnets that the swarm allocated from its default pool. These are left out of the file,
    * because the target swarm may have allocated them to other networks.
    */
-  private static final Pattern OF_DEFAULT_POOL = Pattern.compile("10\\.0\\.\\d+\\.0/24");
+  private static final Pattern DEFAULT_POOL_SUBNET = Pattern.compile("10\\.0\\.\\d+\\.0/24");
 
   /** An IPAM option that managers set automatically, so it is not reported as lost. */
-  private static final String SERIAL = "com.docker.network.ipam.serial";
+  private static final String IPAM_SERIAL_OPTION = "com.docker.network.ipam.serial";
 
   private ComposeNetwork() {}
 
@@ -45,16 +45,16 @@ final class ComposeNetwork {
     ipam.path("Options")
         .forEachEntry(
             (key, value) -> {
-              if (!key.equals(SERIAL)) {
+              if (!key.equals(IPAM_SERIAL_OPTION)) {
                 lost.add("IPAM/Options " + key + "=" + value.asText());
               }
             });
     for (JsonNode pool : ipam.path("Config")) {
       String subnet = pool.path("Subnet").asText("");
       if (!subnet.isEmpty()) {
-        List<String> chosen = chosen(pool, subnet);
-        lost.addAll(chosen);
-        if (!chosen.isEmpty() || !OF_DEFAULT_POOL.matcher(subnet).matches()) {
+        List<String> custom = customSettings(pool, subnet);
+        lost.addAll(custom);
+        if (!custom.isEmpty() || !DEFAULT_POOL_SUBNET.matcher(subnet).matches()) {
           to.withArray("/ipam/config").addObject().put("subnet", subnet);
         }
       }
@@ -63,7 +63,7 @@ final class ComposeNetwork {
   }
 
   /** Returns the settings of an IPAM pool that differ from the defaults for its subnet. */
-  private static List<String> chosen(JsonNode pool, String subnet) {
+  private static List<String> customSettings(JsonNode pool, String subnet) {
     List<String> settings = new ArrayList<>();
     String gateway = pool.path("Gateway").asText("").replaceFirst("/.*", "");
     if (!gateway.isEmpty()

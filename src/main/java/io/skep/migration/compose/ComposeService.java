@@ -27,11 +27,11 @@ final class ComposeService {
   private static final String CONTAINER = TASK + "/ContainerSpec";
 
   /** Paths of fields that Docker or its client sets on deployment, so they are not lost. */
-  private static final Pattern IMPLIED =
+  private static final Pattern IMPLIED_FIELDS =
       Pattern.compile(
           "/Name|/TaskTemplate/(ForceUpdate|Runtime|Placement/Platforms.*)|.*/(Secret|Config)ID");
 
-  private final ObjectNode rest;
+  private final ObjectNode remaining;
   private final ObjectNode service = JsonNodeFactory.instance.objectNode();
 
   /** Declares the objects that a service uses, and returns their keys in the file. */
@@ -49,13 +49,17 @@ final class ComposeService {
     String config(String name);
   }
 
-  ComposeService(JsonNode spec, Declarations declared) {
-    this.rest = spec.deepCopy();
-    container(rest.at(CONTAINER));
-    references(rest.at(CONTAINER), declared);
-    deploy(service.withObjectProperty("deploy"));
-    move(rest.at(TASK + "/LogDriver"), service, "Name=logging/driver", "Options=logging/options");
-    for (JsonNode port : rest.at("/EndpointSpec/Ports")) {
+  ComposeService(JsonNode spec, Declarations declarations) {
+    this.remaining = spec.deepCopy();
+    translateContainer(remaining.at(CONTAINER));
+    translateReferences(remaining.at(CONTAINER), declarations);
+    translateDeploy(service.withObjectProperty("deploy"));
+    move(
+        remaining.at(TASK + "/LogDriver"),
+        service,
+        "Name=logging/driver",
+        "Options=logging/options");
+    for (JsonNode port : remaining.at("/EndpointSpec/Ports")) {
       move(
           port,
           service.withArrayProperty("ports").addObject(),
@@ -71,31 +75,31 @@ final class ComposeService {
   }
 
   /** Whether the service uses fields that need Compose format 3.13 instead of 3.9. */
-  boolean needsNewFormat() {
+  boolean needsFormat313() {
     return service.path("healthcheck").has("start_interval")
         || service.path("networks").valueStream().anyMatch(each -> each.has("driver_opts"));
   }
 
   /** The paths of the fields that were not translated. */
-  List<String> lost() {
-    return lost("", rest).toList();
+  List<String> lostFields() {
+    return lostFields("", remaining).toList();
   }
 
-  private static Stream<String> lost(String path, JsonNode value) {
+  private static Stream<String> lostFields(String path, JsonNode value) {
     if (value.isContainerNode()) {
       return value.isArray()
-          ? value.valueStream().flatMap(each -> lost(path, each)).distinct()
+          ? value.valueStream().flatMap(each -> lostFields(path, each)).distinct()
           : value
               .propertyStream()
-              .flatMap(each -> lost(path + "/" + each.getKey(), each.getValue()));
+              .flatMap(each -> lostFields(path + "/" + each.getKey(), each.getValue()));
     }
     return Set.of("", "null", "false", "0", "default").contains(value.asText())
-            || IMPLIED.matcher(path).matches()
+            || IMPLIED_FIELDS.matcher(path).matches()
         ? Stream.empty()
         : Stream.of(path.substring(1));
   }
 
-  private void container(JsonNode from) {
+  private void translateContainer(JsonNode from) {
     if (from.at("/Healthcheck/StartInterval").asLong() == 0) {
       take(from, "Healthcheck/StartInterval"); // 0 is the default, and needs no format 3.13.
     }
@@ -133,10 +137,11 @@ final class ComposeService {
         "Healthcheck/StartPeriod=healthcheck/start_period",
         "Healthcheck/StartInterval=healthcheck/start_interval");
     for (JsonNode line : take(from, "Hosts")) {
-      String[] words = line.asText().split("\\s+");
-      Stream.of(words)
+      String[] hostsEntry = line.asText().split("\\s+");
+      Stream.of(hostsEntry)
           .skip(1)
-          .forEach(name -> service.withArrayProperty("extra_hosts").add(name + ":" + words[0]));
+          .forEach(
+              name -> service.withArrayProperty("extra_hosts").add(name + ":" + hostsEntry[0]));
     }
     for (JsonNode limit : take(from, "Ulimits")) {
       move(
@@ -147,11 +152,11 @@ final class ComposeService {
     }
   }
 
-  private void references(JsonNode container, Declarations declared) {
-    for (JsonNode attachment : SwarmObjects.attachments(rest)) {
+  private void translateReferences(JsonNode container, Declarations declarations) {
+    for (JsonNode attachment : SwarmObjects.attachments(remaining)) {
       move(
           attachment,
-          service.withObjectProperty("networks").putObject(declared.network(attachment)),
+          service.withObjectProperty("networks").putObject(declarations.network(attachment)),
           "Aliases=aliases",
           "DriverOpts=driver_opts");
       take(attachment, "Target");
@@ -159,9 +164,10 @@ final class ComposeService {
     for (JsonNode mount : container.path("Mounts")) {
       ObjectNode to = service.withArrayProperty("volumes").addObject();
       if (mount.path("Type").asText().equals("volume") && mount.has("Source")) {
-        ((ObjectNode) mount).put("Source", declared.volume(mount));
+        ((ObjectNode) mount).put("Source", declarations.volume(mount));
       } else if (mount.path("Type").asText().equals(ClusterMount.TYPE)) {
-        ((ObjectNode) mount).put("Source", declared.clusterVolume(mount.path("Source").asText()));
+        ((ObjectNode) mount)
+            .put("Source", declarations.clusterVolume(mount.path("Source").asText()));
       }
       move(
           mount,
@@ -177,15 +183,21 @@ final class ComposeService {
     }
     container
         .path("Secrets")
-        .forEach(each -> file(each, "secrets", declared.secret(take(each, "SecretName").asText())));
+        .forEach(
+            each ->
+                addFileReference(
+                    each, "secrets", declarations.secret(take(each, "SecretName").asText())));
     container
         .path("Configs")
         .valueStream()
         .filter(each -> each.has("File"))
-        .forEach(each -> file(each, "configs", declared.config(take(each, "ConfigName").asText())));
+        .forEach(
+            each ->
+                addFileReference(
+                    each, "configs", declarations.config(take(each, "ConfigName").asText())));
   }
 
-  private void file(JsonNode reference, String kind, String source) {
+  private void addFileReference(JsonNode reference, String kind, String source) {
     move(
         reference.path("File"),
         service.withArrayProperty(kind).addObject().put("source", source),
@@ -195,24 +207,25 @@ final class ComposeService {
         "Mode=mode");
   }
 
-  private void deploy(ObjectNode to) {
-    rest.path("Mode")
+  private void translateDeploy(ObjectNode to) {
+    remaining
+        .path("Mode")
         .forEachEntry(
             (mode, options) ->
                 to.put("mode", mode.replace("Job", "-job").toLowerCase(Locale.ROOT)));
-    JsonNode job = rest.at("/Mode/ReplicatedJob");
+    JsonNode job = remaining.at("/Mode/ReplicatedJob");
     if (job.path("MaxConcurrent").equals(job.path("TotalCompletions"))) {
       take(job, "MaxConcurrent");
     }
     move(
-        rest,
+        remaining,
         to,
         "Mode/Replicated/Replicas=replicas",
         "Mode/ReplicatedJob/TotalCompletions=replicas",
         "Labels=labels",
         "EndpointSpec/Mode=endpoint_mode");
     for (String kind : List.of("Update", "Rollback")) {
-      JsonNode from = rest.path(kind + "Config");
+      JsonNode from = remaining.path(kind + "Config");
       if (!from.isEmpty()) {
         ObjectNode config = to.putObject(kind.toLowerCase(Locale.ROOT) + "_config");
         move(
@@ -225,7 +238,7 @@ final class ComposeService {
         move(from, config, ComposeService::duration, "Delay=delay", "Monitor=monitor");
       }
     }
-    JsonNode restart = rest.at(TASK + "/RestartPolicy");
+    JsonNode restart = remaining.at(TASK + "/RestartPolicy");
     move(
         restart,
         to,
@@ -237,7 +250,7 @@ final class ComposeService {
         ComposeService::duration,
         "Delay=restart_policy/delay",
         "Window=restart_policy/window");
-    JsonNode placement = rest.at(TASK + "/Placement");
+    JsonNode placement = remaining.at(TASK + "/Placement");
     move(
         placement,
         to,
@@ -251,10 +264,10 @@ final class ComposeService {
                     each,
                     to.withArray("/placement/preferences").addObject(),
                     "Spread/SpreadDescriptor=spread"));
-    resources(rest.at(TASK + "/Resources"), to);
+    translateResources(remaining.at(TASK + "/Resources"), to);
   }
 
-  private static void resources(JsonNode from, ObjectNode to) {
+  private static void translateResources(JsonNode from, ObjectNode to) {
     move(
         from,
         to,
@@ -301,22 +314,23 @@ final class ComposeService {
             List.of(
                 StackSpec.NAMESPACE,
                 StackSpec.IMAGE,
-                NetworkSpec.VXLANS,
+                NetworkSpec.VXLANS_OPTION,
                 DataHosts.LABEL,
                 StartAfter.LABEL));
       }
       if (value.isContainerNode() ? !value.isEmpty() : !value.asText("").isEmpty()) {
-        JsonPointer place = JsonPointer.compile("/" + paths[1]);
-        to.withObject(place.head()).set(place.last().getMatchingProperty(), convert.apply(value));
+        JsonPointer pointer = JsonPointer.compile("/" + paths[1]);
+        to.withObject(pointer.head())
+            .set(pointer.last().getMatchingProperty(), convert.apply(value));
       }
     }
   }
 
   private static JsonNode take(JsonNode from, String path) {
-    JsonPointer place = JsonPointer.compile("/" + path);
-    JsonNode value = from.at(place);
-    if (from.at(place.head()) instanceof ObjectNode parent) {
-      parent.remove(place.last().getMatchingProperty());
+    JsonPointer pointer = JsonPointer.compile("/" + path);
+    JsonNode value = from.at(pointer);
+    if (from.at(pointer.head()) instanceof ObjectNode parent) {
+      parent.remove(pointer.last().getMatchingProperty());
     }
     return value;
   }

@@ -11,10 +11,10 @@ final class ComposeVolume {
   private ComposeVolume() {}
 
   /** Fills in a volume's declaration; the function declares a secret and returns its key. */
-  static void translate(JsonNode volume, ObjectNode to, UnaryOperator<String> secrets) {
-    JsonNode rest = volume.deepCopy();
-    ComposeService.move(rest, to, "Driver=driver", "Options=driver_opts", "Labels=labels");
-    JsonNode from = rest.at("/ClusterVolume/Spec");
+  static void translate(JsonNode volume, ObjectNode to, UnaryOperator<String> declareSecret) {
+    JsonNode copy = volume.deepCopy();
+    ComposeService.move(copy, to, "Driver=driver", "Options=driver_opts", "Labels=labels");
+    JsonNode from = copy.at("/ClusterVolume/Spec");
     ObjectNode spec = to.putObject("x-cluster-spec");
     spec.putObject("access_mode")
         .putObject(
@@ -31,9 +31,9 @@ final class ComposeVolume {
         "CapacityRange/LimitBytes=capacity_range/limit_bytes",
         "Availability=availability");
     for (String kind : List.of("Requisite", "Preferred")) {
-      for (JsonNode place : from.path("AccessibilityRequirements").path(kind)) {
+      for (JsonNode topology : from.path("AccessibilityRequirements").path(kind)) {
         ComposeService.move(
-            place,
+            topology,
             spec.withArray("/accessibility_requirements/" + kind.toLowerCase(Locale.ROOT))
                 .addObject(),
             "Segments=segments");
@@ -43,7 +43,7 @@ final class ComposeVolume {
       spec.withArrayProperty("secrets")
           .addObject()
           .put("key", each.path("Key").asText())
-          .put("secret", secrets.apply(each.path("Secret").asText()));
+          .put("secret", declareSecret.apply(each.path("Secret").asText()));
     }
   }
 }

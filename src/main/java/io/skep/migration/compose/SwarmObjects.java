@@ -19,8 +19,8 @@ public record SwarmObjects(
     SortedMap<String, JsonNode> volumes) {
   /** Returns a service's network attachments. Old clients put them outside the task template. */
   public static JsonNode attachments(JsonNode spec) {
-    JsonNode usual = spec.at("/TaskTemplate/Networks");
-    return usual.isEmpty() ? spec.path("Networks") : usual;
+    JsonNode inTemplate = spec.at("/TaskTemplate/Networks");
+    return inTemplate.isEmpty() ? spec.path("Networks") : inTemplate;
   }
 
   String networkName(JsonNode attachment) {

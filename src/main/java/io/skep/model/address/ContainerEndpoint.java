@@ -32,12 +32,12 @@ public record ContainerEndpoint(
     this(container, node, name, aliases, address, null);
   }
 
-  public ContainerEndpoint as(ObservedContainer seen) {
+  public ContainerEndpoint withObserved(ObservedContainer seen) {
     return new ContainerEndpoint(container, node, seen.name(), aliases, address, seen);
   }
 
-  public ContainerEndpoint at(String decided) {
-    return new ContainerEndpoint(container, node, name, aliases, decided, observed);
+  public ContainerEndpoint withAddress(String allocated) {
+    return new ContainerEndpoint(container, node, name, aliases, allocated, observed);
   }
 
   /** Whether the container runs, or has not been reported yet and may be about to start. */

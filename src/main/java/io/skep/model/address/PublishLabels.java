@@ -28,9 +28,9 @@ public record PublishLabels(List<PortLimit> limits) {
 
   public static final PublishLabels NONE = new PublishLabels(List.of());
 
-  private static final int LAST_PORT = 65_535;
-  private static final int MOST = 64;
-  private static final Pattern PORTS =
+  private static final int MAX_PORT = 65_535;
+  private static final int MAX_ENTRIES = 64;
+  private static final Pattern PORT_SUFFIX =
       Pattern.compile("\\.([1-9][0-9]{0,4})(?:-([1-9][0-9]{0,4}))?(?:/(tcp|udp|sctp))?");
 
   /**
@@ -57,10 +57,10 @@ public record PublishLabels(List<PortLimit> limits) {
     Immutable.sortedOrEmpty(labels)
         .forEach(
             (key, value) -> {
-              if (isOne(key)) {
+              if (isPublishLabel(key)) {
                 limits.add(
-                    limit(key, parse(value))
-                        .orElse(new PortLimit(key, 0, LAST_PORT, "", PublishScope.NONE)));
+                    parseLimit(key, parseScope(value))
+                        .orElse(new PortLimit(key, 0, MAX_PORT, "", PublishScope.NONE)));
               }
             });
     limits.sort(
@@ -69,33 +69,33 @@ public record PublishLabels(List<PortLimit> limits) {
     return new PublishLabels(limits);
   }
 
-  public static boolean isOne(String key) {
+  public static boolean isPublishLabel(String key) {
     return key.equals(ADDRESS) || key.startsWith(ADDRESS + ".");
   }
 
-  private static Optional<PortLimit> limit(String key, PublishScope scope) {
+  private static Optional<PortLimit> parseLimit(String key, PublishScope scope) {
     if (key.equals(ADDRESS)) {
-      return Optional.of(new PortLimit(key, 0, LAST_PORT, "", scope));
+      return Optional.of(new PortLimit(key, 0, MAX_PORT, "", scope));
     }
-    Matcher ports = PORTS.matcher(key.substring(ADDRESS.length()));
+    Matcher ports = PORT_SUFFIX.matcher(key.substring(ADDRESS.length()));
     if (!ports.matches()) {
       return Optional.empty();
     }
     int first = Integer.parseInt(ports.group(1));
     int last = ports.group(2) == null ? first : Integer.parseInt(ports.group(2));
     String protocol = Objects.requireNonNullElse(ports.group(3), "");
-    return first <= last && last <= LAST_PORT
+    return first <= last && last <= MAX_PORT
         ? Optional.of(new PortLimit(key, first, last, protocol, scope))
         : Optional.empty();
   }
 
-  private static PublishScope parse(String value) {
-    String[] entries = value.split(",", MOST + 1);
+  private static PublishScope parseScope(String value) {
+    String[] entries = value.split(",", MAX_ENTRIES + 1);
     List<String> blocks = new ArrayList<>();
     for (String entry : entries) {
-      PublishScope.block(entry.strip()).ifPresent(blocks::add);
+      PublishScope.parseBlock(entry.strip()).ifPresent(blocks::add);
     }
-    return entries.length > MOST || blocks.size() < entries.length
+    return entries.length > MAX_ENTRIES || blocks.size() < entries.length
         ? PublishScope.NONE
         : new PublishScope(blocks);
   }
@@ -114,7 +114,7 @@ public record PublishLabels(List<PortLimit> limits) {
    * Whether the other labels bind the host-mode ports to the same addresses. If not, the tasks must
    * be replaced, because the engine cannot change a container's port bindings.
    */
-  public boolean bindsLike(PublishLabels other, List<PortConfig> ports) {
+  public boolean hasSameBindings(PublishLabels other, List<PortConfig> ports) {
     return equals(other)
         || ports.stream()
             .filter(port -> PublishMode.HOST.is(port.publishMode()))
@@ -124,10 +124,10 @@ public record PublishLabels(List<PortLimit> limits) {
   /** Validates the spec's publish labels, and returns the first error. */
   public static Optional<SpecFault> check(ServiceSpec spec) {
     Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
-    if (labels.keySet().stream().filter(PublishLabels::isOne).count() > MOST) {
+    if (labels.keySet().stream().filter(PublishLabels::isPublishLabel).count() > MAX_ENTRIES) {
       return Optional.of(
           SpecFault.invalid(
-              "too many labels %s.PORT (expected: at most %d)".formatted(ADDRESS, MOST)));
+              "too many labels %s.PORT (expected: at most %d)".formatted(ADDRESS, MAX_ENTRIES)));
     }
     List<PortConfig> ports =
         Optional.ofNullable(spec.endpointSpec()).map(EndpointSpec::ports).orElse(List.of());
@@ -145,12 +145,12 @@ public record PublishLabels(List<PortLimit> limits) {
   /** Describes what an invalid label should look like; empty if the label is valid. */
   private String expected(PortLimit limit, List<PortConfig> ports) {
     List<String> blocks = limit.scope().blocks();
-    if (limit(limit.key(), limit.scope()).isEmpty()) {
+    if (parseLimit(limit.key(), limit.scope()).isEmpty()) {
       return "a published port or range after the name, as in .8080, .5000-5099 or .53/udp";
     }
     if (blocks.isEmpty()) {
       return "up to %d addresses or subnets with commas between, such as 127.0.0.1,10.1.0.0/16"
-          .formatted(MOST);
+          .formatted(MAX_ENTRIES);
     }
     if (blocks.stream().anyMatch(block -> block.matches("fe[89ab][0-9a-f]:.*"))) {
       return "no link-local IPv6 address";
@@ -158,11 +158,13 @@ public record PublishLabels(List<PortLimit> limits) {
     if (limit.first() > 0 && ports.stream().noneMatch(limit::covers)) {
       return "a port that the service publishes; it is the published port, not the target";
     }
-    boolean loopback =
+    boolean meshOnIpv6Loopback =
         blocks.contains("::1/128")
             && ports.stream()
                 .filter(port -> !PublishMode.HOST.is(port.publishMode()))
                 .anyMatch(port -> scope(port).equals(limit.scope()));
-    return loopback ? "127.0.0.1 in place of ::1, which only ports in host mode can have" : "";
+    return meshOnIpv6Loopback
+        ? "127.0.0.1 in place of ::1, which only ports in host mode can have"
+        : "";
   }
 }

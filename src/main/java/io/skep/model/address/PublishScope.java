@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 
 /** The node addresses on which a port is published, as a list of CIDR blocks. */
 public record PublishScope(List<String> blocks) {
-  public static final String ALL = "0.0.0.0/0";
+  public static final String ALL_IPV4 = "0.0.0.0/0";
 
-  public static final String ALL6 = "::/0";
+  public static final String ALL_IPV6 = "::/0";
 
-  public static final PublishScope ANY = new PublishScope(List.of(ALL, ALL6));
+  public static final PublishScope ANY = new PublishScope(List.of(ALL_IPV4, ALL_IPV6));
 
   public static final PublishScope NONE = new PublishScope(List.of());
 
@@ -35,17 +35,17 @@ public record PublishScope(List<String> blocks) {
   }
 
   /** Normalizes an address or subnet to a CIDR block; empty if the text is neither. */
-  static Optional<String> block(String text) {
+  static Optional<String> parseBlock(String text) {
     var parts = BLOCK.matcher(text);
     if (!parts.matches()) {
       return Optional.empty();
     }
     try {
       InetAddress address = InetAddress.ofLiteral(parts.group(1));
-      int most = address.getAddress().length * Byte.SIZE;
-      int whole = address.isAnyLocalAddress() ? 0 : most;
-      int bits = parts.group(2) == null ? whole : Integer.parseInt(parts.group(2));
-      return bits > most || text.contains(":") != (most > Integer.SIZE)
+      int maxBits = address.getAddress().length * Byte.SIZE;
+      int defaultBits = address.isAnyLocalAddress() ? 0 : maxBits;
+      int bits = parts.group(2) == null ? defaultBits : Integer.parseInt(parts.group(2));
+      return bits > maxBits || text.contains(":") != (maxBits > Integer.SIZE)
           ? Optional.empty()
           : Optional.of(IpBlock.text(IpBlock.first(parts.group(1) + "/" + bits)) + "/" + bits);
     } catch (IllegalArgumentException e) {
@@ -54,17 +54,17 @@ public record PublishScope(List<String> blocks) {
   }
 
   private static boolean isWithin(String block, String other) {
-    return bits(other) < bits(block) && contains(other, IpBlock.first(block));
+    return prefixLength(other) < prefixLength(block) && contains(other, IpBlock.first(block));
   }
 
-  private static int bits(String block) {
+  private static int prefixLength(String block) {
     return Integer.parseInt(block.substring(block.indexOf('/') + 1));
   }
 
   private static boolean contains(String block, byte[] address) {
     byte[] first = IpBlock.first(block);
     return first.length == address.length
-        && Arrays.equals(first, IpBlock.first(IpBlock.text(address) + "/" + bits(block)));
+        && Arrays.equals(first, IpBlock.first(IpBlock.text(address) + "/" + prefixLength(block)));
   }
 
   public boolean contains(InetAddress address) {
@@ -72,9 +72,9 @@ public record PublishScope(List<String> blocks) {
   }
 
   /** Returns the address of a /32 or /128 block; empty for a larger subnet. */
-  public static Optional<String> single(String block) {
+  public static Optional<String> singleAddress(String block) {
     return Optional.of(block.substring(0, block.indexOf('/')))
-        .filter(address -> bits(block) == (address.contains(":") ? 128 : 32));
+        .filter(address -> prefixLength(block) == (address.contains(":") ? 128 : 32));
   }
 
   @Override
@@ -82,7 +82,7 @@ public record PublishScope(List<String> blocks) {
     return blocks.isEmpty()
         ? "no address"
         : blocks.stream()
-            .map(block -> single(block).orElse(block))
+            .map(block -> singleAddress(block).orElse(block))
             .collect(Collectors.joining(", "));
   }
 }

@@ -41,7 +41,7 @@ public record Constraint(String key, boolean equal, String value) {
   }
 
   /** Parses a stored constraint without throwing; an invalid one matches no node. */
-  public static Constraint lenient(String text) {
+  public static Constraint parseLenient(String text) {
     try {
       return parse(text);
     } catch (IllegalArgumentException unreadable) {
@@ -55,17 +55,17 @@ public record Constraint(String key, boolean equal, String value) {
 
   public boolean matches(ConstrainedNode node) {
     if (isKey("node.id")) {
-      return is(node.id());
+      return matchesValue(node.id());
     } else if (isKey("node.hostname")) {
-      return is(node.hostname());
+      return matchesValue(node.hostname());
     } else if (isKey("node.ip")) {
       return matchesAddress(node.address());
     } else if (isKey("node.role")) {
-      return is(node.role());
+      return matchesValue(node.role());
     } else if (isKey("node.platform.os")) {
-      return is(node.os());
+      return matchesValue(node.os());
     } else if (isKey("node.platform.arch")) {
-      return is(node.architecture());
+      return matchesValue(node.architecture());
     }
     return matchesLabel(node);
   }
@@ -75,42 +75,46 @@ public record Constraint(String key, boolean equal, String value) {
   }
 
   private boolean matchesLabel(ConstrainedNode node) {
-    if (isUnder(NODE_LABEL)) {
-      return is(node.labels().getOrDefault(key.substring(NODE_LABEL.length()), ""));
+    if (keyHasPrefix(NODE_LABEL)) {
+      return matchesValue(node.labels().getOrDefault(key.substring(NODE_LABEL.length()), ""));
     }
-    if (isUnder(ENGINE_LABEL)) {
-      return is(node.engineLabels().getOrDefault(key.substring(ENGINE_LABEL.length()), ""));
+    if (keyHasPrefix(ENGINE_LABEL)) {
+      return matchesValue(
+          node.engineLabels().getOrDefault(key.substring(ENGINE_LABEL.length()), ""));
     }
     return false;
   }
 
-  private boolean isUnder(String prefix) {
+  private boolean keyHasPrefix(String prefix) {
     return key.length() > prefix.length() && key.regionMatches(true, 0, prefix, 0, prefix.length());
   }
 
-  private boolean is(String what) {
-    return value.equalsIgnoreCase(what) == equal;
+  private boolean matchesValue(String actual) {
+    return value.equalsIgnoreCase(actual) == equal;
   }
 
   private boolean matchesAddress(String address) {
     int slash = value.indexOf('/');
-    Optional<byte[]> wanted = bytes(slash < 0 ? value : value.substring(0, slash));
-    if (wanted.isEmpty()) {
+    Optional<byte[]> expected = addressBytes(slash < 0 ? value : value.substring(0, slash));
+    if (expected.isEmpty()) {
       return false;
     }
-    int bits = slash < 0 ? wanted.get().length * Byte.SIZE : prefix(value.substring(slash + 1));
-    if (bits < 0 || bits > wanted.get().length * Byte.SIZE) {
+    int bits =
+        slash < 0
+            ? expected.get().length * Byte.SIZE
+            : parsePrefixLength(value.substring(slash + 1));
+    if (bits < 0 || bits > expected.get().length * Byte.SIZE) {
       return false;
     }
-    Optional<byte[]> actual = bytes(address);
-    return (actual.isPresent() && samePrefix(wanted.get(), actual.get(), bits)) == equal;
+    Optional<byte[]> actual = addressBytes(address);
+    return (actual.isPresent() && samePrefix(expected.get(), actual.get(), bits)) == equal;
   }
 
-  private static Optional<byte[]> bytes(String literal) {
+  private static Optional<byte[]> addressBytes(String literal) {
     return AddressText.parse(literal).map(InetAddress::getAddress);
   }
 
-  private static int prefix(String text) {
+  private static int parsePrefixLength(String text) {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException notANumber) {

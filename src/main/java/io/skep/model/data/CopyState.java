@@ -33,7 +33,7 @@ public enum CopyState {
   }
 
   /** Returns the state as the predicate of a sentence about the volume. */
-  public String words(String movedTo) {
+  public String describe(String movedTo) {
     return switch (this) {
       case UNKNOWN -> "exists";
       case EMPTY -> "is empty";

@@ -47,12 +47,12 @@ public record ExpectedVolume(
     return new ExpectedVolume(name, "", CopyState.EMPTY, List.of(), false, false, false, sharing);
   }
 
-  public ExpectedVolume neededBy(Service service) {
+  public ExpectedVolume withOnlyService(Service service) {
     return new ExpectedVolume(
         name, id, state, List.of(service), spared, claimed, keepsFiles, sharing);
   }
 
-  public ExpectedVolume sparing() {
+  public ExpectedVolume withPruneProtection() {
     return new ExpectedVolume(name, id, state, services, true, claimed, keepsFiles, sharing);
   }
 
@@ -74,12 +74,12 @@ public record ExpectedVolume(
       return found.exists() ? CopyState.EMPTY : state;
     }
     if (!found.validId().isEmpty() && (id.isEmpty() || id.equals(found.id()) || inUse)) {
-      return keepsFiles && found.sealed() && !inUse ? CopyState.EMPTIED : CopyState.EMPTY;
+      return keepsFiles && found.filledWhileIdle() && !inUse ? CopyState.EMPTIED : CopyState.EMPTY;
     }
     if (found.exists() && state == CopyState.UNKNOWN && id.isEmpty()) {
       return CopyState.EMPTY; // No files were ever seen in it.
     }
-    boolean sameDisk = !found.disk().isEmpty() && id.startsWith(found.disk());
+    boolean sameDisk = !found.diskId().isEmpty() && id.startsWith(found.diskId());
     return sameDisk && !id.equals(found.id()) ? CopyState.REMOVED : CopyState.MISSING;
   }
 }

@@ -6,20 +6,21 @@ package io.skep.model.data;
  * @param files {@code FILLED}, {@code EMPTY} or {@code UNKNOWN}; {@code EMPTY} if it does not exist
  * @param id the marker ID that Skep stores next to the volume's files; empty if there is none
  * @param sameDirectory whether the data directory is still the one that was given that ID
- * @param sealed whether it was seen with files while no container ran, and no task has run since
- * @param disk the ID of the engine's volumes directory, a prefix of all marker IDs assigned there
+ * @param filledWhileIdle whether it was seen with files while no container ran, and no task has run
+ *     since
+ * @param diskId the ID of the engine's volumes directory, a prefix of all marker IDs assigned there
  */
 public record FoundVolume(
     boolean exists,
     CopyState files,
     String id,
     boolean sameDirectory,
-    boolean sealed,
-    String disk) {
+    boolean filledWhileIdle,
+    String diskId) {
 
   /** Returns the result for a volume without a marker ID. */
-  public static FoundVolume unmarked(boolean exists, CopyState files, String disk) {
-    return new FoundVolume(exists, files, "", false, false, disk);
+  public static FoundVolume unmarked(boolean exists, CopyState files, String diskId) {
+    return new FoundVolume(exists, files, "", false, false, diskId);
   }
 
   /** Whether two marker IDs were assigned on different disks; false if either is empty. */

@@ -21,7 +21,8 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
           "(ba|da|a|z|k)?sh|python[\\d.]*|java|node|ruby|perl|php|tini|dumb-init|env|su|sudo|runuser|setpriv");
 
   /** Database servers, which count as the same program whatever their image. */
-  private static final Set<String> SERVERS = Set.of("postgres", "redis-server", "valkey-server");
+  private static final Set<String> DATABASE_SERVERS =
+      Set.of("postgres", "redis-server", "valkey-server");
 
   public Program {
     entrypoint = List.copyOf(entrypoint);
@@ -41,23 +42,26 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
    * Merges in the image's default entrypoint and command, as the engine does. A command that starts
    * with an option is appended to the default command, as most database images do.
    */
-  public Program withDefaults(Program ofImage) {
-    List<String> start = entrypoint.isEmpty() ? ofImage.entrypoint : entrypoint;
-    boolean isDefault =
+  public Program withDefaults(Program imageDefaults) {
+    List<String> effectiveEntrypoint = entrypoint.isEmpty() ? imageDefaults.entrypoint : entrypoint;
+    boolean usesDefaultCommand =
         command.isEmpty()
             ? entrypoint.isEmpty()
-            : command.getFirst().startsWith("-") && start.equals(ofImage.entrypoint);
+            : command.getFirst().startsWith("-")
+                && effectiveEntrypoint.equals(imageDefaults.entrypoint);
     return new Program(
         image,
-        ofImage.imageId,
-        start,
-        isDefault ? Stream.concat(ofImage.command.stream(), command.stream()).toList() : command);
+        imageDefaults.imageId,
+        effectiveEntrypoint,
+        usesDefaultCommand
+            ? Stream.concat(imageDefaults.command.stream(), command.stream()).toList()
+            : command);
   }
 
   /** Whether both run the same command, ignoring options and the version of the image. */
   public boolean sameAs(Program other) {
-    List<String> words = withoutOptions();
-    return words.equals(other.withoutOptions())
+    List<String> arguments = withoutOptions();
+    return arguments.equals(other.withoutOptions())
         && (ImageName.repository(image).equals(ImageName.repository(other.image))
             || (!imageId.isEmpty() && imageId.equals(other.imageId))
             || runsDatabase());
@@ -66,13 +70,13 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
   /** Whether this is a database server that does not lock its files against another container. */
   public boolean runsDatabase() {
     return Stream.concat(entrypoint.stream().limit(1), command.stream().limit(1))
-        .anyMatch(word -> SERVERS.contains(word.replaceFirst(".*/", "")));
+        .anyMatch(word -> DATABASE_SERVERS.contains(word.replaceFirst(".*/", "")));
   }
 
   private List<String> withoutOptions() {
     List<String> all = Stream.concat(entrypoint.stream(), command.stream()).toList();
-    List<String> lead = all.stream().takeWhile(word -> !word.startsWith("-")).toList();
-    String last = lead.isEmpty() ? "sh" : lead.getLast().replaceFirst(".*/", "");
-    return INTERPRETER.matcher(last).matches() ? all : lead;
+    List<String> beforeOptions = all.stream().takeWhile(word -> !word.startsWith("-")).toList();
+    String last = beforeOptions.isEmpty() ? "sh" : beforeOptions.getLast().replaceFirst(".*/", "");
+    return INTERPRETER.matcher(last).matches() ? all : beforeOptions;
   }
 }

@@ -35,7 +35,7 @@ public record SlotUse(String service, ServiceId serviceId, long slot, String sou
     return service.equals(other.service) && slot == other.slot && source.equals(other.source);
   }
 
-  public SlotUse with(Loss other) {
+  public SlotUse withLoss(Loss other) {
     return new SlotUse(service, serviceId, slot, source, other);
   }
 

@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 /**
  * The volumes of a node that {@code docker volume prune} must skip, because services need them.
  *
- * @param alsoNamed whether the prune includes named volumes. If not, all expected volumes are
+ * @param prunesNamed whether the prune includes named volumes. If not, all expected volumes are
  *     skipped, because a volume retained for a slot counts as named even after its service is gone.
  */
-public record SparedVolumes(List<ExpectedVolume> expected, boolean alsoNamed) {
+public record SparedVolumes(List<ExpectedVolume> expected, boolean prunesNamed) {
   public static final SparedVolumes NONE = new SparedVolumes(List.of(), true);
 
-  private static final Pattern SET_ASIDE =
+  private static final Pattern RENAMED_COPY =
       Pattern.compile("(.*)\\.(moved|replaced|abandoned|kept)-[^.]*");
 
   public SparedVolumes {
@@ -26,7 +26,7 @@ public record SparedVolumes(List<ExpectedVolume> expected, boolean alsoNamed) {
 
   /** Whether to skip the volume. A renamed copy without its own entry follows its original. */
   public boolean contains(String name) {
-    Matcher copy = SET_ASIDE.matcher(name);
+    Matcher copy = RENAMED_COPY.matcher(name);
     return expected.stream()
         .filter(volume -> volume.name().equals(name))
         .findFirst()
@@ -35,6 +35,6 @@ public record SparedVolumes(List<ExpectedVolume> expected, boolean alsoNamed) {
   }
 
   private boolean isSpared(ExpectedVolume volume) {
-    return volume.spared() || !alsoNamed;
+    return volume.spared() || !prunesNamed;
   }
 }

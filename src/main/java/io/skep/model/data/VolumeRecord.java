@@ -48,7 +48,7 @@ public record VolumeRecord(
       String movedTo,
       List<String> formerIds,
       List<String> secondWriters) {
-    private static final int MAX_FORMER_IDS = 4;
+    private static final int MAX_PREVIOUS_IDS = 4;
 
     public Content {
       formerIds = List.copyOf(formerIds);
@@ -61,14 +61,14 @@ public record VolumeRecord(
     }
 
     /** Resets the state to unknown, and moves the ID, even if empty, to the previous IDs. */
-    public Content unseen() {
+    public Content invalidated() {
       return state == CopyState.UNKNOWN && id.isEmpty()
           ? this
           : new Content(
               "",
               CopyState.UNKNOWN,
               "",
-              Stream.concat(Stream.of(id), formerIds.stream()).limit(MAX_FORMER_IDS).toList(),
+              Stream.concat(Stream.of(id), formerIds.stream()).limit(MAX_PREVIOUS_IDS).toList(),
               secondWriters);
     }
 
@@ -78,21 +78,21 @@ public record VolumeRecord(
     }
 
     /** Whether the ID belongs to a previous volume that has been, or may have been, replaced. */
-    public boolean isFormer(String other) {
-      boolean isUnseen = id.isEmpty() && state != CopyState.GIVEN_UP;
-      return !other.isEmpty() && formerIds.indexOf(other) >= (isUnseen ? 1 : 0);
+    public boolean isPreviousId(String other) {
+      boolean isInvalidated = id.isEmpty() && state != CopyState.GIVEN_UP;
+      return !other.isEmpty() && formerIds.indexOf(other) >= (isInvalidated ? 1 : 0);
     }
 
     /** Returns the content with a new ID and state; a replaced ID joins the previous IDs. */
     public Content with(String nextId, CopyState nextState, String nextMovedTo) {
-      List<String> former =
+      List<String> previousIds =
           nextId.equals(id)
               ? formerIds
               : Stream.concat(Stream.of(id), formerIds.stream())
                   .filter(each -> !each.isEmpty() && !each.equals(nextId))
-                  .limit(MAX_FORMER_IDS)
+                  .limit(MAX_PREVIOUS_IDS)
                   .toList();
-      return new Content(nextId, nextState, nextMovedTo, former, secondWriters);
+      return new Content(nextId, nextState, nextMovedTo, previousIds, secondWriters);
     }
   }
 
@@ -144,18 +144,18 @@ public record VolumeRecord(
     return withUsers(users.stream().map(change).toList());
   }
 
-  public VolumeRecord ownedBy(Map<String, String> labels) {
+  public VolumeRecord withOwner(Map<String, String> labels) {
     return new VolumeRecord(
         name, host, original, content, users, labels, currentSince, version, dataSince, lastBackup);
   }
 
-  public VolumeRecord on(DataHost next) {
+  public VolumeRecord withHost(DataHost next) {
     return new VolumeRecord(
         name, next, original, content, users, owner, currentSince, version, dataSince, lastBackup);
   }
 
   /** Returns the record for this volume's files after a move has renamed them out of the way. */
-  public VolumeRecord setAsideAs(String next) {
+  public VolumeRecord renamedTo(String next) {
     return new VolumeRecord(
         next,
         host,
@@ -169,12 +169,12 @@ public record VolumeRecord(
         lastBackup);
   }
 
-  public VolumeRecord madeCurrentAt(long index) {
+  public VolumeRecord withCurrentSince(long index) {
     return new VolumeRecord(
         name, host, original, content, users, owner, index, version, dataSince, lastBackup);
   }
 
-  public VolumeRecord at(long index) {
+  public VolumeRecord withVersion(long index) {
     return new VolumeRecord(
         name, host, original, content, users, owner, currentSince, index, dataSince, lastBackup);
   }

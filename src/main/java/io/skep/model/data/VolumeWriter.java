@@ -21,7 +21,7 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   public String service() {
     // Checks the name too, because an image from docker commit inherits a task's labels.
     return container.equals(label("com.docker.swarm.task.name"))
-            && !OneOff.is(new ServiceId(label("com.docker.swarm.service.id")))
+            && !OneOff.isOneOff(new ServiceId(label("com.docker.swarm.service.id")))
         ? label("com.docker.swarm.service.name")
         : "";
   }
@@ -34,7 +34,7 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   }
 
   /** Whether {@code docker compose up} created the container for the same stack service. */
-  public boolean isComposeTwinOf(String service) {
+  public boolean isComposeVersionOf(String service) {
     return composeService().filter(service::equals).isPresent();
   }
 
@@ -46,12 +46,12 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   }
 
   /** Whether a label allows the container to share any volume with other writers. */
-  public boolean shares() {
+  public boolean allowsSharing() {
     return label(DataPolicy.SHARE_LABEL).equals("true");
   }
 
   /** Whether both are tasks of the same slot, as during a start-first update. */
-  public boolean hasSlotOf(VolumeWriter other) {
+  public boolean isInSameSlot(VolumeWriter other) {
     return !service().isEmpty()
         && !other.service().isEmpty()
         && slotName().equals(other.slotName());
@@ -65,13 +65,13 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
    */
   public boolean conflictsWith(
       VolumeWriter other, ExpectedVolume.Sharing sharing, BooleanSupplier holdsDatabase) {
-    if (sharing == ExpectedVolume.Sharing.OPEN || shares() || other.shares()) {
+    if (sharing == ExpectedVolume.Sharing.OPEN || allowsSharing() || other.allowsSharing()) {
       return false;
     }
-    if (isComposeTwinOf(other.service()) || other.isComposeTwinOf(service())) {
+    if (isComposeVersionOf(other.service()) || other.isComposeVersionOf(service())) {
       return true;
     }
-    boolean sameSlot = hasSlotOf(other);
+    boolean sameSlot = isInSameSlot(other);
     if (!sameSlot && !program.sameAs(other.program)) {
       return false;
     }

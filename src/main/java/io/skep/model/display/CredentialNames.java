@@ -7,16 +7,16 @@ import java.util.regex.Pattern;
 
 /** Guesses from the name of a variable, label or option whether its value is a credential. */
 final class CredentialNames {
-  private static final Pattern BETWEEN_WORDS = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
+  private static final Pattern WORD_SEPARATOR = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
 
   /** Words that indicate a credential at any position in the name. */
-  private static final Pattern ANYWHERE =
+  private static final Pattern CREDENTIAL_WORD =
       Pattern.compile(
           ".*(passw(or)?d|passwort|passphrase|passcode|credential|secret(?!ar)|token(?!i[sz])).*"
               + "|.*(pass|pwd|key)|(api|access|app|private)?keys|pw|dsn|psk|salt|pepper|creds?");
 
   /** Words that count only at the end: {@code REDIS_AUTH}, but not {@code AUTH_BACKEND}. */
-  private static final Set<String> AT_THE_END =
+  private static final Set<String> CREDENTIAL_SUFFIXES =
       words(
           "auth basicauth authorization bearer cookie jwt pat pin sig signature hmac rootpw bindpw");
 
@@ -26,7 +26,7 @@ final class CredentialNames {
               + " whiskey hotkey valkey pubkey publickey sitekey oldpwd passhostheader");
 
   /** Final words that indicate metadata about a credential, as in {@code PASSWORD_FILE}. */
-  private static final Set<String> ABOUT =
+  private static final Set<String> METADATA_SUFFIXES =
       words(
           "file files path dir directory location name names id ids arn ref url uri endpoint host"
               + " port domain issuer audience user username type algorithm alg format encoding"
@@ -36,12 +36,13 @@ final class CredentialNames {
               + " driver engine version rounds cost");
 
   /** Words that make a following "key" or "pass" harmless, as in {@code SORT_KEY}. */
-  private static final Set<String> OTHER_KEYS =
+  private static final Set<String> HARMLESS_BEFORE_KEY =
       words(
           "public pub publishable site sort partition foreign cache routing shard lookup row"
               + " idempotency object");
 
-  private static final Set<String> OTHER_PASSES = words("fastcgi uwsgi first second single multi");
+  private static final Set<String> HARMLESS_BEFORE_PASS =
+      words("fastcgi uwsgi first second single multi");
 
   private CredentialNames() {}
 
@@ -51,10 +52,11 @@ final class CredentialNames {
 
   static boolean isCredential(String name) {
     // In Traefik's labels, the middle parts are names that users give to routers and services.
-    String own = name.startsWith("traefik.") ? name.substring(name.lastIndexOf('.') + 1) : name;
+    String relevantPart =
+        name.startsWith("traefik.") ? name.substring(name.lastIndexOf('.') + 1) : name;
     List<String> words =
-        BETWEEN_WORDS
-            .splitAsStream(own)
+        WORD_SEPARATOR
+            .splitAsStream(relevantPart)
             .filter(word -> !word.isEmpty())
             .map(word -> word.toLowerCase(Locale.ROOT))
             .toList();
@@ -65,7 +67,7 @@ final class CredentialNames {
       return true; // Vault's name for a password.
     }
     String last = words.getLast();
-    if (ABOUT.contains(last) || last.endsWith("file") || last.endsWith("path")) {
+    if (METADATA_SUFFIXES.contains(last) || last.endsWith("file") || last.endsWith("path")) {
       return false;
     }
     for (int i = 0; i < words.size(); i++) {
@@ -73,15 +75,15 @@ final class CredentialNames {
         return true;
       }
     }
-    return AT_THE_END.contains(last);
+    return CREDENTIAL_SUFFIXES.contains(last);
   }
 
   private static boolean namesCredential(String before, String word) {
     return switch (word) {
-      case "key", "keys" -> !OTHER_KEYS.contains(before);
-      case "pass" -> !OTHER_PASSES.contains(before);
+      case "key", "keys" -> !HARMLESS_BEFORE_KEY.contains(before);
+      case "pass" -> !HARMLESS_BEFORE_PASS.contains(before);
       case "tokens" -> !Set.of("max", "min", "num", "input", "output", "new").contains(before);
-      default -> !LOOK_ALIKES.contains(word) && ANYWHERE.matcher(word).matches();
+      default -> !LOOK_ALIKES.contains(word) && CREDENTIAL_WORD.matcher(word).matches();
     };
   }
 

@@ -20,7 +20,7 @@ public enum Masking {
   private static final Pattern AFTER_HOST = Pattern.compile("https?://[^/?\\s]++[/?](.++)");
 
   /** A random-looking part of a URL: a long word with a digit or in mixed case. */
-  private static final Pattern RANDOM =
+  private static final Pattern RANDOM_PART =
       Pattern.compile("(?<=[/=])(?=[\\w-]*?(?:\\d|[a-z][A-Z]))[\\w-]{16,}+");
 
   private static final Pattern BARE_WORD = Pattern.compile("[^\\s\"']+");
@@ -30,18 +30,20 @@ public enum Masking {
   }
 
   /** Masks the credentials of a known syntax in free text, such as an error message. */
-  public String text(String text) {
-    return value("", text);
+  public String maskText(String text) {
+    return maskValue("", text);
   }
 
   /** Masks the value of a variable, label or option; entirely if its name suggests a secret. */
-  public String value(String name, String value) {
-    return replaced(value, hidden(name, value));
+  public String maskValue(String name, String value) {
+    return applyMask(value, positionsToMask(name, value));
   }
 
-  /** Returns the parts that {@link #value} masks, so that callers can detect changes in them. */
-  public List<String> omitted(String name, String value) {
-    BitSet hidden = hidden(name, value);
+  /**
+   * Returns the parts that {@link #maskValue} masks, so that callers can detect changes in them.
+   */
+  public List<String> maskedParts(String name, String value) {
+    BitSet hidden = positionsToMask(name, value);
     List<String> parts = new ArrayList<>();
     int from = 0;
     for (int start = hidden.nextSetBit(0); start >= 0; start = hidden.nextSetBit(from)) {
@@ -52,58 +54,58 @@ public enum Masking {
   }
 
   /** Masks the arguments of a command, and preserves their number. */
-  public List<String> command(List<String> words) {
+  public List<String> maskCommand(List<String> arguments) {
     // Searches each argument alone, because it may be a script, and in the joined line, because it
     // may be an option's value. There, NULs replace its blanks and quotes so it stays one word.
     BitSet inLine =
-        hidden(
+        positionsToMask(
             "",
             String.join(
-                " ", words.stream().map(word -> word.replaceAll("[\\s\"']", "\0")).toList()));
-    List<String> shown = new ArrayList<>();
+                " ", arguments.stream().map(word -> word.replaceAll("[\\s\"']", "\0")).toList()));
+    List<String> masked = new ArrayList<>();
     int start = 0;
-    boolean isScript = words.size() == 1;
-    for (String word : words) {
+    boolean isScript = arguments.size() == 1;
+    for (String word : arguments) {
       BitSet hidden = inLine.get(start, start + word.length());
       if (!hidden.get(0) && isScript) {
         hidden.clear();
       }
-      hidden.or(hidden("", word));
-      shown.add(replaced(word, hidden));
+      hidden.or(positionsToMask("", word));
+      masked.add(applyMask(word, hidden));
       isScript = word.matches("-[a-z]*c|CMD-SHELL");
       start += word.length() + 1;
     }
-    return shown;
+    return masked;
   }
 
   /** Masks a command and joins its arguments, quoting those with blanks or quotes. */
-  public String commandLine(List<String> words) {
+  public String maskCommandLine(List<String> arguments) {
     return String.join(
         " ",
-        command(words).stream()
+        maskCommand(arguments).stream()
             .map(word -> BARE_WORD.matcher(word).matches() ? word : PlainText.quoted(word))
             .toList());
   }
 
   /** Masks a webhook URL, including any random-looking part of its path, which may be a token. */
-  public String webhook(String url) {
+  public String maskWebhook(String url) {
     Matcher rest = AFTER_HOST.matcher(url);
-    BitSet hidden = hidden("", url);
+    BitSet hidden = positionsToMask("", url);
     if (this == ON && rest.matches()) {
-      RANDOM
+      RANDOM_PART
           .matcher(url)
           .region(rest.start(1) - 1, url.length())
           .results()
           .forEach(random -> hidden.set(random.start(), random.end()));
     }
-    return replaced(url, hidden);
+    return applyMask(url, hidden);
   }
 
-  private BitSet hidden(String name, String value) {
+  private BitSet positionsToMask(String name, String value) {
     if (this == OFF) {
       return new BitSet();
     }
-    BitSet hidden = CredentialForms.in(value);
+    BitSet hidden = CredentialPatterns.find(value);
     if (CredentialNames.isCredential(name) && !isHarmless(name, value)) {
       hidden.set(0, value.length());
     } else if (CredentialNames.isWebhook(name)) {
@@ -117,18 +119,18 @@ public enum Masking {
 
   /** A value that starts with {@code $} is not harmless, because no shell will expand it. */
   private static boolean isHarmless(String name, String value) {
-    return (CredentialForms.isReference(value) && !value.startsWith("$"))
+    return (CredentialPatterns.isReference(value) && !value.startsWith("$"))
         || (name.equals("PWD") && value.startsWith("/"))
         || (name.endsWith("PROXY_PASS") && value.matches("https?://[^@]*+"));
   }
 
-  private static String replaced(String text, BitSet hidden) {
-    StringBuilder shown = new StringBuilder();
+  private static String applyMask(String text, BitSet hidden) {
+    StringBuilder masked = new StringBuilder();
     int from = 0;
     for (int start = hidden.nextSetBit(0); start >= 0; start = hidden.nextSetBit(from)) {
-      shown.append(text, from, start).append(MASK);
+      masked.append(text, from, start).append(MASK);
       from = hidden.nextClearBit(start);
     }
-    return shown.append(text, from, text.length()).toString();
+    return masked.append(text, from, text.length()).toString();
   }
 }

@@ -32,13 +32,13 @@ public final class PlainText {
   }
 
   private static String escaped(String text, boolean keepsLayout) {
-    if (text.chars().noneMatch(PlainText::isActive)) {
+    if (text.chars().noneMatch(PlainText::needsEscape)) {
       return text;
     }
     StringBuilder plain = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char each = text.charAt(i);
-      if (!isActive(each) || (keepsLayout && (each == '\n' || each == '\t'))) {
+      if (!needsEscape(each) || (keepsLayout && (each == '\n' || each == '\t'))) {
         plain.append(each);
       } else {
         plain.append(
@@ -54,7 +54,7 @@ public final class PlainText {
   }
 
   /** Excludes the joiners U+200C and U+200D, because Persian words and emoji need them. */
-  private static boolean isActive(int character) {
+  private static boolean needsEscape(int character) {
     return Character.isISOControl(character)
         || character == 0x061c
         || character == 0x200b

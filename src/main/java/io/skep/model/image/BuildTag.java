@@ -21,7 +21,7 @@ public final class BuildTag {
       Pattern.compile(".*:" + PREFIX + "(\\d{1,12})-[0-9a-f]{12}-[0-9a-f]{8}");
 
   /** The prefix of the name under which release 0.4.0 holds an image during a build. */
-  private static final String SPARE_PREFIX = "skep-before-build:";
+  private static final String LEGACY_PREFIX = "skep-before-build:";
 
   private BuildTag() {}
 
@@ -47,7 +47,7 @@ public final class BuildTag {
 
   /** Whether this is a temporary build name, of this release or of an older one. */
   public static boolean isTemporary(String name) {
-    return matches(name) || name.startsWith(SPARE_PREFIX);
+    return matches(name) || name.startsWith(LEGACY_PREFIX);
   }
 
   /** Whether this is a build tag of a command that started before the given time. */

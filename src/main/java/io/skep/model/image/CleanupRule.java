@@ -9,12 +9,13 @@ import java.util.Set;
  * Chooses which images to remove from a full disk, least recently used first. Picks one at a time
  * instead of adding up sizes, because images share layers.
  *
- * @param high a cleanup starts above this disk usage, in percent, or when a new image does not fit
- * @param low a cleanup ends below this disk usage, in percent
+ * @param highPercent a cleanup starts above this disk usage, in percent, or when a new image does
+ *     not fit
+ * @param lowPercent a cleanup ends below this disk usage, in percent
  */
-public record CleanupRule(int high, int low) {
+public record CleanupRule(int highPercent, int lowPercent) {
   /** The maximum number of images per service that a node can be configured to keep. */
-  public static final int MOST_KEPT = 100;
+  public static final int MAX_KEPT_IMAGES = 100;
 
   /** Whether an image is removable, or why not. FOREIGN: others tagged it or built on it. */
   public enum Verdict {
@@ -27,13 +28,13 @@ public record CleanupRule(int high, int low) {
   /**
    * An image that the node has pulled, with its current state on the engine.
    *
-   * @param builtUpon whether it is the parent of another image
+   * @param hasChildren whether it is the parent of another image
    * @param inUse whether any container, running or not, uses it
    */
-  public record Candidate(PulledImage pull, LocalImage image, boolean builtUpon, boolean inUse) {
+  public record Candidate(PulledImage pull, LocalImage image, boolean hasChildren, boolean inUse) {
     /** Returns the verdict, given the IDs of the images that services need. */
     public Verdict verdict(Set<String> needed) {
-      if (builtUpon || !pull.explains(image)) {
+      if (hasChildren || !pull.accountsFor(image)) {
         return Verdict.FOREIGN;
       }
       if (inUse) {
@@ -44,13 +45,13 @@ public record CleanupRule(int high, int low) {
   }
 
   public boolean isFull(DiskUse disk) {
-    return disk.percent() > high;
+    return disk.percent() > highPercent;
   }
 
   /** Returns the next image to remove; empty if the cleanup is finished. */
   public Optional<Candidate> next(
-      DiskUse disk, long room, Collection<Candidate> candidates, Set<String> needed) {
-    return disk.percent() < low && disk.available() >= room
+      DiskUse disk, long requiredFreeBytes, Collection<Candidate> candidates, Set<String> needed) {
+    return disk.percent() < lowPercent && disk.available() >= requiredFreeBytes
         ? Optional.empty()
         : candidates.stream()
             .filter(each -> each.verdict(needed) == Verdict.REMOVABLE)

@@ -24,7 +24,7 @@ public record LocalImage(String id, List<String> tags, List<String> digests, Str
   }
 
   /** Whether a spec's image reference may mean this image. With a digest, the name is ignored. */
-  public boolean answersTo(String reference) {
+  public boolean matchesReference(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
     if (pinned.isPresent()) {
       return tags.contains(pinned.get().tag()) || id.equals(pinned.get().id());

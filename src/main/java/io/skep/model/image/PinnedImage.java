@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  *     containerd store shows a manifest digest instead, which differs from node to node.
  */
 public record PinnedImage(String name, String id) implements Comparable<PinnedImage> {
-  private static final String MARK = "-skep-";
-  private static final int SHORT = 12;
-  private static final int LONGEST_TAG = 128 - MARK.length() - SHORT;
+  private static final String INFIX = "-skep-";
+  private static final int SHORT_ID_LENGTH = 12;
+  private static final int MAX_TAG_LENGTH = 128 - INFIX.length() - SHORT_ID_LENGTH;
   private static final String NAME = "[a-zA-Z0-9][\\w.:/-]{0,254}:\\w[\\w.-]{0,127}";
-  private static final Pattern TAG = Pattern.compile("(" + NAME + ")" + MARK + "([0-9a-f]{12})");
-  private static final Pattern WHOLE = Pattern.compile(TAG + "@(sha256:\\2[0-9a-f]{52})");
+  private static final Pattern TAG = Pattern.compile("(" + NAME + ")" + INFIX + "([0-9a-f]{12})");
+  private static final Pattern REFERENCE = Pattern.compile(TAG + "@(sha256:\\2[0-9a-f]{52})");
 
   /** Truncates a tag that would be too long with the ID appended. */
   public PinnedImage {
@@ -31,21 +31,21 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
   }
 
   private static String shortened(String name) {
-    return name.substring(0, Math.min(name.length(), name.lastIndexOf(':') + 1 + LONGEST_TAG));
+    return name.substring(0, Math.min(name.length(), name.lastIndexOf(':') + 1 + MAX_TAG_LENGTH));
   }
 
   /** Whether an image with this familiar name can be pinned: it has a tag and is not an ID. */
-  public static boolean isName(String name) {
+  public static boolean isPinnableName(String name) {
     return name.matches(NAME) && !name.startsWith("sha256:") && !name.contains("/..");
   }
 
   /** Parses a spec's image reference; empty if it is not a pinned image. */
   public static Optional<PinnedImage> of(String reference) {
-    if (!reference.contains(MARK)) {
+    if (!reference.contains(INFIX)) {
       return Optional.empty();
     }
-    Matcher parts = WHOLE.matcher(reference);
-    return parts.matches() && isName(ImageName.familiar(parts.group(1)))
+    Matcher parts = REFERENCE.matcher(reference);
+    return parts.matches() && isPinnableName(ImageName.familiar(parts.group(1)))
         ? Optional.of(new PinnedImage(ImageName.familiar(parts.group(1)), parts.group(3)))
         : Optional.empty();
   }
@@ -76,7 +76,7 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
 
   /** Whether this is the pinned tag of a build of the image with the given familiar name. */
   public static boolean isTagOf(String tag, String name) {
-    return tag.startsWith(shortened(name) + MARK) && isTag(tag);
+    return tag.startsWith(shortened(name) + INFIX) && isTag(tag);
   }
 
   /** Whether it is a build of the image with this familiar name. */
@@ -90,7 +90,7 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
 
   /** Returns the {@code repository:tag} under which nodes retain the image. */
   public String tag() {
-    return name + MARK + id.substring(id.indexOf(':') + 1).substring(0, SHORT);
+    return name + INFIX + id.substring(id.indexOf(':') + 1).substring(0, SHORT_ID_LENGTH);
   }
 
   /** Returns the full reference, as written in a spec. */

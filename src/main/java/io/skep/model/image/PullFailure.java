@@ -22,7 +22,7 @@ public enum PullFailure {
       Pattern.compile(
           "(?i)unauthorized|forbidden|(?<!permission )denied|no basic auth credentials"
               + "|authentication required|authorization failed|incorrect username or password");
-  private static final Pattern UNKNOWN =
+  private static final Pattern NOT_FOUND =
       Pattern.compile("(?i)not found|manifest unknown|name unknown|no matching manifest");
 
   /** Whether other credentials may help. */
@@ -33,43 +33,43 @@ public enum PullFailure {
   /** Classifies a task's error; empty if it does not come from a pull. */
   public static Optional<PullFailure> of(String taskError) {
     int start = taskError.indexOf(SEPARATOR);
-    return start < 0 ? Optional.empty() : Optional.of(ofAnswer(taskError.substring(start)));
+    return start < 0 ? Optional.empty() : Optional.of(ofEngineError(taskError.substring(start)));
   }
 
   /** Classifies the engine's error for a failed pull or registry lookup. */
-  public static PullFailure ofAnswer(String answer) {
-    if (DiskUse.isOutOfSpace(answer)) {
+  public static PullFailure ofEngineError(String engineError) {
+    if (DiskUse.isOutOfSpace(engineError)) {
       return OTHER;
     }
-    if (LOGIN.matcher(answer).find()) {
-      return (answer.contains("does not exist") || answer.contains("pull access denied"))
-              && !answer.contains("no basic auth credentials")
+    if (LOGIN.matcher(engineError).find()) {
+      return (engineError.contains("does not exist") || engineError.contains("pull access denied"))
+              && !engineError.contains("no basic auth credentials")
           ? LOGIN_REFUSED_OR_MISSING
           : LOGIN_REFUSED;
     }
-    return UNKNOWN.matcher(answer).find() ? MISSING : OTHER;
+    return NOT_FOUND.matcher(engineError).find() ? MISSING : OTHER;
   }
 
   /**
    * Returns the error for a task whose image is not on the node and could not be pulled. The kind
    * of failure comes first, because {@code docker service ps} shows only 30 characters.
    *
-   * @param missing Docker's message for an image that does not exist
+   * @param notFoundMessage Docker's message for an image that does not exist
    */
-  public static String taskError(String image, String missing, String answer) {
+  public static String taskError(String image, String notFoundMessage, String engineError) {
     // A name without a registry often means an image that was built on another host.
     boolean mayBeLocal =
         ImageName.registry(image).isEmpty()
-            && !answer.contains("toomanyrequests")
-            && !DiskUse.isOutOfSpace(answer);
-    String start =
-        switch (ofAnswer(answer)) {
+            && !engineError.contains("toomanyrequests")
+            && !DiskUse.isOutOfSpace(engineError);
+    String summary =
+        switch (ofEngineError(engineError)) {
           case LOGIN_REFUSED -> "Registry login refused for " + image;
           case LOGIN_REFUSED_OR_MISSING ->
-              mayBeLocal ? missing : "Registry access denied for " + image;
-          case MISSING -> missing;
-          case OTHER -> mayBeLocal ? missing : "Cannot pull " + image;
+              mayBeLocal ? notFoundMessage : "Registry access denied for " + image;
+          case MISSING -> notFoundMessage;
+          case OTHER -> mayBeLocal ? notFoundMessage : "Cannot pull " + image;
         };
-    return start + SEPARATOR + answer;
+    return summary + SEPARATOR + engineError;
   }
 }

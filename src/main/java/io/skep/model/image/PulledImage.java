@@ -40,7 +40,7 @@ public record PulledImage(
   }
 
   /** Whether the recorded pulls account for all of the image's tags and digests. */
-  public boolean explains(LocalImage image) {
+  public boolean accountsFor(LocalImage image) {
     if (image.isOnlyPinned()) {
       return true; // Received from another node, or an old build that lost its own tag.
     }

@@ -21,7 +21,7 @@ public final class AddressText {
    * Returns the host to connect to, with a wildcard address replaced by loopback. Java would look
    * up this machine's name instead, which may fail or resolve to another address.
    */
-  public static String toCall(String host) {
+  public static String connectableHost(String host) {
     return parse(host)
         .filter(InetAddress::isAnyLocalAddress)
         .map(any -> any instanceof Inet4Address ? "127.0.0.1" : "::1")

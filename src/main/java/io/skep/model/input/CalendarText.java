@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param latest a time without a date means today, or yesterday if it would be after this instant
  */
 record CalendarText(Instant now, Instant latest, ZoneId zone) {
-  private static final Duration WEEK_LONG = Duration.ofDays(7);
+  private static final Duration ONE_WEEK = Duration.ofDays(7);
   private static final Pattern WEEK = Pattern.compile("(?i)(\\d{4})-?W(\\d\\d)");
 
   /** As in the names of backups: {@code 20260131T100000}. */
@@ -38,15 +38,15 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
       Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(\\d\\d)");
 
   /** As {@code date} prints it: {@code Sat Jan 31 10:00:00 UTC 2026}. */
-  private static final Pattern OF_DATE =
+  private static final Pattern DATE_COMMAND =
       Pattern.compile("[A-Za-z]{3} (?<m>[A-Za-z]{3}) (?<d>\\d\\d?) (?<rest>.+) (?<y>\\d{4})");
 
   /** As in HTTP and mail: {@code Sat, 31 Jan 2026 10:00:00 GMT}. */
-  private static final Pattern OF_HTTP =
+  private static final Pattern HTTP_DATE =
       Pattern.compile(
           "(?:[A-Za-z]{3},? )?(?<d>\\d\\d?) (?<m>[A-Za-z]{3}) (?<y>\\d{4}) (?<rest>.+)");
 
-  private static final Pattern FORM =
+  private static final Pattern DATE_TIME =
       Pattern.compile(
           "(?i)(?<day>(?:[+-]\\d{4,9}|\\d{4})-\\d\\d-\\d\\d|[a-z]{3,6}day|today)?"
               + "(?:(?<between>T|,? (?:at )?|^)(?<hour>\\d\\d?)"
@@ -64,8 +64,8 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
       if (week.matches()) {
         return Optional.of(week(week));
       }
-      Matcher form = FORM.matcher(numeric(text));
-      return form.matches() && isComplete(form) ? Optional.of(time(form)) : Optional.empty();
+      Matcher match = DATE_TIME.matcher(toNumericDate(text));
+      return match.matches() && isComplete(match) ? Optional.of(time(match)) : Optional.empty();
     } catch (DateTimeException unreadable) {
       return Optional.empty();
     }
@@ -78,17 +78,17 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
         LocalDate.parse(monday, DateTimeFormatter.ISO_WEEK_DATE)
             .atStartOfDay(ZoneOffset.UTC)
             .toInstant();
-    return new When.Time(first, first.plus(WEEK_LONG).minusNanos(1));
+    return new When.Time(first, first.plus(ONE_WEEK).minusNanos(1));
   }
 
-  private static String numeric(String text) {
-    for (Pattern pattern : new Pattern[] {OF_DATE, OF_HTTP}) {
+  private static String toNumericDate(String text) {
+    for (Pattern pattern : new Pattern[] {DATE_COMMAND, HTTP_DATE}) {
       Matcher named = pattern.matcher(text);
       if (named.matches()) {
         LocalDate day =
             LocalDate.of(
                 Integer.parseInt(named.group("y")),
-                named(Month.values(), named.group("m")),
+                findByPrefix(Month.values(), named.group("m")),
                 Integer.parseInt(named.group("d")));
         return day + " " + named.group("rest");
       }
@@ -96,7 +96,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
     return COMPACT.matcher(text).replaceFirst("$1-$2-$3T$4:$5:$6");
   }
 
-  private static <T extends Enum<T>> T named(T[] all, String start) {
+  private static <T extends Enum<T>> T findByPrefix(T[] all, String start) {
     return Arrays.stream(all)
         .filter(each -> each.name().startsWith(start.toUpperCase(Locale.ROOT)))
         .findFirst()
@@ -104,41 +104,43 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
   }
 
   /** Whether the match has a date or a time of day. A bare number is neither. */
-  private static boolean isComplete(Matcher form) {
-    return form.group("day") != null || form.group("minute") != null || form.group("half") != null;
+  private static boolean isComplete(Matcher match) {
+    return match.group("day") != null
+        || match.group("minute") != null
+        || match.group("half") != null;
   }
 
-  private When.Time time(Matcher form) {
-    LocalTime clock = clock(form);
-    ZoneId where = zone(form.group("zone").strip());
-    LocalDateTime local = day(form.group("day"), clock, where).atTime(clock);
-    ZonedDateTime time = local.atZone(where);
-    boolean isPrinted =
-        form.group("second") != null
-            && form.group("fraction") == null
-            && !"T".equalsIgnoreCase(form.group("between"));
+  private When.Time time(Matcher match) {
+    LocalTime timeOfDay = timeOfDay(match);
+    ZoneId zoneId = zone(match.group("zone").strip());
+    LocalDateTime local = day(match.group("day"), timeOfDay, zoneId).atTime(timeOfDay);
+    ZonedDateTime time = local.atZone(zoneId);
+    boolean isWholeSecond =
+        match.group("second") != null
+            && match.group("fraction") == null
+            && !"T".equalsIgnoreCase(match.group("between"));
     // When daylight saving time ends, the same local time occurs twice; cover both.
-    return isPrinted
+    return isWholeSecond
         ? new When.Time(
             time.toInstant(),
             time.withLaterOffsetAtOverlap().toInstant().plusSeconds(1).minusNanos(1))
         : When.Time.exactly(time.toInstant());
   }
 
-  private static LocalTime clock(Matcher form) {
-    int hour = number(form.group("hour"));
-    String half = form.group("half");
-    if (half != null) {
+  private static LocalTime timeOfDay(Matcher match) {
+    int hour = number(match.group("hour"));
+    String amPm = match.group("half");
+    if (amPm != null) {
       if (hour < 1 || hour > 12) {
-        throw new DateTimeException(form.group());
+        throw new DateTimeException(match.group());
       }
-      hour = hour % 12 + (half.equalsIgnoreCase("pm") ? 12 : 0);
+      hour = hour % 12 + (amPm.equalsIgnoreCase("pm") ? 12 : 0);
     }
-    String fraction = form.group("fraction");
+    String fraction = match.group("fraction");
     return LocalTime.of(
         hour,
-        number(form.group("minute")),
-        number(form.group("second")),
+        number(match.group("minute")),
+        number(match.group("second")),
         fraction == null ? 0 : number(fraction + "0".repeat(9 - fraction.length())));
   }
 
@@ -146,17 +148,17 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
     return digits == null ? 0 : Integer.parseInt(digits);
   }
 
-  private LocalDate day(@Nullable String text, LocalTime clock, ZoneId where) {
-    LocalDate today = LocalDate.ofInstant(now, where);
+  private LocalDate day(@Nullable String text, LocalTime timeOfDay, ZoneId zoneId) {
+    LocalDate today = LocalDate.ofInstant(now, zoneId);
     if (text == null) {
-      boolean isAhead = today.atTime(clock).atZone(where).toInstant().isAfter(latest);
+      boolean isAhead = today.atTime(timeOfDay).atZone(zoneId).toInstant().isAfter(latest);
       return isAhead ? today.minusDays(1) : today;
     }
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "today" -> today;
       case "yesterday" -> today.minusDays(1);
       case String name when name.endsWith("day") ->
-          today.with(TemporalAdjusters.previousOrSame(named(DayOfWeek.values(), name)));
+          today.with(TemporalAdjusters.previousOrSame(findByPrefix(DayOfWeek.values(), name)));
       default -> LocalDate.parse(text);
     };
   }
@@ -173,11 +175,11 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
     if (text.matches("(?i)z|utc|gmt")) {
       return ZoneOffset.UTC;
     }
-    return text.contains("/") ? ZoneId.of(text) : abbreviated(text);
+    return text.contains("/") ? ZoneId.of(text) : abbreviatedZone(text);
   }
 
   /** Resolves a zone abbreviation. Accepts only the user's own, because they are not unique. */
-  private ZoneId abbreviated(String text) {
+  private ZoneId abbreviatedZone(String text) {
     DateTimeFormatter name = DateTimeFormatter.ofPattern("z", Locale.US);
     for (Month month : new Month[] {Month.JANUARY, Month.JULY}) {
       ZonedDateTime then = now.atZone(zone).with(month);

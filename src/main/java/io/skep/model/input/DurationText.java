@@ -17,8 +17,8 @@ public final class DurationText {
   /** The accepted forms, for error messages. */
   public static final String EXPECTED = "a duration such as 30m, 1h30m or 7d";
 
-  private static final int LONGEST_TEXT = 100;
-  private static final Duration LONGEST = Duration.ofDays(365_000);
+  private static final int MAX_TEXT_LENGTH = 100;
+  private static final Duration MAX_DURATION = Duration.ofDays(365_000);
 
   /** One number and unit. Possessive, to avoid backtracking through a long number. */
   private static final Pattern PART =
@@ -32,14 +32,15 @@ public final class DurationText {
   /** Returns the duration; empty if the text is invalid, has no unit, or exceeds 1,000 years. */
   public static Optional<Duration> parse(String text) {
     String given = text.strip().replaceAll("\\s+", " ");
-    if (given.length() > LONGEST_TEXT) {
+    if (given.length() > MAX_TEXT_LENGTH) {
       return Optional.empty();
     }
-    Optional<Duration> read = given.matches("[Pp][0-9Tt].*") ? iso(given) : words(given);
-    return read.filter(length -> !length.isNegative() && length.compareTo(LONGEST) <= 0);
+    Optional<Duration> parsed =
+        given.matches("[Pp][0-9Tt].*") ? parseIso(given) : parseWithUnits(given);
+    return parsed.filter(length -> !length.isNegative() && length.compareTo(MAX_DURATION) <= 0);
   }
 
-  private static Optional<Duration> iso(String text) {
+  private static Optional<Duration> parseIso(String text) {
     try {
       return Optional.of(Duration.parse(text));
     } catch (DateTimeParseException unreadable) {
@@ -47,7 +48,7 @@ public final class DurationText {
     }
   }
 
-  private static Optional<Duration> words(String given) {
+  private static Optional<Duration> parseWithUnits(String given) {
     if (CAPITAL_M.matcher(given).find()) {
       return Optional.empty();
     }
@@ -56,7 +57,7 @@ public final class DurationText {
     BigDecimal seconds = BigDecimal.ZERO;
     int end = 0;
     while (part.region(end, text.length()).lookingAt()) {
-      Optional<BigDecimal> unit = unit(part.group(2));
+      Optional<BigDecimal> unit = secondsPerUnit(part.group(2));
       if (unit.isEmpty()) {
         return Optional.empty();
       }
@@ -64,7 +65,7 @@ public final class DurationText {
       seconds = seconds.add(count.multiply(unit.get()));
       end = part.end();
     }
-    boolean fits = seconds.compareTo(BigDecimal.valueOf(LONGEST.toSeconds())) <= 0;
+    boolean fits = seconds.compareTo(BigDecimal.valueOf(MAX_DURATION.toSeconds())) <= 0;
     return end > 0 && end == text.length() && fits ? Optional.of(of(seconds)) : Optional.empty();
   }
 
@@ -74,7 +75,7 @@ public final class DurationText {
         seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue());
   }
 
-  private static Optional<BigDecimal> unit(String word) {
+  private static Optional<BigDecimal> secondsPerUnit(String word) {
     String seconds =
         switch (word) {
           case "ns" -> "0.000000001";

@@ -22,12 +22,12 @@ public record MomentText(Instant now, ZoneId zone) {
           + " such as 1h30m, or seconds since 1970";
 
   /** Smaller integers are event indexes, not times: no swarm predates September 2001. */
-  private static final long FIRST_SECOND = 1_000_000_000L;
+  private static final long MIN_EPOCH_SECOND = 1_000_000_000L;
 
   /** Numbers from here on (the year 33658) are read as milli-, micro- or nanoseconds. */
-  private static final BigDecimal LAST_SECOND = new BigDecimal("1e12");
+  private static final BigDecimal MAX_EPOCH_SECOND = new BigDecimal("1e12");
 
-  private static final int LONGEST_TEXT = 120;
+  private static final int MAX_TEXT_LENGTH = 120;
   private static final Duration HALF_A_DAY = Duration.ofHours(12);
   private static final Pattern INDEX = Pattern.compile("(?:event[: ]|#)(\\d{1,18})");
   private static final Pattern NUMBER = Pattern.compile("(@?)(\\d{1,19})(\\.\\d{1,9})?");
@@ -44,7 +44,7 @@ public record MomentText(Instant now, ZoneId zone) {
 
   private Optional<When> parse(String given, Instant latest) {
     String text = given.strip().replaceAll("\\s+", " ");
-    if (text.length() > LONGEST_TEXT) {
+    if (text.length() > MAX_TEXT_LENGTH) {
       return Optional.empty();
     }
     String lower = text.toLowerCase(Locale.ROOT);
@@ -67,10 +67,10 @@ public record MomentText(Instant now, ZoneId zone) {
   private static When number(Matcher number) {
     BigDecimal value = new BigDecimal(number.group().substring(number.end(1)));
     boolean isBare = number.group(1).isEmpty() && number.group(3) == null;
-    if (isBare && value.compareTo(BigDecimal.valueOf(FIRST_SECOND)) < 0) {
+    if (isBare && value.compareTo(BigDecimal.valueOf(MIN_EPOCH_SECOND)) < 0) {
       return new When.Event(value.longValue());
     }
-    while (value.compareTo(LAST_SECOND) >= 0) {
+    while (value.compareTo(MAX_EPOCH_SECOND) >= 0) {
       value = value.movePointLeft(3);
     }
     return When.Time.exactly(Instant.EPOCH.plus(DurationText.of(value)));

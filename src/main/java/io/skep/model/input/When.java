@@ -14,12 +14,12 @@ public sealed interface When {
     }
 
     /** Returns the end of the range, or {@code now} if the range is still in progress. */
-    public Instant reached(Instant now) {
+    public Instant endOrNow(Instant now) {
       return last.isAfter(now) && !first.isAfter(now) ? now : last;
     }
 
     /** Returns the instant just before the range; for an exact time, that time itself. */
-    public Instant before() {
+    public Instant beforeStart() {
       return first.equals(last) ? first : first.minusNanos(1);
     }
   }

@@ -24,13 +24,14 @@ public final class ChangedFiles {
    * that the engine also lists.
    */
   public static Inventory.OwnFiles of(
-      String container, Collection<String> changed, Collection<String> targets) {
+      String container, Collection<String> changed, Collection<String> mountTargets) {
     NavigableSet<String> all = new TreeSet<>(changed);
     List<String> files =
         all.stream()
             .filter(path -> !String.valueOf(all.ceiling(path + "/")).startsWith(path + "/"))
             .filter(path -> !TRANSIENT.matcher(path).matches())
-            .filter(path -> targets.stream().noneMatch(it -> (path + "/").startsWith(it + "/")))
+            .filter(
+                path -> mountTargets.stream().noneMatch(it -> (path + "/").startsWith(it + "/")))
             .toList();
     return new Inventory.OwnFiles(
         container, files.stream().limit(MAX_PATHS).toList(), files.size());

@@ -11,18 +11,18 @@ import java.util.stream.Collectors;
 /**
  * The nodes' responses to one {@link InventoryQuery}. Each node is in one of the components.
  *
- * @param silent why each unresponsive node did not respond, such as {@code it is down}
- * @param old the nodes whose release is too old to support the query
+ * @param unresponsive why each unresponsive node did not respond, such as {@code it is down}
+ * @param unsupported the nodes whose release is too old to support the query
  */
 public record Inventories(
-    Map<NodeId, Inventory> found, Map<NodeId, String> silent, Set<NodeId> old) {
+    Map<NodeId, Inventory> found, Map<NodeId, String> unresponsive, Set<NodeId> unsupported) {
   /** The result if there was nothing to query. */
   public static final Inventories NONE = new Inventories(Map.of(), Map.of(), Set.of());
 
   public Inventories {
     found = Collections.unmodifiableMap(new TreeMap<>(found));
-    silent = Collections.unmodifiableMap(new TreeMap<>(silent));
-    old = Collections.unmodifiableSet(new TreeSet<>(old));
+    unresponsive = Collections.unmodifiableMap(new TreeMap<>(unresponsive));
+    unsupported = Collections.unmodifiableSet(new TreeSet<>(unsupported));
   }
 
   /** Returns the nodes that are known to have this volume or host path. */

@@ -26,7 +26,7 @@ public record Inventory(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> links,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OwnFiles> files) {
   /** Above this, a node refuses the query, because a partial response would mislead. */
-  public static final int MOST_CONTAINERS = 1_000;
+  public static final int MAX_CONTAINERS = 1_000;
 
   /**
    * A volume that exists.

@@ -26,7 +26,7 @@ public record InventoryQuery(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> networks,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean takeOver) {
   /** Limits the volumes, paths and networks, because each costs an engine call on every node. */
-  public static final int MOST = 2_000;
+  public static final int MAX_ITEMS = 2_000;
 
   public InventoryQuery {
     volumes = sorted(volumes);
@@ -70,10 +70,11 @@ public record InventoryQuery(
   }
 
   /** Returns an error message if the query is too large; otherwise empty. */
-  public Optional<String> excess() {
+  public Optional<String> checkSize() {
     int count = volumes.size() + paths.size() + networks.size();
-    return count > MOST
-        ? Optional.of("volumes and host paths: %d (expected: at most %d)".formatted(count, MOST))
+    return count > MAX_ITEMS
+        ? Optional.of(
+            "volumes and host paths: %d (expected: at most %d)".formatted(count, MAX_ITEMS))
         : Optional.empty();
   }
 
@@ -82,7 +83,7 @@ public record InventoryQuery(
   }
 
   /** Whether the container matches a queried project or port, or writes to queried storage. */
-  public boolean concerns(FoundContainer container) {
+  public boolean matches(FoundContainer container) {
     return isOfProject(container)
         || container.ports().stream().anyMatch(port -> ports.contains(port.port()))
         || container.mounts().stream()

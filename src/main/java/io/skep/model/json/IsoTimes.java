@@ -22,40 +22,40 @@ import java.util.Optional;
  * formatter takes as long for one instant as Jackson does for the rest of a task's status.
  */
 public final class IsoTimes {
-  private static final String FORM = "0000-00-00T00:00:00.000000000";
+  private static final String TEMPLATE = "0000-00-00T00:00:00.000000000";
   private static final int SECONDS_END = 19;
-  private static final long BEYOND = 253_402_300_800L;
+  private static final long YEAR_10000_EPOCH_SECOND = 253_402_300_800L;
 
   private IsoTimes() {}
 
   /** Returns a module that overrides a previously added {@code JavaTimeModule} for instants. */
   public static SimpleModule module() {
     return new SimpleModule("iso-times")
-        .addSerializer(Instant.class, new Writing())
-        .addDeserializer(Instant.class, new Reading());
+        .addSerializer(Instant.class, new Serializer())
+        .addDeserializer(Instant.class, new Deserializer());
   }
 
   /** Returns the same as {@link Instant#toString}. */
   public static String format(Instant time) {
-    if (time.getEpochSecond() < 0 || time.getEpochSecond() >= BEYOND) {
+    if (time.getEpochSecond() < 0 || time.getEpochSecond() >= YEAR_10000_EPOCH_SECOND) {
       return time.toString();
     }
     int nanos = time.getNano();
     LocalDateTime at = LocalDateTime.ofEpochSecond(time.getEpochSecond(), nanos, ZoneOffset.UTC);
-    char[] text = (FORM + "Z").toCharArray();
-    put(text, 4, at.getYear());
-    put(text, 7, at.getMonthValue());
-    put(text, 10, at.getDayOfMonth());
-    put(text, 13, at.getHour());
-    put(text, 16, at.getMinute());
-    put(text, SECONDS_END, at.getSecond());
-    put(text, FORM.length(), nanos);
+    char[] text = (TEMPLATE + "Z").toCharArray();
+    putDigits(text, 4, at.getYear());
+    putDigits(text, 7, at.getMonthValue());
+    putDigits(text, 10, at.getDayOfMonth());
+    putDigits(text, 13, at.getHour());
+    putDigits(text, 16, at.getMinute());
+    putDigits(text, SECONDS_END, at.getSecond());
+    putDigits(text, TEMPLATE.length(), nanos);
     int end = nanos == 0 ? SECONDS_END : nanos % 1_000_000 == 0 ? 23 : nanos % 1_000 == 0 ? 26 : 29;
     text[end] = 'Z';
     return new String(text, 0, end + 1);
   }
 
-  private static void put(char[] text, int end, int number) {
+  private static void putDigits(char[] text, int end, int number) {
     for (int at = end - 1, rest = number; rest > 0; at--, rest /= 10) {
       text[at] = (char) ('0' + rest % 10);
     }
@@ -64,10 +64,10 @@ public final class IsoTimes {
   /** Parses the form that {@link #format} usually writes; empty for any other, valid or not. */
   public static Optional<Instant> parse(String text) {
     int end = text.length() - 1;
-    if (end < SECONDS_END || end > FORM.length() || text.charAt(end) != 'Z') {
+    if (end < SECONDS_END || end > TEMPLATE.length() || text.charAt(end) != 'Z') {
       return Optional.empty();
     }
-    char[] full = FORM.toCharArray();
+    char[] full = TEMPLATE.toCharArray();
     for (int at = 0; at < end; at++) {
       char given = text.charAt(at);
       if (full[at] == '0' ? given < '0' || given > '9' : given != full[at]) {
@@ -84,7 +84,7 @@ public final class IsoTimes {
                   number(full, 17, 19),
                   number(full, 20, 29))
               .toInstant(ZoneOffset.UTC));
-    } catch (DateTimeException unusual) {
+    } catch (DateTimeException invalid) {
       return Optional.empty();
     }
   }
@@ -97,7 +97,7 @@ public final class IsoTimes {
     return number;
   }
 
-  private static final class Writing extends JsonSerializer<Instant> {
+  private static final class Serializer extends JsonSerializer<Instant> {
     @Override
     public void serialize(Instant time, JsonGenerator out, SerializerProvider provider)
         throws IOException {
@@ -105,12 +105,14 @@ public final class IsoTimes {
     }
   }
 
-  private static final class Reading extends JsonDeserializer<Instant> {
+  private static final class Deserializer extends JsonDeserializer<Instant> {
     @Override
     public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
-      Optional<Instant> usual =
+      Optional<Instant> parsed =
           in.hasToken(JsonToken.VALUE_STRING) ? parse(in.getText()) : Optional.empty();
-      return usual.isPresent() ? usual.get() : InstantDeserializer.INSTANT.deserialize(in, context);
+      return parsed.isPresent()
+          ? parsed.get()
+          : InstantDeserializer.INSTANT.deserialize(in, context);
     }
   }
 }

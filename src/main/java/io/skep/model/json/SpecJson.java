@@ -50,7 +50,7 @@ public final class SpecJson {
   }
 
   /** Round-trips a spec through JSON, as the event log does, so empty lists become absent. */
-  public static <T extends Record> T reread(T spec, Class<T> type) {
+  public static <T extends Record> T roundTrip(T spec, Class<T> type) {
     return read(MAPPER.valueToTree(spec), type);
   }
 
@@ -59,8 +59,8 @@ public final class SpecJson {
     @Override
     public void serialize(Double value, JsonGenerator json, SerializerProvider provider)
         throws IOException {
-      BigDecimal shortest = new BigDecimal(Float.toString(value.floatValue()));
-      json.writeNumber(shortest.stripTrailingZeros().toPlainString());
+      BigDecimal decimal = new BigDecimal(Float.toString(value.floatValue()));
+      json.writeNumber(decimal.stripTrailingZeros().toPlainString());
     }
   }
 }

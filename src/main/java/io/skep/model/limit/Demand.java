@@ -7,24 +7,24 @@ public record Demand(long tasks, long memory, long subscriptions) {
   public static final Demand NONE = new Demand(0, 0, 0);
 
   /** The memory of any object besides its spec: its entries in the swarm view, and its entity. */
-  private static final long PER_OBJECT = 2 << 10;
+  private static final long OVERHEAD_BYTES = 2 << 10;
 
   /** A cap that exceeds all limits, but is low enough that sums do not overflow. */
-  private static final long ENDLESS = 1L << 52;
+  private static final long CAP = 1L << 52;
 
   /** Returns the demand of an object without tasks, whose spec and data take this much memory. */
   public static Demand ofObject(long memory) {
-    return new Demand(0, PER_OBJECT + memory, 0);
+    return new Demand(0, OVERHEAD_BYTES + memory, 0);
   }
 
   /** Returns a service's demand. It keeps two specs, and each task has a copy in its events. */
   public static Demand ofService(Size spec, long tasks) {
-    long all = (long) Math.min(ENDLESS, spec.memory() * (tasks + 2.0));
-    return new Demand(Math.min(ENDLESS, tasks), PER_OBJECT + all, 0);
+    long specBytes = (long) Math.min(CAP, spec.memory() * (tasks + 2.0));
+    return new Demand(Math.min(CAP, tasks), OVERHEAD_BYTES + specBytes, 0);
   }
 
   public static Demand ofSubscription(Size spec) {
-    return new Demand(0, PER_OBJECT + spec.memory(), 1);
+    return new Demand(0, OVERHEAD_BYTES + spec.memory(), 1);
   }
 
   public Demand plus(Demand other) {

@@ -3,7 +3,7 @@ package io.skep.model.limit;
 import io.skep.model.Rejection;
 
 /** The rejection of a value that exceeds a configured limit. */
-public record Exceeded(Limit limit, String what, long value, long most) implements Rejection {
+public record Exceeded(Limit limit, String description, long value, long max) implements Rejection {
   @Override
   public Code code() {
     return Code.INVALID_ARGUMENT;
@@ -11,11 +11,11 @@ public record Exceeded(Limit limit, String what, long value, long most) implemen
 
   @Override
   public String message() {
-    return what
+    return description
         + ": "
         + value
         + " (expected: at most "
-        + most
+        + max
         + "; see the setting "
         + limit.setting()
         + ")";

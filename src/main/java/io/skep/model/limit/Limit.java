@@ -36,18 +36,18 @@ public enum Limit {
   final Unit unit;
 
   /** 0 if the default is derived from the heap size. */
-  final long usual;
+  final long defaultValue;
 
-  final long highest;
+  final long maxValue;
 
-  Limit(Unit unit, long usual) {
-    this(unit, usual, 1_000_000_000);
+  Limit(Unit unit, long defaultValue) {
+    this(unit, defaultValue, 1_000_000_000);
   }
 
-  Limit(Unit unit, long usual, long highest) {
+  Limit(Unit unit, long defaultValue, long maxValue) {
     this.unit = unit;
-    this.usual = usual;
-    this.highest = highest;
+    this.defaultValue = defaultValue;
+    this.maxValue = maxValue;
   }
 
   public String setting() {

@@ -16,7 +16,7 @@ public final class Limits {
   /** The heap budget per task: for the task, its predecessors and its events. */
   private static final long TASK_BYTES = 16 << 10;
 
-  private static final long SHARES_OF_HEAP = 4;
+  private static final long HEAP_DIVISOR = 4;
 
   private final Map<Limit, Long> values;
 
@@ -24,8 +24,8 @@ public final class Limits {
     this.values = values;
   }
 
-  public static Limits of(Config all) {
-    return of(all, Runtime.getRuntime().maxMemory());
+  public static Limits of(Config config) {
+    return of(config, Runtime.getRuntime().maxMemory());
   }
 
   /**
@@ -33,26 +33,27 @@ public final class Limits {
    *
    * @throws IllegalArgumentException if a value is out of range
    */
-  public static Limits of(Config all, long heap) {
+  public static Limits of(Config config, long maxHeapBytes) {
     Map<Limit, Long> values = new EnumMap<>(Limit.class);
     for (Limit limit : Limit.values()) {
-      long value = all.hasPath(limit.setting()) ? read(all, limit) : limit.usual;
-      long ofHeap = heap / (limit.unit == Limit.Unit.BYTES ? SHARES_OF_HEAP : TASK_BYTES);
-      values.put(limit, value == 0 ? ofHeap : value);
+      long value = config.hasPath(limit.setting()) ? read(config, limit) : limit.defaultValue;
+      long heapBasedDefault =
+          maxHeapBytes / (limit.unit == Limit.Unit.BYTES ? HEAP_DIVISOR : TASK_BYTES);
+      values.put(limit, value == 0 ? heapBasedDefault : value);
     }
     return new Limits(values);
   }
 
-  private static long read(Config all, Limit limit) {
+  private static long read(Config config, Limit limit) {
     String key = limit.setting();
     long value =
         switch (limit.unit) {
-          case COUNT -> all.getLong(key);
-          case BYTES -> all.getBytes(key);
-          case SECONDS -> all.getDuration(key).toSeconds();
+          case COUNT -> config.getLong(key);
+          case BYTES -> config.getBytes(key);
+          case SECONDS -> config.getDuration(key).toSeconds();
         };
-    long lowest = Math.min(1, limit.usual);
-    if (value < lowest || value > limit.highest) {
+    long minValue = Math.min(1, limit.defaultValue);
+    if (value < minValue || value > limit.maxValue) {
       String unit =
           switch (limit.unit) {
             case COUNT -> "";
@@ -62,11 +63,11 @@ public final class Limits {
       throw new IllegalArgumentException(
           key
               + ": "
-              + all.getValue(key).unwrapped()
+              + config.getValue(key).unwrapped()
               + " (expected: "
-              + lowest
+              + minValue
               + " to "
-              + limit.highest
+              + limit.maxValue
               + unit
               + ")");
     }
@@ -80,21 +81,22 @@ public final class Limits {
   }
 
   /** Returns the highest allowed value: a count, bytes or seconds. */
-  public long most(Limit limit) {
+  public long max(Limit limit) {
     return Objects.requireNonNull(values.get(limit));
   }
 
   /** Returns a rejection if the value exceeds the limit. */
-  public Optional<Exceeded> check(Limit limit, String what, long value) {
-    return value > most(limit) ? Optional.of(exceeded(limit, what, value)) : Optional.empty();
+  public Optional<Exceeded> check(Limit limit, String description, long value) {
+    return value > max(limit) ? Optional.of(exceeded(limit, description, value)) : Optional.empty();
   }
 
   /** Like {@link #check}, but a value that already exceeded the limit may stay or shrink. */
-  public Optional<Exceeded> checkGrowth(Limit limit, String what, long value, LongSupplier before) {
-    return check(limit, what, value).filter(above -> value > before.getAsLong());
+  public Optional<Exceeded> checkGrowth(
+      Limit limit, String description, long value, LongSupplier before) {
+    return check(limit, description, value).filter(above -> value > before.getAsLong());
   }
 
-  public Exceeded exceeded(Limit limit, String what, long value) {
-    return new Exceeded(limit, what, value, most(limit));
+  public Exceeded exceeded(Limit limit, String description, long value) {
+    return new Exceeded(limit, description, value, max(limit));
   }
 }

@@ -30,8 +30,8 @@ public final class ServiceLimits {
     return change
         .check(Limit.REPLICAS, "replicas", ServiceLimits::replicas)
         .or(() -> change.check(Limit.COMPLETIONS, "completions", ServiceLimits::completions))
-        .or(() -> change.check(Limit.REPLICAS, "concurrent tasks", ServiceLimits::atOnce))
-        .or(() -> change.check(Limit.REPLICAS, AUTOSCALE_MAX, ServiceLimits::autoscaled))
+        .or(() -> change.check(Limit.REPLICAS, "concurrent tasks", ServiceLimits::concurrentTasks))
+        .or(() -> change.check(Limit.REPLICAS, AUTOSCALE_MAX, ServiceLimits::autoscaleMax))
         .or(() -> change.check(Limit.PORTS, "ports", ServiceLimits::ports))
         .or(
             () ->
@@ -46,12 +46,12 @@ public final class ServiceLimits {
   }
 
   private record Change(Limits limits, @Nullable ServiceSpec before, ServiceSpec spec) {
-    Optional<Exceeded> check(Limit limit, String what, ToLongFunction<ServiceSpec> figure) {
+    Optional<Exceeded> check(Limit limit, String description, ToLongFunction<ServiceSpec> measure) {
       return limits.checkGrowth(
           limit,
-          what,
-          figure.applyAsLong(spec),
-          () -> before == null ? 0 : figure.applyAsLong(before));
+          description,
+          measure.applyAsLong(spec),
+          () -> before == null ? 0 : measure.applyAsLong(before));
     }
   }
 
@@ -59,8 +59,8 @@ public final class ServiceLimits {
    * Returns the exceeded limit that keeps a stored service from getting more slots, if any. Such a
    * service was created by a release without limits, or while the limits were higher.
    */
-  public static Optional<Exceeded> hold(Limits limits, ServiceSpec spec) {
-    long tasks = atOnce(spec);
+  public static Optional<Exceeded> checkStored(Limits limits, ServiceSpec spec) {
+    long tasks = concurrentTasks(spec);
     return limits
         .check(Limit.REPLICAS, "tasks", tasks)
         .or(() -> limits.check(Limit.TASKS, "tasks", tasks))
@@ -79,7 +79,7 @@ public final class ServiceLimits {
     return Math.max(replicas(spec), completions(spec));
   }
 
-  private static long atOnce(ServiceSpec spec) {
+  private static long concurrentTasks(ServiceSpec spec) {
     ReplicatedJob job = job(spec);
     return job == null ? replicas(spec) : Math.min(concurrent(job), completions(spec));
   }
@@ -106,7 +106,7 @@ public final class ServiceLimits {
     return mode == null ? null : mode.replicatedJob();
   }
 
-  private static long autoscaled(ServiceSpec spec) {
+  private static long autoscaleMax(ServiceSpec spec) {
     return spec.label(AUTOSCALE_MAX)
         .filter(NUMBER.asMatchPredicate())
         .map(text -> Double.valueOf(text).longValue())

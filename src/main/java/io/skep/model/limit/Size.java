@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 /** The size of a spec: the length of its JSON, and an estimate of its heap usage in bytes. */
 public record Size(long bytes, long memory) {
   /** The heap overhead of each field name and each value, besides its text. */
-  private static final long PER_VALUE = 32;
+  private static final long VALUE_OVERHEAD_BYTES = 32;
 
   private static final ObjectMapper JSON =
       JsonMapper.builder().addModule(new JavaTimeModule()).build();
@@ -23,7 +23,7 @@ public record Size(long bytes, long memory) {
     } catch (IOException e) {
       throw new UncheckedIOException("no JSON form: " + spec.getClass().getName(), e);
     }
-    return new Size(counter.bytes, counter.bytes + counter.values * PER_VALUE);
+    return new Size(counter.bytes, counter.bytes + counter.values * VALUE_OVERHEAD_BYTES);
   }
 
   /** Counts bytes, and estimates the values by counting separators, even those in strings. */

@@ -47,7 +47,7 @@ public enum ComposeChange {
     return this == STOP || this == REMOVE || this == LIST_BY_COMPOSE_1;
   }
 
-  public String refusal(String stack) {
+  public String refusalMessage(String stack) {
     return ("%1$s is a stack, which Compose cannot change. " + remedy).formatted(stack);
   }
 
@@ -56,8 +56,8 @@ public enum ComposeChange {
    *
    * @param engine the address of the engine's own socket, where Compose sees only those containers
    */
-  public String refusal(String stack, String engine) {
+  public String refusalMessage(String stack, String engine) {
     return "%s. To remove only the old containers, run 'docker -H %s compose down' on their host, without --volumes"
-        .formatted(refusal(stack), engine);
+        .formatted(refusalMessage(stack), engine);
   }
 }

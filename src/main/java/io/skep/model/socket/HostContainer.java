@@ -29,7 +29,7 @@ public record HostContainer(
   }
 
   /** Whether {@code docker compose up}, not {@code docker compose run}, created the container. */
-  public boolean isOfCompose() {
+  public boolean isFromComposeUp() {
     return service().isEmpty() && label(ComposeLabels.ONE_OFF).equals("False");
   }
 
@@ -39,14 +39,14 @@ public record HostContainer(
   }
 
   /** Whether Compose created it for the equivalent of this stack service, by the given time. */
-  public boolean precedes(String service, Instant time) {
-    return isOfCompose() && nameInStack().equals(service) && !created.isAfter(time);
+  public boolean isPredecessorOf(String service, Instant time) {
+    return isFromComposeUp() && nameInStack().equals(service) && !created.isAfter(time);
   }
 
   /** Whether this is a task's container with this slot name or Compose-style name. */
-  boolean isTaskCalled(String asked) {
+  boolean isTaskNamed(String requestedName) {
     return service().isPresent()
-        && (name.replaceFirst("\\.[^.]*$", "").equals(asked)
-            || asked.equals(labels.get(ComposeService.NAME_LABEL)));
+        && (name.replaceFirst("\\.[^.]*$", "").equals(requestedName)
+            || requestedName.equals(labels.get(ComposeService.NAME_LABEL)));
   }
 }

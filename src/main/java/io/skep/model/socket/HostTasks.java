@@ -8,16 +8,16 @@ import java.util.Optional;
 /** Looks up tasks by their containers on this host, for a worker, which has no swarm state. */
 public record HostTasks(List<HostContainer> containers) {
   /** Finds a container by {@code SERVICE.SLOT} or Compose name: a running one, else the newest. */
-  public Optional<HostContainer> named(String asked) {
+  public Optional<HostContainer> findByName(String name) {
     return containers.stream()
-        .filter(each -> each.isTaskCalled(asked))
+        .filter(each -> each.isTaskNamed(name))
         .max(Comparator.comparing(HostContainer::running).thenComparing(HostContainer::created));
   }
 
   /** Whether containers of several services match the name. */
-  public boolean isShared(String asked) {
+  public boolean isAmbiguous(String name) {
     return containers.stream()
-            .filter(each -> each.isTaskCalled(asked))
+            .filter(each -> each.isTaskNamed(name))
             .map(HostContainer::service)
             .distinct()
             .count()
@@ -28,7 +28,8 @@ public record HostTasks(List<HostContainer> containers) {
   public Optional<String> successorOf(HostContainer old) {
     return containers.stream()
         .filter(HostTasks::isOfComposeFile)
-        .flatMap(task -> task.service().filter(it -> old.precedes(it, task.created())).stream())
+        .flatMap(
+            task -> task.service().filter(it -> old.isPredecessorOf(it, task.created())).stream())
         .findFirst();
   }
 

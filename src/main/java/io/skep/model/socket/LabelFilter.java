@@ -18,7 +18,7 @@ public record LabelFilter(List<String> terms) {
         .findFirst();
   }
 
-  public boolean passes(Map<String, String> labels) {
+  public boolean matches(Map<String, String> labels) {
     return terms.stream()
         .map(term -> term.split("=", 2))
         .allMatch(

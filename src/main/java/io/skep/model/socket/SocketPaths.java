@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 /** The paths of Docker's socket, and their normalization. */
 public final class SocketPaths {
   /** Where programs expect Docker's socket. */
-  public static final String USUAL = "/run/docker.sock";
+  public static final String DEFAULT = "/run/docker.sock";
 
   /** Where the engine listens while Skep has taken over the default path. */
-  public static final String MOVED = "/run/docker-engine.sock";
+  public static final String RELOCATED_ENGINE = "/run/docker-engine.sock";
 
   private SocketPaths() {}
 
   /** Whether both name the same path, given that {@code /var/run} is {@code /run}. */
   public static boolean same(@Nullable String one, String other) {
-    return one != null && plain(one).equals(plain(other));
+    return one != null && canonical(one).equals(canonical(other));
   }
 
   /** Removes dot segments and repeated slashes from an absolute path; leaves other text alone. */
@@ -35,7 +35,7 @@ public final class SocketPaths {
     return "/" + String.join("/", names);
   }
 
-  private static String plain(String path) {
+  private static String canonical(String path) {
     return clean(path).replaceFirst("^/var/run(?=/|$)", "/run");
   }
 }

@@ -54,7 +54,7 @@ public final class AnonymousVolumes {
   }
 
   /** Returns the label value that keeps all volumes and adopts the given ones. */
-  public static String value(List<Adopted> adopted) {
+  public static String labelValue(List<Adopted> adopted) {
     return adopted.isEmpty()
         ? KEEP
         : adopted.stream().map(Adopted::text).distinct().collect(Collectors.joining(","));
@@ -64,36 +64,41 @@ public final class AnonymousVolumes {
    * Returns the name for a slot's anonymous volume. It depends on the stack, so that a role limited
    * to one stack cannot reach the data of a same-named service in another stack.
    */
-  public static String name(String service, Map<String, String> labels, long slot, String target) {
+  public static String volumeName(
+      String service, Map<String, String> labels, long slot, String target) {
     byte[] digest = Sha256.of(labels.getOrDefault(StackSpec.NAMESPACE, "") + "\n" + target);
-    String last = target.replaceAll(".*/|[^\\w.-]", "");
-    return "%s.%d.%.32s-%s".formatted(service, slot, last, HexFormat.of().formatHex(digest, 0, 8));
+    String lastSegment = target.replaceAll(".*/|[^\\w.-]", "");
+    return "%s.%d.%.32s-%s"
+        .formatted(service, slot, lastSegment, HexFormat.of().formatHex(digest, 0, 8));
   }
 
   /** Normalizes a mount's target path, by which its volume is identified. */
-  public static String clean(@Nullable String path) {
+  public static String normalizeTarget(@Nullable String path) {
     return String.valueOf(path).replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", "");
   }
 
-  /** Whether the volume is anonymous, or has a name that {@link #name} gives for this service. */
-  public static boolean isOne(String volume, String service) {
+  /**
+   * Whether the volume is anonymous, or has a name that {@link #volumeName} gives for this service.
+   */
+  public static boolean isAnonymousVolume(String volume, String service) {
     return volume.matches("[0-9a-f]{64}|" + Pattern.quote(service) + "\\.\\d+\\..*-[0-9a-f]{16}");
   }
 
   /** Carries the current spec's label over to an older spec, so that a rollback loses no data. */
-  public static ServiceSpec keptIn(ServiceSpec earlier, ServiceSpec present) {
-    return earlier.label(LABEL).filter(value -> !value.equals(KEEP)).isEmpty()
-            && areKept(present.labels())
-        ? earlier.withLabel(LABEL, present.label(LABEL).orElseThrow())
-        : earlier;
+  public static ServiceSpec carryOverLabel(ServiceSpec older, ServiceSpec current) {
+    return older.label(LABEL).filter(value -> !value.equals(KEEP)).isEmpty()
+            && areKept(current.labels())
+        ? older.withLabel(LABEL, current.label(LABEL).orElseThrow())
+        : older;
   }
 
-  public static Optional<SpecFault> check(ServiceSpec spec) {
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
     return spec.label(LABEL)
-        .filter(value -> !value.equals(DISCARD) && !value.equals(value(adopted(spec.labels()))))
+        .filter(
+            value -> !value.equals(DISCARD) && !value.equals(labelValue(adopted(spec.labels()))))
         .map(
             value ->
-                SpecFault.unreadable(
+                SpecFault.malformed(
                     "label %s: %s (expected: keep or discard)"
                         .formatted(LABEL, SpecFaults.quoted(value))));
   }

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  */
 public record Autoscaling(
     long min, long max, Map<Metric, Double> targets, String query, Duration cooldown) {
-  public static final String PREFIX = "io.skep.autoscale.";
+  public static final String LABEL_PREFIX = "io.skep.autoscale.";
 
-  private static final Duration COOLDOWN = Duration.ofMinutes(2);
+  private static final Duration DEFAULT_COOLDOWN = Duration.ofMinutes(2);
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d+)?");
 
   public enum Metric {
@@ -41,66 +41,68 @@ public record Autoscaling(
   }
 
   /** Whether the spec has any autoscaling label, valid or not. */
-  public static boolean isAsked(ServiceSpec spec) {
+  public static boolean isRequested(ServiceSpec spec) {
     return Immutable.sortedOrEmpty(spec.labels()).keySet().stream()
-        .anyMatch(key -> key.startsWith(PREFIX));
+        .anyMatch(key -> key.startsWith(LABEL_PREFIX));
   }
 
   /** Parses the labels; empty if there are none, or if they are invalid. */
   public static Optional<Autoscaling> of(ServiceSpec spec) {
-    return isAsked(spec) && fault(spec).isEmpty() ? Optional.of(read(spec)) : Optional.empty();
+    return isRequested(spec) && validate(spec).isEmpty()
+        ? Optional.of(read(spec))
+        : Optional.empty();
   }
 
-  public static Optional<SpecFault> fault(ServiceSpec spec) {
-    if (!isAsked(spec)) {
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
+    if (!isRequested(spec)) {
       return Optional.empty();
     }
     return Stream.of("cpu", "memory", "target", "min", "max")
-        .filter(key -> text(spec, key).isPresent() && number(spec, key).isEmpty())
+        .filter(key -> label(spec, key).isPresent() && number(spec, key).isEmpty())
         .findFirst()
-        .flatMap(key -> expected(spec, key, "a number above 0"))
-        .or(() -> faultOfCooldown(spec))
-        .or(() -> faultOfWhole(spec, read(spec)));
+        .flatMap(key -> invalid(spec, key, "a number above 0"))
+        .or(() -> validateCooldown(spec))
+        .or(() -> validateCombination(spec, read(spec)));
   }
 
   /** Clamps a replica count to the bounds, but leaves a service that is scaled to 0 stopped. */
-  public long within(long replicas) {
+  public long clamp(long replicas) {
     return replicas == 0 ? 0 : Math.clamp(replicas, min, max);
   }
 
-  private static Optional<SpecFault> faultOfCooldown(ServiceSpec spec) {
-    return text(spec, "cooldown")
+  private static Optional<SpecFault> validateCooldown(ServiceSpec spec) {
+    return label(spec, "cooldown")
         .filter(text -> GoDuration.parse(text).isEmpty())
-        .flatMap(text -> expected(spec, "cooldown", "a duration, such as 5m"));
+        .flatMap(text -> invalid(spec, "cooldown", "a duration, such as 5m"));
   }
 
-  private static Optional<SpecFault> faultOfWhole(ServiceSpec spec, Autoscaling read) {
+  private static Optional<SpecFault> validateCombination(ServiceSpec spec, Autoscaling policy) {
     if (spec.replicas().isEmpty()) {
       return Optional.of(
-          SpecFault.unreadable(
-              PREFIX + "* is for replicated services (expected: --mode replicated)"));
+          SpecFault.malformed(
+              LABEL_PREFIX + "* is for replicated services (expected: --mode replicated)"));
     }
-    if (read.min < 1) {
-      return expected(spec, "min", "at least 1");
+    if (policy.min < 1) {
+      return invalid(spec, "min", "at least 1");
     }
-    if (read.max < read.min) {
-      return expected(spec, "max", "a number of replicas, at least the minimum " + read.min);
+    if (policy.max < policy.min) {
+      return invalid(spec, "max", "a number of replicas, at least the minimum " + policy.min);
     }
-    if (read.query.isEmpty() && read.targets.containsKey(Metric.QUERY)) {
-      return expected(spec, "query", "a PromQL query, since there is a target");
+    if (policy.query.isEmpty() && policy.targets.containsKey(Metric.QUERY)) {
+      return invalid(spec, "query", "a PromQL query, since there is a target");
     }
-    if (!read.query.isEmpty() && !read.targets.containsKey(Metric.QUERY)) {
-      return expected(spec, "target", "the amount of the query's value for each task");
+    if (!policy.query.isEmpty() && !policy.targets.containsKey(Metric.QUERY)) {
+      return invalid(spec, "target", "the amount of the query's value for each task");
     }
-    return SpecFaults.unreadableIf(
-        read.targets.isEmpty(),
-        PREFIX + "* names no load (expected: cpu, memory, or query with target)");
+    return SpecFaults.malformedIf(
+        policy.targets.isEmpty(),
+        LABEL_PREFIX + "* names no load (expected: cpu, memory, or query with target)");
   }
 
-  private static Optional<SpecFault> expected(ServiceSpec spec, String key, String expected) {
-    String value = text(spec, key).map(text -> ": " + SpecFaults.quoted(text)).orElse(": missing");
+  private static Optional<SpecFault> invalid(ServiceSpec spec, String key, String expected) {
+    String value = label(spec, key).map(text -> ": " + SpecFaults.quoted(text)).orElse(": missing");
     return Optional.of(
-        SpecFault.unreadable(PREFIX + key + value + " (expected: " + expected + ")"));
+        SpecFault.malformed(LABEL_PREFIX + key + value + " (expected: " + expected + ")"));
   }
 
   private static Autoscaling read(ServiceSpec spec) {
@@ -112,18 +114,18 @@ public record Autoscaling(
         number(spec, "min").orElse(1.0).longValue(),
         number(spec, "max").orElse(0.0).longValue(),
         Collections.unmodifiableMap(targets),
-        text(spec, "query").orElse(""),
-        text(spec, "cooldown").flatMap(GoDuration::parse).orElse(COOLDOWN));
+        label(spec, "query").orElse(""),
+        label(spec, "cooldown").flatMap(GoDuration::parse).orElse(DEFAULT_COOLDOWN));
   }
 
   private static Optional<Double> number(ServiceSpec spec, String key) {
-    return text(spec, key)
+    return label(spec, key)
         .filter(NUMBER.asMatchPredicate())
         .map(Double::valueOf)
         .filter(number -> number > 0);
   }
 
-  private static Optional<String> text(ServiceSpec spec, String key) {
-    return spec.label(PREFIX + key);
+  private static Optional<String> label(ServiceSpec spec, String key) {
+    return spec.label(LABEL_PREFIX + key);
   }
 }

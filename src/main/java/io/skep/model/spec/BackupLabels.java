@@ -29,7 +29,7 @@ public final class BackupLabels {
   /** A restore's environment variable that is {@code true} if the slot still has its data. */
   public static final String DATA_PRESENT = "SKEP_DATA_PRESENT";
 
-  private static final String RESTORED = ".restored-";
+  private static final String RESTORED_INFIX = ".restored-";
 
   private BackupLabels() {}
 
@@ -39,9 +39,9 @@ public final class BackupLabels {
 
   /** Returns the local volumes that a task mounts read-only and without a subpath. */
   public static List<String> volumes(TaskSpec task) {
-    List<String> onlyRead = LocalVolumes.onlyRead(task);
+    List<String> readOnly = LocalVolumes.readOnly(task);
     return mounts(task).stream()
-        .filter(mount -> onlyRead.contains(mount.source()))
+        .filter(mount -> readOnly.contains(mount.source()))
         .filter(mount -> subpath(mount).isEmpty())
         .map(mount -> String.valueOf(mount.source()))
         .distinct()
@@ -66,12 +66,12 @@ public final class BackupLabels {
 
   /** Returns the name of the volume that a restore task fills, to replace {@code volume} later. */
   public static String restoredName(String volume, String task) {
-    return volume + RESTORED + task;
+    return volume + RESTORED_INFIX + task;
   }
 
   /** Whether {@code copy} is a {@link #restoredName} of the volume. */
   public static boolean isRestored(String copy, String volume) {
-    return copy.startsWith(volume + RESTORED);
+    return copy.startsWith(volume + RESTORED_INFIX);
   }
 
   /**
@@ -79,8 +79,8 @@ public final class BackupLabels {
    * and drops the other backed-up volumes. No service knows the new names, so none can start on a
    * half-restored volume.
    */
-  public static TaskSpec restoring(TaskSpec job, List<String> volumes) {
-    List<String> all = LocalVolumes.onlyRead(job);
+  public static TaskSpec toRestoreTask(TaskSpec job, List<String> volumes) {
+    List<String> readOnly = LocalVolumes.readOnly(job);
     List<Mount> mounts = new ArrayList<>();
     for (Mount mount : mounts(job)) {
       String source = String.valueOf(mount.source());
@@ -97,7 +97,7 @@ public final class BackupLabels {
                 null,
                 null,
                 null));
-      } else if (!all.contains(source)) {
+      } else if (!readOnly.contains(source)) {
         mounts.add(mount);
       }
     }
@@ -107,22 +107,22 @@ public final class BackupLabels {
   /** Returns the task with the environment variable set. */
   public static TaskSpec withVariable(TaskSpec task, String name, Object value) {
     return task.withContainer(
-        own ->
-            own.expanded(
-                own.hostname(),
+        container ->
+            container.withExpandedTemplates(
+                container.hostname(),
                 Stream.concat(
-                        Objects.requireNonNullElse(own.env(), List.<String>of()).stream()
+                        Objects.requireNonNullElse(container.env(), List.<String>of()).stream()
                             .filter(it -> !it.startsWith(name + "=")),
                         Stream.of(name + "=" + value))
                     .toList(),
-                own.mounts()));
+                container.mounts()));
   }
 
   /** Returns a warning if the service has backup labels that have no effect. */
   public static Optional<String> warning(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
-    boolean isAsked = spec.label(BACKUP).isPresent() || spec.label(RESTORE).isPresent();
-    return isAsked && !(isBackup(spec) && task != null && !volumes(task).isEmpty())
+    boolean hasLabel = spec.label(BACKUP).isPresent() || spec.label(RESTORE).isPresent();
+    return hasLabel && !(isBackup(spec) && task != null && !volumes(task).isEmpty())
         ? Optional.of(
             "label %s has no effect (expected: true, on a job that mounts a named volume with :ro)"
                 .formatted(BACKUP))

@@ -20,50 +20,51 @@ public record CanaryPolicy(
   /** The label with the number of canaries; 0 means none. */
   public static final String LABEL = "io.skep.canary";
 
-  public static final String PROMOTE_AFTER = "io.skep.canary.promote-after";
+  public static final String PROMOTE_AFTER_LABEL = "io.skep.canary.promote-after";
 
-  public static final String DEADLINE = "io.skep.canary.deadline";
+  public static final String DEADLINE_LABEL = "io.skep.canary.deadline";
 
-  private static final long MOST = 1_000;
+  private static final long MAX_CANARIES = 1_000;
 
   /** Returns the spec's policy; empty if it asks for no canaries, or its labels are invalid. */
   public static Optional<CanaryPolicy> of(ServiceSpec spec) {
     return count(spec)
-        .filter(count -> count > 0 && fault(spec).isEmpty())
+        .filter(count -> count > 0 && findError(spec).isEmpty())
         .map(
             count ->
-                new CanaryPolicy(count, duration(spec, PROMOTE_AFTER), duration(spec, DEADLINE)));
+                new CanaryPolicy(
+                    count, duration(spec, PROMOTE_AFTER_LABEL), duration(spec, DEADLINE_LABEL)));
   }
 
   /** Validates the labels. Tolerates an unchanged error, because older releases did not check. */
-  public static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
-    Optional<String> fault = fault(spec);
-    return fault
-        .filter(_ -> before == null || !fault.equals(fault(before)))
-        .map(SpecFault::unreadable);
+  public static Optional<SpecFault> validate(@Nullable ServiceSpec before, ServiceSpec spec) {
+    Optional<String> error = findError(spec);
+    return error
+        .filter(_ -> before == null || !error.equals(findError(before)))
+        .map(SpecFault::malformed);
   }
 
-  private static Optional<String> fault(ServiceSpec spec) {
+  private static Optional<String> findError(ServiceSpec spec) {
     if (spec.label(LABEL).isPresent() && count(spec).isEmpty()) {
-      return expected(spec, LABEL, "a number of tasks from 0 to " + MOST);
+      return invalid(spec, LABEL, "a number of tasks from 0 to " + MAX_CANARIES);
     }
-    for (String key : List.of(PROMOTE_AFTER, DEADLINE)) {
+    for (String key : List.of(PROMOTE_AFTER_LABEL, DEADLINE_LABEL)) {
       if (spec.label(key).isPresent() && duration(spec, key) == null) {
-        return expected(spec, key, "a duration beyond 0, such as 90s, 10m or 24h");
+        return invalid(spec, key, "a duration beyond 0, such as 90s, 10m or 24h");
       }
     }
-    Duration after = duration(spec, PROMOTE_AFTER);
-    Duration deadline = duration(spec, DEADLINE);
+    Duration after = duration(spec, PROMOTE_AFTER_LABEL);
+    Duration deadline = duration(spec, DEADLINE_LABEL);
     if (after != null && deadline != null && deadline.compareTo(after) <= 0) {
-      return expected(spec, DEADLINE, "longer than " + PROMOTE_AFTER);
+      return invalid(spec, DEADLINE_LABEL, "longer than " + PROMOTE_AFTER_LABEL);
     }
     return count(spec)
         .filter(count -> count > 0)
-        .flatMap(_ -> unfit(spec))
+        .flatMap(_ -> unsupportedReason(spec))
         .map(why -> "label " + LABEL + ": " + why);
   }
 
-  private static Optional<String> unfit(ServiceSpec spec) {
+  private static Optional<String> unsupportedReason(ServiceSpec spec) {
     ServiceMode mode = spec.mode();
     if (mode != null && mode.replicated() == null) {
       return Optional.of(
@@ -72,7 +73,7 @@ public record CanaryPolicy(
     }
     return Optional.ofNullable(spec.taskTemplate())
         .filter(_ -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
-        .flatMap(task -> LocalVolumes.of(task).stream().findFirst())
+        .flatMap(task -> LocalVolumes.writable(task).stream().findFirst())
         .map(
             volume ->
                 ("a canary and an old task would both write to volume %s (expected: a read-only"
@@ -80,16 +81,18 @@ public record CanaryPolicy(
                     .formatted(SpecFaults.quoted(volume), DataPolicy.LABEL));
   }
 
-  private static Optional<String> expected(ServiceSpec spec, String key, String what) {
+  private static Optional<String> invalid(ServiceSpec spec, String key, String expected) {
     return spec.label(key)
-        .map(value -> "label %s: %s (expected: %s)".formatted(key, SpecFaults.quoted(value), what));
+        .map(
+            value ->
+                "label %s: %s (expected: %s)".formatted(key, SpecFaults.quoted(value), expected));
   }
 
   private static Optional<Long> count(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(text -> text.matches("\\d{1,9}"))
         .map(Long::valueOf)
-        .filter(count -> count <= MOST);
+        .filter(count -> count <= MAX_CANARIES);
   }
 
   private static @Nullable Duration duration(ServiceSpec spec, String key) {
@@ -98,7 +101,7 @@ public record CanaryPolicy(
 
   /** Returns warnings about options that have no effect. */
   public static List<String> warnings(ServiceSpec spec) {
-    return Stream.of(PROMOTE_AFTER, DEADLINE)
+    return Stream.of(PROMOTE_AFTER_LABEL, DEADLINE_LABEL)
         .filter(key -> spec.label(key).isPresent() && spec.label(LABEL).isEmpty())
         .map(key -> "label " + key + " has no effect without " + LABEL)
         .toList();

@@ -58,7 +58,7 @@ public final class ComposeService {
    */
   public static Optional<String> key(String service, Map<String, String> labels, TaskSpec task) {
     ContainerSpec container = task.containerSpec();
-    String labelled = name(container == null ? null : container.labels());
+    String labelled = labelledName(container == null ? null : container.labels());
     return Optional.ofNullable(labels.get(ServiceSpec.STACK_LABEL))
         .filter(
             stack -> service.startsWith(stack + "_") || service.equals(fullName(stack, labelled)))
@@ -106,13 +106,13 @@ public final class ComposeService {
   }
 
   /** Whether the task has {@link #LABEL}, and so behaves as under Compose. */
-  public static boolean is(TaskSpec task) {
+  public static boolean hasComposeBehaviour(TaskSpec task) {
     ContainerSpec container = task.containerSpec();
-    return container != null && !name(container.labels()).isEmpty();
+    return container != null && !labelledName(container.labels()).isEmpty();
   }
 
   /** Returns the value of {@link #LABEL}; empty if it is missing or invalid. */
-  public static String name(@Nullable Map<String, String> labels) {
+  public static String labelledName(@Nullable Map<String, String> labels) {
     String name = labels == null ? null : labels.get(LABEL);
     return name != null && name.matches("[\\w.-]{1,253}") ? name : "";
   }

@@ -18,11 +18,17 @@ import org.jspecify.annotations.Nullable;
  */
 public enum ContainerOption {
   PRIVILEGED("io.skep.option.privileged", "true", "true"),
-  NETWORK("io.skep.option.network", "none|" + Syntax.OTHER, "none, service:NAME or container:NAME"),
-  PID("io.skep.option.pid", "host|" + Syntax.OTHER, "host, service:NAME or container:NAME"),
+  NETWORK(
+      "io.skep.option.network",
+      "none|" + Syntax.CONTAINER_REFERENCE,
+      "none, service:NAME or container:NAME"),
+  PID(
+      "io.skep.option.pid",
+      "host|" + Syntax.CONTAINER_REFERENCE,
+      "host, service:NAME or container:NAME"),
   IPC(
       "io.skep.option.ipc",
-      "none|private|shareable|host|" + Syntax.OTHER,
+      "none|private|shareable|host|" + Syntax.CONTAINER_REFERENCE,
       "none, private, shareable, host, service:NAME or container:NAME"),
   UTS("io.skep.option.uts", "host", "host"),
   USERNS("io.skep.option.userns", "host", "host"),
@@ -38,7 +44,7 @@ public enum ContainerOption {
   OOM_KILL_DISABLE("io.skep.option.oom-kill-disable", "true", "true"),
   VOLUMES_FROM(
       "io.skep.option.volumes-from",
-      Syntax.list(Syntax.OTHER + "(:r[ow])?"),
+      Syntax.list(Syntax.CONTAINER_REFERENCE + "(:r[ow])?"),
       "service:NAME or container:NAME, perhaps with :ro"),
   /** See {@link LocalNetwork}. */
   LOCAL_NETWORKS(
@@ -65,14 +71,14 @@ public enum ContainerOption {
   ENTRYPOINT("io.skep.option.entrypoint", "none", "none");
 
   /** The prefix of a value that refers to another service's container on the same node. */
-  public static final String SERVICE = "service:";
+  public static final String SERVICE_PREFIX = "service:";
 
-  private static final int LONGEST = 16_000;
+  private static final int MAX_VALUE_LENGTH = 16_000;
 
   /** Regular expression fragments for the values. */
   static final class Syntax {
     static final String NAME = "\\w[\\w.-]*";
-    static final String OTHER = "(service|container):" + NAME;
+    static final String CONTAINER_REFERENCE = "(service|container):" + NAME;
     static final String IPV4 = "\\d{1,3}(?:\\.\\d{1,3}){3}";
 
     private Syntax() {}
@@ -107,12 +113,12 @@ public enum ContainerOption {
     return this == MEMORY_RESERVATION ? Feature.MEMORY_RESERVATION : Feature.CONTAINER_OPTIONS;
   }
 
-  public boolean takes(String value) {
-    return value.length() <= LONGEST && syntax.matcher(value).matches();
+  public boolean accepts(String value) {
+    return value.length() <= MAX_VALUE_LENGTH && syntax.matcher(value).matches();
   }
 
   /** Whether this value gives a container access to its host or to another container. */
-  public boolean reachesOut(String value) {
+  public boolean breaksIsolation(String value) {
     return switch (this) {
       case IP, CPU_SHARES, CPUSET_CPUS, MEMORY_RESERVATION, DOMAINNAME, EXPOSE, PULL, ENTRYPOINT ->
           false;
@@ -151,13 +157,13 @@ public enum ContainerOption {
     return Collections.unmodifiableMap(options);
   }
 
-  public static Optional<SpecFault> fault(Map<ContainerOption, String> options) {
+  public static Optional<SpecFault> validate(Map<ContainerOption, String> options) {
     return options.entrySet().stream()
-        .filter(each -> !each.getKey().takes(each.getValue()))
+        .filter(each -> !each.getKey().accepts(each.getValue()))
         .findFirst()
         .map(
             each ->
-                SpecFault.unreadable(
+                SpecFault.malformed(
                     "label %s: %s (expected: %s)"
                         .formatted(
                             each.getKey().label(),

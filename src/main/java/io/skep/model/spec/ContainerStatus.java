@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a task's container.
  *
- * @param remoteVolumes the volumes that look local in the spec ({@link LocalVolumes#of}), but that
- *     the engine knows to be stored elsewhere; null if there are none
+ * @param remoteVolumes the volumes that look local in the spec ({@link LocalVolumes#writable}), but
+ *     that the engine knows to be stored elsewhere; null if there are none
  * @param keptVolumes the {@link AnonymousVolumes} that the task's slot keeps; null if none
  */
 @DockerJson

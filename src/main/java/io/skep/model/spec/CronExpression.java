@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * handled by {@link Schedule}.
  */
 final class CronExpression {
-  private static final int FIELDS = 6;
-  private static final int MOST = 32;
+  private static final int FIELDS_WITH_SECONDS = 6;
+  private static final int MAX_EXPRESSIONS = 32;
   private static final Set<String> EVERY_DAY = Set.of("*", "*/1", "?");
   private static final Map<String, String> SHORTCUTS =
       Map.of(
@@ -41,22 +41,22 @@ final class CronExpression {
   private final boolean eitherDay;
   private final boolean ambiguous;
 
-  private CronExpression(List<String> written, boolean olderRule) {
-    boolean hasSeconds = written.size() == FIELDS;
+  private CronExpression(List<String> written, boolean legacyDayRule) {
+    boolean hasSeconds = written.size() == FIELDS_WITH_SECONDS;
     List<String> fields =
         hasSeconds ? written : Stream.concat(Stream.of("0"), written.stream()).toList();
     seconds = CronField.SECOND.values(fields.get(0));
     minutes = CronField.MINUTE.values(fields.get(1));
     hours = CronField.HOUR.values(fields.get(2));
-    Predicate<LocalDate> ofMonth = CronDays.ofMonth(fields.get(3));
+    Predicate<LocalDate> ofMonth = CronDays.parseDaysOfMonth(fields.get(3));
     months = CronField.MONTH.values(fields.get(4));
-    Predicate<LocalDate> ofWeek = CronDays.ofWeek(fields.get(5));
+    Predicate<LocalDate> ofWeek = CronDays.parseDaysOfWeek(fields.get(5));
     fixedTime = !isWildcard(fields.get(1)) && !isWildcard(fields.get(2));
     boolean eitherInCron = !isWildcard(fields.get(3)) && !isWildcard(fields.get(5));
-    boolean eitherByOlderRule =
+    boolean eitherByLegacyRule =
         !hasSeconds && !EVERY_DAY.contains(fields.get(3)) && !EVERY_DAY.contains(fields.get(5));
-    ambiguous = eitherInCron != eitherByOlderRule;
-    eitherDay = olderRule ? eitherByOlderRule : eitherInCron;
+    ambiguous = eitherInCron != eitherByLegacyRule;
+    eitherDay = legacyDayRule ? eitherByLegacyRule : eitherInCron;
     days = eitherDay ? ofMonth.or(ofWeek) : ofMonth.and(ofWeek);
   }
 
@@ -64,33 +64,34 @@ final class CronExpression {
    * Parses one or more expressions, as in {@code 0 9 * * * || 30 17 * * *} or the equivalent {@code
    * 0|30 9|17 * * *}. Throws {@link IllegalArgumentException} if the text is invalid.
    *
-   * @param olderRule whether to combine the two day fields as Skep 0.2.0 did, instead of as cron
+   * @param legacyDayRule whether to combine the two day fields as Skep 0.2.0 did, instead of as
+   *     cron
    */
-  static List<CronExpression> parse(String text, boolean olderRule) {
+  static List<CronExpression> parse(String text, boolean legacyDayRule) {
     List<CronExpression> all = new ArrayList<>();
     for (String part : text.split("\\|\\|", -1)) {
       List<String[]> fields = fields(part.strip()).stream().map(it -> it.split("\\|", -1)).toList();
       int count = fields.stream().mapToInt(choices -> choices.length).max().orElseThrow();
-      if (all.size() + count > MOST) {
+      if (all.size() + count > MAX_EXPRESSIONS) {
         throw new IllegalArgumentException(
-            "has too many expressions (expected: at most " + MOST + ")");
+            "has too many expressions (expected: at most " + MAX_EXPRESSIONS + ")");
       }
       IntStream.range(0, count)
           .mapToObj(at -> fields.stream().map(it -> it[Math.min(at, it.length - 1)]).toList())
-          .map(written -> new CronExpression(written, olderRule))
+          .map(written -> new CronExpression(written, legacyDayRule))
           .forEach(all::add);
     }
     return all;
   }
 
   private static List<String> fields(String text) {
-    String whole = SHORTCUTS.getOrDefault(text.toLowerCase(Locale.ROOT), text);
-    if (whole.startsWith("@")) {
+    String expanded = SHORTCUTS.getOrDefault(text.toLowerCase(Locale.ROOT), text);
+    if (expanded.startsWith("@")) {
       throw new IllegalArgumentException(
           "is an unknown shortcut (expected: @hourly, @daily, @weekly, @monthly or @yearly)");
     }
-    List<String> fields = List.of(whole.split("\\s+"));
-    if (fields.size() != FIELDS - 1 && fields.size() != FIELDS) {
+    List<String> fields = List.of(expanded.split("\\s+"));
+    if (fields.size() != FIELDS_WITH_SECONDS - 1 && fields.size() != FIELDS_WITH_SECONDS) {
       throw new IllegalArgumentException(
           "is no cron expression (expected: five fields, such as '30 2 * * *', six with the"
               + " seconds first, or a shortcut such as @daily)");
@@ -108,7 +109,7 @@ final class CronExpression {
   }
 
   /** Whether a day matches if either the day of the month or the weekday does. */
-  boolean takesEitherDay() {
+  boolean matchesEitherDay() {
     return eitherDay;
   }
 
@@ -118,11 +119,13 @@ final class CronExpression {
   }
 
   /** Returns the first match at or after {@code from}, a whole second, and before {@code end}. */
-  Optional<LocalDateTime> first(LocalDateTime from, LocalDateTime end) {
+  Optional<LocalDateTime> firstMatch(LocalDateTime from, LocalDateTime end) {
     LocalTime earliest = from.toLocalTime();
     for (LocalDate day = from.toLocalDate(); day.atStartOfDay().isBefore(end); ) {
       Optional<LocalTime> time =
-          months.get(day.getMonthValue()) && days.test(day) ? first(earliest) : Optional.empty();
+          months.get(day.getMonthValue()) && days.test(day)
+              ? firstMatch(earliest)
+              : Optional.empty();
       if (time.isPresent()) {
         return time.map(day::atTime).filter(end::isAfter);
       }
@@ -132,7 +135,7 @@ final class CronExpression {
     return Optional.empty();
   }
 
-  private Optional<LocalTime> first(LocalTime from) {
+  private Optional<LocalTime> firstMatch(LocalTime from) {
     for (int hour = hours.nextSetBit(from.getHour());
         hour >= 0;
         hour = hours.nextSetBit(hour + 1)) {

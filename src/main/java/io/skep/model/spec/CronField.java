@@ -21,8 +21,8 @@ enum CronField {
   /** Sunday is both 0 and 7. */
   WEEKDAY(0, 7);
 
-  private static final int WEEK = 7;
-  private static final int SHORTEST_NAME = 3;
+  private static final int DAYS_PER_WEEK = 7;
+  private static final int MIN_NAME_LENGTH = 3;
   private static final Pattern RANGE =
       Pattern.compile("(?:[*?]?|(\\w+)(?:-(\\w+))?)(?:/(0*[1-9]\\d{0,8}))?");
 
@@ -47,17 +47,17 @@ enum CronField {
   private IntStream range(String text) {
     Matcher range = RANGE.matcher(text);
     if (text.isEmpty() || !range.matches()) {
-      throw fault(text, "*, a value, a range such as 1-5, or a step such as */5");
+      throw invalid(text, "*, a value, a range such as 1-5, or a step such as */5");
     }
-    boolean steps = range.group(3) != null;
+    boolean hasStep = range.group(3) != null;
     int from = range.group(1) == null ? first : value(range.group(1));
     int to =
         range.group(2) != null
             ? value(range.group(2))
-            : range.group(1) == null || steps ? last : from;
-    int size = this == WEEKDAY ? WEEK : last - first + 1;
+            : range.group(1) == null || hasStep ? last : from;
+    int size = this == WEEKDAY ? DAYS_PER_WEEK : last - first + 1;
     int end = to < from ? to + size : to;
-    int step = steps ? Integer.parseInt(range.group(3)) : 1;
+    int step = hasStep ? Integer.parseInt(range.group(3)) : 1;
     return IntStream.iterate(from, value -> value <= end, value -> value + step)
         .map(value -> first + (value - first) % size);
   }
@@ -70,16 +70,16 @@ enum CronField {
         text.matches("\\d{1,9}")
             ? Integer.parseInt(text)
             : IntStream.range(0, names.size())
-                .filter(at -> name.length() >= SHORTEST_NAME && names.get(at).startsWith(name))
+                .filter(at -> name.length() >= MIN_NAME_LENGTH && names.get(at).startsWith(name))
                 .map(at -> at + 1)
                 .findFirst()
                 .orElse(-1);
     if (value < first || value > last) {
       String example = names.isEmpty() ? "" : ", or a name such as " + names.getFirst();
-      throw fault(text, first + " to " + last + example);
+      throw invalid(text, first + " to " + last + example);
     }
     // The name SUN means 0, so a range that ends with it wraps around.
-    return this == WEEKDAY && !Character.isDigit(text.charAt(0)) ? value % WEEK : value;
+    return this == WEEKDAY && !Character.isDigit(text.charAt(0)) ? value % DAYS_PER_WEEK : value;
   }
 
   private List<String> names() {
@@ -90,7 +90,7 @@ enum CronField {
     };
   }
 
-  private IllegalArgumentException fault(String text, String expected) {
+  private IllegalArgumentException invalid(String text, String expected) {
     return new IllegalArgumentException(
         "has the %s %s (expected: %s)"
             .formatted(

@@ -21,7 +21,7 @@ public final class DataHosts {
   /** The label value for a service whose slots have no existing data. */
   public static final String NONE = "none";
 
-  public static final int MOST_SLOTS = 1000;
+  public static final int MAX_SLOTS = 1000;
 
   private static final String HOST = "[^\\s,=\\p{C}]{1,253}";
   private static final Pattern ONE_HOST = Pattern.compile(HOST);
@@ -38,7 +38,7 @@ public final class DataHosts {
   }
 
   /** Returns the label value for these slots and hosts. */
-  public static String value(Map<Long, String> hosts) {
+  public static String labelValue(Map<Long, String> hosts) {
     if (hosts.isEmpty()) {
       return NONE;
     }
@@ -48,7 +48,7 @@ public final class DataHosts {
             .collect(Collectors.joining(","));
   }
 
-  public static Optional<SpecFault> check(ServiceSpec spec) {
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(value -> spec.isGlobal() || parse(value, spec).isEmpty())
         .map(
@@ -61,7 +61,7 @@ public final class DataHosts {
                             spec.isGlobal()
                                 ? "no such label, as a global service has a task on each node"
                                 : "a host name, or at most %d slots such as 1=host1,2=host2"
-                                    .formatted(MOST_SLOTS))));
+                                    .formatted(MAX_SLOTS))));
   }
 
   private static Optional<SortedMap<Long, String>> parse(String value, ServiceSpec spec) {
@@ -72,12 +72,12 @@ public final class DataHosts {
     if (ONE_HOST.matcher(value).matches()) {
       // Replicas count from 1, and the slots of a job from 0.
       long first = spec.runsToCompletion() ? 0 : 1;
-      for (long slot = 0; slot < Math.clamp(slots(spec), 1, MOST_SLOTS); slot++) {
+      for (long slot = 0; slot < Math.clamp(slots(spec), 1, MAX_SLOTS); slot++) {
         hosts.put(first + slot, value);
       }
       return Optional.of(hosts);
     }
-    for (String entry : value.split(",", MOST_SLOTS)) {
+    for (String entry : value.split(",", MAX_SLOTS)) {
       Matcher slot = ONE_SLOT.matcher(entry.strip());
       if (!slot.matches() || hosts.put(Long.valueOf(slot.group(1)), slot.group(2)) != null) {
         return Optional.empty();

@@ -31,7 +31,7 @@ public sealed interface DataPolicy {
   record Freely() implements DataPolicy {}
 
   /** The slot waits up to the timeout for its node to become able to run it again. */
-  record After(Duration patience) implements DataPolicy {}
+  record After(Duration timeout) implements DataPolicy {}
 
   /** Returns the spec's policy, assuming that the swarm sets no default of its own. */
   static DataPolicy of(ServiceSpec spec) {
@@ -42,8 +42,8 @@ public sealed interface DataPolicy {
    * Returns the spec's policy. Without the label, that is {@link Never} if the service names its
    * data's hosts, or comes from a Compose file, because Compose containers stay with their volumes.
    */
-  static DataPolicy of(ServiceSpec spec, DataPolicy ofSwarm) {
-    return declared(spec).orElse(ComposeService.isOfComposeFile(spec) ? new Never() : ofSwarm);
+  static DataPolicy of(ServiceSpec spec, DataPolicy swarmDefault) {
+    return declared(spec).orElse(ComposeService.isOfComposeFile(spec) ? new Never() : swarmDefault);
   }
 
   /** Returns the policy that the spec's labels imply; empty if a default applies. */
@@ -56,8 +56,8 @@ public sealed interface DataPolicy {
    * Whether an operator explicitly chose {@code never}, for the service or the swarm. Only then is
    * a slot also barred from having two tasks on its volume; an implied {@code never} allows that.
    */
-  static boolean isChosenNever(ServiceSpec spec, DataPolicy ofSwarm) {
-    return ofLabel(spec).orElse(ofSwarm) instanceof Never;
+  static boolean isExplicitlyNever(ServiceSpec spec, DataPolicy swarmDefault) {
+    return ofLabel(spec).orElse(swarmDefault) instanceof Never;
   }
 
   private static Optional<DataPolicy> ofLabel(ServiceSpec spec) {
@@ -68,7 +68,7 @@ public sealed interface DataPolicy {
   }
 
   /** Whether other programs may write to the service's volumes while its tasks run. */
-  static boolean shares(ServiceSpec spec) {
+  static boolean allowsSharing(ServiceSpec spec) {
     return spec.label(SHARE_LABEL).filter("true"::equals).isPresent() || of(spec) instanceof Freely;
   }
 
@@ -82,7 +82,7 @@ public sealed interface DataPolicy {
   }
 
   /** Validates a value as the swarm's default; returns the error, if any. */
-  static Optional<String> checkDefault(String value) {
+  static Optional<String> validateDefault(String value) {
     return parse(value).filter(policy -> !(policy instanceof Freely)).isPresent()
         ? Optional.empty()
         : Optional.of(
@@ -90,7 +90,7 @@ public sealed interface DataPolicy {
                 .formatted(LABEL, SpecFaults.quoted(value)));
   }
 
-  static String text(DataPolicy policy) {
+  static String labelValue(DataPolicy policy) {
     return switch (policy) {
       case Never _ -> "never";
       case Freely _ -> "freely";
@@ -99,7 +99,7 @@ public sealed interface DataPolicy {
     };
   }
 
-  static Optional<SpecFault> check(ServiceSpec spec) {
+  static Optional<SpecFault> validate(ServiceSpec spec) {
     return labels(spec)
         .filter(label -> !label.getKey().equals(LABEL) || parse(label.getValue()).isEmpty())
         .map(

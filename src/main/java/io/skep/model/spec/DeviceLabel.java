@@ -37,22 +37,22 @@ public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
   }
 
   /** Returns the label's value, valid or not; empty if the task asks for no devices. */
-  public static String text(@Nullable TaskSpec task) {
+  public static String labelValue(@Nullable TaskSpec task) {
     ContainerSpec container = task == null ? null : task.containerSpec();
     Map<String, String> labels = container == null ? null : container.labels();
     return labels == null ? "" : Objects.requireNonNullElse(labels.get(LABEL), "").strip();
   }
 
-  public static boolean isAsked(@Nullable TaskSpec task) {
-    return !text(task).isEmpty();
+  public static boolean isRequested(@Nullable TaskSpec task) {
+    return !labelValue(task).isEmpty();
   }
 
-  public static Optional<SpecFault> fault(String text) {
+  public static Optional<SpecFault> validate(String text) {
     try {
       var _ = parse(text);
       return Optional.empty();
     } catch (IllegalArgumentException e) {
-      return Optional.of(SpecFault.unreadable(String.valueOf(e.getMessage())));
+      return Optional.of(SpecFault.malformed(String.valueOf(e.getMessage())));
     }
   }
 
@@ -103,8 +103,8 @@ public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
     return text.matches("[rwm]{1,3}") && text.chars().distinct().count() == text.length();
   }
 
-  private static void require(boolean holds, String entry, String expected) {
-    if (!holds) {
+  private static void require(boolean condition, String entry, String expected) {
+    if (!condition) {
       throw new IllegalArgumentException(
           "label %s: %s (expected: %s)".formatted(LABEL, SpecFaults.quoted(entry), expected));
     }

@@ -19,33 +19,33 @@ public final class DrainDeadline {
   public static final String LABEL = "io.skep.drain.deadline";
 
   /** Overrides {@link #LABEL} for the current drain only, and is removed when that ends. */
-  public static final String ONCE = "io.skep.drain.deadline.once";
+  public static final String ONCE_LABEL = "io.skep.drain.deadline.once";
 
   public static final Duration DEFAULT = Duration.ofMinutes(15);
 
   private DrainDeadline() {}
 
   /** Returns the deadline that the labels set, if any; {@link Instant#MAX} for "never". */
-  public static Optional<Instant> of(NodeSpec spec, Instant begun) {
-    return Stream.of(ONCE, LABEL)
-        .flatMap(key -> label(spec, key).flatMap(text -> parse(text, begun)).stream())
+  public static Optional<Instant> of(NodeSpec spec, Instant drainStart) {
+    return Stream.of(ONCE_LABEL, LABEL)
+        .flatMap(key -> label(spec, key).flatMap(text -> parse(text, drainStart)).stream())
         .findFirst();
   }
 
   /** Validates the deadline labels that a node update sets or changes. */
-  public static Optional<SpecFault> check(NodeSpec before, NodeSpec spec) {
-    return Stream.of(ONCE, LABEL)
+  public static Optional<SpecFault> validate(NodeSpec before, NodeSpec spec) {
+    return Stream.of(ONCE_LABEL, LABEL)
         .filter(key -> !label(before, key).equals(label(spec, key)))
-        .flatMap(key -> label(spec, key).flatMap(text -> check("label " + key, text)).stream())
+        .flatMap(key -> label(spec, key).flatMap(text -> validate("label " + key, text)).stream())
         .findFirst();
   }
 
   /** Validates a deadline; {@code name} identifies the label or option in the error message. */
-  public static Optional<SpecFault> check(String name, String text) {
+  public static Optional<SpecFault> validate(String name, String text) {
     return parse(text, Instant.EPOCH).isPresent()
         ? Optional.empty()
         : Optional.of(
-            SpecFault.unreadable(
+            SpecFault.malformed(
                 "%s: %s (expected: a duration such as 90s, 10m or 2h, 0, or never)"
                     .formatted(name, SpecFaults.quoted(text))));
   }
@@ -54,18 +54,18 @@ public final class DrainDeadline {
   public static NodeSpec draining(NodeSpec spec, @Nullable String deadline) {
     Map<String, String> labels = new HashMap<>(Immutable.sortedOrEmpty(spec.labels()));
     if (deadline != null) {
-      labels.put(ONCE, deadline);
+      labels.put(ONCE_LABEL, deadline);
     }
     return new NodeSpec(spec.name(), labels, spec.role(), Availability.DRAIN.toString());
   }
 
   /** Removes the one-time deadline from the spec, unless the node is still being drained. */
-  public static NodeSpec withoutSpent(NodeSpec spec) {
+  public static NodeSpec withoutStaleDeadline(NodeSpec spec) {
     if (Availability.DRAIN.is(spec.availability())) {
       return spec;
     }
     Map<String, String> labels = new HashMap<>(Immutable.sortedOrEmpty(spec.labels()));
-    labels.remove(ONCE);
+    labels.remove(ONCE_LABEL);
     return new NodeSpec(spec.name(), labels, spec.role(), spec.availability());
   }
 
@@ -73,11 +73,11 @@ public final class DrainDeadline {
     return Optional.ofNullable(spec.labels()).map(labels -> labels.get(key));
   }
 
-  private static Optional<Instant> parse(String text, Instant begun) {
+  private static Optional<Instant> parse(String text, Instant drainStart) {
     return switch (text) {
-      case "0" -> Optional.of(begun);
+      case "0" -> Optional.of(drainStart);
       case "never" -> Optional.of(Instant.MAX);
-      default -> GoDuration.parse(text).map(begun::plus);
+      default -> GoDuration.parse(text).map(drainStart::plus);
     };
   }
 }

@@ -14,21 +14,21 @@ public final class DualStack {
       return "";
     }
     long number = Ipv4Block.address(address).orElseThrow();
-    long place = 0;
-    for (IpamPool pool : pools.stream().filter(IpamPool::ofIpv4).toList()) {
+    long offset = 0;
+    for (IpamPool pool : pools.stream().filter(IpamPool::hasIpv4Subnet).toList()) {
       Ipv4Block block = Ipv4Block.parse(pool.subnet()).orElseThrow();
       if (block.contains(number)) {
-        place += number - block.base();
+        offset += number - block.base();
         break;
       }
-      place += block.size();
+      offset += block.size();
     }
-    long places = place;
+    long totalOffset = offset;
     return pools.stream()
-        .filter(pool -> !pool.ofIpv4())
+        .filter(pool -> !pool.hasIpv4Subnet())
         .findFirst()
         .map(pool -> Objects.requireNonNull(pool.subnet()))
-        .map(subnet -> IpBlock.text(IpBlock.plus(IpBlock.first(subnet), places)))
+        .map(subnet -> IpBlock.text(IpBlock.plus(IpBlock.first(subnet), totalOffset)))
         .orElse("");
   }
 }

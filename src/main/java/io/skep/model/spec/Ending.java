@@ -59,12 +59,12 @@ public record Ending(
     return new Ending(kind, null, null);
   }
 
-  public Ending at(Instant time) {
+  public Ending withTime(Instant time) {
     return new Ending(kind, signal, memoryLimit, time);
   }
 
   /** Whether a user, the engine or the host was the cause, so the program is not at fault. */
-  public boolean cameFromOutside() {
+  public boolean hasExternalCause() {
     return switch (kind) {
       case STOPPED, KILLED, REMOVED, ENGINE_STOPPED -> true;
       case OUT_OF_MEMORY, UNHEALTHY, UNKNOWN -> false;

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public final class GoDuration {
   private static final Pattern PART =
       Pattern.compile("([0-9]{1,12}(?:\\.[0-9]{0,9})?)(ns|us|µs|ms|s|m|h)");
-  private static final Map<String, Long> NANOS =
+  private static final Map<String, Long> NANOS_PER_UNIT =
       Map.of(
           "ns", 1L,
           "us", 1_000L,
@@ -29,12 +29,12 @@ public final class GoDuration {
     BigDecimal nanos = BigDecimal.ZERO;
     int end = 0;
     while (part.region(end, text.length()).lookingAt()) {
-      BigDecimal unit = BigDecimal.valueOf(NANOS.getOrDefault(part.group(2), 0L));
+      BigDecimal unit = BigDecimal.valueOf(NANOS_PER_UNIT.getOrDefault(part.group(2), 0L));
       nanos = nanos.add(new BigDecimal(part.group(1)).multiply(unit));
       end = part.end();
     }
-    boolean whole = end > 0 && end == text.length();
-    return whole && nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0
+    boolean complete = end > 0 && end == text.length();
+    return complete && nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0
         ? Optional.of(Duration.ofNanos(nanos.longValue()))
         : Optional.empty();
   }

@@ -13,7 +13,7 @@ public final class ImageTracking {
   private ImageTracking() {}
 
   /** Whether the spec has the label, valid or not. */
-  public static boolean isAsked(ServiceSpec spec) {
+  public static boolean isRequested(ServiceSpec spec) {
     return spec.label(LABEL).isPresent();
   }
 
@@ -22,12 +22,12 @@ public final class ImageTracking {
     return spec.label(LABEL).flatMap(GoDuration::parse);
   }
 
-  public static Optional<SpecFault> fault(ServiceSpec spec) {
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(text -> GoDuration.parse(text).isEmpty())
         .map(
             text ->
-                SpecFault.unreadable(
+                SpecFault.malformed(
                     LABEL
                         + ": "
                         + SpecFaults.quoted(text)

@@ -25,22 +25,22 @@ public final class IpBlock {
     try {
       byte[] first = first(one);
       byte[] second = first(other);
-      int hostBits = first.length * Byte.SIZE - Math.min(bits(one), bits(other));
+      int hostBits = first.length * Byte.SIZE - Math.min(prefixLength(one), prefixLength(other));
       return first.length == second.length
           && new BigInteger(1, first)
               .shiftRight(hostBits)
               .equals(new BigInteger(1, second).shiftRight(hostBits));
-    } catch (IllegalArgumentException noBlock) {
+    } catch (IllegalArgumentException invalid) {
       return false;
     }
   }
 
-  private static int bits(String cidr) {
+  private static int prefixLength(String cidr) {
     return Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1));
   }
 
-  public static byte[] plus(byte[] address, long places) {
-    return bytes(new BigInteger(1, address).add(BigInteger.valueOf(places)), address.length);
+  public static byte[] plus(byte[] address, long offset) {
+    return bytes(new BigInteger(1, address).add(BigInteger.valueOf(offset)), address.length);
   }
 
   /** Formats an address; an IPv6 address is compressed, as in {@code fd00::5}. */

@@ -29,9 +29,11 @@ public record LocalNetwork(String name, String address, List<String> aliases) {
         .map(entry -> List.of(entry.split(" ", -1)))
         .map(
             words -> {
-              String[] place = words.getFirst().split("@", 2);
+              String[] nameAndAddress = words.getFirst().split("@", 2);
               return new LocalNetwork(
-                  place[0], place.length > 1 ? place[1] : "", words.subList(1, words.size()));
+                  nameAndAddress[0],
+                  nameAndAddress.length > 1 ? nameAndAddress[1] : "",
+                  words.subList(1, words.size()));
             })
         .toList();
   }

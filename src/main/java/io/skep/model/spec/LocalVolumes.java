@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Determines which of a task's mounts keep data on the disk of its node. */
 public final class LocalVolumes {
   /** The types of file systems that store their data on other hosts. */
-  private static final Pattern ELSEWHERE =
+  private static final Pattern SHARED_FILE_SYSTEM =
       Pattern.compile(
           "nfs.*|cifs|smb.*|ceph|glusterfs|lustre|beegfs|gpfs|gfs2|ocfs2|davfs|efs"
               + "|fuse\\.(glusterfs|ceph.*|sshfs|s3fs|rclone|juicefs|mfs|seaweedfs|gcsfuse)");
@@ -24,10 +24,10 @@ public final class LocalVolumes {
   private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
   /** A name template that differs for each task, so that no other task could use the volume. */
-  private static final Pattern OF_ONE_TASK = Pattern.compile("\\{\\{[^}]*\\.Task\\.(ID|Name)\\b");
+  private static final Pattern PER_TASK_NAME = Pattern.compile("\\{\\{[^}]*\\.Task\\.(ID|Name)\\b");
 
   /** System paths that every host has, and that hold no service data. */
-  private static final Pattern OF_EACH_HOST =
+  private static final Pattern SYSTEM_PATH =
       Pattern.compile(
           "/*|/+(dev|proc|sys|run|var/run|lib/modules|etc/(localtime|timezone|hosts|resolv\\.conf))"
               + "(/.*)?");
@@ -40,14 +40,14 @@ public final class LocalVolumes {
   private LocalVolumes() {}
 
   /** Returns the task's writable volumes that appear to be local, named as in the spec. */
-  public static List<String> of(TaskSpec spec) {
+  public static List<String> writable(TaskSpec spec) {
     return sources(spec, mount -> !mount.readOnly() && isLocal(mount));
   }
 
   /** Returns the local volumes that the task mounts only read-only, except templated names. */
-  public static List<String> onlyRead(TaskSpec spec) {
+  public static List<String> readOnly(TaskSpec spec) {
     return sources(spec, LocalVolumes::isLocal).stream()
-        .filter(source -> !source.contains("{{") && !of(spec).contains(source))
+        .filter(source -> !source.contains("{{") && !writable(spec).contains(source))
         .toList();
   }
 
@@ -55,45 +55,47 @@ public final class LocalVolumes {
    * Returns the local volumes and writable host paths, which {@link DataHosts} ties to a host.
    * Without that label, a host path ties a task to no host, because it may be on shared storage.
    */
-  public static List<String> andPaths(TaskSpec spec) {
-    return sources(spec, mount -> isLocal(mount) || (isOwnPath(mount) && mount.allowsWrites()));
+  public static List<String> volumesAndWritablePaths(TaskSpec spec) {
+    return sources(
+        spec, mount -> isLocal(mount) || (isDataBindMount(mount) && mount.allowsWrites()));
   }
 
   /**
    * Returns every source whose node can be recorded for the task's slot: local volumes, host paths
    * (even read-only ones), and the placeholder for anonymous volumes.
    */
-  public static List<String> withHomes(TaskSpec spec) {
-    List<String> all = new ArrayList<>(sources(spec, mount -> isLocal(mount) || isOwnPath(mount)));
+  public static List<String> allDataSources(TaskSpec spec) {
+    List<String> all =
+        new ArrayList<>(sources(spec, mount -> isLocal(mount) || isDataBindMount(mount)));
     all.add(AnonymousVolumes.SOURCE);
     return all;
   }
 
   /** Whether the text is a valid volume name, and so neither a path nor a template. */
-  public static boolean isName(String name) {
+  public static boolean isVolumeName(String name) {
     return name.length() <= MAX_NAME_LENGTH && NAME.matcher(name).matches();
   }
 
-  public static boolean isOfEachHost(String path) {
-    return OF_EACH_HOST.matcher(path).matches();
+  public static boolean isSystemPath(String path) {
+    return SYSTEM_PATH.matcher(path).matches();
   }
 
-  private static List<String> sources(TaskSpec spec, Predicate<Mount> counts) {
+  private static List<String> sources(TaskSpec spec, Predicate<Mount> filter) {
     ContainerSpec container = spec.containerSpec();
     List<Mount> mounts = container == null ? null : container.mounts();
     return mounts == null
         ? List.of()
         : mounts.stream()
-            .filter(counts)
+            .filter(filter)
             .map(mount -> Objects.requireNonNull(mount.source()))
             .distinct()
             .toList();
   }
 
-  private static boolean isOwnPath(Mount mount) {
+  private static boolean isDataBindMount(Mount mount) {
     return "bind".equalsIgnoreCase(mount.type())
-        && !mount.namesSocket()
-        && !isOfEachHost(Objects.requireNonNullElse(mount.source(), ""));
+        && !mount.hasSocketSource()
+        && !isSystemPath(Objects.requireNonNullElse(mount.source(), ""));
   }
 
   private static boolean isLocal(Mount mount) {
@@ -103,7 +105,7 @@ public final class LocalVolumes {
     return "volume".equalsIgnoreCase(mount.type())
         && source != null
         && !source.isEmpty()
-        && !OF_ONE_TASK.matcher(source).find()
+        && !PER_TASK_NAME.matcher(source).find()
         && (driver == null || isLocal(driver.name(), driver.options()));
   }
 
@@ -111,10 +113,10 @@ public final class LocalVolumes {
   public static boolean isLocal(@Nullable String driver, @Nullable Map<String, String> options) {
     String type = options == null ? null : options.get("type");
     return (driver == null || driver.isEmpty() || driver.equals("local"))
-        && (type == null || !(isShared(type) || IN_MEMORY.contains(type)));
+        && (type == null || !(isSharedFileSystem(type) || IN_MEMORY.contains(type)));
   }
 
-  public static boolean isShared(String type) {
-    return ELSEWHERE.matcher(type).matches();
+  public static boolean isSharedFileSystem(String type) {
+    return SHARED_FILE_SYSTEM.matcher(type).matches();
   }
 }

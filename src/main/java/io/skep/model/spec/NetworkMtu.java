@@ -11,19 +11,19 @@ public final class NetworkMtu {
    * Ethernet's MTU, and the most that a network gets without the option, because a host's jumbo
    * frames often do not get beyond its own segment.
    */
-  public static final int USUAL = 1500;
+  public static final int DEFAULT_MTU = 1500;
 
   /** The datagram size that every IPv4 host must accept. */
-  public static final int LEAST = 576;
+  public static final int MIN_MTU = 576;
 
-  public static final int MOST = 65_535;
+  public static final int MAX_MTU = 65_535;
 
   private NetworkMtu() {}
 
   /** Returns the value of the option; empty if it is absent, 0 or invalid. */
   public static OptionalInt of(Map<String, String> options) {
-    String asked = options.getOrDefault(OPTION, "");
-    int mtu = asked.matches("\\+?0*[0-9]{1,5}") ? Integer.parseInt(asked) : 0;
-    return mtu >= LEAST && mtu <= MOST ? OptionalInt.of(mtu) : OptionalInt.empty();
+    String value = options.getOrDefault(OPTION, "");
+    int mtu = value.matches("\\+?0*[0-9]{1,5}") ? Integer.parseInt(value) : 0;
+    return mtu >= MIN_MTU && mtu <= MAX_MTU ? OptionalInt.of(mtu) : OptionalInt.empty();
   }
 }

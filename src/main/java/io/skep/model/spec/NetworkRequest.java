@@ -56,7 +56,7 @@ public record NetworkRequest(
   }
 
   /** Whether the network has swarm scope. Configuration-only networks are always node-local. */
-  public boolean spans() {
+  public boolean hasSwarmScope() {
     return !configOnly && ("overlay".equals(driver) || "swarm".equals(scope) || ingress);
   }
 
@@ -67,19 +67,19 @@ public record NetworkRequest(
 
   /** Returns the spec that the swarm would store. */
   public NetworkSpec spec() {
-    String named = driver == null || driver.isEmpty() ? "overlay" : driver;
-    String addresses = ipam == null ? null : ipam.driver();
-    String given = addresses == null ? "" : addresses;
+    String driverName = driver == null || driver.isEmpty() ? "overlay" : driver;
+    String ipamDriver = ipam == null ? null : ipam.driver();
+    String ipamDriverName = ipamDriver == null ? "" : ipamDriver;
     return new NetworkSpec(
         name,
         labels,
-        named,
+        driverName,
         options,
         internal,
         attachable,
         ingress,
         enableIpv6,
-        ipam == null || !given.isEmpty() ? addresses : "default",
+        ipam == null || !ipamDriverName.isEmpty() ? ipamDriver : "default",
         ipam == null || ipam.options() == null || ipam.options().isEmpty() ? null : ipam.options(),
         ipam == null ? null : ipam.config(),
         false,

@@ -42,7 +42,7 @@ public record NetworkSpec(
   }
 
   /** Whether this is an overlay. With any other driver, each node has a separate network. */
-  public boolean spans() {
+  public boolean spansSwarm() {
     return "overlay".equals(driver);
   }
 
@@ -57,7 +57,7 @@ public record NetworkSpec(
   public NetworkSpec encryptedByDefault() {
     Map<String, String> all = new TreeMap<>(Immutable.sortedOrEmpty(options));
     all.putIfAbsent(ENCRYPTED_BY_DEFAULT.getKey(), ENCRYPTED_BY_DEFAULT.getValue());
-    return spans()
+    return spansSwarm()
         ? new NetworkSpec(
             name,
             labels,
@@ -76,12 +76,12 @@ public record NetworkSpec(
   }
 
   /** The driver option with the VXLAN network identifiers, separated by commas. */
-  public static final String VXLANS = "com.docker.network.driver.overlay.vxlanid_list";
+  public static final String VXLANS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
   /** Returns the VXLAN IDs in the options, without 0 (which means any) and invalid entries. */
-  public List<Long> askedVxlans() {
-    String asked = options == null ? "" : options.getOrDefault(VXLANS, "");
-    return Stream.of(asked.split(",", -1))
+  public List<Long> requestedVxlans() {
+    String value = options == null ? "" : options.getOrDefault(VXLANS_OPTION, "");
+    return Stream.of(value.split(",", -1))
         .map(String::strip)
         .filter(text -> text.matches("[0-9]{1,8}"))
         .map(Long::valueOf)
@@ -107,20 +107,20 @@ public record NetworkSpec(
     }
 
     /** Returns the pool for the API, with its addresses normalized by {@link StrictAddresses}. */
-    public IpamPool shown() {
+    public IpamPool normalized() {
       Map<String, String> others = null;
       if (auxiliaryAddresses != null) {
         others = new TreeMap<>(auxiliaryAddresses);
-        others.replaceAll((_, address) -> StrictAddresses.shownAddress(address));
+        others.replaceAll((_, address) -> StrictAddresses.normalizeAddress(address));
       }
       return new IpamPool(
-          subnet == null ? null : StrictAddresses.shownBlock(subnet),
-          range == null ? null : StrictAddresses.shownBlock(range),
-          gateway == null ? null : StrictAddresses.shownAddress(gateway),
+          subnet == null ? null : StrictAddresses.normalizeBlock(subnet),
+          range == null ? null : StrictAddresses.normalizeBlock(range),
+          gateway == null ? null : StrictAddresses.normalizeAddress(gateway),
           others);
     }
 
-    public boolean ofIpv4() {
+    public boolean hasIpv4Subnet() {
       return Ipv4Block.parse(subnet).isPresent();
     }
 
@@ -140,7 +140,7 @@ public record NetworkSpec(
 
   /** Returns the networks of a new swarm. */
   public static List<NetworkSpec> initial() {
-    return List.of(routingMesh(), predefined("host"), predefined("bridge"));
+    return List.of(defaultIngress(), predefined("host"), predefined("bridge"));
   }
 
   /** Returns a built-in network of each engine, whose name is also its driver. */
@@ -161,7 +161,7 @@ public record NetworkSpec(
         null);
   }
 
-  private static NetworkSpec routingMesh() {
+  private static NetworkSpec defaultIngress() {
     return new NetworkSpec(
         "ingress", Map.of(), "overlay", null, false, false, true, false, "default", null, null,
         false, null);

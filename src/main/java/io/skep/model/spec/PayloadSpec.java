@@ -21,7 +21,7 @@ public record PayloadSpec(
     @Nullable LogDriver driver,
     @Nullable LogDriver templating) {
   /** The label on a later version created by a deployment; its value is the original's name. */
-  public static final String VERSION_OF = "io.skep.version-of";
+  public static final String VERSION_OF_LABEL = "io.skep.version-of";
 
   public PayloadSpec {
     labels = Immutable.sortedOrEmpty(labels);
@@ -32,7 +32,7 @@ public record PayloadSpec(
     return driver != null;
   }
 
-  public PayloadSpec labelled(@Nullable Map<String, String> others) {
-    return new PayloadSpec(name, others, driver, templating);
+  public PayloadSpec withLabels(@Nullable Map<String, String> newLabels) {
+    return new PayloadSpec(name, newLabels, driver, templating);
   }
 }

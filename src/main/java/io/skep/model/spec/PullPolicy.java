@@ -15,19 +15,19 @@ public enum PullPolicy {
   /** Like {@link #MISSING}, but a task fails if its node does not have the image. */
   NEVER("never");
 
-  private final String word;
+  private final String labelValue;
 
-  PullPolicy(String word) {
-    this.word = word;
+  PullPolicy(String labelValue) {
+    this.labelValue = labelValue;
   }
 
-  public String word() {
-    return word;
+  public String labelValue() {
+    return labelValue;
   }
 
   /** Returns the policy that a task's label sets, if any. */
   public static Optional<PullPolicy> of(@Nullable TaskSpec task) {
-    String asked = ContainerOption.of(task).get(ContainerOption.PULL);
-    return Stream.of(values()).filter(each -> each.word.equals(asked)).findFirst();
+    String value = ContainerOption.of(task).get(ContainerOption.PULL);
+    return Stream.of(values()).filter(each -> each.labelValue.equals(value)).findFirst();
   }
 }

@@ -21,21 +21,23 @@ public final class RestartLabel {
         .withLabel(LABEL, Long.toString(count));
   }
 
-  public static boolean isOnlyChange(ServiceSpec now, ServiceSpec next) {
-    return now.taskTemplate() != null && restarted(now).equals(next);
+  public static boolean isPureRestart(ServiceSpec current, ServiceSpec next) {
+    return current.taskTemplate() != null && restarted(current).equals(next);
   }
 
   /**
    * Copies the label and counter from the current spec if its last forced update was a restart,
    * because stack files do not record restarts, and an undo cannot revert one.
    */
-  public static ServiceSpec keptIn(ServiceSpec spec, ServiceSpec present) {
+  public static ServiceSpec carryOverRestart(ServiceSpec spec, ServiceSpec current) {
     TaskSpec task = spec.taskTemplate();
-    TaskSpec now = present.taskTemplate();
-    return task == null || now == null || !marks(Immutable.sortedOrEmpty(present.labels()), now)
+    TaskSpec currentTask = current.taskTemplate();
+    return task == null
+            || currentTask == null
+            || !marksRestart(Immutable.sortedOrEmpty(current.labels()), currentTask)
         ? spec
-        : spec.withTaskTemplate(task.withForceUpdate(now.forceUpdate()))
-            .withLabel(LABEL, Long.toString(now.forceUpdate()));
+        : spec.withTaskTemplate(task.withForceUpdate(currentTask.forceUpdate()))
+            .withLabel(LABEL, Long.toString(currentTask.forceUpdate()));
   }
 
   /**
@@ -43,20 +45,20 @@ public final class RestartLabel {
    * that its tasks pull again. A service that does not always pull keeps the label, which it needs
    * to find its image.
    */
-  public static ServiceSpec inUpdate(ServiceSpec now, ServiceSpec next) {
-    TaskSpec was = now.taskTemplate();
+  public static ServiceSpec dropIfOutdated(ServiceSpec current, ServiceSpec next) {
+    TaskSpec currentTask = current.taskTemplate();
     TaskSpec task = next.taskTemplate();
     return next.label(LABEL).isEmpty()
-            || was == null
+            || currentTask == null
             || task == null
             || PullPolicy.of(task).orElse(PullPolicy.ALWAYS) != PullPolicy.ALWAYS
-            || was.withForceUpdate(task.forceUpdate()).equals(task)
+            || currentTask.withForceUpdate(task.forceUpdate()).equals(task)
         ? next
         : next.withoutLabel(LABEL);
   }
 
   /** Whether the last forced update of a service with these labels and template was a restart. */
-  public static boolean marks(Map<String, String> serviceLabels, TaskSpec task) {
+  public static boolean marksRestart(Map<String, String> serviceLabels, TaskSpec task) {
     return Long.toString(task.forceUpdate()).equals(serviceLabels.get(LABEL));
   }
 }

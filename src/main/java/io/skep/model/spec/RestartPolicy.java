@@ -15,7 +15,7 @@ public record RestartPolicy(
   /** Swarm's delay, if the policy has none. */
   public static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
 
-  private static final Duration SHORTEST_PERIOD = Duration.ofMinutes(1);
+  private static final Duration MIN_PERIODIC_DELAY = Duration.ofMinutes(1);
   private static final RestartPolicy UNSET = new RestartPolicy(null, null, null, null);
 
   /** Returns the policy of a spec, or one with nothing set. */
@@ -47,7 +47,7 @@ public record RestartPolicy(
   /** Whether the delay is so long that the program is evidently meant to run periodically. */
   @JsonIgnore
   public boolean isPeriodic() {
-    return alwaysRestarts() && delayOrDefault().compareTo(SHORTEST_PERIOD) >= 0;
+    return alwaysRestarts() && delayOrDefault().compareTo(MIN_PERIODIC_DELAY) >= 0;
   }
 
   /** Whether the program is meant to exit with 0, once or periodically. */

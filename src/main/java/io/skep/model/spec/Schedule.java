@@ -25,12 +25,12 @@ import java.util.Optional;
 public final class Schedule {
   public static final String LABEL = "io.skep.cron";
 
-  private static final String ZONE = LABEL + ".timezone";
+  private static final String ZONE_LABEL = LABEL + ".timezone";
 
   /** Covers the longest wait for a date on a given weekday: 40 years, for 29 February. */
-  private static final Duration HORIZON = Duration.ofDays(41 * 366);
+  private static final Duration SEARCH_LIMIT = Duration.ofDays(41 * 366);
 
-  private static final Duration CORRECTION = Duration.ofHours(3);
+  private static final Duration CLOCK_CORRECTION_THRESHOLD = Duration.ofHours(3);
 
   /** An arbitrary time from which to check that a schedule is ever due. */
   private static final Instant ANY_TIME = Instant.parse("2030-01-01T00:00:00Z");
@@ -38,24 +38,24 @@ public final class Schedule {
   private final String text;
   private final List<CronExpression> expressions;
   private final ZoneId zone;
-  private final boolean olderRule;
+  private final boolean legacyDayRule;
 
-  private Schedule(String text, ZoneId zone, boolean olderRule) {
+  private Schedule(String text, ZoneId zone, boolean legacyDayRule) {
     this.text = text;
-    this.expressions = CronExpression.parse(text, olderRule);
+    this.expressions = CronExpression.parse(text, legacyDayRule);
     this.zone = zone;
-    this.olderRule = olderRule;
+    this.legacyDayRule = legacyDayRule;
   }
 
   /** Whether the spec is a job with the label, valid or not. */
-  public static boolean isAsked(ServiceSpec spec) {
+  public static boolean isRequested(ServiceSpec spec) {
     return spec.runsToCompletion() && spec.label(LABEL).isPresent();
   }
 
   /** Parses the labels by the current rules; empty if the schedule is missing or invalid. */
   public static Optional<Schedule> of(ServiceSpec spec) {
     try {
-      return isAsked(spec) ? Optional.of(read(spec)) : Optional.empty();
+      return isRequested(spec) ? Optional.of(read(spec)) : Optional.empty();
     } catch (IllegalArgumentException | DateTimeException unreadable) {
       return Optional.empty();
     }
@@ -63,43 +63,46 @@ public final class Schedule {
 
   private static Schedule read(ServiceSpec spec) {
     return new Schedule(
-        spec.label(LABEL).orElseThrow().strip(), ZoneId.of(spec.label(ZONE).orElse("UTC")), false);
+        spec.label(LABEL).orElseThrow().strip(),
+        ZoneId.of(spec.label(ZONE_LABEL).orElse("UTC")),
+        false);
   }
 
   /** Validates the labels. A schedule that is never due is invalid. */
-  public static Optional<SpecFault> fault(ServiceSpec spec) {
-    if (!isAsked(spec)) {
-      return SpecFaults.unreadableIf(
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
+    if (!isRequested(spec)) {
+      return SpecFaults.malformedIf(
           spec.label(LABEL).isPresent(),
           LABEL + " is for jobs (expected: --mode replicated-job or global-job)");
     }
     try {
-      return read(spec).after(ANY_TIME).isPresent()
+      return read(spec).nextAfter(ANY_TIME).isPresent()
           ? Optional.empty()
-          : fault(spec, LABEL, "is never due (expected: a date and a time that exist)");
+          : invalid(spec, LABEL, "is never due (expected: a date and a time that exist)");
     } catch (DateTimeException unknown) {
-      return fault(spec, ZONE, "is unknown (expected: a time zone, such as Europe/Berlin)");
-    } catch (IllegalArgumentException wrong) {
-      return fault(spec, LABEL, String.valueOf(wrong.getMessage()));
+      return invalid(spec, ZONE_LABEL, "is unknown (expected: a time zone, such as Europe/Berlin)");
+    } catch (IllegalArgumentException invalid) {
+      return invalid(spec, LABEL, String.valueOf(invalid.getMessage()));
     }
   }
 
-  private static Optional<SpecFault> fault(ServiceSpec spec, String label, String what) {
+  private static Optional<SpecFault> invalid(ServiceSpec spec, String label, String problem) {
     return Optional.of(
-        SpecFault.unreadable(
-            label + ": " + SpecFaults.quoted(spec.label(label).orElse("")) + " " + what));
+        SpecFault.malformed(
+            label + ": " + SpecFaults.quoted(spec.label(label).orElse("")) + " " + problem));
   }
 
   /** Whether two specs have the same cron and time zone labels. */
   public static boolean isSame(ServiceSpec one, ServiceSpec other) {
-    return one.label(LABEL).equals(other.label(LABEL)) && one.label(ZONE).equals(other.label(ZONE));
+    return one.label(LABEL).equals(other.label(LABEL))
+        && one.label(ZONE_LABEL).equals(other.label(ZONE_LABEL));
   }
 
   /**
    * Returns the schedule as Skep 0.2.0 interpreted it. With six fields, a day must match both day
    * fields, as in Spring. With five, either is enough, even if one is a step.
    */
-  public Schedule byOlderRule() {
+  public Schedule withLegacyDayRule() {
     return new Schedule(text, zone, true);
   }
 
@@ -111,23 +114,23 @@ public final class Schedule {
   /** Explains how the two day fields are combined, if the author may expect something else. */
   public Optional<String> warning() {
     String rule =
-        olderRule
+        legacyDayRule
             ? "as in Skep 0.2.0, which stored it, and unlike a new schedule"
             : "as in cron" + (isAmbiguous() ? ", and unlike Skep 0.2.0" : "");
     return expressions.stream()
-        .filter(each -> each.isAmbiguous() || each.takesEitherDay())
+        .filter(each -> each.isAmbiguous() || each.matchesEitherDay())
         .max(Comparator.comparing(CronExpression::isAmbiguous))
         .map(
             each ->
-                each.takesEitherDay()
+                each.matchesEitherDay()
                     ? "on its days of the month and also on its weekdays"
                     : "only on days that match both its days of the month and its weekdays")
         .map(days -> "schedule '%s' is due %s, %s".formatted(text(), days, rule));
   }
 
   /** Whether the clock went back so far (3 hours, as in cron) that its earlier time was wrong. */
-  public static boolean isCorrection(Instant shown, Instant now) {
-    return Duration.between(now, shown).compareTo(CORRECTION) > 0;
+  public static boolean isClockCorrection(Instant earlierTime, Instant now) {
+    return Duration.between(now, earlierTime).compareTo(CLOCK_CORRECTION_THRESHOLD) > 0;
   }
 
   /** Returns the cron expression, on one line. */
@@ -139,20 +142,20 @@ public final class Schedule {
     return zone;
   }
 
-  public Optional<Instant> after(Instant time) {
+  public Optional<Instant> nextAfter(Instant time) {
     return expressions.stream()
-        .flatMap(times -> after(times, time).stream())
+        .flatMap(expression -> nextAfter(expression, time).stream())
         .min(Instant::compareTo);
   }
 
-  private Optional<Instant> after(CronExpression times, Instant time) {
+  private Optional<Instant> nextAfter(CronExpression expression, Instant time) {
     ZoneRules rules = zone.getRules();
     Instant from = time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-    Instant horizon = from.plus(HORIZON);
-    while (from.isBefore(horizon)) {
+    Instant limit = from.plus(SEARCH_LIMIT);
+    while (from.isBefore(limit)) {
       ZoneOffsetTransition next = rules.nextTransition(from);
-      Instant end = next == null ? horizon : next.getInstant();
-      Optional<Instant> due = between(times, rules, from, end);
+      Instant end = next == null ? limit : next.getInstant();
+      Optional<Instant> due = firstBetween(expression, rules, from, end);
       if (due.isPresent()) {
         return due;
       }
@@ -162,18 +165,22 @@ public final class Schedule {
   }
 
   /** Returns the first due time in a period in which the zone's UTC offset is constant. */
-  private static Optional<Instant> between(
-      CronExpression times, ZoneRules rules, Instant from, Instant end) {
+  private static Optional<Instant> firstBetween(
+      CronExpression expression, ZoneRules rules, Instant from, Instant end) {
     ZoneOffset offset = rules.getOffset(from);
     LocalDateTime start = LocalDateTime.ofInstant(from, offset);
-    ZoneOffsetTransition last = rules.previousTransition(from.plusSeconds(1));
-    if (last != null && times.hasFixedTime()) {
-      LocalDateTime left = last.getDateTimeBefore();
-      if (last.isGap() && last.getInstant().equals(from) && times.first(left, start).isPresent()) {
+    ZoneOffsetTransition lastTransition = rules.previousTransition(from.plusSeconds(1));
+    if (lastTransition != null && expression.hasFixedTime()) {
+      LocalDateTime beforeTransition = lastTransition.getDateTimeBefore();
+      if (lastTransition.isGap()
+          && lastTransition.getInstant().equals(from)
+          && expression.firstMatch(beforeTransition, start).isPresent()) {
         return Optional.of(from);
       }
-      start = start.isBefore(left) ? left : start;
+      start = start.isBefore(beforeTransition) ? beforeTransition : start;
     }
-    return times.first(start, LocalDateTime.ofInstant(end, offset)).map(at -> at.toInstant(offset));
+    return expression
+        .firstMatch(start, LocalDateTime.ofInstant(end, offset))
+        .map(at -> at.toInstant(offset));
   }
 }

@@ -102,14 +102,14 @@ public record ServiceSpec(
 
   /** Replaces the IDs of secrets and configs; see {@link ContainerSpec#withPayloadIds}. */
   public ServiceSpec withPayloadIds(
-      BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
-    return withContainer(container -> container.withPayloadIds(ofSecret, ofConfig));
+      BinaryOperator<String> mapSecret, BinaryOperator<String> mapConfig) {
+    return withContainer(container -> container.withPayloadIds(mapSecret, mapConfig));
   }
 
   /** Replaces the references to secrets and configs; see {@link ContainerSpec#withPayloads}. */
   public ServiceSpec withPayloads(
-      UnaryOperator<SecretReference> ofSecret, UnaryOperator<ConfigReference> ofConfig) {
-    return withContainer(container -> container.withPayloads(ofSecret, ofConfig));
+      UnaryOperator<SecretReference> mapSecret, UnaryOperator<ConfigReference> mapConfig) {
+    return withContainer(container -> container.withPayloads(mapSecret, mapConfig));
   }
 
   /** Changes the container spec, if there is one. */

@@ -5,12 +5,12 @@ import java.util.Map;
 
 /** The Linux numbers of the signals that stop containers, or that images use as stop signal. */
 public final class Signals {
-  public static final int KILL = 9;
+  public static final int SIGKILL = 9;
 
   private static final Map<String, Integer> NUMBERS =
       Map.of(
-          "HUP", 1, "INT", 2, "QUIT", 3, "KILL", KILL, "USR1", 10, "USR2", 12, "TERM", 15, "WINCH",
-          28, "PWR", 30, "RTMIN+3", 37);
+          "HUP", 1, "INT", 2, "QUIT", 3, "KILL", SIGKILL, "USR1", 10, "USR2", 12, "TERM", 15,
+          "WINCH", 28, "PWR", 30, "RTMIN+3", 37);
 
   private Signals() {}
 

@@ -26,39 +26,40 @@ public record SocketLabels(boolean engine, @Nullable String role) {
   public static final String ROLE = SOCKET + ".role";
 
   /** The directories that usually contain the engine's socket or Skep's. */
-  private static final Pattern WITH_SOCKETS = Pattern.compile("/|(/var)?/run(/skep)?/?");
+  private static final Pattern SOCKET_DIRECTORIES = Pattern.compile("/|(/var)?/run(/skep)?/?");
 
   public static SocketLabels of(ServiceSpec spec) {
     return of(spec.labels(), spec.taskTemplate());
   }
 
   /** Reads a task's labels, together with those that its service had when it was created. */
-  public static SocketLabels of(@Nullable Map<String, String> service, @Nullable TaskSpec task) {
-    Map<String, String> labels = merged(service, task);
+  public static SocketLabels of(
+      @Nullable Map<String, String> serviceLabels, @Nullable TaskSpec task) {
+    Map<String, String> labels = merged(serviceLabels, task);
     String role = labels.get(ROLE);
     return new SocketLabels(role == null && "engine".equals(labels.get(SOCKET)), role);
   }
 
   /** Validates the labels. Whether the role exists is left to {@link #checkRole}. */
-  public static Optional<SpecFault> check(ServiceSpec spec) {
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
     Map<String, String> labels = merged(spec.labels(), spec.taskTemplate());
     for (Map.Entry<String, String> label : labels.entrySet()) {
       String key = label.getKey();
       if (!key.equals(SOCKET) && !key.equals(ROLE)) {
-        return fault("label", key, SOCKET + " or " + ROLE);
+        return invalid("label", key, SOCKET + " or " + ROLE);
       }
-      String ofService = Immutable.sortedOrEmpty(spec.labels()).get(key);
-      if (ofService != null && !ofService.equals(label.getValue())) {
-        return fault(
-            key, label.getValue() + " on the container", ofService + ", as on the service");
+      String serviceValue = Immutable.sortedOrEmpty(spec.labels()).get(key);
+      if (serviceValue != null && !serviceValue.equals(label.getValue())) {
+        return invalid(
+            key, label.getValue() + " on the container", serviceValue + ", as on the service");
       }
     }
     String socket = labels.getOrDefault(SOCKET, "swarm");
     if (!socket.equals("swarm") && !socket.equals("engine")) {
-      return fault(SOCKET, socket, "swarm or engine; for a role, use " + ROLE);
+      return invalid(SOCKET, socket, "swarm or engine; for a role, use " + ROLE);
     }
     return socket.equals("engine") && labels.containsKey(ROLE)
-        ? fault(ROLE, labels.get(ROLE), "none with " + SOCKET + "=engine, which knows no roles")
+        ? invalid(ROLE, labels.get(ROLE), "none with " + SOCKET + "=engine, which knows no roles")
         : Optional.empty();
   }
 
@@ -72,7 +73,7 @@ public record SocketLabels(boolean engine, @Nullable String role) {
         .stream()
         .flatMap(List::stream)
         .filter(mount -> "bind".equals(mount.type()))
-        .filter(mount -> WITH_SOCKETS.matcher(String.valueOf(mount.source())).matches())
+        .filter(mount -> SOCKET_DIRECTORIES.matcher(String.valueOf(mount.source())).matches())
         .map(
             mount ->
                 "mount %s: the role %s does not limit the host's own sockets in %s; mount only /var/run/docker.sock"
@@ -84,23 +85,23 @@ public record SocketLabels(boolean engine, @Nullable String role) {
   public Optional<SpecFault> checkRole(Set<String> known) {
     return role == null || known.contains(role)
         ? Optional.empty()
-        : fault(ROLE, role, "one of " + known);
+        : invalid(ROLE, role, "one of " + known);
   }
 
-  private static Optional<SpecFault> fault(String what, String value, String expected) {
-    return Optional.of(SpecFault.invalid(what + ": " + value + " (expected: " + expected + ")"));
+  private static Optional<SpecFault> invalid(String name, String value, String expected) {
+    return Optional.of(SpecFault.invalid(name + ": " + value + " (expected: " + expected + ")"));
   }
 
   private static Map<String, String> merged(
-      @Nullable Map<String, String> service, @Nullable TaskSpec task) {
+      @Nullable Map<String, String> serviceLabels, @Nullable TaskSpec task) {
     ContainerSpec container = task == null ? null : task.containerSpec();
     Map<String, String> labels = new TreeMap<>();
-    addOwn(service, labels);
-    addOwn(container == null ? null : container.labels(), labels);
+    copySocketLabels(serviceLabels, labels);
+    copySocketLabels(container == null ? null : container.labels(), labels);
     return labels;
   }
 
-  private static void addOwn(@Nullable Map<String, String> from, Map<String, String> to) {
+  private static void copySocketLabels(@Nullable Map<String, String> from, Map<String, String> to) {
     if (from != null) {
       from.forEach(
           (key, value) -> {

@@ -11,19 +11,19 @@ public final class StartAfter {
   /** Its value is a comma-separated list of service names. */
   public static final String LABEL = "io.skep.start-after";
 
-  public static final int MOST_SERVICES = 100;
+  public static final int MAX_SERVICES = 100;
 
   private StartAfter() {}
 
   /** Returns the names of the services to wait for. */
   public static List<String> of(ServiceSpec spec) {
     return spec.label(LABEL).stream()
-        .flatMap(value -> Stream.of(value.split(",", MOST_SERVICES)))
+        .flatMap(value -> Stream.of(value.split(",", MAX_SERVICES)))
         .map(String::strip)
         .toList();
   }
 
-  public static Optional<SpecFault> check(ServiceSpec spec) {
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
     return of(spec).stream()
         .filter(name -> !name.matches("[\\w-]{1,63}") || name.equals(spec.name()))
         .findFirst()
@@ -31,6 +31,6 @@ public final class StartAfter {
             name ->
                 SpecFault.invalid(
                     "%s: %s (expected: the names of at most %d other services, with commas)"
-                        .formatted(LABEL, SpecFaults.quoted(name), MOST_SERVICES)));
+                        .formatted(LABEL, SpecFaults.quoted(name), MAX_SERVICES)));
   }
 }

@@ -11,7 +11,7 @@ public final class StoppedLabel {
 
   private StoppedLabel() {}
 
-  public static boolean isOn(ServiceSpec spec) {
+  public static boolean isStopped(ServiceSpec spec) {
     return spec.label(LABEL).filter(VALUE::equals).isPresent();
   }
 
@@ -20,11 +20,11 @@ public final class StoppedLabel {
   }
 
   public static ServiceSpec started(ServiceSpec spec) {
-    return isOn(spec) ? spec.withoutLabel(LABEL) : spec;
+    return isStopped(spec) ? spec.withoutLabel(LABEL) : spec;
   }
 
   /** Whether an update stops or starts the service, and changes nothing else. */
-  public static boolean isOnlyChange(ServiceSpec now, ServiceSpec next) {
-    return isOn(now) != isOn(next) && started(now).equals(started(next));
+  public static boolean isPureStopOrStart(ServiceSpec current, ServiceSpec next) {
+    return isStopped(current) != isStopped(next) && started(current).equals(started(next));
   }
 }

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 public final class StrictAddresses {
   private static final String OCTET = "(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
   private static final String IPV4 = OCTET + "(?:\\." + OCTET + "){3}";
-  private static final Pattern WHOLE_IPV4 = Pattern.compile(IPV4);
-  private static final Pattern FINAL_IPV4 = Pattern.compile("(?<=:)" + IPV4 + "\\z");
+  private static final Pattern IPV4_ADDRESS = Pattern.compile(IPV4);
+  private static final Pattern EMBEDDED_IPV4 = Pattern.compile("(?<=:)" + IPV4 + "\\z");
   private static final Pattern GROUP = Pattern.compile("[0-9a-fA-F]{1,4}");
   private static final Pattern BLOCK = Pattern.compile("([^/]+)/(0|[1-9][0-9]{0,2})");
   private static final Pattern LAX_BLOCK = Pattern.compile("([^/]+)/\\+?0*([0-9]{1,3})");
@@ -25,7 +25,7 @@ public final class StrictAddresses {
 
   /** Whether the text is an IPv4 or IPv6 address without a zone. */
   public static boolean isAddress(String text) {
-    return WHOLE_IPV4.matcher(text).matches() || isIpv6(text);
+    return IPV4_ADDRESS.matcher(text).matches() || isIpv6(text);
   }
 
   /** Like {@link #isAddress}, but allows an IPv6 zone, as in {@code fe80::1%eth0}. */
@@ -35,7 +35,7 @@ public final class StrictAddresses {
   }
 
   private static boolean isIpv6(String text) {
-    String[] halves = FINAL_IPV4.matcher(text).replaceFirst("0:0").split("::", 3);
+    String[] halves = EMBEDDED_IPV4.matcher(text).replaceFirst("0:0").split("::", 3);
     List<String> groups =
         Stream.of(halves)
             .filter(half -> !half.isEmpty())
@@ -56,16 +56,16 @@ public final class StrictAddresses {
   }
 
   /** Returns a stored address in strict notation; an empty string if it is not an address. */
-  public static String shownAddress(String text) {
+  public static String normalizeAddress(String text) {
     return isAddress(text)
         ? text
         : AddressText.parse(text).map(address -> IpBlock.text(address.getAddress())).orElse("");
   }
 
   /** Returns a stored CIDR block in strict notation; an empty string if it is not one. */
-  public static String shownBlock(String text) {
+  public static String normalizeBlock(String text) {
     Matcher parts = LAX_BLOCK.matcher(text);
-    String block = parts.matches() ? shownAddress(parts.group(1)) + "/" + parts.group(2) : "";
+    String block = parts.matches() ? normalizeAddress(parts.group(1)) + "/" + parts.group(2) : "";
     return isBlock(block) ? block : "";
   }
 }

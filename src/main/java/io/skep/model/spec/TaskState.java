@@ -25,7 +25,7 @@ public enum TaskState {
   REMOVE,
   ORPHANED;
 
-  private final String words = name().toLowerCase(Locale.ROOT);
+  private final String apiName = name().toLowerCase(Locale.ROOT);
 
   public boolean isAfter(TaskState other) {
     return compareTo(other) > 0;
@@ -51,6 +51,6 @@ public enum TaskState {
   @Override
   @JsonValue
   public String toString() {
-    return words;
+    return apiName;
   }
 }

@@ -52,7 +52,7 @@ public record TaskStatus(
    * The error of a pending task that fits on the node with its data only if its slot's running task
    * stops. The running task then stops first, whatever the update order.
    */
-  public static final String NEEDS_ROOM =
+  public static final String NEEDS_RESOURCES =
       "waiting for the previous task to make room beside its data";
 
   /**
@@ -69,7 +69,7 @@ public record TaskStatus(
       "its container has ended; waiting for the node's engine and daemon to report how";
 
   /** The error of a {@link ComposeService} task that is unhealthy, but keeps running. */
-  public static final String CHECK_FAILS = "its health check fails";
+  public static final String HEALTH_CHECK_FAILS = "its health check fails";
 
   /** The error of a {@link ComposeService} task that a user stopped, and that stays stopped. */
   public static final String STOPPED_BY_USER = "its container was stopped; docker start resumes it";
@@ -91,16 +91,16 @@ public record TaskStatus(
   }
 
   /** Whether the task is running and healthy, and its container is still up. */
-  public boolean runsWell() {
+  public boolean runsHealthily() {
     return state == TaskState.RUNNING
         && !isUnhealthy()
-        && !failsCheck()
+        && !failsHealthCheck()
         && !hasLostContainer()
         && !wasStoppedByUser();
   }
 
-  public boolean failsCheck() {
-    return CHECK_FAILS.equals(err);
+  public boolean failsHealthCheck() {
+    return HEALTH_CHECK_FAILS.equals(err);
   }
 
   public boolean hasLostContainer() {
@@ -161,11 +161,11 @@ public record TaskStatus(
   }
 
   /** Whether the task's data is missing from its host, so that it waits for an operator. */
-  public boolean lacksData() {
+  public boolean hasMissingData() {
     return err != null && (err.startsWith(AWAITS_DATA) || err.contains(DATA_MOVED));
   }
 
-  public boolean namesContainer() {
+  public boolean hasContainerId() {
     return !containerId().isEmpty();
   }
 
@@ -185,7 +185,7 @@ public record TaskStatus(
     return containerStatus == null ? 0 : containerStatus.pid();
   }
 
-  public TaskStatus endedBy(@Nullable Ending what) {
-    return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, what);
+  public TaskStatus withEnding(@Nullable Ending newEnding) {
+    return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, newEnding);
   }
 }

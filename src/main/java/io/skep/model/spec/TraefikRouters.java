@@ -17,7 +17,7 @@ public final class TraefikRouters {
   public static final String NETWORK = "proxy";
 
   private static final String ENABLE = "traefik.enable";
-  private static final String OWN_PREFIX = "skep_";
+  private static final String GENERATED_PREFIX = "skep_";
   private static final Pattern RULE = Pattern.compile("traefik\\.http\\.routers\\.([^.]+)\\.rule");
   private static final Pattern HOST =
       Pattern.compile("(?<![!\\w])Host\\(\\s*[`\"]([A-Za-z0-9.-]{1,253})[`\"]\\s*\\)");
@@ -25,16 +25,20 @@ public final class TraefikRouters {
   /**
    * A domain in one of a service's router rules.
    *
-   * @param isWhole whether the rule matches all requests for the domain, not only some paths
-   * @param isFromKey whether Skep generated the rule from {@link #KEY}
+   * @param matchesAllPaths whether the rule matches all requests for the domain, not only some
+   *     paths
+   * @param isGenerated whether Skep generated the rule from {@link #KEY}
    */
-  public record Domain(String name, boolean isWhole, boolean isFromKey) {
+  public record Domain(String name, boolean matchesAllPaths, boolean isGenerated) {
     /**
      * Whether two services would compete for the domain. Two hand-written rules never do, because
      * their authors may have set priorities or entry points.
      */
     public boolean conflictsWith(Domain other) {
-      return name.equals(other.name) && isWhole && other.isWhole && (isFromKey || other.isFromKey);
+      return name.equals(other.name)
+          && matchesAllPaths
+          && other.matchesAllPaths
+          && (isGenerated || other.isGenerated);
     }
   }
 
@@ -51,12 +55,12 @@ public final class TraefikRouters {
             (key, rule) -> {
               Matcher router = RULE.matcher(key);
               if (router.matches()) {
-                boolean isWhole = HOST.matcher(rule).replaceAll("").matches("[\\s|()]*");
-                boolean isFromKey = router.group(1).startsWith(OWN_PREFIX);
+                boolean matchesAllPaths = HOST.matcher(rule).replaceAll("").matches("[\\s|()]*");
+                boolean isGenerated = router.group(1).startsWith(GENERATED_PREFIX);
                 HOST.matcher(rule)
                     .results()
                     .map(host -> host.group(1).toLowerCase(Locale.ROOT))
-                    .forEach(name -> domains.add(new Domain(name, isWhole, isFromKey)));
+                    .forEach(name -> domains.add(new Domain(name, matchesAllPaths, isGenerated)));
               }
             });
     return domains;
@@ -69,7 +73,7 @@ public final class TraefikRouters {
    * @param hasVirtualIp whether the proxy can leave load balancing to the swarm
    */
   public static Map<String, String> labels(String domain, int port, boolean hasVirtualIp) {
-    String name = OWN_PREFIX + domain.replace('.', '_');
+    String name = GENERATED_PREFIX + domain.replace('.', '_');
     return Map.ofEntries(
         Map.entry(ENABLE, "true"),
         Map.entry("traefik.swarm.network", NETWORK),

@@ -17,16 +17,16 @@ public final class UpdateDeadline {
 
   /** Returns the deadline of a spec; empty if there is none. */
   public static Optional<Duration> of(ServiceSpec spec) {
-    return text(spec).flatMap(GoDuration::parse).filter(Duration::isPositive);
+    return labelValue(spec).flatMap(GoDuration::parse).filter(Duration::isPositive);
   }
 
-  public static Optional<String> text(ServiceSpec spec) {
+  public static Optional<String> labelValue(ServiceSpec spec) {
     Map<String, String> labels = spec.labels();
     return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(LABEL));
   }
 
-  public static Optional<SpecFault> check(ServiceSpec spec) {
-    return text(spec)
+  public static Optional<SpecFault> validate(ServiceSpec spec) {
+    return labelValue(spec)
         .filter(text -> of(spec).isEmpty())
         .map(
             text ->

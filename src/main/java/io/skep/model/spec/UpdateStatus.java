@@ -16,7 +16,7 @@ public record UpdateStatus(
     @Nullable Instant completedAt,
     @Nullable String message) {
   /** The stored message when a deployment is rolled back. */
-  public static final String TAKEN_BACK = "deployment taken back";
+  public static final String DEPLOYMENT_ROLLED_BACK = "deployment taken back";
 
   /** The rollback message of a Compose service that had completed, and so is not run again. */
   public static final String HAD_COMPLETED = "deployment taken back; it had completed before";
@@ -25,7 +25,7 @@ public record UpdateStatus(
   public static final String HAD_FAILED = "deployment taken back; it had failed before";
 
   /** The message prefix of a rollback after canaries have failed. */
-  public static final String CANARIES_TAKEN_BACK = "canaries taken back: ";
+  public static final String CANARIES_ROLLED_BACK = "canaries taken back: ";
 
   /** The prefix of the reason if an update failed for its image before it replaced any task. */
   public static final String MISSING_IMAGE = "a missing image: ";
@@ -33,7 +33,7 @@ public record UpdateStatus(
   /** The message of an update that has begun, as in Docker Swarm. */
   public static final String IN_PROGRESS = "update in progress";
 
-  private static final String HAS_IMAGE = "; the nodes have its image";
+  private static final String IMAGE_DELIVERED = "; the nodes have its image";
 
   public UpdateStatus(
       UpdateState state,
@@ -44,33 +44,33 @@ public record UpdateStatus(
   }
 
   /** Appends the marker that the nodes have received the update's image (one pinned by ID). */
-  public UpdateStatus withImage() {
-    return new UpdateStatus(state, startedAt, completedAt, message + HAS_IMAGE);
+  public UpdateStatus withImageDelivered() {
+    return new UpdateStatus(state, startedAt, completedAt, message + IMAGE_DELIVERED);
   }
 
   /** Returns the message for display; empty if there is none. */
-  public String words() {
-    return message == null ? "" : words(message);
+  public String displayMessage() {
+    return message == null ? "" : displayMessage(message);
   }
 
   /**
    * Rewrites a stored message for display. Its markers are removed or reworded here, because the
    * orchestrator parses the stored form, which therefore cannot change.
    */
-  public static String words(String message) {
+  public static String displayMessage(String message) {
     return message
-        .replace(HAS_IMAGE, "")
-        .replace(TAKEN_BACK, "deployment rolled back")
-        .replace(CANARIES_TAKEN_BACK, "canaries rolled back: ");
+        .replace(IMAGE_DELIVERED, "")
+        .replace(DEPLOYMENT_ROLLED_BACK, "deployment rolled back")
+        .replace(CANARIES_ROLLED_BACK, "canaries rolled back: ");
   }
 
   /** Whether the update has failed because its image could not be delivered. */
-  public boolean lacksImage() {
+  public boolean failedForMissingImage() {
     return message != null && message.contains(" due to " + MISSING_IMAGE);
   }
 
-  /** Whether the message has the marker from {@link #withImage}. */
-  public boolean hasImage() {
-    return message != null && message.endsWith(HAS_IMAGE);
+  /** Whether the message has the marker from {@link #withImageDelivered}. */
+  public boolean hasImageDelivered() {
+    return message != null && message.endsWith(IMAGE_DELIVERED);
   }
 }

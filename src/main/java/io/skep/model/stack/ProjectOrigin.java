@@ -7,14 +7,16 @@ import java.util.Set;
  *
  * @param name the name that Compose would give the project
  * @param directory the project's directory; empty if an environment variable set the project name
- * @param filled the bind mount sources that exist on the client as files or non-empty directories
+ * @param nonEmptyBindSources the bind mount sources that exist on the client as files or non-empty
+ *     directories
  * @param node the ID of the node whose Docker engine Compose would have used
  */
-public record ProjectOrigin(String name, String directory, Set<String> filled, String node) {
+public record ProjectOrigin(
+    String name, String directory, Set<String> nonEmptyBindSources, String node) {
   /** The extension key for the origin in a Compose model; older managers ignore it. */
   public static final String KEY = "x-skep-project";
 
   public ProjectOrigin {
-    filled = Set.copyOf(filled);
+    nonEmptyBindSources = Set.copyOf(nonEmptyBindSources);
   }
 }

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param spec the spec as a client would send it, but with secrets and configs referenced only by
  *     name
- * @param earlier the spec that Skep 0.4.0's conversion rules give for the same file, if those rules
- *     produced the deployed service; otherwise null
+ * @param legacySpec the spec that Skep 0.4.0's conversion rules give for the same file, if those
+ *     rules produced the deployed service; otherwise null
  */
 public record StackService(
-    ServiceSpec spec, List<Dependency> dependencies, @Nullable ServiceSpec earlier) {
+    ServiceSpec spec, List<Dependency> dependencies, @Nullable ServiceSpec legacySpec) {
   public StackService {
     dependencies = List.copyOf(dependencies);
   }

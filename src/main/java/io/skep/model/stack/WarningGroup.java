@@ -17,14 +17,15 @@ import java.util.regex.Pattern;
  * @param changesBehaviour false if the services behave the same with and without these keys
  */
 public record WarningGroup(String text, List<String> subjects, boolean changesBehaviour) {
-  private static final int NAMED = 12;
+  private static final int MAX_LISTED_NAMES = 12;
 
   /** Captures a warning's subject and message, skipping "VALUE is " before "ignored: ". */
-  private static final Pattern PARTS = Pattern.compile("(?s)(\\S+): (?:.*? is (?=ignored: ))?(.*)");
+  private static final Pattern WARNING =
+      Pattern.compile("(?s)(\\S+): (?:.*? is (?=ignored: ))?(.*)");
 
-  private static final Pattern OF_SERVICE = Pattern.compile("services\\.(.+)\\.(.+)");
+  private static final Pattern SERVICE_KEY = Pattern.compile("services\\.(.+)\\.(.+)");
 
-  private record Statement(String words, boolean changesBehaviour) {}
+  private record GroupKey(String message, boolean changesBehaviour) {}
 
   public WarningGroup {
     subjects = List.copyOf(subjects);
@@ -32,50 +33,55 @@ public record WarningGroup(String text, List<String> subjects, boolean changesBe
 
   /** Groups warnings of the form {@code SUBJECT: TEXT}. Groups of harmless warnings come last. */
   public static List<WarningGroup> of(List<String> warnings, Set<String> harmless) {
-    Map<Statement, List<String>> same = new LinkedHashMap<>();
+    Map<GroupKey, List<String>> linesByKey = new LinkedHashMap<>();
     for (String line : warnings) {
-      Matcher parts = PARTS.matcher(line);
-      Statement said =
-          new Statement(parts.matches() ? ": " + parts.group(2) : line, !harmless.contains(line));
-      same.computeIfAbsent(said, _ -> new ArrayList<>()).add(line);
+      Matcher parts = WARNING.matcher(line);
+      GroupKey groupKey =
+          new GroupKey(parts.matches() ? ": " + parts.group(2) : line, !harmless.contains(line));
+      linesByKey.computeIfAbsent(groupKey, _ -> new ArrayList<>()).add(line);
     }
-    return same.entrySet().stream()
+    return linesByKey.entrySet().stream()
         .map(each -> group(each.getKey(), each.getValue()))
         .sorted(Comparator.comparing(group -> !group.changesBehaviour()))
         .toList();
   }
 
-  private static WarningGroup group(Statement said, List<String> lines) {
+  private static WarningGroup group(GroupKey groupKey, List<String> lines) {
     List<String> subjects =
         lines.stream()
-            .map(PARTS::matcher)
+            .map(WARNING::matcher)
             .filter(Matcher::matches)
             .map(parts -> parts.group(1))
             .distinct()
             .toList();
     return new WarningGroup(
-        subjects.isEmpty() || lines.size() == 1 ? lines.getFirst() : named(subjects) + said.words(),
+        subjects.isEmpty() || lines.size() == 1
+            ? lines.getFirst()
+            : formatSubjects(subjects) + groupKey.message(),
         subjects,
-        said.changesBehaviour());
+        groupKey.changesBehaviour());
   }
 
   /** Writes {@code services.a.expose} and {@code services.b.expose} as "expose of a, b". */
-  private static String named(List<String> subjects) {
+  private static String formatSubjects(List<String> subjects) {
     Map<String, List<String>> byKey = new LinkedHashMap<>();
     for (String subject : subjects) {
-      Matcher path = OF_SERVICE.matcher(subject.replaceAll("\\[\\d+]", ""));
-      boolean ofService = path.matches();
+      Matcher path = SERVICE_KEY.matcher(subject.replaceAll("\\[\\d+]", ""));
+      boolean isServiceKey = path.matches();
       byKey
-          .computeIfAbsent(ofService ? path.group(2) + " of " : "", _ -> new ArrayList<>())
-          .add(ofService ? path.group(1) : subject);
+          .computeIfAbsent(isServiceKey ? path.group(2) + " of " : "", _ -> new ArrayList<>())
+          .add(isServiceKey ? path.group(1) : subject);
     }
     return String.join(
-        "; ", byKey.entrySet().stream().map(key -> key.getKey() + some(key.getValue())).toList());
+        "; ",
+        byKey.entrySet().stream().map(key -> key.getKey() + abbreviate(key.getValue())).toList());
   }
 
-  private static String some(List<String> names) {
+  private static String abbreviate(List<String> names) {
     List<String> all = names.stream().distinct().toList();
-    return String.join(", ", all.subList(0, Math.min(NAMED, all.size())))
-        + (all.size() > NAMED ? " and " + (all.size() - NAMED) + " more" : "");
+    return String.join(", ", all.subList(0, Math.min(MAX_LISTED_NAMES, all.size())))
+        + (all.size() > MAX_LISTED_NAMES
+            ? " and " + (all.size() - MAX_LISTED_NAMES) + " more"
+            : "");
   }
 }

@@ -17,7 +17,7 @@ final class Builtins {
           "println");
 
   /** The longest {@code printf} prefix before the verb: a percent sign, a minus and two digits. */
-  private static final int LONGEST_FLAGS = 4;
+  private static final int MAX_FLAGS_LENGTH = 4;
 
   interface Call {
     Object call(List<Object> arguments);
@@ -25,45 +25,45 @@ final class Builtins {
 
   private Builtins() {}
 
-  static Object call(String name, List<Object> arguments, Allowance allowance) {
+  static Object call(String name, List<Object> arguments, ExpansionBudget budget) {
     return switch (name) {
-      case "index" -> index(compared(arguments, allowance));
-      case "len" -> length(one(name, arguments));
-      case "not" -> !isTrue(one(name, arguments));
-      case "and" -> firstThat(arguments, false);
-      case "or" -> firstThat(arguments, true);
-      case "print" -> joined(arguments, "", allowance);
-      case "println" -> joined(arguments, " ", allowance) + "\n";
-      case "printf" -> printf(arguments, allowance);
-      case "eq" -> isAny(compared(arguments, allowance));
-      case "ne" -> compare(compared(arguments, allowance)) != 0;
-      case "lt" -> compare(compared(arguments, allowance)) < 0;
-      case "le" -> compare(compared(arguments, allowance)) <= 0;
-      case "gt" -> compare(compared(arguments, allowance)) > 0;
-      default -> compare(compared(arguments, allowance)) >= 0;
+      case "index" -> index(chargeFor(arguments, budget));
+      case "len" -> length(singleArgument(name, arguments));
+      case "not" -> !isTrue(singleArgument(name, arguments));
+      case "and" -> firstWithTruth(arguments, false);
+      case "or" -> firstWithTruth(arguments, true);
+      case "print" -> concatenate(arguments, "", budget);
+      case "println" -> concatenate(arguments, " ", budget) + "\n";
+      case "printf" -> printf(arguments, budget);
+      case "eq" -> equalsAny(chargeFor(arguments, budget));
+      case "ne" -> compare(chargeFor(arguments, budget)) != 0;
+      case "lt" -> compare(chargeFor(arguments, budget)) < 0;
+      case "le" -> compare(chargeFor(arguments, budget)) <= 0;
+      case "gt" -> compare(chargeFor(arguments, budget)) > 0;
+      default -> compare(chargeFor(arguments, budget)) >= 0;
     };
   }
 
   /** Charges the budget for the string arguments, because comparing costs as much as writing. */
-  private static List<Object> compared(List<Object> arguments, Allowance allowance) {
+  private static List<Object> chargeFor(List<Object> arguments, ExpansionBudget budget) {
     for (Object argument : arguments) {
       if (argument instanceof String text) {
-        allowance.count(text);
+        budget.charge(text);
       }
     }
     return arguments;
   }
 
-  private static String joined(List<Object> values, String separator, Allowance allowance) {
+  private static String concatenate(List<Object> values, String separator, ExpansionBudget budget) {
     StringBuilder out = new StringBuilder();
     for (int at = 0; at < values.size(); at++) {
-      allowance.append(out, at == 0 ? "" : separator);
-      allowance.append(out, text(values.get(at)));
+      budget.append(out, at == 0 ? "" : separator);
+      budget.append(out, text(values.get(at)));
     }
     return out.toString();
   }
 
-  private static Object one(String name, List<Object> arguments) {
+  private static Object singleArgument(String name, List<Object> arguments) {
     if (arguments.size() != 1) {
       throw new TemplateException(
           "wrong number of args for %s: want 1 got %d".formatted(name, arguments.size()));
@@ -72,13 +72,13 @@ final class Builtins {
   }
 
   /** Implements {@code join separator text...}. */
-  static Object join(List<Object> arguments, Allowance allowance) {
+  static Object join(List<Object> arguments, ExpansionBudget budget) {
     if (arguments.isEmpty()) {
       throw new TemplateException("wrong number of args for join: want at least 1 got 0");
     }
     String separator = text(arguments.getFirst());
-    allowance.count(separator);
-    return joined(arguments.subList(1, arguments.size()), separator, allowance);
+    budget.charge(separator);
+    return concatenate(arguments.subList(1, arguments.size()), separator, budget);
   }
 
   private static Object index(List<Object> arguments) {
@@ -106,12 +106,12 @@ final class Builtins {
     };
   }
 
-  private static Object firstThat(List<Object> arguments, boolean wanted) {
+  private static Object firstWithTruth(List<Object> arguments, boolean truth) {
     if (arguments.isEmpty()) {
       throw new TemplateException("wrong number of args: want at least 1 got 0");
     }
     return arguments.stream()
-        .filter(value -> isTrue(value) == wanted)
+        .filter(value -> isTrue(value) == truth)
         .findFirst()
         .orElse(arguments.getLast());
   }
@@ -120,7 +120,7 @@ final class Builtins {
     return !value.equals(false) && !value.equals("") && !value.equals(0L);
   }
 
-  private static boolean isAny(List<Object> arguments) {
+  private static boolean equalsAny(List<Object> arguments) {
     if (arguments.size() < 2) {
       throw new TemplateException("missing argument for comparison");
     }
@@ -149,14 +149,14 @@ final class Builtins {
    * Implements {@code %s}, {@code %v}, {@code %d}, {@code %q} and {@code %%}. The only flags are a
    * width and a minus.
    */
-  private static Object printf(List<Object> arguments, Allowance allowance) {
+  private static Object printf(List<Object> arguments, ExpansionBudget budget) {
     if (arguments.isEmpty()) {
       throw new TemplateException("wrong number of args for printf: want at least 1 got 0");
     }
     String format = text(arguments.getFirst());
-    allowance.count(format);
+    budget.charge(format);
     StringBuilder out = new StringBuilder();
-    int used = 1;
+    int nextArgument = 1;
     for (int i = 0; i < format.length(); i++) {
       char c = format.charAt(i);
       if (c != '%' || i + 1 == format.length()) {
@@ -171,17 +171,18 @@ final class Builtins {
       char verb = format.charAt(i);
       if (verb == '%') {
         out.append('%');
-      } else if (used >= arguments.size()) {
-        allowance.append(out, "%!" + verb + "(MISSING)");
+      } else if (nextArgument >= arguments.size()) {
+        budget.append(out, "%!" + verb + "(MISSING)");
       } else {
-        allowance.append(out, formatted(format.substring(from, i), verb, arguments.get(used++)));
+        budget.append(
+            out, formatValue(format.substring(from, i), verb, arguments.get(nextArgument++)));
       }
     }
     return out.toString();
   }
 
-  private static String formatted(String flags, char verb, Object value) {
-    if (flags.length() > LONGEST_FLAGS) {
+  private static String formatValue(String flags, char verb, Object value) {
+    if (flags.length() > MAX_FLAGS_LENGTH) {
       throw new TemplateException("a width beyond 99 in " + flags + verb);
     }
     try {
@@ -197,7 +198,7 @@ final class Builtins {
   private static String goType(Object value) {
     return switch (value) {
       case Long number -> "int";
-      case Boolean is -> "bool";
+      case Boolean bool -> "bool";
       case Struct struct -> struct.goType();
       case Map<?, ?> map -> "map[string]string";
       default -> "string";

@@ -16,7 +16,7 @@ final class Lexer {
 
   record Text(String text) implements Part {}
 
-  record Action(List<Token> tokens, int at) implements Part {}
+  record Action(List<Token> tokens, int offset) implements Part {}
 
   private final String source;
   private final String name;
@@ -47,9 +47,9 @@ final class Lexer {
       }
       addText(parts, text);
       if (source.startsWith("/*", position)) {
-        comment();
+        skipComment();
       } else {
-        parts.add(new Action(action(), open));
+        parts.add(new Action(readAction(), open));
       }
       trimNext = source.startsWith("-" + CLOSE, position - CLOSE.length() - 1);
     }
@@ -62,29 +62,29 @@ final class Lexer {
     }
   }
 
-  private void comment() {
+  private void skipComment() {
     int end = source.indexOf("*/", position);
     if (end < 0) {
-      throw mistake("unclosed comment");
+      throw syntaxError("unclosed comment");
     }
     position = end + 2;
     if (source.startsWith(" -", position)) {
       position += 2;
     }
     if (!source.startsWith(CLOSE, position)) {
-      throw mistake("comment ends before closing delimiter");
+      throw syntaxError("comment ends before closing delimiter");
     }
     position += CLOSE.length();
   }
 
-  private List<Token> action() {
+  private List<Token> readAction() {
     List<Token> tokens = new ArrayList<>();
     while (true) {
       while (position < source.length() && Character.isWhitespace(source.charAt(position))) {
         position++;
       }
       if (position >= source.length()) {
-        throw mistake("unclosed action");
+        throw syntaxError("unclosed action");
       }
       if (source.startsWith("-" + CLOSE, position)) {
         position += 1 + CLOSE.length();
@@ -94,54 +94,54 @@ final class Lexer {
         position += CLOSE.length();
         return tokens;
       }
-      tokens.add(token());
+      tokens.add(readToken());
     }
   }
 
-  private Token token() {
-    int at = position;
+  private Token readToken() {
+    int offset = position;
     char c = source.charAt(position);
     return switch (c) {
-      case '|' -> single(Token.Kind.PIPE);
-      case '(' -> single(Token.Kind.OPEN);
-      case ')' -> single(Token.Kind.CLOSE);
-      case '$' -> single(Token.Kind.ROOT);
-      case '"' -> quoted();
-      case '`' -> raw(at);
-      default -> word(c, at);
+      case '|' -> readSingleCharacter(Token.Kind.PIPE);
+      case '(' -> readSingleCharacter(Token.Kind.LEFT_PAREN);
+      case ')' -> readSingleCharacter(Token.Kind.RIGHT_PAREN);
+      case '$' -> readSingleCharacter(Token.Kind.ROOT);
+      case '"' -> readQuotedString();
+      case '`' -> readRawString(offset);
+      default -> readWord(c, offset);
     };
   }
 
-  private Token raw(int at) {
-    int end = source.indexOf('`', at + 1);
+  private Token readRawString(int offset) {
+    int end = source.indexOf('`', offset + 1);
     if (end < 0) {
-      throw mistake("unterminated raw quoted string");
+      throw syntaxError("unterminated raw quoted string");
     }
     position = end + 1;
-    return new Token(Token.Kind.STRING, source.substring(at + 1, end), at);
+    return new Token(Token.Kind.STRING, source.substring(offset + 1, end), offset);
   }
 
-  private Token word(char c, int at) {
+  private Token readWord(char c, int offset) {
     if (c == '.') {
       position++;
-      String field = letters();
+      String field = readAlphanumeric();
       return field.isEmpty()
-          ? new Token(Token.Kind.DOT, ".", at)
-          : new Token(Token.Kind.FIELD, "." + field, at);
+          ? new Token(Token.Kind.DOT, ".", offset)
+          : new Token(Token.Kind.FIELD, "." + field, offset);
     }
     if (Character.isDigit(c) || c == '-' || c == '+') {
       position++;
-      String digits = letters();
-      return new Token(Token.Kind.NUMBER, c + digits, at);
+      String digits = readAlphanumeric();
+      return new Token(Token.Kind.NUMBER, c + digits, offset);
     }
-    String letters = letters();
+    String letters = readAlphanumeric();
     if (letters.isEmpty()) {
-      throw mistake("unexpected " + quote(Character.toString(c)) + " in command");
+      throw syntaxError("unexpected " + quote(Character.toString(c)) + " in command");
     }
-    return new Token(Token.Kind.NAME, letters, at);
+    return new Token(Token.Kind.NAME, letters, offset);
   }
 
-  private String letters() {
+  private String readAlphanumeric() {
     int from = position;
     while (position < source.length()
         && (Character.isLetterOrDigit(source.charAt(position)) || source.charAt(position) == '_')) {
@@ -150,20 +150,20 @@ final class Lexer {
     return source.substring(from, position);
   }
 
-  private Token single(Token.Kind kind) {
+  private Token readSingleCharacter(Token.Kind kind) {
     Token token = new Token(kind, source.substring(position, position + 1), position);
     position++;
     return token;
   }
 
-  private Token quoted() {
-    int at = position;
+  private Token readQuotedString() {
+    int offset = position;
     StringBuilder text = new StringBuilder();
     for (position++; position < source.length(); position++) {
       char c = source.charAt(position);
       if (c == '"') {
         position++;
-        return new Token(Token.Kind.STRING, text.toString(), at);
+        return new Token(Token.Kind.STRING, text.toString(), offset);
       }
       if (c == '\n') {
         break;
@@ -175,7 +175,7 @@ final class Lexer {
         text.append(c);
       }
     }
-    throw mistake("unterminated quoted string");
+    throw syntaxError("unterminated quoted string");
   }
 
   private static char unescaped(char c) {
@@ -192,12 +192,12 @@ final class Lexer {
   }
 
   /** Returns a syntax error for the line at the current position. */
-  TemplateException mistake(String words) {
-    return mistake(name, source, Math.min(position, source.length()), words);
+  TemplateException syntaxError(String message) {
+    return syntaxError(name, source, Math.min(position, source.length()), message);
   }
 
-  static TemplateException mistake(String name, String source, int at, String words) {
-    long line = 1 + source.substring(0, at).chars().filter(c -> c == '\n').count();
-    return new TemplateException("template: " + name + ":" + line + ": " + words);
+  static TemplateException syntaxError(String name, String source, int offset, String message) {
+    long line = 1 + source.substring(0, offset).chars().filter(c -> c == '\n').count();
+    return new TemplateException("template: " + name + ":" + line + ": " + message);
   }
 }

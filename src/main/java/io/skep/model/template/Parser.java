@@ -11,19 +11,19 @@ import java.util.Set;
 
 /** A recursive descent parser for Go templates; builds a syntax tree from the lexer's output. */
 final class Parser {
-  private static final Set<String> STILL_UNKNOWN =
+  private static final Set<String> UNSUPPORTED_KEYWORDS =
       Set.of("block", "break", "continue", "define", "template");
 
-  private static final int DEEPEST = 100;
+  private static final int MAX_DEPTH = 100;
 
   private final String name;
   private final String source;
   private final Set<String> functions;
   private final List<Lexer.Part> parts;
-  private int next;
+  private int partIndex;
   private List<Token> tokens = List.of();
-  private int token;
-  private int actionAt;
+  private int tokenIndex;
+  private int actionOffset;
   private int depth;
 
   Parser(String name, String source, Set<String> functions) {
@@ -36,25 +36,25 @@ final class Parser {
   /** Returns the nodes of the template; throws {@link TemplateException} on a syntax error. */
   List<TemplateNode> parse() {
     List<TemplateNode> nodes = nodes();
-    if (next < parts.size()) {
-      throw mistake("unexpected {{" + keyword() + "}}");
+    if (partIndex < parts.size()) {
+      throw syntaxError("unexpected {{" + keyword() + "}}");
     }
     return nodes;
   }
 
-  private void deeper() {
-    if (++depth > DEEPEST) {
-      throw mistake("nested too deeply (expected: <= " + DEEPEST + ")");
+  private void enterNesting() {
+    if (++depth > MAX_DEPTH) {
+      throw syntaxError("nested too deeply (expected: <= " + MAX_DEPTH + ")");
     }
   }
 
   private List<TemplateNode> nodes() {
     List<TemplateNode> nodes = new ArrayList<>();
-    for (; next < parts.size(); next++) {
-      switch (parts.get(next)) {
-        case Text text -> nodes.add(new TemplateNode.Plain(text.text()));
+    for (; partIndex < parts.size(); partIndex++) {
+      switch (parts.get(partIndex)) {
+        case Text text -> nodes.add(new TemplateNode.Literal(text.text()));
         case Action action -> {
-          begin(action);
+          beginAction(action);
           switch (keyword()) {
             case "end", "else" -> {
               return nodes;
@@ -62,7 +62,7 @@ final class Parser {
             case "if" -> nodes.add(branch((p, a, b) -> new TemplateNode.If(p, a, b)));
             case "with" -> nodes.add(branch((p, a, b) -> new TemplateNode.With(p, a, b)));
             case "range" -> nodes.add(branch((p, a, b) -> new TemplateNode.Range(p, a, b)));
-            default -> nodes.add(new TemplateNode.Show(whole()));
+            default -> nodes.add(new TemplateNode.Print(pipelineToEnd()));
           }
         }
       }
@@ -70,12 +70,12 @@ final class Parser {
     return nodes;
   }
 
-  private void begin(Action action) {
+  private void beginAction(Action action) {
     tokens = action.tokens();
-    token = 0;
-    actionAt = action.at();
-    if (STILL_UNKNOWN.contains(keyword())) {
-      throw mistake("{{" + keyword() + "}} is not supported by Skep");
+    tokenIndex = 0;
+    actionOffset = action.offset();
+    if (UNSUPPORTED_KEYWORDS.contains(keyword())) {
+      throw syntaxError("{{" + keyword() + "}} is not supported by Skep");
     }
   }
 
@@ -86,38 +86,38 @@ final class Parser {
   }
 
   /** Creates a node that has branches. */
-  private interface Branch {
-    TemplateNode make(Pipeline pipeline, List<TemplateNode> then, List<TemplateNode> otherwise);
+  private interface BranchFactory {
+    TemplateNode create(Pipeline pipeline, List<TemplateNode> then, List<TemplateNode> otherwise);
   }
 
-  private TemplateNode branch(Branch kind) {
-    deeper();
-    token = 1;
-    Pipeline pipeline = whole();
-    next++;
+  private TemplateNode branch(BranchFactory factory) {
+    enterNesting();
+    tokenIndex = 1;
+    Pipeline pipeline = pipelineToEnd();
+    partIndex++;
     List<TemplateNode> then = nodes();
     List<TemplateNode> otherwise = List.of();
-    if (next < parts.size() && keyword().equals("else")) {
+    if (partIndex < parts.size() && keyword().equals("else")) {
       if (tokens.size() > 1 && tokens.get(1).text().equals("if")) {
         tokens = tokens.subList(1, tokens.size());
         otherwise = List.of(branch((p, a, b) -> new TemplateNode.If(p, a, b)));
         depth--;
-        return kind.make(pipeline, then, otherwise);
+        return factory.create(pipeline, then, otherwise);
       }
-      next++;
+      partIndex++;
       otherwise = nodes();
     }
-    if (next >= parts.size()) {
-      throw mistake("unexpected EOF");
+    if (partIndex >= parts.size()) {
+      throw syntaxError("unexpected EOF");
     }
     depth--;
-    return kind.make(pipeline, then, otherwise);
+    return factory.create(pipeline, then, otherwise);
   }
 
-  private Pipeline whole() {
+  private Pipeline pipelineToEnd() {
     Pipeline pipeline = pipeline();
-    if (token < tokens.size()) {
-      throw mistake("unexpected " + Lexer.quote(tokens.get(token).text()) + " in command");
+    if (tokenIndex < tokens.size()) {
+      throw syntaxError("unexpected " + Lexer.quote(tokens.get(tokenIndex).text()) + " in command");
     }
     return pipeline;
   }
@@ -131,49 +131,49 @@ final class Parser {
   }
 
   private boolean accept(Token.Kind kind) {
-    if (token < tokens.size() && tokens.get(token).kind() == kind) {
-      token++;
+    if (tokenIndex < tokens.size() && tokens.get(tokenIndex).kind() == kind) {
+      tokenIndex++;
       return true;
     }
     return false;
   }
 
   private Command command() {
-    List<Operand> words = new ArrayList<>();
-    while (token < tokens.size()
-        && tokens.get(token).kind() != Token.Kind.PIPE
-        && tokens.get(token).kind() != Token.Kind.CLOSE) {
-      words.add(operand());
+    List<Operand> operands = new ArrayList<>();
+    while (tokenIndex < tokens.size()
+        && tokens.get(tokenIndex).kind() != Token.Kind.PIPE
+        && tokens.get(tokenIndex).kind() != Token.Kind.RIGHT_PAREN) {
+      operands.add(operand());
     }
-    if (words.isEmpty()) {
-      throw mistake("missing value for command");
+    if (operands.isEmpty()) {
+      throw syntaxError("missing value for command");
     }
-    return new Command(List.copyOf(words));
+    return new Command(List.copyOf(operands));
   }
 
   private Operand operand() {
-    Token first = tokens.get(token++);
+    Token first = tokens.get(tokenIndex++);
     return switch (first.kind()) {
       case STRING -> new TemplateNode.Constant(first.text());
       case NUMBER -> new TemplateNode.Constant(number(first.text()));
-      case DOT -> new TemplateNode.Field(List.of(), false, first.at());
+      case DOT -> new TemplateNode.Field(List.of(), false, first.offset());
       case FIELD -> field(first, false);
       case ROOT ->
-          token < tokens.size() && tokens.get(token).kind() == Token.Kind.FIELD
-              ? field(tokens.get(token++), true)
-              : new TemplateNode.Field(List.of(), true, first.at());
-      case NAME -> named(first);
-      case OPEN -> {
-        deeper();
+          tokenIndex < tokens.size() && tokens.get(tokenIndex).kind() == Token.Kind.FIELD
+              ? field(tokens.get(tokenIndex++), true)
+              : new TemplateNode.Field(List.of(), true, first.offset());
+      case NAME -> functionOrBoolean(first);
+      case LEFT_PAREN -> {
+        enterNesting();
         Pipeline inner = pipeline();
         depth--;
-        if (!accept(Token.Kind.CLOSE)) {
-          throw mistake("unclosed left paren");
+        if (!accept(Token.Kind.RIGHT_PAREN)) {
+          throw syntaxError("unclosed left paren");
         }
         yield new TemplateNode.Nested(inner);
       }
-      case PIPE, CLOSE, END ->
-          throw mistake("unexpected " + Lexer.quote(first.text()) + " in operand");
+      case PIPE, RIGHT_PAREN, END ->
+          throw syntaxError("unexpected " + Lexer.quote(first.text()) + " in operand");
     };
   }
 
@@ -181,30 +181,30 @@ final class Parser {
    * Parses a field such as {@code .Node.ID}. Like in Go, its position in error messages is that of
    * the second name.
    */
-  private Operand field(Token first, boolean ofRoot) {
+  private Operand field(Token first, boolean fromRoot) {
     List<String> names = new ArrayList<>(List.of(first.text().substring(1)));
-    int at = first.at();
-    int end = first.at() + first.text().length();
-    while (token < tokens.size()
-        && tokens.get(token).kind() == Token.Kind.FIELD
-        && tokens.get(token).at() == end) {
-      Token more = tokens.get(token++);
-      at = names.size() == 1 ? more.at() : at;
-      end = more.at() + more.text().length();
+    int offset = first.offset();
+    int end = first.offset() + first.text().length();
+    while (tokenIndex < tokens.size()
+        && tokens.get(tokenIndex).kind() == Token.Kind.FIELD
+        && tokens.get(tokenIndex).offset() == end) {
+      Token more = tokens.get(tokenIndex++);
+      offset = names.size() == 1 ? more.offset() : offset;
+      end = more.offset() + more.text().length();
       names.add(more.text().substring(1));
     }
-    return new TemplateNode.Field(List.copyOf(names), ofRoot, at);
+    return new TemplateNode.Field(List.copyOf(names), fromRoot, offset);
   }
 
-  private Operand named(Token name) {
+  private Operand functionOrBoolean(Token name) {
     return switch (name.text()) {
       case "true" -> new TemplateNode.Constant(true);
       case "false" -> new TemplateNode.Constant(false);
       default -> {
         if (!functions.contains(name.text())) {
-          throw mistake("function " + Lexer.quote(name.text()) + " not defined");
+          throw syntaxError("function " + Lexer.quote(name.text()) + " not defined");
         }
-        yield new TemplateNode.Function(name.text(), name.at());
+        yield new TemplateNode.Function(name.text(), name.offset());
       }
     };
   }
@@ -213,11 +213,11 @@ final class Parser {
     try {
       return Long.valueOf(text);
     } catch (NumberFormatException e) {
-      throw mistake("bad number syntax: " + Lexer.quote(text));
+      throw syntaxError("bad number syntax: " + Lexer.quote(text));
     }
   }
 
-  private TemplateException mistake(String words) {
-    return Lexer.mistake(name, source, actionAt, words);
+  private TemplateException syntaxError(String message) {
+    return Lexer.syntaxError(name, source, actionOffset, message);
   }
 }

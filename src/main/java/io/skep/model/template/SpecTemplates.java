@@ -17,7 +17,7 @@ public final class SpecTemplates {
   /** The root value of the templates, which Go calls "dot". */
   private final Struct dot;
 
-  private final Allowance allowance = Allowance.ofSpec();
+  private final ExpansionBudget budget = ExpansionBudget.forSpec();
 
   private SpecTemplates(TaskContext context) {
     this.dot = context.dot();
@@ -30,97 +30,102 @@ public final class SpecTemplates {
    */
   public static ContainerSpec expand(ContainerSpec spec, TaskContext context) {
     SpecTemplates templates = new SpecTemplates(context);
-    return spec.expanded(
-        in("expanding hostname failed", () -> templates.text(spec.hostname())),
-        in("expanding env failed", () -> templates.environment(spec.env())),
-        in("expanding mounts failed", () -> templates.mounts(spec.mounts())));
+    return spec.withExpandedTemplates(
+        withErrorPrefix(
+            "expanding hostname failed", () -> templates.expandNullable(spec.hostname())),
+        withErrorPrefix("expanding env failed", () -> templates.expandEnvironment(spec.env())),
+        withErrorPrefix("expanding mounts failed", () -> templates.expandMounts(spec.mounts())));
   }
 
   /** Returns the expanded hostname, if the spec has one; throws {@link TemplateException}. */
   public static Optional<String> hostname(ContainerSpec spec, TaskContext context) {
-    return Optional.ofNullable(new SpecTemplates(context).text(spec.hostname()));
+    return Optional.ofNullable(new SpecTemplates(context).expandNullable(spec.hostname()));
   }
 
   private interface Expansion<T extends @Nullable Object> {
     T expand();
   }
 
-  private static <T extends @Nullable Object> T in(String where, Expansion<T> expansion) {
+  private static <T extends @Nullable Object> T withErrorPrefix(
+      String prefix, Expansion<T> expansion) {
     try {
       return expansion.expand();
     } catch (TemplateException e) {
-      throw new TemplateException(where + ": " + e.words());
+      throw new TemplateException(prefix + ": " + e.message());
     }
   }
 
-  private @Nullable String text(@Nullable String source) {
-    return source == null ? null : expanded(source);
+  private @Nullable String expandNullable(@Nullable String source) {
+    return source == null ? null : expandText(source);
   }
 
-  private String expanded(String source) {
-    return Template.expand(source, dot, Map.of(), allowance);
+  private String expandText(String source) {
+    return Template.expand(source, dot, Map.of(), budget);
   }
 
-  private @Nullable List<String> environment(@Nullable List<String> lines) {
+  private @Nullable List<String> expandEnvironment(@Nullable List<String> lines) {
     if (lines == null) {
       return null;
     }
     List<String> expanded = new ArrayList<>();
     for (String line : lines) {
-      int value = line.indexOf('=') + 1;
+      int valueStart = line.indexOf('=') + 1;
       expanded.add(
-          value == 0
+          valueStart == 0
               ? line
-              : line.substring(0, value)
-                  + in(
-                      "expanding env " + Lexer.quote(line), () -> expanded(line.substring(value))));
+              : line.substring(0, valueStart)
+                  + withErrorPrefix(
+                      "expanding env " + Lexer.quote(line),
+                      () -> expandText(line.substring(valueStart))));
     }
     return expanded;
   }
 
-  private @Nullable List<Mount> mounts(@Nullable List<Mount> mounts) {
-    return mounts == null ? null : mounts.stream().map(this::mount).toList();
+  private @Nullable List<Mount> expandMounts(@Nullable List<Mount> mounts) {
+    return mounts == null ? null : mounts.stream().map(this::expandMount).toList();
   }
 
-  private Mount mount(Mount mount) {
+  private Mount expandMount(Mount mount) {
     return new Mount(
         mount.type(),
-        in(
+        withErrorPrefix(
             "expanding mount source " + Lexer.quote("" + mount.source()),
-            () -> text(mount.source())),
-        in(
+            () -> expandNullable(mount.source())),
+        withErrorPrefix(
             "expanding mount target " + Lexer.quote("" + mount.target()),
-            () -> text(mount.target())),
+            () -> expandNullable(mount.target())),
         mount.readOnly(),
         mount.consistency(),
         mount.bindOptions(),
-        volume(mount.volumeOptions()),
+        expandVolumeOptions(mount.volumeOptions()),
         mount.imageOptions(),
         mount.tmpfsOptions(),
         mount.clusterOptions());
   }
 
-  private @Nullable VolumeOptions volume(@Nullable VolumeOptions options) {
+  private @Nullable VolumeOptions expandVolumeOptions(@Nullable VolumeOptions options) {
     if (options == null) {
       return null;
     }
     LogDriver driver = options.driverConfig();
     return new VolumeOptions(
         options.noCopy(),
-        in("expanding volume labels", () -> map(options.labels())),
+        withErrorPrefix("expanding volume labels", () -> expandValues(options.labels())),
         options.subpath(),
         driver == null
             ? null
             : new LogDriver(
-                driver.name(), in("expanding volume driver options", () -> map(driver.options()))));
+                driver.name(),
+                withErrorPrefix(
+                    "expanding volume driver options", () -> expandValues(driver.options()))));
   }
 
-  private @Nullable Map<String, String> map(@Nullable Map<String, String> source) {
+  private @Nullable Map<String, String> expandValues(@Nullable Map<String, String> source) {
     if (source == null) {
       return null;
     }
     Map<String, String> expanded = new TreeMap<>();
-    source.forEach((key, value) -> expanded.put(key, expanded(value)));
+    source.forEach((key, value) -> expanded.put(key, expandText(value)));
     return expanded;
   }
 }

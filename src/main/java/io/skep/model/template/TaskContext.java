@@ -20,7 +20,7 @@ public record TaskContext(
   }
 
   /** Sample values, to validate a template before there is a task. */
-  public static final TaskContext TRIAL =
+  public static final TaskContext SAMPLE =
       new TaskContext(
           "serviceid",
           "servicename",

@@ -22,12 +22,12 @@ public final class Template {
   private final String source;
   private final List<TemplateNode> nodes;
   private final Map<String, Builtins.Call> functions;
-  private final Allowance allowance;
+  private final ExpansionBudget budget;
   private final StringBuilder out = new StringBuilder();
   private Object root = "";
 
-  private Template(String source, Map<String, Builtins.Call> functions, Allowance allowance) {
-    this.allowance = allowance;
+  private Template(String source, Map<String, Builtins.Call> functions, ExpansionBudget budget) {
+    this.budget = budget;
     this.source = source;
     this.functions = functions;
     Set<String> names = new HashSet<>(functions.keySet());
@@ -45,67 +45,69 @@ public final class Template {
    * Expands the template of a secret or config.
    *
    * @throws TemplateException if its syntax is wrong, if it refers to something unknown, or if it
-   *     exceeds its {@link Allowance}
+   *     exceeds its {@link ExpansionBudget}
    */
   public static String expand(String source, Struct dot, Map<String, Function> functions) {
-    return expand(source, dot, functions, Allowance.ofPayload());
+    return expand(source, dot, functions, ExpansionBudget.forSecretOrConfig());
   }
 
   /** Expands one field of a spec, with a smaller budget; throws {@link TemplateException}. */
   public static String expand(String source, Struct dot) {
-    return expand(source, dot, Map.of(), Allowance.ofSpec());
+    return expand(source, dot, Map.of(), ExpansionBudget.forSpec());
   }
 
   static String expand(
-      String source, Struct dot, Map<String, Function> functions, Allowance allowance) {
+      String source, Struct dot, Map<String, Function> functions, ExpansionBudget budget) {
     if (!source.contains("{{")) {
       return source;
     }
     Map<String, Builtins.Call> calls = new TreeMap<>();
-    allowance.include(source);
-    calls.put("join", arguments -> Builtins.join(arguments, allowance));
+    budget.allowStepsFor(source);
+    calls.put("join", arguments -> Builtins.join(arguments, budget));
     functions.forEach(
-        (name, function) -> calls.put(name, arguments -> call(function, arguments, allowance)));
-    Template template = new Template(source, calls, allowance);
+        (name, function) -> calls.put(name, arguments -> call(function, arguments, budget)));
+    Template template = new Template(source, calls, budget);
     template.root = dot;
     template.run(template.nodes, dot);
     return template.out.toString();
   }
 
-  private static String call(Function function, List<Object> arguments, Allowance allowance) {
+  private static String call(Function function, List<Object> arguments, ExpansionBudget budget) {
     List<String> texts = new ArrayList<>();
     for (Object argument : arguments) {
       texts.add(Builtins.text(argument));
-      allowance.count(texts.getLast());
+      budget.charge(texts.getLast());
     }
     String result = function.call(texts);
-    allowance.count(result);
+    budget.charge(result);
     return result;
   }
 
   /** Returns the syntax error in the template of a secret or config; empty if there is none. */
-  public static Optional<String> payloadFault(String source) {
+  public static Optional<String> findSyntaxError(String source) {
     Set<String> names = new HashSet<>(Builtins.NAMES);
     names.addAll(List.of("join", "env", "secret", "config"));
     try {
       new Parser(NAME, source, names).parse();
       return Optional.empty();
     } catch (TemplateException e) {
-      return Optional.of(e.words());
+      return Optional.of(e.message());
     }
   }
 
-  private void run(List<TemplateNode> some, Object dot) {
-    for (TemplateNode templateNode : some) {
-      allowance.step();
+  private void run(List<TemplateNode> body, Object dot) {
+    for (TemplateNode templateNode : body) {
+      budget.chargeStep();
       switch (templateNode) {
-        case TemplateNode.Plain plain -> allowance.append(out, plain.text());
-        case TemplateNode.Show show ->
-            allowance.append(out, Builtins.text(value(show.pipeline(), dot)));
+        case TemplateNode.Literal plain -> budget.append(out, plain.text());
+        case TemplateNode.Print show ->
+            budget.append(out, Builtins.text(evaluate(show.pipeline(), dot)));
         case TemplateNode.If branch ->
-            run(isTrue(value(branch.condition(), dot)) ? branch.then() : branch.otherwise(), dot);
+            run(
+                isTrue(evaluate(branch.condition(), dot)) ? branch.then() : branch.otherwise(),
+                dot);
         case TemplateNode.With with -> {
-          Object value = value(with.value(), dot);
+          Object value = evaluate(with.value(), dot);
           run(isTrue(value) ? with.then() : with.otherwise(), isTrue(value) ? value : dot);
         }
         case TemplateNode.Range range -> range(range, dot);
@@ -114,23 +116,23 @@ public final class Template {
   }
 
   private void range(TemplateNode.Range range, Object dot) {
-    Object over = value(range.over(), dot);
-    if (!(over instanceof Map<?, ?> map)) {
+    Object collection = evaluate(range.collection(), dot);
+    if (!(collection instanceof Map<?, ?> map)) {
       throw new TemplateException(
-          "template: " + NAME + ": range can't iterate over " + Builtins.text(over));
+          "template: " + NAME + ": range can't iterate over " + Builtins.text(collection));
     }
     if (map.isEmpty()) {
       run(range.otherwise(), dot);
     }
     for (Object value : new TreeMap<Object, Object>(map).values()) {
-      allowance.step();
-      run(range.each(), value);
+      budget.chargeStep();
+      run(range.body(), value);
     }
   }
 
   private static boolean isTrue(Object value) {
     return switch (value) {
-      case Boolean is -> is;
+      case Boolean bool -> bool;
       case String text -> !text.isEmpty();
       case Long number -> number != 0;
       case Map<?, ?> map -> !map.isEmpty();
@@ -138,22 +140,22 @@ public final class Template {
     };
   }
 
-  private Object value(Pipeline pipeline, Object dot) {
-    Object last = null;
+  private Object evaluate(Pipeline pipeline, Object dot) {
+    Object previousResult = null;
     for (Command command : pipeline.commands()) {
       List<Object> values = new ArrayList<>();
-      List<Operand> words = command.words();
-      allowance.step();
-      for (Operand word : words.subList(1, words.size())) {
-        allowance.step();
-        values.add(operand(word, dot));
+      List<Operand> operands = command.operands();
+      budget.chargeStep();
+      for (Operand operand : operands.subList(1, operands.size())) {
+        budget.chargeStep();
+        values.add(operand(operand, dot));
       }
-      if (last != null) {
-        values.add(last);
+      if (previousResult != null) {
+        values.add(previousResult);
       }
-      last = command(words.getFirst(), values, dot);
+      previousResult = command(operands.getFirst(), values, dot);
     }
-    return last == null ? "" : last;
+    return previousResult == null ? "" : previousResult;
   }
 
   private Object command(Operand first, List<Object> arguments, Object dot) {
@@ -179,34 +181,36 @@ public final class Template {
   private Object operand(Operand operand, Object dot) {
     return switch (operand) {
       case TemplateNode.Constant constant -> constant.value();
-      case TemplateNode.Nested nested -> value(nested.pipeline(), dot);
+      case TemplateNode.Nested nested -> evaluate(nested.pipeline(), dot);
       case TemplateNode.Function function -> call(function, List.of());
-      case TemplateNode.Field field -> field(field, field.ofRoot() ? root : dot);
+      case TemplateNode.Field field -> field(field, field.fromRoot() ? root : dot);
     };
   }
 
   private Object call(TemplateNode.Function function, List<Object> arguments) {
     try {
-      Builtins.Call own = functions.get(function.name());
-      return own == null
-          ? Builtins.call(function.name(), arguments, allowance)
-          : own.call(arguments);
+      Builtins.Call custom = functions.get(function.name());
+      return custom == null
+          ? Builtins.call(function.name(), arguments, budget)
+          : custom.call(arguments);
     } catch (TemplateException e) {
-      throw failed(
-          function.at(), function.name(), "error calling " + function.name() + ": " + e.words());
+      throw executionError(
+          function.offset(),
+          function.name(),
+          "error calling " + function.name() + ": " + e.message());
     }
   }
 
   private Object field(TemplateNode.Field field, Object from) {
     Object value = from;
     for (String name : field.names()) {
-      allowance.count(name);
+      budget.charge(name);
       switch (value) {
         case Struct struct -> {
           Object next = struct.fields().get(name);
           if (next == null) {
-            throw failed(
-                field.at(),
+            throw executionError(
+                field.offset(),
                 field.text(),
                 "can't evaluate field " + name + " in type " + struct.goType());
           }
@@ -215,23 +219,24 @@ public final class Template {
         case Map<?, ?> map -> {
           Object next = map.get(name);
           if (next == null) {
-            throw failed(field.at(), field.text(), "map has no entry for key " + Lexer.quote(name));
+            throw executionError(
+                field.offset(), field.text(), "map has no entry for key " + Lexer.quote(name));
           }
           value = next;
         }
         default ->
-            throw failed(
-                field.at(), field.text(), "can't evaluate field " + name + " in type string");
+            throw executionError(
+                field.offset(), field.text(), "can't evaluate field " + name + " in type string");
       }
     }
     return value;
   }
 
-  private TemplateException failed(int at, String what, String why) {
-    int newline = source.lastIndexOf('\n', at - 1);
-    long line = 1 + source.substring(0, at).chars().filter(c -> c == '\n').count();
+  private TemplateException executionError(int offset, String expression, String reason) {
+    int newline = source.lastIndexOf('\n', offset - 1);
+    long line = 1 + source.substring(0, offset).chars().filter(c -> c == '\n').count();
     return new TemplateException(
         "template: %s:%d:%d: executing \"%s\" at <%s>: %s"
-            .formatted(NAME, line, at - newline - 1, NAME, what, why));
+            .formatted(NAME, line, offset - newline - 1, NAME, expression, reason));
   }
 }

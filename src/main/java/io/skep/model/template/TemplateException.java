@@ -9,7 +9,7 @@ public final class TemplateException extends RuntimeException {
   }
 
   /** Returns the message, never null. */
-  public String words() {
+  public String message() {
     return String.valueOf(getMessage());
   }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 /** A node in the syntax tree of a Go template. As in Go, "dot" is the current value. */
 sealed interface TemplateNode {
   /** Literal text. */
-  record Plain(String text) implements TemplateNode {}
+  record Literal(String text) implements TemplateNode {}
 
   /** Prints the result of a pipeline. */
-  record Show(Pipeline pipeline) implements TemplateNode {}
+  record Print(Pipeline pipeline) implements TemplateNode {}
 
   /** Selects one of two branches by the result of a pipeline. */
   record If(Pipeline condition, List<TemplateNode> then, List<TemplateNode> otherwise)
@@ -19,28 +19,28 @@ sealed interface TemplateNode {
       implements TemplateNode {}
 
   /** Expands a branch for each value of a map, in the order of its keys. */
-  record Range(Pipeline over, List<TemplateNode> each, List<TemplateNode> otherwise)
+  record Range(Pipeline collection, List<TemplateNode> body, List<TemplateNode> otherwise)
       implements TemplateNode {}
 
   /** A sequence of commands; the result of each is the last argument of the next. */
   record Pipeline(List<Command> commands) {}
 
   /** A function or a value, with its arguments. */
-  record Command(List<Operand> words) {}
+  record Command(List<Operand> operands) {}
 
   /** A function, a value or an argument in a command. */
   sealed interface Operand {}
 
   /** The dot (or {@code $}, if from the root), followed by zero or more field names. */
-  record Field(List<String> names, boolean ofRoot, int at) implements Operand {
+  record Field(List<String> names, boolean fromRoot, int offset) implements Operand {
     String text() {
-      return (ofRoot ? "$" : "") + (names.isEmpty() ? "." : "." + String.join(".", names));
+      return (fromRoot ? "$" : "") + (names.isEmpty() ? "." : "." + String.join(".", names));
     }
   }
 
   record Constant(Object value) implements Operand {}
 
-  record Function(String name, int at) implements Operand {}
+  record Function(String name, int offset) implements Operand {}
 
   record Nested(Pipeline pipeline) implements Operand {}
 }

@@ -3,9 +3,9 @@ package io.skep.model.template;
 /**
  * A token of an action, which is a part of a Go template in double braces.
  *
- * @param at the token's position in the template, from 0
+ * @param offset the token's position in the template, from 0
  */
-record Token(Kind kind, String text, int at) {
+record Token(Kind kind, String text, int offset) {
   enum Kind {
     /** {@code .Name}, including the dot. */
     FIELD,
@@ -17,8 +17,8 @@ record Token(Kind kind, String text, int at) {
     STRING,
     NUMBER,
     PIPE,
-    OPEN,
-    CLOSE,
+    LEFT_PAREN,
+    RIGHT_PAREN,
     /** {@code $}, the template's root value. */
     ROOT,
     /** The end of the action. */

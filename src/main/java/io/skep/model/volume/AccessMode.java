@@ -39,22 +39,22 @@ public record AccessMode(
   }
 
   /** Whether the volume is attached to one node at a time. An unshared one is, in any scope. */
-  public boolean onOneNode() {
+  public boolean attachesToOneNode() {
     return !scope.equals("multi") || sharing.equals("none");
   }
 
-  public boolean onlyReads() {
+  public boolean forbidsWrites() {
     return sharing.equals("readonly");
   }
 
   /** Whether readers get a separate read-only mount, because only one node may mount to write. */
-  public boolean mountsReadersApart() {
-    return !onOneNode() && sharing.equals("onewriter");
+  public boolean mountsReadersSeparately() {
+    return !attachesToOneNode() && sharing.equals("onewriter");
   }
 
   /** Whether a task still running on an unreachable node would conflict with one elsewhere. */
   public boolean needsFencing() {
-    return onOneNode() || sharing.equals("onewriter");
+    return attachesToOneNode() || sharing.equals("onewriter");
   }
 
   /** Whether two tasks may use the volume at the same time, given whether each writes. */

@@ -20,30 +20,32 @@ public final class DetachPolicy {
   public static final String LABEL = "io.skep.volume.detach-after";
 
   /** The node label that lists, with commas, the drivers that are trusted to fence the node. */
-  public static final String TRUSTED = "io.skep.volume.trusted-drivers";
+  public static final String TRUSTED_DRIVERS_LABEL = "io.skep.volume.trusted-drivers";
 
   /** Chosen to be longer than most hosts need for a reboot. */
-  private static final Duration DEFAULT = Duration.ofMinutes(2);
+  private static final Duration DEFAULT_DELAY = Duration.ofMinutes(2);
 
   private DetachPolicy() {}
 
   /**
    * Returns how long to wait before detaching; empty if only an operator's command may detach.
    *
-   * @param node the node's labels; empty if the node was removed
+   * @param nodeLabels the node's labels; empty if the node was removed
    * @param trustsAll whether every driver counts as trusted, as in release 0.3.0
    */
-  public static Optional<Duration> of(
-      VolumeSpec spec, Map<String, String> node, boolean trustsAll) {
+  public static Optional<Duration> detachDelay(
+      VolumeSpec spec, Map<String, String> nodeLabels, boolean trustsAll) {
     String text = spec.labels().get(LABEL);
     if (text != null) {
       return parse(text);
     }
-    boolean harmless = !spec.mode().needsFencing() || spec.mode().onlyReads();
+    boolean safeWithoutFencing = !spec.mode().needsFencing() || spec.mode().forbidsWrites();
     boolean trusted =
-        Arrays.stream(node.getOrDefault(TRUSTED, "").split(","))
+        Arrays.stream(nodeLabels.getOrDefault(TRUSTED_DRIVERS_LABEL, "").split(","))
             .anyMatch(name -> CsiInfo.sameDriver(name.strip(), spec.driver()));
-    return harmless || trusted || trustsAll ? Optional.of(DEFAULT) : Optional.empty();
+    return safeWithoutFencing || trusted || trustsAll
+        ? Optional.of(DEFAULT_DELAY)
+        : Optional.empty();
   }
 
   /** Whether the volume's label forbids automatic detaching. */
@@ -54,12 +56,12 @@ public final class DetachPolicy {
   static Optional<SpecFault> check(Map<String, String> labels) {
     String text = labels.get(LABEL);
     if (text != null && !text.equals("never") && parse(text).isEmpty()) {
-      return VolumeSpecs.expected(LABEL, text, "never, or a duration such as 90s or 10m");
+      return VolumeSpecs.unexpectedValue(LABEL, text, "never, or a duration such as 90s or 10m");
     }
     return labels.keySet().stream()
         .filter(key -> key.startsWith("io.skep.volume") && !key.equals(LABEL))
         .findFirst()
-        .flatMap(key -> VolumeSpecs.expected("label", key, LABEL));
+        .flatMap(key -> VolumeSpecs.unexpectedValue("label", key, LABEL));
   }
 
   private static Optional<Duration> parse(String text) {

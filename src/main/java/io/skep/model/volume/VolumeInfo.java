@@ -28,9 +28,9 @@ public record VolumeInfo(
   }
 
   /** Whether a node with the given topology can use the volume; true if the node has none. */
-  public boolean reaches(@Nullable Topology place) {
-    return place == null
+  public boolean isAccessibleFrom(@Nullable Topology nodeTopology) {
+    return nodeTopology == null
         || accessibleTopology.isEmpty()
-        || accessibleTopology.stream().anyMatch(each -> each.contains(place));
+        || accessibleTopology.stream().anyMatch(each -> each.contains(nodeTopology));
   }
 }

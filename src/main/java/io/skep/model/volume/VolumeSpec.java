@@ -30,7 +30,7 @@ public record VolumeSpec(
     return Objects.requireNonNull(clusterVolumeSpec.accessMode(), "refused before");
   }
 
-  public VolumeSpec with(ClusterVolumeSpec other) {
+  public VolumeSpec withClusterSpec(ClusterVolumeSpec other) {
     return new VolumeSpec(name, driver, driverOpts, labels, other);
   }
 }

@@ -31,66 +31,70 @@ public final class VolumeSpecs {
     if (mode.mountVolume() == null && mode.blockVolume() == null) {
       return fault("Volume AccessMode must specify either Mount or Block access type");
     }
-    return name(spec.name())
-        .or(() -> driver(spec.driver()))
-        .or(() -> oneOf("scope", mode.scope(), AccessMode.SCOPES))
-        .or(() -> oneOf("sharing", mode.sharing(), AccessMode.SHARINGS))
-        .or(() -> availability(cluster.availability()))
-        .or(() -> capacity(cluster.capacityRange()))
-        .or(() -> secrets(cluster.secrets()))
+    return checkName(spec.name())
+        .or(() -> checkDriver(spec.driver()))
+        .or(() -> checkOneOf("scope", mode.scope(), AccessMode.SCOPES))
+        .or(() -> checkOneOf("sharing", mode.sharing(), AccessMode.SHARINGS))
+        .or(() -> checkAvailability(cluster.availability()))
+        .or(() -> checkCapacity(cluster.capacityRange()))
+        .or(() -> checkSecrets(cluster.secrets()))
         .or(() -> DetachPolicy.check(spec.labels()));
   }
 
-  public static Optional<SpecFault> availability(String word) {
-    return oneOf("availability", word, AVAILABILITIES);
+  public static Optional<SpecFault> checkAvailability(String value) {
+    return checkOneOf("availability", value, AVAILABILITIES);
   }
 
-  private static Optional<SpecFault> name(String name) {
+  private static Optional<SpecFault> checkName(String name) {
     return NAME.matcher(name).matches()
         ? Optional.empty()
-        : expected("volume name", name, "up to 128 of [a-zA-Z0-9_.-], a letter or digit first");
+        : unexpectedValue(
+            "volume name", name, "up to 128 of [a-zA-Z0-9_.-], a letter or digit first");
   }
 
-  private static Optional<SpecFault> driver(String driver) {
+  private static Optional<SpecFault> checkDriver(String driver) {
     if (driver.isEmpty() || driver.equals("local")) {
-      return expected("driver", driver, "the name of a CSI driver, as in --driver NAME");
+      return unexpectedValue("driver", driver, "the name of a CSI driver, as in --driver NAME");
     }
     if (driver.startsWith("/") || driver.startsWith("unix:")) {
-      return expected(
+      return unexpectedValue(
           "driver", driver, "a name, which the setting skep.volumes.drivers can give to a socket");
     }
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> capacity(ClusterVolumeSpec.@Nullable CapacityRange range) {
+  private static Optional<SpecFault> checkCapacity(
+      ClusterVolumeSpec.@Nullable CapacityRange range) {
     if (range == null) {
       return Optional.empty();
     }
-    long least = range.requiredBytes();
-    long most = range.limitBytes();
-    return least < 0 || most < 0 || (most > 0 && least > most)
+    long minBytes = range.requiredBytes();
+    long maxBytes = range.limitBytes();
+    return minBytes < 0 || maxBytes < 0 || (maxBytes > 0 && minBytes > maxBytes)
         ? fault(
             "capacity: %d to %d bytes (expected: 0 <= required <= limit, or a limit of 0)"
-                .formatted(least, most))
+                .formatted(minBytes, maxBytes))
         : Optional.empty();
   }
 
-  private static Optional<SpecFault> secrets(List<ClusterVolumeSpec.Credential> secrets) {
+  private static Optional<SpecFault> checkSecrets(List<ClusterVolumeSpec.Credential> secrets) {
     Set<String> keys = new HashSet<>();
     for (ClusterVolumeSpec.Credential each : secrets) {
       if (each.key().isEmpty() || !keys.add(each.key())) {
-        return expected("key of a secret", each.key(), "a name that no other secret has");
+        return unexpectedValue("key of a secret", each.key(), "a name that no other secret has");
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> oneOf(String what, String word, List<String> known) {
-    return known.contains(word) ? Optional.empty() : expected(what, word, String.join(", ", known));
+  private static Optional<SpecFault> checkOneOf(String field, String value, List<String> known) {
+    return known.contains(value)
+        ? Optional.empty()
+        : unexpectedValue(field, value, String.join(", ", known));
   }
 
-  static Optional<SpecFault> expected(String what, String value, String expected) {
-    return fault(what + ": " + SpecFaults.quoted(value) + " (expected: " + expected + ")");
+  static Optional<SpecFault> unexpectedValue(String field, String value, String expected) {
+    return fault(field + ": " + SpecFaults.quoted(value) + " (expected: " + expected + ")");
   }
 
   private static Optional<SpecFault> fault(String message) {

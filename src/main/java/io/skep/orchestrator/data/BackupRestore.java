@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public record BackupRestore(LocalData data, Service service) {
   public sealed interface Outcome {}
 
-  public record Refused(String why) implements Outcome {}
+  public record Refused(String reason) implements Outcome {}
 
   /**
    * A restore that can be carried out.
@@ -50,7 +50,7 @@ public record BackupRestore(LocalData data, Service service) {
    * @param setsDataAside whether the slot's current data are still reachable, so that the restore
    *     loses the writes since the backup
    * @param lastBackup when the last backup of these data began; null if none is recorded
-   * @param variables the variables for the restore command; see {@link BackupLabels#DATA_SINCE}
+   * @param environment the variables for the restore command; see {@link BackupLabels#DATA_SINCE}
    */
   public record Plan(
       String slot,
@@ -60,7 +60,7 @@ public record BackupRestore(LocalData data, Service service) {
       NodeId node,
       boolean setsDataAside,
       @Nullable Instant lastBackup,
-      Map<String, String> variables,
+      Map<String, String> environment,
       List<String> effects)
       implements Outcome {}
 
@@ -76,18 +76,18 @@ public record BackupRestore(LocalData data, Service service) {
    * Plans the restore. The slot may be null if only one has data. Without a target node, prefers
    * the slot's own node, and then the one with the fewest tasks.
    */
-  public Outcome plan(@Nullable Long asked, @Nullable NodeId to) {
-    List<Long> slots = slots(asked);
+  public Outcome plan(@Nullable Long requestedSlot, @Nullable NodeId targetNode) {
+    List<Long> slots = slotsWithData(requestedSlot);
     if (slots.size() != 1) {
       return new Refused(
           slots.isEmpty()
               ? "%s has no local volume of a numbered slot; see skep data volumes"
-                  .formatted(asked == null ? service.name() : name(asked))
+                  .formatted(requestedSlot == null ? service.name() : slotName(requestedSlot))
               : "%s has several slots with data; name one, such as %s"
-                  .formatted(service.name(), name(slots.getFirst())));
+                  .formatted(service.name(), slotName(slots.getFirst())));
     }
     long slot = slots.getFirst();
-    List<VolumeRecord> current = repairs().current(slot);
+    List<VolumeRecord> current = repairs().currentCopies(slot);
     List<String> volumes = current.stream().map(VolumeRecord::name).distinct().toList();
     Optional<LastBackup> last =
         current.stream()
@@ -105,38 +105,39 @@ public record BackupRestore(LocalData data, Service service) {
       return new Refused(
           "%s has no backup job (expected: one with the labels %s and %s that mounts %s read-only)"
               .formatted(
-                  name(slot),
+                  slotName(slot),
                   BackupLabels.BACKUP,
                   BackupLabels.RESTORE,
                   String.join(" and ", volumes)));
     }
     List<String> obstacles = new ArrayList<>();
-    for (NodeId node : to == null ? candidates(current) : List.of(to)) {
+    for (NodeId node : targetNode == null ? candidateNodes(current) : List.of(targetNode)) {
       String obstacle = obstacle(slot, node, job);
       if (obstacle.isEmpty()) {
-        boolean setsDataAside = current.stream().anyMatch(this::isInReach);
+        boolean setsDataAside = current.stream().anyMatch(this::isReachable);
         return new Plan(
-            name(slot),
+            slotName(slot),
             volumes,
             job,
             last.map(LastBackup::slot).orElse(job.spec().isGlobal() ? 0 : slot - 1),
             node,
             setsDataAside,
             last.map(LastBackup::startedAt).orElse(null),
-            variables(current, last.isPresent()),
+            environment(current, last.isPresent()),
             effects(slot, current, job, node));
       }
       obstacles.add(data.host(node).hostname() + ": " + obstacle);
     }
     return new Refused(
         "%s cannot be restored on %s"
-            .formatted(name(slot), obstacles.stream().limit(3).collect(Collectors.joining("; "))));
+            .formatted(
+                slotName(slot), obstacles.stream().limit(3).collect(Collectors.joining("; "))));
   }
 
-  private Map<String, String> variables(List<VolumeRecord> current, boolean isBackedUp) {
+  private Map<String, String> environment(List<VolumeRecord> current, boolean isBackedUp) {
     boolean isPresent = current.stream().allMatch(it -> isOnLiveNode(it) && !it.state().isLost());
     String since =
-        VolumeBackups.since(current.stream())
+        VolumeBackups.dataSince(current.stream())
             .filter(_ -> isBackedUp)
             .map(Instant::toString)
             .orElse("");
@@ -149,37 +150,37 @@ public record BackupRestore(LocalData data, Service service) {
     return new DataRepairs(data, service);
   }
 
-  private String name(long slot) {
+  private String slotName(long slot) {
     return service.name() + "." + slot;
   }
 
-  private List<Long> slots(@Nullable Long asked) {
-    return repairs().current(asked).stream()
-        .flatMap(record -> data.needing(record).stream())
+  private List<Long> slotsWithData(@Nullable Long requestedSlot) {
+    return repairs().currentCopies(requestedSlot).stream()
+        .flatMap(record -> data.usersInNeed(record).stream())
         .filter(user -> user.service().equals(service.name()) && user.slot() > 0)
         .map(SlotUse::slot)
-        .filter(slot -> asked == null || slot.equals(asked))
+        .filter(slot -> requestedSlot == null || slot.equals(requestedSlot))
         .distinct()
         .sorted()
         .toList();
   }
 
-  private List<NodeId> candidates(List<VolumeRecord> current) {
+  private List<NodeId> candidateNodes(List<VolumeRecord> current) {
     return Stream.concat(
-            current.stream().map(record -> data.node(record.host())),
+            current.stream().map(record -> data.currentNode(record.host())),
             new MoveTargets(data.view()).byLoad().stream())
         .filter(node -> data.view().node(node).isPresent())
         .distinct()
         .toList();
   }
 
-  private boolean isInReach(VolumeRecord record) {
+  private boolean isReachable(VolumeRecord record) {
     return record.state().needsProtection() && !record.state().isLost() && isOnLiveNode(record);
   }
 
   private boolean isOnLiveNode(VolumeRecord record) {
     return data.view()
-        .node(data.node(record.host()))
+        .node(data.currentNode(record.host()))
         .filter(it -> !it.value().isDown())
         .isPresent();
   }
@@ -190,7 +191,9 @@ public record BackupRestore(LocalData data, Service service) {
     if (!Eligibility.meets(node, data.view().node(node).orElseThrow().value(), task.placement())) {
       return "it does not meet the constraints of " + job.name();
     }
-    return turn(slot, node, "planned").refusal().replaceFirst("^.* cannot return to [^:]*: ", "");
+    return planSwitch(slot, node, "planned")
+        .refusal()
+        .replaceFirst("^.* cannot return to [^:]*: ", "");
   }
 
   private List<String> effects(long slot, List<VolumeRecord> current, Service job, NodeId node) {
@@ -204,7 +207,7 @@ public record BackupRestore(LocalData data, Service service) {
                     .distinct()
                     .collect(Collectors.joining(" and ")),
                 data.host(node).hostname(),
-                name(slot)));
+                slotName(slot)));
     current.stream()
         .filter(record -> record.state().needsProtection() && !record.state().isLost())
         .forEach(
@@ -212,7 +215,7 @@ public record BackupRestore(LocalData data, Service service) {
                 effects.add(
                     "%s Volume %s on %s stays there as an old copy."
                         .formatted(
-                            isInReach(record)
+                            isReachable(record)
                                 ? "The present data are intact, and the slot stops using them."
                                 : "If its host comes back, the slot does not return to it.",
                             record.name(),
@@ -221,16 +224,16 @@ public record BackupRestore(LocalData data, Service service) {
   }
 
   /** Plans to switch the slot to the volumes that the given task has filled on the node. */
-  private DataRepairs.Plan turn(long slot, NodeId node, String task) {
+  private DataRepairs.Plan planSwitch(long slot, NodeId node, String task) {
     return repairs()
-        .goBack(
+        .revertToCopy(
             slot,
             node,
-            repairs().current(slot).stream()
+            repairs().currentCopies(slot).stream()
                 .map(
                     it ->
-                        it.on(data.host(node))
-                            .setAsideAs(BackupLabels.restoredName(it.name(), task)))
+                        it.withHost(data.host(node))
+                            .renamedTo(BackupLabels.restoredName(it.name(), task)))
                 .toList());
   }
 
@@ -238,19 +241,19 @@ public record BackupRestore(LocalData data, Service service) {
    * Returns the newest task that is filling, or has filled, the volumes of a planned restore.
    * Ignores tasks from before the slot last switched volumes, because theirs may be in use.
    */
-  public Optional<TaskId> runOf(Plan plan) {
+  public Optional<TaskId> findRestoreTask(Plan plan) {
     SwarmView view = data.view();
     long since =
         data.of(service.name()).stream()
             .filter(
                 record ->
-                    data.needing(record).stream()
+                    data.usersInNeed(record).stream()
                         .anyMatch(user -> user.slotName().equals(plan.slot())))
             .mapToLong(VolumeRecord::currentSince)
             .max()
             .orElse(0);
     return view.tasksByService().keySet().stream()
-        .filter(OneOff::is)
+        .filter(OneOff::isOneOff)
         .flatMap(id -> view.tasksOf(id).stream())
         .filter(
             id -> {
@@ -269,8 +272,8 @@ public record BackupRestore(LocalData data, Service service) {
   }
 
   /** Plans the last step: switching the slot to the volumes that the restore task has filled. */
-  public DataRepairs.Plan finish(TaskId run) {
-    Task task = data.view().task(run).map(Versioned::value).orElse(null);
+  public DataRepairs.Plan finish(TaskId restoreTask) {
+    Task task = data.view().task(restoreTask).map(Versioned::value).orElse(null);
     NodeId node = task == null ? null : task.nodeId();
     String slot = task == null ? "" : task.serviceLabels().getOrDefault(BackupLabels.RESTORES, "");
     if (task == null
@@ -280,17 +283,18 @@ public record BackupRestore(LocalData data, Service service) {
         || task.state() != TaskState.COMPLETE) {
       return DataRepairs.Plan.refused(
           "run: %s (expected: a task that has completed a restore for %s)"
-              .formatted(PlainText.quoted(run.value()), service.name()));
+              .formatted(PlainText.quoted(restoreTask.value()), service.name()));
     }
     long number = Long.parseLong(slot.substring(slot.lastIndexOf('.') + 1));
     return switch (plan(number, node)) {
-      case Refused(String why) -> DataRepairs.Plan.refused(why);
-      case Plan plan when runOf(plan).filter(run::equals).isEmpty() ->
+      case Refused(String reason) -> DataRepairs.Plan.refused(reason);
+      case Plan plan when findRestoreTask(plan).filter(restoreTask::equals).isEmpty() ->
           DataRepairs.Plan.refused(
               "run: %s (expected: the latest restore of %s, and one that is not finished)"
-                  .formatted(run, slot));
+                  .formatted(restoreTask, slot));
       case Plan plan ->
-          new DataRepairs.Plan(turn(number, node, run.value()).events(), plan.effects(), "");
+          new DataRepairs.Plan(
+              planSwitch(number, node, restoreTask.value()).events(), plan.effects(), "");
     };
   }
 }

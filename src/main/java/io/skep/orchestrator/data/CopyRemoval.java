@@ -26,7 +26,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
   }
 
   /** Returns the current copies that must be confirmed before the old copy is deleted. */
-  public List<VolumeRecord> witnesses() {
+  public List<VolumeRecord> copiesToConfirm() {
     return copy.users().stream()
         .flatMap(user -> data.currentCopy(copy, user).stream())
         .distinct()
@@ -34,18 +34,18 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
   }
 
   /** Whether the copy is lost or its node has left, so that only its record is removed. */
-  public boolean isOutOfReach() {
-    return copy.state().isLost() || data.view().node(data.node(copy.host())).isEmpty();
+  public boolean isUnreachable() {
+    return copy.state().isLost() || data.view().node(data.currentNode(copy.host())).isEmpty();
   }
 
   /** Returns why the copy must stay, if it must. Only nodes that just responded have a survey. */
   public Optional<String> obstacle(Map<NodeId, VolumeSurvey> surveys) {
-    NodeId node = data.node(copy.host());
+    NodeId node = data.currentNode(copy.host());
     for (SlotUse user : copy.users()) {
       VolumeRecord current =
           data.currentCopy(copy, user).filter(it -> !it.equals(copy)).orElse(null);
       // Also keep the copy of a removed service, which may be redeployed and need it back.
-      if (data.hasOpenLoss(user)
+      if (data.hasUnresolvedLoss(user)
           || (user.loss() == SlotUse.Loss.LEFT
               && copy.state() == CopyState.FILLED
               && data.service(user.service()).isEmpty())) {
@@ -53,7 +53,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
             "%s has lost data unasked; return it to a copy, or accept the loss first"
                 .formatted(user.slotName()));
       }
-      if (!isOutOfReach() && (current == null || !isShown(current, surveys))) {
+      if (!isUnreachable() && (current == null || !isConfirmed(current, surveys))) {
         return Optional.of(
             "it may be the last copy: "
                 + (current == null
@@ -62,20 +62,20 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
                         .formatted(current.host().hostname(), current.name())));
       }
       if (copy.original().isEmpty()
-          && data.tasks(copy, user).anyMatch(task -> node.equals(task.nodeId()))) {
+          && data.runnableTasks(copy, user).anyMatch(task -> node.equals(task.nodeId()))) {
         return Optional.of(user.slotName() + " has a task on that node");
       }
     }
-    if (data.view().shared().moves().claiming(node, copy.name()).isPresent()) {
+    if (data.view().shared().moves().claimingMove(node, copy.name()).isPresent()) {
       return Optional.of("it is part of a move");
     }
     return Optional.of("its node does not answer")
-        .filter(_ -> !isOutOfReach() && !surveys.containsKey(node));
+        .filter(_ -> !isUnreachable() && !surveys.containsKey(node));
   }
 
-  private boolean isShown(VolumeRecord current, Map<NodeId, VolumeSurvey> surveys) {
+  private boolean isConfirmed(VolumeRecord current, Map<NodeId, VolumeSurvey> surveys) {
     return !current.state().isLost()
-        && Optional.ofNullable(surveys.get(data.node(current.host())))
+        && Optional.ofNullable(surveys.get(data.currentNode(current.host())))
             .filter(survey -> survey.obstacle().isEmpty())
             .flatMap(survey -> survey.volume(current.name()))
             .filter(

@@ -36,8 +36,8 @@ public record DataRepairs(LocalData data, Service service) {
    * be lost. The refusal is empty if the command can be carried out.
    */
   public record Plan(List<DataEvent> events, List<String> effects, String refusal) {
-    static Plan refused(String why) {
-      return new Plan(List.of(), List.of(), why);
+    static Plan refused(String reason) {
+      return new Plan(List.of(), List.of(), reason);
     }
   }
 
@@ -52,7 +52,7 @@ public record DataRepairs(LocalData data, Service service) {
         .filter(
             record ->
                 users(record, service, slot)
-                    .anyMatch(user -> data.wants(user) && !data.isCurrent(record, user)))
+                    .anyMatch(user -> data.needsData(user) && !data.isCurrent(record, user)))
         .sorted(
             Comparator.comparingLong(VolumeRecord::currentSince)
                 .thenComparingLong(VolumeRecord::version)
@@ -66,14 +66,15 @@ public record DataRepairs(LocalData data, Service service) {
   }
 
   /** Returns the current copies of the slot, or of all slots if it is null. */
-  List<VolumeRecord> current(@Nullable Long slot) {
+  List<VolumeRecord> currentCopies(@Nullable Long slot) {
     return data.of(service.name()).stream()
         .filter(
-            record -> users(record, service.name(), slot).anyMatch(data.needing(record)::contains))
+            record ->
+                users(record, service.name(), slot).anyMatch(data.usersInNeed(record)::contains))
         .toList();
   }
 
-  private List<Task> tasks() {
+  private List<Task> runnableTasks() {
     SwarmView view = data.view();
     return view.tasksOf(view.serviceNamed(service.name()).orElseThrow()).stream()
         .sorted()
@@ -82,7 +83,7 @@ public record DataRepairs(LocalData data, Service service) {
         .toList();
   }
 
-  private String name(@Nullable Long slot) {
+  private String slotName(@Nullable Long slot) {
     return slot == null || slot == 0 ? service.name() : service.name() + "." + slot;
   }
 
@@ -90,25 +91,25 @@ public record DataRepairs(LocalData data, Service service) {
   public Plan startEmpty(@Nullable Long slot) {
     List<DataEvent> events = new ArrayList<>();
     List<String> effects = new ArrayList<>();
-    for (VolumeRecord record : current(slot)) {
+    for (VolumeRecord record : currentCopies(slot)) {
       if (record.state().isLost()) {
         events.add(new DataEvent.VolumeGivenUp(DataEvent.Target.of(record, record.host()), true));
         effects.add(
             "%s starts with an empty volume %s on %s%s. The one with its data %s."
                 .formatted(
-                    names(data.needing(record)),
+                    slotNames(data.usersInNeed(record)),
                     record.name(),
                     record.host().hostname(),
-                    data.needing(record).stream()
-                            .allMatch(user -> data.tasks(record, user).findAny().isEmpty())
+                    data.usersInNeed(record).stream()
+                            .allMatch(user -> data.runnableTasks(record, user).findAny().isEmpty())
                         ? " when it next has a task"
                         : "",
-                    record.state().words(record.content().movedTo())));
+                    record.state().describe(record.content().movedTo())));
       }
     }
-    current(slot).stream()
+    currentCopies(slot).stream()
         .filter(record -> record.state().isLost())
-        .flatMap(record -> data.needing(record).stream())
+        .flatMap(record -> data.usersInNeed(record).stream())
         .flatMap(user -> olderCopies(data, user.service(), user.slot()).stream())
         .distinct()
         .forEach(
@@ -118,9 +119,10 @@ public record DataRepairs(LocalData data, Service service) {
                         .formatted(copy.name(), copy.host().hostname())));
     if (new VolumeBackups(data).hasBackup(service.name())) {
       effects.add(
-          "Its data have a backup, which skep data restore %s brings back.".formatted(name(slot)));
+          "Its data have a backup, which skep data restore %s brings back."
+              .formatted(slotName(slot)));
     }
-    List<Task> tasks = tasks();
+    List<Task> tasks = runnableTasks();
     for (Task task : tasks) {
       SlotData.Home home = data.awaitedHome(task).orElse(null);
       if (home != null
@@ -135,19 +137,20 @@ public record DataRepairs(LocalData data, Service service) {
       }
     }
     return events.isEmpty()
-        ? Plan.refused(name(slot) + " does not wait for its data; see skep why " + service.name())
+        ? Plan.refused(
+            slotName(slot) + " does not wait for its data; see skep why " + service.name())
         : new Plan(events, effects, "");
   }
 
   /** Plans to accept the service's data losses. The plan is empty if there are none. */
-  public Plan accept() {
-    if (current(null).stream().anyMatch(record -> record.state().isLost())) {
+  public Plan acceptLosses() {
+    if (currentCopies(null).stream().anyMatch(record -> record.state().isLost())) {
       return Plan.refused(service.name() + " still lacks its data; see skep why " + service.name());
     }
     List<String> effects = new ArrayList<>();
     for (VolumeRecord record : data.of(service.name())) {
       users(record, service.name(), null)
-          .filter(user -> data.hasOpenLoss(record, user))
+          .filter(user -> data.hasUnresolvedLoss(record, user))
           .forEach(
               user ->
                   effects.add(
@@ -166,13 +169,14 @@ public record DataRepairs(LocalData data, Service service) {
    * Plans to revert a slot, and the slots that share its volumes, to older copies on one node. The
    * plan's single event does not yet list the volumes that the node renames to make way.
    *
-   * @param asked null if the service has only one slot with data
-   * @param to null if all copies are on one node; may name a node whose copy is not recorded
+   * @param requestedSlot null if the service has only one slot with data
+   * @param targetNode null if all copies are on one node; may name a node whose copy is not
+   *     recorded
    */
-  public Plan goBack(@Nullable Long asked, @Nullable NodeId to) {
+  public Plan revertToCopy(@Nullable Long requestedSlot, @Nullable NodeId targetNode) {
     List<Long> slots =
         data.of(service.name()).stream()
-            .flatMap(record -> users(record, service.name(), asked))
+            .flatMap(record -> users(record, service.name(), requestedSlot))
             .map(SlotUse::slot)
             .filter(it -> it != SlotUse.GLOBAL)
             .distinct()
@@ -181,29 +185,31 @@ public record DataRepairs(LocalData data, Service service) {
     if (slots.size() != 1) {
       return Plan.refused(
           slots.isEmpty()
-              ? name(asked) + " has no older copy of its data"
+              ? slotName(requestedSlot) + " has no older copy of its data"
               : "%s has several slots with data; name one, such as %s"
-                  .formatted(service.name(), name(slots.getFirst())));
+                  .formatted(service.name(), slotName(slots.getFirst())));
     }
     long slot = slots.getFirst();
     List<VolumeRecord> copies = olderCopies(data, service.name(), slot);
-    List<VolumeRecord> left =
+    List<VolumeRecord> leftBehind =
         copies.stream()
             .filter(
-                it -> users(it, service.name(), slot).anyMatch(user -> data.hasOpenLoss(it, user)))
+                it ->
+                    users(it, service.name(), slot)
+                        .anyMatch(user -> data.hasUnresolvedLoss(it, user)))
             .toList();
     List<NodeId> nodes =
-        to != null
-            ? List.of(to)
-            : (left.isEmpty() ? copies : left)
-                .stream().map(it -> data.node(it.host())).distinct().toList();
+        targetNode != null
+            ? List.of(targetNode)
+            : (leftBehind.isEmpty() ? copies : leftBehind)
+                .stream().map(it -> data.currentNode(it.host())).distinct().toList();
     if (nodes.size() != 1) {
       return Plan.refused(
           nodes.isEmpty()
-              ? name(slot) + " has no older copy of its data"
+              ? slotName(slot) + " has no older copy of its data"
               : "%s has copies on %s, the latest on %s; choose one with --to"
                   .formatted(
-                      name(slot),
+                      slotName(slot),
                       copies.stream()
                           .map(it -> it.host().hostname())
                           .distinct()
@@ -211,26 +217,28 @@ public record DataRepairs(LocalData data, Service service) {
                           .collect(Collectors.joining(" and ")),
                       copies.getFirst().host().hostname()));
     }
-    return goBack(
+    return revertToCopy(
         slot,
         nodes.getFirst(),
-        copies.stream().filter(it -> data.node(it.host()).equals(nodes.getFirst())).toList());
+        copies.stream()
+            .filter(it -> data.currentNode(it.host()).equals(nodes.getFirst()))
+            .toList());
   }
 
   /** Plans to revert the slot to the given copies on the node. */
-  Plan goBack(long slot, NodeId node, List<VolumeRecord> copies) {
+  Plan revertToCopy(long slot, NodeId node, List<VolumeRecord> copies) {
     if (data.view().node(node).isEmpty()) {
       return Plan.refused(
           copies.getFirst().host().hostname()
               + ", which has the copy, is not in the swarm; let it join again");
     }
     DataHost host = data.host(node);
-    List<VolumeRecord> current = current(slot);
-    List<SlotUse> together =
-        current.stream().flatMap(record -> data.needing(record).stream()).toList();
+    List<VolumeRecord> current = currentCopies(slot);
+    List<SlotUse> currentUsers =
+        current.stream().flatMap(record -> data.usersInNeed(record).stream()).toList();
     Map<String, VolumeRecord> latest = new TreeMap<>();
     (copies.isEmpty()
-            ? current.stream().filter(it -> !data.node(it.host()).equals(node)).toList()
+            ? current.stream().filter(it -> !data.currentNode(it.host()).equals(node)).toList()
             : copies)
         .forEach(copy -> latest.putIfAbsent(copy.mountedName(), copy));
     List<DataEvent.Returned> volumes = new ArrayList<>();
@@ -241,23 +249,23 @@ public record DataRepairs(LocalData data, Service service) {
                 .filter(
                     user ->
                         (user.service().equals(service.name()) && user.slot() == slot)
-                            || together.stream().anyMatch(user::sameAs))
+                            || currentUsers.stream().anyMatch(user::sameAs))
                 .forEach(
                     user ->
                         volumes.add(
                             new DataEvent.Returned(
-                                user.with(SlotUse.Loss.NONE), name, copy.name()))));
+                                user.withLoss(SlotUse.Loss.NONE), name, copy.name()))));
     Optional<String> obstacle =
         volumes.isEmpty() ? Optional.of("it has no older copy") : obstacle(node, volumes, current);
     if (obstacle.isPresent()) {
       return Plan.refused(
-          "%s cannot return to %s: %s".formatted(name(slot), host.hostname(), obstacle.get()));
+          "%s cannot return to %s: %s".formatted(slotName(slot), host.hostname(), obstacle.get()));
     }
     List<String> effects = new ArrayList<>();
     effects.add(
         "%s restarts on %s with %s."
             .formatted(
-                names(volumes.stream().map(DataEvent.Returned::user).toList()),
+                slotNames(volumes.stream().map(DataEvent.Returned::user).toList()),
                 host.hostname(),
                 latest.values().stream()
                     .map(it -> "volume " + it.name())
@@ -271,7 +279,7 @@ public record DataRepairs(LocalData data, Service service) {
     }
     for (VolumeRecord record : current) {
       if (!record.state().isLost()
-          && (latest.containsKey(record.name()) || !data.node(record.host()).equals(node))) {
+          && (latest.containsKey(record.name()) || !data.currentNode(record.host()).equals(node))) {
         effects.add(
             "It loses what it has written to volume %s on %s. That stays there as an old copy."
                 .formatted(record.name(), record.host().hostname()));
@@ -283,12 +291,13 @@ public record DataRepairs(LocalData data, Service service) {
   private Optional<String> obstacle(
       NodeId node, List<DataEvent.Returned> volumes, List<VolumeRecord> current) {
     Moves moves = data.view().shared().moves();
-    if (current.stream().anyMatch(it -> moves.claiming(data.node(it.host()), it.name()).isPresent())
-        || volumes.stream().anyMatch(it -> moves.claiming(node, it.volume()).isPresent())) {
+    if (current.stream()
+            .anyMatch(it -> moves.claimingMove(data.currentNode(it.host()), it.name()).isPresent())
+        || volumes.stream().anyMatch(it -> moves.claimingMove(node, it.volume()).isPresent())) {
       return Optional.of("a move of its volumes is under way; see skep data ls");
     }
     if (volumes.stream().anyMatch(it -> !it.copy().equals(it.volume()))
-        && tasks().stream()
+        && runnableTasks().stream()
             .anyMatch(
                 task ->
                     task.isRunning()
@@ -304,7 +313,9 @@ public record DataRepairs(LocalData data, Service service) {
                   record ->
                       data.currentUsers(record).stream()
                           .filter(
-                              user -> data.wants(user) || data.users().mayComeBack(record, user)))
+                              user ->
+                                  data.needsData(user)
+                                      || data.users().mayBeRedeployed(record, user)))
               .filter(user -> volumes.stream().noneMatch(it -> it.user().sameAs(user)))
               .findFirst();
       if (other.isPresent()) {
@@ -325,11 +336,11 @@ public record DataRepairs(LocalData data, Service service) {
         .refusal(
             node,
             DataGroup.movers(data.view(), uses).stream()
-                .map(it -> new MoveTargets.Mover(it.name(), it.group(), null))
+                .map(it -> new MoveTargets.MovingSlot(it.name(), it.group(), null))
                 .toList());
   }
 
-  private static String names(List<SlotUse> users) {
+  private static String slotNames(List<SlotUse> users) {
     return users.stream()
         .map(SlotUse::slotName)
         .distinct()

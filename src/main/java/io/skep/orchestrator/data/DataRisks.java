@@ -42,27 +42,28 @@ public final class DataRisks {
   }
 
   /** Returns the warning for services for which {@link #wouldStartEmpty} is true. */
-  public static String startsEmpty(SwarmView view, String services) {
+  public static String emptyStartWarning(SwarmView view, String services) {
     return "%s would start with an empty volume if its node is drained, or down for %s; label it %s=never, or set that for the swarm with: skep data policy never"
-        .formatted(services, DataPolicy.text(view.defaultDataPolicy()), DataPolicy.LABEL);
+        .formatted(services, DataPolicy.labelValue(view.defaultDataPolicy()), DataPolicy.LABEL);
   }
 
   /**
    * Returns the warnings for an update sent without a plan, given the view before it: it leaves a
    * volume behind, or drops the data policy {@code never} for a default that allows an empty start.
    */
-  public static List<String> ofUpdate(SwarmView view, ServiceSpec old, ServiceSpec next) {
+  public static List<String> updateWarnings(SwarmView view, ServiceSpec old, ServiceSpec next) {
     String name = String.valueOf(next.name());
-    List<String> warnings = new ArrayList<>(leftAnonymous(view, name, next));
-    warnings.addAll(leftByConstraints(view, old, next));
+    List<String> warnings = new ArrayList<>(anonymousVolumeWarnings(view, name, next));
+    warnings.addAll(constraintWarnings(view, old, next));
     if (view.dataPolicy(old) instanceof DataPolicy.Never && wouldStartEmpty(view, next)) {
-      warnings.add(startsEmpty(view, name));
+      warnings.add(emptyStartWarning(view, name));
     }
     return warnings;
   }
 
   /** Warns if new constraints exclude a volume's node, or let the slot leave a drained node. */
-  private static List<String> leftByConstraints(SwarmView view, ServiceSpec old, ServiceSpec next) {
+  private static List<String> constraintWarnings(
+      SwarmView view, ServiceSpec old, ServiceSpec next) {
     Placement placement = placement(next);
     if (Objects.equals(placement(old), placement)
         || next.isGlobal()
@@ -71,10 +72,10 @@ public final class DataRisks {
     }
     LocalData data = new LocalData(view);
     String name = String.valueOf(next.name());
-    return data.filledFor(name, (_, _) -> true)
+    return data.filledVolumes(name, (_, _) -> true)
         .filter(
             record -> {
-              NodeId id = data.node(record.host());
+              NodeId id = data.currentNode(record.host());
               return view.node(id)
                   .filter(
                       node ->
@@ -97,11 +98,11 @@ public final class DataRisks {
   public static List<String> warnings(SwarmView view, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     if (wouldStartEmpty(view, spec)) {
-      warnings.add(startsEmpty(view, String.valueOf(spec.name())));
+      warnings.add(emptyStartWarning(view, String.valueOf(spec.name())));
     }
     LocalData data = new LocalData(view);
     data.of(String.valueOf(spec.name())).stream()
-        .filter(record -> record.state().isLost() && !data.needing(record).isEmpty())
+        .filter(record -> record.state().isLost() && !data.usersInNeed(record).isEmpty())
         .forEach(
             record ->
                 warnings.add(
@@ -110,16 +111,20 @@ public final class DataRisks {
                             spec.name(),
                             record.name(),
                             record.host().hostname(),
-                            record.state().words(record.content().movedTo()))));
-    warnings.addAll(leftAnonymous(view, String.valueOf(spec.name()), spec));
-    warnings.addAll(formerSlots(data, spec));
+                            record.state().describe(record.content().movedTo()))));
+    warnings.addAll(anonymousVolumeWarnings(view, String.valueOf(spec.name()), spec));
+    warnings.addAll(staleSlotWarnings(data, spec));
     boolean startsFirst =
         Stream.of(spec.updateConfig(), spec.rollbackConfig())
             .anyMatch(it -> it != null && UpdateOrder.START_FIRST.is(it.order()));
     List<String> volumes = volumes(view, spec);
-    if (startsFirst && !volumes.isEmpty() && !DataPolicy.shares(spec) && !spec.runsToCompletion()) {
+    if (startsFirst
+        && !volumes.isEmpty()
+        && !DataPolicy.allowsSharing(spec)
+        && !spec.runsToCompletion()) {
       warnings.add(
-          view.has(Default.ONE_WRITER) && DataPolicy.isChosenNever(spec, view.defaultDataPolicy())
+          view.has(Default.ONE_WRITER)
+                  && DataPolicy.isExplicitlyNever(spec, view.defaultDataPolicy())
               ? "%s: the old task stops first despite start-first, as it writes to the volume %s under %s=never"
                   .formatted(spec.name(), volumes.getFirst(), DataPolicy.LABEL)
               : "%s: with start-first, two tasks run the same program on the volume %s; a database would ruin its files, so use stop-first for one"
@@ -129,7 +134,7 @@ public final class DataRisks {
   }
 
   /** Warns that a new service may reuse the data of a replica that was scaled away long ago. */
-  private static List<String> formerSlots(LocalData data, ServiceSpec spec) {
+  private static List<String> staleSlotWarnings(LocalData data, ServiceSpec spec) {
     String name = String.valueOf(spec.name());
     long replicas = spec.replicas().orElse(0L);
     Map<Long, SlotData> slots = new TreeMap<>(data.view().shared().homes().of(name));
@@ -142,7 +147,7 @@ public final class DataRisks {
         .filter(slot -> slot.getKey() > replicas)
         .flatMap(
             slot ->
-                slot.getValue().of(volumes(data.view(), spec)).stream()
+                slot.getValue().homesOf(volumes(data.view(), spec)).stream()
                     .limit(1)
                     .map(
                         home ->
@@ -153,14 +158,16 @@ public final class DataRisks {
   }
 
   /** Warns of anonymous volumes with files that the next spec (null: a removal) leaves behind. */
-  public static List<String> leftAnonymous(
+  public static List<String> anonymousVolumeWarnings(
       SwarmView view, String service, @Nullable ServiceSpec next) {
     LocalData data = new LocalData(view);
-    return data.kept().keptFiles(service).stream()
-        .filter(record -> !isCovered(record, data.service(service).orElseThrow().spec()))
+    return data.keptVolumes().nonEmptyVolumes(service).stream()
+        .filter(record -> !isShadowed(record, data.service(service).orElseThrow().spec()))
         .filter(
             record ->
-                next == null || !AnonymousVolumes.areKept(next.labels()) || isCovered(record, next))
+                next == null
+                    || !AnonymousVolumes.areKept(next.labels())
+                    || isShadowed(record, next))
         .map(
             record ->
                 "%s leaves the anonymous volume %s behind on %s; it is not deleted"
@@ -169,14 +176,14 @@ public final class DataRisks {
   }
 
   /** Whether the spec has a named mount at the path of the anonymous volume. */
-  private static boolean isCovered(VolumeRecord record, ServiceSpec spec) {
+  private static boolean isShadowed(VolumeRecord record, ServiceSpec spec) {
     return Optional.ofNullable(spec.taskTemplate())
         .map(TaskSpec::containerSpec)
         .map(ContainerSpec::mounts)
         .orElse(List.of())
         .stream()
-        .filter(mount -> !mount.lacksName())
-        .map(mount -> AnonymousVolumes.clean(mount.target()))
+        .filter(mount -> !mount.mountsAnonymousVolume())
+        .map(mount -> AnonymousVolumes.normalizeTarget(mount.target()))
         .anyMatch(
             target ->
                 record.users().stream()
@@ -185,7 +192,7 @@ public final class DataRisks {
                             record
                                     .name()
                                     .equals(
-                                        AnonymousVolumes.name(
+                                        AnonymousVolumes.volumeName(
                                             user.service(), record.owner(), user.slot(), target))
                                 || AnonymousVolumes.adopted(record.owner())
                                     .contains(
@@ -197,7 +204,7 @@ public final class DataRisks {
    * Returns a warning if a volume has its files on exactly one node, and a slot that has not run
    * yet may start on another node, where it would get an empty volume of the same name.
    */
-  public static Optional<String> emptyNamesake(SwarmView view, ServiceSpec spec) {
+  public static Optional<String> emptyVolumeWarning(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     LocalData data = new LocalData(view);
     if (task == null || DataPolicy.of(spec) instanceof DataPolicy.Freely) {
@@ -205,24 +212,24 @@ public final class DataRisks {
     }
     Map<Long, SlotData> slots = view.shared().homes().of(String.valueOf(spec.name()));
     boolean hasNewSlot = spec.replicas().orElse(0L) > slots.size();
-    List<NodeId> named =
+    List<NodeId> labelledNodes =
         slots.values().stream()
             .flatMap(slot -> slot.homes().stream())
             .filter(SlotData.Home::isNamed)
-            .map(data::node)
+            .map(data::currentNode)
             .toList();
     List<SlotData.Home> homes =
-        hasNewSlot || !named.isEmpty() ? data.users().homesOfFiles(task) : List.of();
+        hasNewSlot || !labelledNodes.isEmpty() ? data.users().homesWithFiles(task) : List.of();
     return homes.stream()
         .filter(_ -> homes.size() == 1)
         .filter(
             home ->
                 !hasNewSlot
-                    ? !named.contains(data.node(home))
+                    ? !labelledNodes.contains(data.currentNode(home))
                     : view.nodes().entrySet().stream()
                         .anyMatch(
                             node ->
-                                !node.getKey().equals(data.node(home))
+                                !node.getKey().equals(data.currentNode(home))
                                     && Eligibility.meets(
                                         node.getKey(), node.getValue().value(), task.placement())))
         .findFirst()
@@ -233,15 +240,15 @@ public final class DataRisks {
   }
 
   /** Returns a warning if a volume has files that no task uses while its service runs elsewhere. */
-  public static Optional<String> outdated(LocalData data, VolumeRecord record) {
+  public static Optional<String> unusedCopyWarning(LocalData data, VolumeRecord record) {
     if (record.state() != CopyState.FILLED
         || !record.original().isEmpty()
-        || data.needing(record).stream()
-            .anyMatch(user -> data.tasks(record, user).findAny().isPresent())) {
+        || data.usersInNeed(record).stream()
+            .anyMatch(user -> data.runnableTasks(record, user).findAny().isPresent())) {
       return Optional.empty();
     }
     return record.services().stream()
-        .flatMap(service -> data.users().runningWithFiles(service).stream())
+        .flatMap(service -> data.users().filledVolumeInUse(service).stream())
         .filter(current -> !current.equals(record))
         .findFirst()
         .map(
@@ -250,14 +257,14 @@ public final class DataRisks {
                     .formatted(
                         record.name(),
                         record.host().hostname(),
-                        data.needing(current).getFirst().slotName(),
+                        data.usersInNeed(current).getFirst().slotName(),
                         current.host().hostname()));
   }
 
   /** Returns the local volumes, including anonymous ones that only the volume records show. */
   private static List<String> volumes(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
-    Stream<String> kept =
+    Stream<String> anonymous =
         new LocalData(view)
             .of(String.valueOf(spec.name())).stream()
                 .filter(_ -> AnonymousVolumes.areKept(spec.labels()))
@@ -266,7 +273,8 @@ public final class DataRisks {
                         record.users().stream()
                             .anyMatch(user -> user.source().equals(AnonymousVolumes.SOURCE)))
                 .map(VolumeRecord::mountedName);
-    return Stream.concat(task == null ? Stream.empty() : LocalVolumes.of(task).stream(), kept)
+    return Stream.concat(
+            task == null ? Stream.empty() : LocalVolumes.writable(task).stream(), anonymous)
         .toList();
   }
 }

@@ -29,9 +29,9 @@ import java.util.TreeMap;
  * Turns a node's report on its local volumes into the events that update the swarm's volume
  * records. A "user" of a volume is a slot that has run with it.
  *
- * @param leadsSince when this leader was elected; a wait that expired before then starts again
+ * @param leaderSince when this leader was elected; a wait that expired before then starts again
  */
-public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Instant now) {
+public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, Instant now) {
   /** Returns the volume records by node, for the nodes that can be queried about them. */
   public static Map<NodeId, List<VolumeRecord>> byNode(SwarmView view) {
     LocalData data = new LocalData(view);
@@ -39,7 +39,8 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
     data.all()
         .forEach(
             record ->
-                all.computeIfAbsent(data.node(record.host()), _ -> new ArrayList<>()).add(record));
+                all.computeIfAbsent(data.currentNode(record.host()), _ -> new ArrayList<>())
+                    .add(record));
     for (Versioned<Move> move : view.shared().moves().underWay().values()) {
       move.value()
           .spec()
@@ -50,12 +51,12 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
         .unrecorded()
         .keySet()
         .forEach(id -> all.putIfAbsent(id, new ArrayList<>()));
-    all.keySet().removeIf(id -> !canBeAsked(view, id));
+    all.keySet().removeIf(id -> !canBeQueried(view, id));
     return all;
   }
 
   /** Whether the node is up, and its release supports volume checks. */
-  public static boolean canBeAsked(SwarmView view, NodeId id) {
+  public static boolean canBeQueried(SwarmView view, NodeId id) {
     return view.node(id)
         .map(Versioned::value)
         .filter(it -> !it.isDown() && it.release().supports(Feature.VOLUME_RECORDS))
@@ -63,65 +64,66 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
   }
 
   /** Returns at most one event per volume. Skips records that have changed since the query. */
-  public List<DataEvent> of(List<VolumeRecord> asked, List<VolumeFinding> findings) {
+  public List<DataEvent> eventsFor(
+      List<VolumeRecord> queriedRecords, List<VolumeFinding> findings) {
     if (!data.view().allows(Feature.VOLUME_RECORDS) || data.view().node(node).isEmpty()) {
       return List.of();
     }
-    Set<VolumeRecord> known = Set.copyOf(asked);
+    Set<VolumeRecord> known = Set.copyOf(queriedRecords);
     return findings.stream()
         .flatMap(
-            found ->
+            finding ->
                 data
-                    .find(node, found.name())
+                    .find(node, finding.name())
                     .filter(known::contains)
-                    .flatMap(record -> next(record, found))
+                    .flatMap(record -> eventFor(record, finding))
                     .stream())
         .toList();
   }
 
-  private Optional<DataEvent> next(VolumeRecord record, VolumeFinding found) {
+  private Optional<DataEvent> eventFor(VolumeRecord record, VolumeFinding finding) {
     Target target = Target.of(record, data.host(node));
     // Ignore volumes that are being moved, unless one is lost: its tasks wait for that event.
-    if (data.view().shared().moves().claiming(node, record.name()).isPresent()
-        && (!found.state().isLost() || data.needing(record).isEmpty())) {
+    if (data.view().shared().moves().claimingMove(node, record.name()).isPresent()
+        && (!finding.state().isLost() || data.usersInNeed(record).isEmpty())) {
       return Optional.empty();
     }
-    if (!found.secondWriters().equals(record.content().secondWriters())) {
-      return Optional.of(new DataEvent.SecondWritersSeen(target, found.secondWriters()));
+    if (!finding.secondWriters().equals(record.content().secondWriters())) {
+      return Optional.of(new DataEvent.SecondWritersSeen(target, finding.secondWriters()));
     }
-    if (found.exists() && !found.state().isLost()) {
-      return seen(record, found, target);
+    if (finding.exists() && !finding.state().isLost()) {
+      return seenEvent(record, finding, target);
     }
-    if (mayForget(record, found)) {
+    if (canDropRecord(record, finding)) {
       return Optional.of(new DataEvent.VolumeDropped(target));
     }
-    if (found.state() != record.state()) {
-      return Optional.of(new DataEvent.VolumeLost(target, found.state(), found.movedTo()));
+    if (finding.state() != record.state()) {
+      return Optional.of(new DataEvent.VolumeLost(target, finding.state(), finding.movedTo()));
     }
     // Do not abandon a volume that is in use, because its container is about to refill it.
-    return givenUpAt(data, record, leadsSince)
-        .filter(due -> !now.isBefore(due) && !found.inUse())
+    return abandonDeadline(data, record, leaderSince)
+        .filter(due -> !now.isBefore(due) && !finding.inUse())
         .map(_ -> new DataEvent.VolumeGivenUp(target, false));
   }
 
-  private Optional<DataEvent> seen(VolumeRecord record, VolumeFinding found, Target target) {
+  private Optional<DataEvent> seenEvent(VolumeRecord record, VolumeFinding finding, Target target) {
     String id = record.content().id();
     // A running program may empty and refill its volume all day, which is not worth an event.
     boolean staysFilled =
-        record.state() == CopyState.FILLED && found.inUse() && id.equals(found.id());
-    CopyState state = staysFilled ? CopyState.FILLED : found.state();
-    boolean isNews =
+        record.state() == CopyState.FILLED && finding.inUse() && id.equals(finding.id());
+    CopyState state = staysFilled ? CopyState.FILLED : finding.state();
+    boolean hasChanged =
         state != record.state()
-            || !id.equals(found.id())
+            || !id.equals(finding.id())
             || !record.host().id().equals(node)
-            || data.needing(record).stream().anyMatch(this::isInherited);
-    return isNews
+            || data.usersInNeed(record).stream().anyMatch(this::isInherited);
+    return hasChanged
         ? Optional.of(
             new DataEvent.VolumeSeen(
                 target,
-                found.id(),
+                finding.id(),
                 state,
-                !id.isEmpty() && !id.equals(found.id()) && record.state().needsProtection()))
+                !id.isEmpty() && !id.equals(finding.id()) && record.state().needsProtection()))
         : Optional.empty();
   }
 
@@ -130,26 +132,26 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
    * People start afresh by removing a stack and then its volumes, and may redeploy the stack before
    * the node is queried.
    */
-  private boolean mayForget(VolumeRecord record, VolumeFinding found) {
+  private boolean canDropRecord(VolumeRecord record, VolumeFinding finding) {
     boolean wasNeverSeen =
         record.content().id().isEmpty()
             && record.state() == CopyState.UNKNOWN
             && record.host().id().equals(node);
     boolean isDeleted =
-        found.state().isDeleted()
-            || !found.state().isLost()
-            || (found.state() == CopyState.MISSING && wasNeverSeen);
+        finding.state().isDeleted()
+            || !finding.state().isLost()
+            || (finding.state() == CopyState.MISSING && wasNeverSeen);
     boolean isReported =
         record.state().isDeleted()
             && record.users().stream()
                 .anyMatch(user -> data.isCurrent(record, user) || user.loss() == SlotUse.Loss.LEFT);
     return isDeleted
         && !isReported
-        && !found.inUse()
-        && data.needing(record).stream()
+        && !finding.inUse()
+        && data.usersInNeed(record).stream()
             .allMatch(
                 user -> isInherited(user) && !user.serviceId().equals(LocalData.UNKNOWN_SERVICE))
-        && record.users().stream().noneMatch(user -> data.hasOpenLoss(record, user));
+        && record.users().stream().noneMatch(user -> data.hasUnresolvedLoss(record, user));
   }
 
   /** Whether the slot's service was created after the volume was last seen. */
@@ -162,28 +164,28 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leadsSince, Ins
    * with an empty one; empty if never. A missing disk may come back, so tasks wait for it as for a
    * node that is down. They wait for a deleted volume only if there is an older copy to revert to.
    */
-  public static Optional<Instant> givenUpAt(
-      LocalData data, VolumeRecord record, Instant leadsSince) {
+  public static Optional<Instant> abandonDeadline(
+      LocalData data, VolumeRecord record, Instant leaderSince) {
     if (!record.state().isLost() || record.state() == CopyState.MOVED) {
       return Optional.empty();
     }
-    List<SlotUse> users = data.needing(record);
-    Duration longest = Duration.ZERO;
+    List<SlotUse> users = data.usersInNeed(record);
+    Duration maxWait = Duration.ZERO;
     for (SlotUse user : users) {
       if (!(data.policy(user) instanceof DataPolicy.After(Duration wait))) {
         return Optional.empty();
       }
-      boolean isHopeless =
+      boolean isUnrecoverable =
           record.state().isDeleted()
               && DataRepairs.olderCopies(data, user.service(), user.slot()).isEmpty();
-      longest = isHopeless || wait.compareTo(longest) < 0 ? longest : wait;
+      maxWait = isUnrecoverable || wait.compareTo(maxWait) < 0 ? maxWait : wait;
     }
-    Duration wait = longest;
+    Duration wait = maxWait;
     return users.stream()
-        .flatMap(user -> data.tasks(record, user))
-        .filter(task -> task.status().lacksData())
+        .flatMap(user -> data.runnableTasks(record, user))
+        .filter(task -> task.status().hasMissingData())
         .map(Task::createdAt)
         .min(Comparator.naturalOrder())
-        .map(since -> (since.plus(wait).isBefore(leadsSince) ? leadsSince : since).plus(wait));
+        .map(since -> (since.plus(wait).isBefore(leaderSince) ? leaderSince : since).plus(wait));
   }
 }

@@ -29,11 +29,11 @@ import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.DeploymentOrder;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
-import io.skep.orchestrator.TrialSwarm;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -56,17 +56,17 @@ import org.jspecify.annotations.Nullable;
  * planner on a copy of the view, with a {@link Forecast} of the tasks of each changed service.
  */
 public final class DeploymentForecast {
-  private static final DeploymentId TRIAL = new DeploymentId("trial");
+  private static final DeploymentId SIMULATION_ID = new DeploymentId("trial");
 
   private final DeploymentStarted started;
-  private final Meta origin;
-  private final Effort effort;
-  private final Map<String, List<Forecast.Move>> moves = new HashMap<>();
+  private final Meta requestMeta;
+  private final ForecastBudget effort;
+  private final Map<String, List<Forecast.Action>> moves = new HashMap<>();
   private final Map<String, List<Task>> unplaced = new TreeMap<>();
   private final List<String> refusals = new ArrayList<>();
   private SwarmView view;
   private Instant now;
-  private long tasks;
+  private long taskCount;
 
   /**
    * The result of the simulation.
@@ -74,26 +74,27 @@ public final class DeploymentForecast {
    * @param moves the task starts and stops, by service name
    * @param unplaced the tasks that would find no node, by service name
    * @param refusals why the deployment must not start; empty if it may
-   * @param whole whether the simulation ran to the end of the deployment
+   * @param complete whether the simulation ran to the end of the deployment
    */
   public record Outcome(
-      Map<String, List<Forecast.Move>> moves,
+      Map<String, List<Forecast.Action>> moves,
       Map<String, List<Task>> unplaced,
       List<String> refusals,
-      boolean whole) {}
+      boolean complete) {}
 
   private DeploymentForecast(
-      SwarmView view, DeploymentStarted started, Meta origin, Effort effort) {
+      SwarmView view, DeploymentStarted started, Meta requestMeta, ForecastBudget effort) {
     this.view = view;
     this.started = started;
-    this.origin = origin;
+    this.requestMeta = requestMeta;
     this.effort = effort;
-    this.now = origin.time();
+    this.now = requestMeta.time();
   }
 
-  public static Outcome of(SwarmView view, DeploymentStarted started, Meta origin, Effort effort) {
-    DeploymentForecast forecast = new DeploymentForecast(view, started, origin, effort);
-    boolean whole = forecast.begin() && forecast.run();
+  public static Outcome of(
+      SwarmView view, DeploymentStarted started, Meta requestMeta, ForecastBudget effort) {
+    DeploymentForecast forecast = new DeploymentForecast(view, started, requestMeta, effort);
+    boolean complete = forecast.begin() && forecast.run();
     if (!started.spec().allowPending()) {
       forecast.unplaced.forEach(
           (service, waiting) ->
@@ -109,41 +110,41 @@ public final class DeploymentForecast {
                               .awaitedHome(waiting.getFirst())
                               .map(
                                   home ->
-                                      forecast.waysToKeepData(
+                                      forecast.keepDataAdvice(
                                               waiting.getFirst().slotName(),
-                                              new LocalData(view).node(home))
+                                              new LocalData(view).currentNode(home))
                                           + "; if the data are lost, follow it with: skep data start-empty "
                                           + waiting.getFirst().slotName())
                               .orElse(""))));
     }
     started.changes().services().forEach(forecast::requireData);
-    return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, whole);
+    return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, complete);
   }
 
   /** Refuses to start or restart a service if one of its slots would start without its data. */
   private void requireData(ServiceStep step) {
-    if ((step.starts() || started.spec().operation() != null)
+    if ((step.startsService() || started.spec().operation() != null)
         && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.Freely)) {
       moves.getOrDefault(step.name(), List.of()).stream()
           .filter(move -> !move.leftBehind().isEmpty())
-          .forEach(move -> refusals.add(withoutData(step, move)));
+          .forEach(move -> refusals.add(missingDataRefusal(step, move)));
     }
   }
 
-  private String withoutData(ServiceStep step, Forecast.Move move) {
+  private String missingDataRefusal(ServiceStep step, Forecast.Action move) {
     String slot = step.name() + "." + move.slot();
     return "%s: it %s%s%s"
         .formatted(
             slot,
-            LeftData.words(move.leftBehind()),
-            waysToKeepData(slot, move.leftBehind().getFirst().node()),
-            step.starts()
+            LeftData.describe(move.leftBehind()),
+            keepDataAdvice(slot, move.leftBehind().getFirst().node()),
+            step.startsService()
                 ? "; to start it anyway, after the waiting time that it may have for its data, run 'docker service update -d --label-rm %s %s'"
                     .formatted(StoppedLabel.LABEL, step.name())
                 : "");
   }
 
-  private String waysToKeepData(String slot, NodeId home) {
+  private String keepDataAdvice(String slot, NodeId home) {
     return "; make that node available"
         + (view.node(home).filter(node -> node.value().isReady()).isPresent()
             ? ", or run 'skep data move " + slot + "'"
@@ -152,7 +153,7 @@ public final class DeploymentForecast {
 
   /** Names the volumes and drivers behind Swarm's "missing plugin" error, which names neither. */
   private static String missingDrivers(Task task) {
-    return Holdings.mounts(task.spec())
+    return ExclusiveResources.mounts(task.spec())
         .filter(_ -> String.valueOf(task.status().err()).contains("missing plugin"))
         .flatMap(
             mount ->
@@ -170,11 +171,11 @@ public final class DeploymentForecast {
 
   /** Returns advice on what to change in the files for a Swarm error; empty if there is none. */
   private static String remedy(@Nullable String refusal) {
-    String words = String.valueOf(refusal);
-    if (words.contains("insufficient resources")) {
+    String message = String.valueOf(refusal);
+    if (message.contains("insufficient resources")) {
       return "; lower or remove its reservations";
     }
-    return words.matches("(?s).*port .*already in use.*") ? "; publish another port" : "";
+    return message.matches("(?s).*port .*already in use.*") ? "; publish another port" : "";
   }
 
   private boolean begin() {
@@ -182,34 +183,35 @@ public final class DeploymentForecast {
     view.tasksByService().keySet().stream()
         .filter(id -> view.service(OneOff.owner(id)).isEmpty())
         .toList()
-        .forEach(id -> dropTasks(view.tasksOf(id), new ArrayList<>(), origin));
-    dropStragglers(origin);
+        .forEach(id -> dropTasks(view.tasksOf(id), new ArrayList<>(), requestMeta));
+    dropLingeringTasks(requestMeta);
     Map<ServiceId, ServiceSpec> specs = new LinkedHashMap<>();
     for (ServiceStep step : started.changes().services()) {
       Optional.ofNullable(step.to())
-          .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.bounded(to.spec())));
+          .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.clampReplicas(to.spec())));
     }
-    LimitRules.against(effort.limits(), view, specs).ifPresent(why -> refusals.add(why.message()));
+    LimitRules.checkTogether(effort.limits(), view, specs)
+        .ifPresent(why -> refusals.add(why.message()));
     // Allow pending tasks, so as to find them all. Skip container steps, which need real nodes.
     DeploymentStarted lenient =
         new DeploymentStarted(
-            started.spec().allowingPending(),
+            started.spec().withPendingAllowed(),
             started.labels(),
             started.changes().withContainers(List.of(), List.of()));
-    send(new DeploymentOrder.ToItself(new StartDeployment(lenient)), origin)
+    send(new DeploymentOrder.ToDeployment(new StartDeployment(lenient)), requestMeta)
         .ifPresent(why -> refusals.add(why.message()));
     return refusals.isEmpty();
   }
 
   private boolean run() {
     DeploymentPlanner planner = new DeploymentPlanner(effort.limits());
-    while (effort.goesOn().getAsBoolean() && settle() && refusals.isEmpty()) {
-      Plan plan = planner.plan(view, TRIAL, now);
+    while (effort.shouldContinue().getAsBoolean() && settle() && refusals.isEmpty()) {
+      Plan plan = planner.plan(view, SIMULATION_ID, now);
       Instant wake = plan.wakeAt();
-      if (!plan.orders().isEmpty()) {
-        plan.orders().forEach(order -> carryOut((PlannedCommand.OfDeployment) order));
+      if (!plan.commands().isEmpty()) {
+        plan.commands().forEach(order -> execute((PlannedCommand.OfDeployment) order));
       } else if (wake == null) {
-        return !planner.all(view).contains(TRIAL);
+        return !planner.allKeys(view).contains(SIMULATION_ID);
       } else {
         now = wake;
       }
@@ -217,25 +219,25 @@ public final class DeploymentForecast {
     return false;
   }
 
-  private void carryOut(PlannedCommand.OfDeployment planned) {
-    Meta own = new Meta(now, origin.principal(), planned.recordedCause());
+  private void execute(PlannedCommand.OfDeployment planned) {
+    Meta meta = new Meta(now, requestMeta.principal(), planned.recordedCause());
     switch (planned.order()) {
-      case DeploymentOrder.ToItself(DeploymentCommand command) -> note(command, own);
+      case DeploymentOrder.ToDeployment(DeploymentCommand command) -> recordProgress(command, meta);
       case DeploymentOrder order ->
-          send(order, planned.meta(own))
-              .flatMap(why -> order.refused(why, false))
-              .ifPresent(command -> note(command, own));
+          send(order, planned.meta(meta))
+              .flatMap(why -> order.onRejection(why, false))
+              .ifPresent(command -> recordProgress(command, meta));
     }
     if (planned.order() instanceof DeploymentOrder.ToService to
         && to.command() instanceof RemoveService) {
-      dropTasks(view.tasksOf(to.id()), movesOf(to.name()), own);
+      dropTasks(view.tasksOf(to.id()), movesOf(to.name()), meta);
     }
     if (planned.order() instanceof DeploymentOrder.ToService) {
-      dropStragglers(own);
+      dropLingeringTasks(meta);
     }
   }
 
-  private void note(DeploymentCommand command, Meta meta) {
+  private void recordProgress(DeploymentCommand command, Meta meta) {
     if (command instanceof FailDeployment fail) {
       refusals.add(fail.failure().reason() + remedy(fail.failure().reason()));
       return;
@@ -250,13 +252,13 @@ public final class DeploymentForecast {
         unplaced.put(step.object(), waiting);
       }
     }
-    var _ = send(new DeploymentOrder.ToItself(command), meta);
+    var _ = send(new DeploymentOrder.ToDeployment(command), meta);
   }
 
   private Optional<Rejection> send(DeploymentOrder order, Meta meta) {
-    TrialOrders.Tried tried = TrialOrders.of(view, TRIAL, order, meta);
-    view = tried.view();
-    return Optional.ofNullable(tried.refusal());
+    OrderSimulator.Result result = OrderSimulator.simulate(view, SIMULATION_ID, order, meta);
+    view = result.view();
+    return Optional.ofNullable(result.refusal());
   }
 
   private Stream<Task> tasksOf(ServiceId id) {
@@ -264,27 +266,27 @@ public final class DeploymentForecast {
   }
 
   /** Drops tasks that hold released storage and are stopping or one-off, as if they had ended. */
-  private void dropStragglers(Meta meta) {
+  private void dropLingeringTasks(Meta meta) {
     List<TaskId> ending =
-        new Stragglers(view, started.changes())
+        new LingeringWriters(view, started.changes())
             .all()
             .filter(
                 id -> {
                   Task task = view.task(id).orElseThrow().value();
-                  return !task.isRunnable() || OneOff.is(task.serviceId());
+                  return !task.isRunnable() || OneOff.isOneOff(task.serviceId());
                 })
             .toList();
     dropTasks(ending, new ArrayList<>(), meta);
   }
 
-  private void dropTasks(Collection<TaskId> dropped, List<Forecast.Move> stops, Meta meta) {
-    TrialSwarm swarm = new TrialSwarm(view, (before, after, event) -> {});
+  private void dropTasks(Collection<TaskId> dropped, List<Forecast.Action> stops, Meta meta) {
+    DryRunSwarm swarm = new DryRunSwarm(view, (before, after, event) -> {});
     for (TaskId id : new TreeSet<>(dropped)) {
       Task task = view.task(id).orElseThrow().value();
       if (task.isRunnable()) {
         stops.add(
-            new Forecast.Move(
-                Forecast.Move.Kind.STOP,
+            new Forecast.Action(
+                Forecast.Action.Kind.STOP,
                 id,
                 task.slot(),
                 task.nodeId(),
@@ -297,7 +299,7 @@ public final class DeploymentForecast {
     view = swarm.view();
   }
 
-  private List<Forecast.Move> movesOf(String service) {
+  private List<Forecast.Action> movesOf(String service) {
     return moves.computeIfAbsent(service, _ -> new ArrayList<>());
   }
 
@@ -306,14 +308,14 @@ public final class DeploymentForecast {
    * returns false if that takes too long. Loops because one service may free capacity for another.
    */
   private boolean settle() {
-    view = new VolumeSteps(view, started.changes()).assumeCreated(origin);
-    Rollout rollout = Rollout.of(view, TRIAL, now, effort.limits());
+    view = new VolumeSteps(view, started.changes()).assumeCreated(requestMeta);
+    Rollout rollout = Rollout.of(view, SIMULATION_ID, now, effort.limits());
     List<ServiceStep> watched =
         rollout.changes().services().stream()
             .filter(
                 step ->
                     !rollout.isFinished(step.name())
-                        && rollout.matters(step)
+                        && rollout.isRelevant(step)
                         && rollout.service(step).isPresent()
                         && rollout.command(step).isEmpty())
             .toList();
@@ -322,22 +324,26 @@ public final class DeploymentForecast {
       for (ServiceStep step : watched) {
         Forecast.Outcome outcome =
             Forecast.ofRollout(
-                view, step.id(), now, () -> new TaskId("trial%010d".formatted(++tasks)), effort);
-        movesOf(step.name()).addAll(outcome.moves());
-        hasMoved |= !outcome.moves().isEmpty();
-        view = outcome.end();
-        now = now.plus(outcome.length());
-        if (!outcome.whole()) {
+                view,
+                step.id(),
+                now,
+                () -> new TaskId("trial%010d".formatted(++taskCount)),
+                effort);
+        movesOf(step.name()).addAll(outcome.actions());
+        hasMoved |= !outcome.actions().isEmpty();
+        view = outcome.finalView();
+        now = now.plus(outcome.duration());
+        if (!outcome.converged()) {
           return false;
         }
       }
     }
-    watched.forEach(this::requireRoomForCanaries);
+    watched.forEach(this::requireCanariesPlaced);
     return true;
   }
 
   /** Refuses a canary without a node, even with --allow-pending: it would never be promoted. */
-  private void requireRoomForCanaries(ServiceStep step) {
+  private void requireCanariesPlaced(ServiceStep step) {
     Service service = view.service(step.id()).orElseThrow().value();
     tasksOf(step.id())
         .filter(task -> service.isCanary(task.revision()) && task.lacksNode())

@@ -26,27 +26,27 @@ public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> 
 
   @Override
   public Plan plan(SwarmView view, DeploymentId id, Instant now) {
-    return all(view).contains(id)
+    return allKeys(view).contains(id)
         ? new RolloutPlan(Rollout.of(view, id, now, limits)).plan()
         : new Plan(List.of(), null);
   }
 
   @Override
-  public Set<DeploymentId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
-    if (all(after).isEmpty() || event.kind() != EntityKind.TASK) {
-      return all(after);
+  public Set<DeploymentId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
+    if (allKeys(after).isEmpty() || event.kind() != EntityKind.TASK) {
+      return allKeys(after);
     }
     TaskId task = new TaskId(event.id());
     Optional<Task> state = after.task(task).or(() -> before.task(task)).map(Versioned::value);
     if (state
         .filter(it -> !it.isRunnable() || it.state().isTerminal())
-        .flatMap(it -> Holdings.storage(it.spec()).findAny())
+        .flatMap(it -> ExclusiveResources.writableStorage(it.spec()).findAny())
         .isPresent()) {
       // A deployment of any stack may be waiting for this task to release its storage.
-      return all(after);
+      return allKeys(after);
     }
     String service = state.map(Task::serviceName).orElse("");
-    return all(after).stream()
+    return allKeys(after).stream()
         .filter(
             id ->
                 after
@@ -61,7 +61,7 @@ public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> 
   }
 
   @Override
-  public Set<DeploymentId> all(SwarmView view) {
+  public Set<DeploymentId> allKeys(SwarmView view) {
     return view.shared().deployments().underWay().keySet();
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * existing tasks, not those that the deployment or its rollback will start. Lists the changed
  * services that would start without the data they have on the node.
  */
-public record DrainConflict(DeploymentId id, String stack, List<String> withData) {
+public record DrainConflict(DeploymentId id, String stack, List<String> servicesLosingData) {
   /** Returns a conflict for each deployment in progress. */
   public static List<DrainConflict> of(SwarmView view, NodeId node) {
     Deployments all = view.shared().deployments();

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a rollback from rerunning a Compose service that had already exited, because it may be a
  * seed or a migration, and repeating it can damage data. Like a job, the service gets its spec back
- * but stays idle ({@link Service#rests}). The deployment records how the service ended, because the
- * tasks that show it may be removed.
+ * but stays idle ({@link Service#runsNoTasks}). The deployment records how the service ended,
+ * because the tasks that show it may be removed.
  */
 public final class EndedServices {
   private EndedServices() {}
@@ -38,14 +38,14 @@ public final class EndedServices {
   /** Returns how the service ended; null if one of its tasks is running or will run. */
   public static @Nullable Ending of(SwarmView view, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
-    if (!mayRest(view, service.spec())) {
+    if (!canStayIdle(view, service.spec())) {
       return null;
     }
-    if (service.rests()) {
-      return noted(service);
+    if (service.runsNoTasks()) {
+      return recordedEnding(service);
     }
     List<Task> tasks = lastTasks(view, id, _ -> true);
-    if (tasks.isEmpty() || !tasks.stream().allMatch(EndedServices::isLast)) {
+    if (tasks.isEmpty() || !tasks.stream().allMatch(EndedServices::hasEndedForGood)) {
       return null;
     }
     return tasks.stream().anyMatch(EndedServices::isComplete) ? Ending.COMPLETED : Ending.FAILED;
@@ -55,7 +55,7 @@ public final class EndedServices {
   public static @Nullable Ending afterRevert(SwarmView view, ServiceStep step, ServiceId id) {
     Version to = requireNonNull(step.to());
     ServiceSpec target = Reversal.target(step, view.service(id).orElseThrow().value()).spec();
-    if (!mayRest(view, target)) {
+    if (!canStayIdle(view, target)) {
       return null;
     }
     if (!Objects.equals(target.taskTemplate(), to.spec().taskTemplate())) {
@@ -77,14 +77,14 @@ public final class EndedServices {
   }
 
   /** Returns the ending after an update. An idle service stays idle if its tasks are unchanged. */
-  static @Nullable Ending afterUpdate(Service present, Version to) {
-    ServiceSpec spec = present.spec();
+  static @Nullable Ending afterUpdate(Service current, Version to) {
+    ServiceSpec spec = current.spec();
     boolean isSame =
         Objects.equals(spec.taskTemplate(), to.spec().taskTemplate())
             && Objects.equals(spec.mode(), to.spec().mode())
             && Objects.equals(spec.endpointSpec(), to.spec().endpointSpec())
-            && !StoppedLabel.isOn(to.spec());
-    return (to.ending() == null && isSame) ? noted(present) : to.ending();
+            && !StoppedLabel.isStopped(to.spec());
+    return (to.ending() == null && isSame) ? recordedEnding(current) : to.ending();
   }
 
   /**
@@ -92,13 +92,14 @@ public final class EndedServices {
    * Compose job (its version has a revision) stays idle, as if it had never been removed.
    */
   static @Nullable UpdateStatus afterCreation(SwarmView view, Version to, Instant now) {
-    return to.revision() > 0 && isCovered(view, to.spec()) && to.spec().runsToCompletion()
-        ? new UpdateStatus(UpdateState.ROLLBACK_COMPLETED, now, now, UpdateStatus.TAKEN_BACK)
-        : rest(to.ending(), now);
+    return to.revision() > 0 && isSupported(view, to.spec()) && to.spec().runsToCompletion()
+        ? new UpdateStatus(
+            UpdateState.ROLLBACK_COMPLETED, now, now, UpdateStatus.DEPLOYMENT_ROLLED_BACK)
+        : idleStatus(to.ending(), now);
   }
 
   /** Returns the update status that keeps a service idle; null if the ending is null. */
-  static @Nullable UpdateStatus rest(@Nullable Ending ending, Instant now) {
+  static @Nullable UpdateStatus idleStatus(@Nullable Ending ending, Instant now) {
     return ending == null
         ? null
         : new UpdateStatus(
@@ -115,39 +116,39 @@ public final class EndedServices {
    *
    * @param mustRun whether to replace the tasks even if they completed
    */
-  public static OptionalLong forceUpdate(
+  public static OptionalLong forceUpdateCounter(
       SwarmView view, ServiceId id, TaskSpec spec, boolean mustRun) {
-    if (noted(view.service(id).orElseThrow().value()) == null) {
+    if (recordedEnding(view.service(id).orElseThrow().value()) == null) {
       return OptionalLong.empty();
     }
     List<Task> tasks =
         lastTasks(view, id, _ -> true).stream()
             .filter(task -> task.spec().withForceUpdate(spec.forceUpdate()).equals(spec))
             .toList();
-    int more = (mustRun || !tasks.stream().allMatch(EndedServices::isComplete)) ? 1 : 0;
-    return tasks.stream().mapToLong(task -> task.spec().forceUpdate() + more).max();
+    int increment = (mustRun || !tasks.stream().allMatch(EndedServices::isComplete)) ? 1 : 0;
+    return tasks.stream().mapToLong(task -> task.spec().forceUpdate() + increment).max();
   }
 
-  private static @Nullable Ending noted(Service service) {
-    if (service.hasMessage(UpdateStatus.HAD_COMPLETED)) {
+  private static @Nullable Ending recordedEnding(Service service) {
+    if (service.hasUpdateMessage(UpdateStatus.HAD_COMPLETED)) {
       return Ending.COMPLETED;
     }
-    return service.hasMessage(UpdateStatus.HAD_FAILED) ? Ending.FAILED : null;
+    return service.hasUpdateMessage(UpdateStatus.HAD_FAILED) ? Ending.FAILED : null;
   }
 
-  private static boolean isCovered(SwarmView view, ServiceSpec spec) {
-    return view.allows(Feature.RESTING_SERVICES) && ComposeService.isOfComposeFile(spec);
+  private static boolean isSupported(SwarmView view, ServiceSpec spec) {
+    return view.allows(Feature.ENDED_SERVICES) && ComposeService.isOfComposeFile(spec);
   }
 
-  private static boolean mayRest(SwarmView view, ServiceSpec spec) {
-    return isCovered(view, spec)
+  private static boolean canStayIdle(SwarmView view, ServiceSpec spec) {
+    return isSupported(view, spec)
         && !spec.isGlobal()
         && !spec.runsToCompletion()
         && !RestartPolicy.of(spec.taskTemplate()).alwaysRestarts();
   }
 
   /** Whether the task has ended, and its restart policy will not replace it. */
-  private static boolean isLast(Task task) {
+  private static boolean hasEndedForGood(Task task) {
     RestartPolicy policy = RestartPolicy.of(task.spec());
     if (policy.neverRestarts()) {
       return task.state().isTerminal() || !task.isWanted();

@@ -27,25 +27,26 @@ public final class ImageSteps {
     Map<PinnedImage, List<NodeId>> nodes = new TreeMap<>();
     for (ServiceStep step : started.changes().services()) {
       Optional.ofNullable(step.to())
-          .filter(_ -> !step.stops())
+          .filter(_ -> !step.stopsService())
           .flatMap(to -> PinnedImage.in(to.spec().taskTemplate()))
           .ifPresent(
               image ->
                   nodes
                       .computeIfAbsent(image, _ -> new ArrayList<>())
                       .addAll(
-                          Forecast.Move.startsOn(
+                          Forecast.Action.startNodes(
                               forecast.moves().getOrDefault(step.name(), List.of()))));
     }
     // A service that mounts one of these images needs it on its nodes too.
     for (ServiceStep step : started.changes().services()) {
       nodes.forEach(
-          (image, needing) -> {
+          (image, imageNodes) -> {
             if (Stream.ofNullable(step.to())
-                .flatMap(to -> Holdings.mounts(to.spec().taskTemplate()))
+                .flatMap(to -> ExclusiveResources.mounts(to.spec().taskTemplate()))
                 .anyMatch(mount -> mount.isImage() && image.tag().equals(mount.source()))) {
-              needing.addAll(
-                  Forecast.Move.startsOn(forecast.moves().getOrDefault(step.name(), List.of())));
+              imageNodes.addAll(
+                  Forecast.Action.startNodes(
+                      forecast.moves().getOrDefault(step.name(), List.of())));
             }
           });
     }
@@ -58,11 +59,11 @@ public final class ImageSteps {
   }
 
   /** Returns the image steps that the deployment is still waiting for. */
-  public static List<ImageStep> open(Deployment deployment) {
-    return deployment.goesBack()
+  public static List<ImageStep> pending(Deployment deployment) {
+    return deployment.hasFailed()
         ? List.of()
         : deployment.changes().images().stream()
-            .filter(step -> deployment.finished(step.words(), false).isEmpty())
+            .filter(step -> deployment.finishedStep(step.stepName(), false).isEmpty())
             .toList();
   }
 }

@@ -31,7 +31,7 @@ public final class JobOutcome {
             .filter(task -> task.revision() == job.revision())
             .toList();
     List<Task> done = tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).toList();
-    if (job.rests()) {
+    if (job.runsNoTasks()) {
       return true;
     }
     ReplicatedJob replicated = requireNonNull(job.spec().mode()).replicatedJob();
@@ -44,11 +44,12 @@ public final class JobOutcome {
     return !done.isEmpty()
         && tasks.stream()
             .filter(task -> task.isRunnable() || task.outcome().countsAsRun())
-            .filter(task -> task.outcome() != TaskOutcome.INTERRUPTED || isNodeThere(view, task))
+            .filter(
+                task -> task.outcome() != TaskOutcome.INTERRUPTED || isNodeAvailable(view, task))
             .allMatch(task -> nodes.contains(task.nodeId()));
   }
 
-  private static boolean isNodeThere(SwarmView view, Task task) {
+  private static boolean isNodeAvailable(SwarmView view, Task task) {
     return view.node(requireNonNull(task.nodeId()))
         .filter(node -> !node.value().isDown() && !node.value().isDrained())
         .isPresent();

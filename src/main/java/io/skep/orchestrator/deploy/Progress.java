@@ -25,7 +25,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
     /** The deployment stopped without a rollback, and left the service as it was at that time. */
     LEFT;
 
-    public String word() {
+    public String lowerCaseName() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -40,65 +40,67 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
   public static List<Progress> of(
       SwarmView view, DeploymentId id, Deployment deployment, Instant now, Limits limits) {
     Rollout rollout =
-        deployment.state().hasEnded() || deployment.stopsShort()
+        deployment.state().hasEnded() || deployment.skipsRollback()
             ? null
             : Rollout.of(view, id, now, limits);
     return deployment.changes().services().stream()
         .map(
             step ->
                 rollout == null || rollout.isFinished(step.name())
-                    ? recorded(deployment, step)
-                    : present(rollout, step))
+                    ? fromRecordedSteps(deployment, step)
+                    : fromRollout(rollout, step))
         .toList();
   }
 
-  private static Progress recorded(Deployment deployment, ServiceStep step) {
-    StepFinished back = deployment.finished(step.name(), true).orElse(null);
-    if (back != null) {
-      String problem = back.problem();
+  private static Progress fromRecordedSteps(Deployment deployment, ServiceStep step) {
+    StepFinished rolledBack = deployment.finishedStep(step.name(), true).orElse(null);
+    if (rolledBack != null) {
+      String problem = rolledBack.problem();
       return problem == null
           ? new Progress(step, Stage.ROLLED_BACK, "")
           : new Progress(step, Stage.FAILED, problem);
     }
-    StepFinished done = deployment.finished(step.name(), false).orElse(null);
+    StepFinished done = deployment.finishedStep(step.name(), false).orElse(null);
     if (done != null && done.problem() != null) {
       return new Progress(step, Stage.FAILED, done.problem());
     }
-    if (step.changes() && done != null) {
+    if (step.changesService() && done != null) {
       ServiceStep.Version to = step.to();
       return new Progress(
           step,
           Stage.DONE,
-          to != null && !step.stops() && Schedule.isAsked(to.spec())
+          to != null && !step.stopsService() && Schedule.isRequested(to.spec())
               ? "scheduled; 'skep why " + step.name() + "' shows how its runs end"
               : "");
     }
     return new Progress(
-        step, step.changes() && deployment.stopsShort() ? Stage.LEFT : Stage.UNCHANGED, "");
+        step,
+        step.changesService() && deployment.skipsRollback() ? Stage.LEFT : Stage.UNCHANGED,
+        "");
   }
 
-  private static Progress present(Rollout rollout, ServiceStep step) {
+  private static Progress fromRollout(Rollout rollout, ServiceStep step) {
     ServiceStep current = rollout.changes().service(step.name()).orElseThrow();
-    if (!rollout.matters(current)) {
+    if (!rollout.isRelevant(current)) {
       return new Progress(step, Stage.UNCHANGED, "");
     }
     Stage stage =
-        !current.changes()
+        !current.changesService()
             ? Stage.UNCHANGED
-            : rollout.source().back() ? Stage.ROLLING_BACK : Stage.ROLLING_OUT;
+            : rollout.source().rollback() ? Stage.ROLLING_BACK : Stage.ROLLING_OUT;
     List<Readiness> volumes =
         new VolumeSteps(rollout.view(), rollout.changes())
-            .awaited(rollout.deployment(), rollout.now());
-    if (current.changes() && !volumes.isEmpty()) {
+            .pending(rollout.deployment(), rollout.now());
+    if (current.changesService() && !volumes.isEmpty()) {
       return new Progress(step, Stage.WAITING, "for " + volumes.getFirst().detail());
     }
-    if (current.changes() && !ImageSteps.open(rollout.deployment()).isEmpty()) {
+    if (current.changesService() && !ImageSteps.pending(rollout.deployment()).isEmpty()) {
       // A single node only tags its own images; nothing is transferred.
       boolean isOnlyNode = rollout.view().nodes().size() == 1;
       return new Progress(step, Stage.WAITING, isOnlyNode ? "" : "for images to reach their nodes");
     }
-    List<ContainerStep> stopping = new TakeOverSteps(rollout).open(TakeOverSteps.Phase.STOP);
-    if (current.changes() && !stopping.isEmpty()) {
+    List<ContainerStep> stopping = new TakeOverSteps(rollout).pending(TakeOverSteps.Phase.STOP);
+    if (current.changesService() && !stopping.isEmpty()) {
       return new Progress(step, Stage.WAITING, "for the Compose project to stop");
     }
     return rollout
@@ -106,8 +108,8 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
         .map(readiness -> new Progress(step, stage, readiness.detail()))
         .orElseGet(
             () -> {
-              List<String> all = rollout.awaited(current);
-              List<String> direct = all.stream().filter(current::follows).toList();
+              List<String> all = rollout.blockers(current);
+              List<String> direct = all.stream().filter(current::dependsOn).toList();
               List<String> awaited = direct.isEmpty() ? all : direct;
               return new Progress(
                   step,

@@ -15,7 +15,7 @@ public record Readiness(State state, String detail, long cause, @Nullable Instan
     /** Some tasks are still starting, so other services that need them may fail meanwhile. */
     STARTING,
     /** The tasks serve, but an update delay, the monitoring period or a promotion is pending. */
-    WATCHED,
+    MONITORING,
     /** The tasks have failed a few times. */
     RETRYING,
     /** The tasks keep failing. This fails the deployment once no other service is starting. */

@@ -14,45 +14,49 @@ import java.util.stream.Stream;
  * after the tasks of its clients have ended, because they may still write to it while they stop.
  */
 record RemovalOrder(Rollout rollout) {
-  private static final Duration USUAL_GRACE = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(10);
 
   /** How long to wait for a task beyond its grace period before assuming that its node is stuck. */
-  private static final Duration MARGIN = Duration.ofSeconds(30);
+  private static final Duration STOP_MARGIN = Duration.ofSeconds(30);
 
   /** Returns the unfinished removals of the services that depend on the step's service. */
-  Stream<ServiceStep> clients(ServiceStep step) {
+  Stream<ServiceStep> pendingClients(ServiceStep step) {
     return rollout.changes().services().stream()
         .filter(other -> precedes(other, step) && !rollout.isFinished(other.name()));
   }
 
   /** Returns a waiting state while a removed service's tasks stop, if another removal waits. */
-  Optional<Readiness> ending(ServiceStep step, Instant removed) {
+  Optional<Readiness> awaitTaskStop(ServiceStep step, Instant removedAt) {
     if (rollout.changes().services().stream().noneMatch(other -> precedes(step, other))) {
       return Optional.empty();
     }
     return rollout.view().tasksOf(step.id()).stream()
         .map(id -> rollout.view().task(id).orElseThrow().value())
-        .filter(task -> Holdings.isAlive(rollout.view(), task))
-        .map(task -> removed.plus(grace(task)).plus(MARGIN))
+        .filter(task -> ExclusiveResources.isAlive(rollout.view(), task))
+        .map(task -> removedAt.plus(gracePeriod(task)).plus(STOP_MARGIN))
         .filter(rollout.now()::isBefore)
         .max(Instant::compareTo)
         .map(
-            end ->
-                new Readiness(Readiness.State.STARTING, "its tasks stop", rollout.lastTurn(), end));
+            deadline ->
+                new Readiness(
+                    Readiness.State.STARTING,
+                    "its tasks stop",
+                    rollout.directionIndex(),
+                    deadline));
   }
 
   /** Whether the client goes first. In a rollback, a step follows the steps of its dependents. */
   private static boolean precedes(ServiceStep client, ServiceStep server) {
     return client.action() == ServiceStep.Action.REMOVE
         && server.action() == ServiceStep.Action.REMOVE
-        && server.follows(client.name())
+        && server.dependsOn(client.name())
         && server.specs().anyMatch(ComposeService::isOfComposeFile);
   }
 
-  static Duration grace(Task task) {
+  static Duration gracePeriod(Task task) {
     return Optional.ofNullable(task.spec().containerSpec())
         .map(ContainerSpec::stopGracePeriod)
         .map(Duration::ofNanos)
-        .orElse(USUAL_GRACE);
+        .orElse(DEFAULT_GRACE_PERIOD);
   }
 }

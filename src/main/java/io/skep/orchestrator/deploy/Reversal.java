@@ -32,14 +32,14 @@ public final class Reversal {
    * without waiting for others, because they may need it.
    */
   public static StackChanges of(
-      StackChanges changes, Predicate<ServiceStep> wasMade, @Nullable ServiceId culprit) {
+      StackChanges changes, Predicate<ServiceStep> wasApplied, @Nullable ServiceId failedService) {
     List<ServiceStep> services = new ArrayList<>();
     for (ServiceStep step : changes.services().reversed()) {
-      Action action = wasMade.test(step) ? opposite(step.action()) : Action.KEEP;
+      Action action = wasApplied.test(step) ? opposite(step.action()) : Action.KEEP;
       List<Dependency> dependencies =
-          step.id().equals(culprit) || action == Action.CREATE
+          step.id().equals(failedService) || action == Action.CREATE
               ? List.of()
-              : dependencies(changes, step, action, culprit);
+              : dependencies(changes, step, action, failedService);
       services.add(
           action == Action.KEEP
               ? new ServiceStep(step.id(), step.name(), action, null, null, dependencies, null)
@@ -48,23 +48,23 @@ public final class Reversal {
                   step.name(),
                   action,
                   step.to(),
-                  step.back(),
+                  step.rollbackTarget(),
                   dependencies,
                   null));
     }
-    List<PayloadStep> labels =
+    List<PayloadStep> labelSteps =
         changes.payloads().stream()
             .flatMap(
                 step ->
                     Stream.ofNullable(step.from())
                         .map(from -> new PayloadStep(step.object(), step.to(), from, null)))
             .toList();
-    return new StackChanges(List.of(), labels, services, changes.created())
+    return new StackChanges(List.of(), labelSteps, services, changes.created())
         .withContainers(changes.starts(), changes.stops());
   }
 
   private static List<Dependency> dependencies(
-      StackChanges changes, ServiceStep step, Action action, @Nullable ServiceId culprit) {
+      StackChanges changes, ServiceStep step, Action action, @Nullable ServiceId failedService) {
     if (onlyRestarts(step)) {
       return step.dependencies().stream()
           .filter(Dependency::restart)
@@ -72,9 +72,9 @@ public final class Reversal {
           .toList();
     }
     return Stream.concat(
-            dependents(changes, step, culprit),
+            dependents(changes, step, failedService),
             changes.services().stream()
-                .filter(other -> action == Action.REVERT && comesBackFirst(other)))
+                .filter(other -> action == Action.REVERT && isRecreatedFirst(other)))
         .map(other -> new Dependency(other.name(), Dependency.Condition.STARTED, false))
         .distinct()
         .toList();
@@ -85,19 +85,19 @@ public final class Reversal {
    * restarts or through the failed one, which does not wait for its own dependents.
    */
   private static Stream<ServiceStep> dependents(
-      StackChanges changes, ServiceStep step, @Nullable ServiceId culprit) {
-    Set<String> passed = new HashSet<>(Set.of(step.name()));
+      StackChanges changes, ServiceStep step, @Nullable ServiceId failedService) {
+    Set<String> traversed = new HashSet<>(Set.of(step.name()));
     for (boolean hasGrown = true; hasGrown; ) {
       hasGrown =
-          passed.addAll(
+          traversed.addAll(
               changes.services().stream()
-                  .filter(other -> onlyRestarts(other) || other.id().equals(culprit))
-                  .filter(other -> passed.stream().anyMatch(other::follows))
+                  .filter(other -> onlyRestarts(other) || other.id().equals(failedService))
+                  .filter(other -> traversed.stream().anyMatch(other::dependsOn))
                   .map(ServiceStep::name)
                   .toList());
     }
     return changes.services().stream()
-        .filter(other -> !onlyRestarts(other) && passed.stream().anyMatch(other::follows));
+        .filter(other -> !onlyRestarts(other) && traversed.stream().anyMatch(other::dependsOn));
   }
 
   /**
@@ -120,8 +120,8 @@ public final class Reversal {
    * Whether the step removed a service that is re-created before the others revert, because it is
    * unknown which of them needed it. One with ports or storage may have to wait for them instead.
    */
-  private static boolean comesBackFirst(ServiceStep step) {
-    return step.action() == Action.REMOVE && step.specs().noneMatch(Holdings::any);
+  private static boolean isRecreatedFirst(ServiceStep step) {
+    return step.action() == Action.REMOVE && step.specs().noneMatch(ExclusiveResources::holdsAny);
   }
 
   private static Action opposite(Action action) {
@@ -137,18 +137,18 @@ public final class Reversal {
    * Returns the version that a reverting step gives the service. Later changes are kept, including
    * renewed credentials, but credentials are never sent to a registry other than their own.
    */
-  public static Version target(ServiceStep step, Service present) {
+  public static Version target(ServiceStep step, Service current) {
     Version from = requireNonNull(step.from());
     Version to = requireNonNull(step.to());
     ServiceSpec spec =
-        AnonymousVolumes.keptIn(
-            ServiceUndo.of(present.spec(), to.spec(), from.spec()).spec(), present.spec());
-    boolean areRenewed =
-        !Objects.equals(present.registryAuth(), from.registryAuth())
-            && sameRegistry(spec, present.spec());
+        AnonymousVolumes.carryOverLabel(
+            ServiceUndo.of(current.spec(), to.spec(), from.spec()).spec(), current.spec());
+    boolean hasNewLogin =
+        !Objects.equals(current.registryAuth(), from.registryAuth())
+            && sameRegistry(spec, current.spec());
     return new Version(
         spec,
-        areRenewed || !sameRegistry(spec, to.spec()) ? present.registryAuth() : to.registryAuth(),
+        hasNewLogin || !sameRegistry(spec, to.spec()) ? current.registryAuth() : to.registryAuth(),
         to.revision());
   }
 

@@ -93,17 +93,17 @@ public record Rollout(
 
   /** Whether the step for this object has finished in the current direction (forward or back). */
   boolean isFinished(String object) {
-    return deployment.finished(object, source.back()).isPresent();
+    return deployment.finishedStep(object, source.rollback()).isPresent();
   }
 
   /** Whether the step changes its service, or a changed service needs it healthy or completed. */
-  public boolean matters(ServiceStep step) {
-    return step.changes() || isAwaited(step);
+  public boolean isRelevant(ServiceStep step) {
+    return step.changesService() || isAwaited(step);
   }
 
   boolean isAwaited(ServiceStep step) {
     return changes.services().stream()
-        .filter(ServiceStep::changes)
+        .filter(ServiceStep::changesService)
         .flatMap(other -> other.dependencies().stream())
         .anyMatch(
             each ->
@@ -135,73 +135,78 @@ public record Rollout(
                 EndedServices.afterCreation(view, to, now)));
       }
       case REMOVE -> service(step).map(_ -> new RemoveService());
-      case UPDATE -> service(step).flatMap(present -> update(step, present));
-      case REVERT -> service(step).flatMap(present -> revert(step, present));
+      case UPDATE -> service(step).flatMap(current -> update(step, current));
+      case REVERT -> service(step).flatMap(current -> revert(step, current));
     };
   }
 
-  private Optional<ServiceCommand> update(ServiceStep step, Service present) {
+  private Optional<ServiceCommand> update(ServiceStep step, Service current) {
     Version to = requireNonNull(step.to());
-    UpdateStatus rest = EndedServices.rest(EndedServices.afterUpdate(present, to), now);
+    UpdateStatus idleStatus = EndedServices.idleStatus(EndedServices.afterUpdate(current, to), now);
     ServiceCommand update =
         new UpdateService(
-            to.spec(), present.revision(), to.registryAuth(), UpdateService.Source.DECLARED, rest);
+            to.spec(),
+            current.revision(),
+            to.registryAuth(),
+            UpdateService.Source.DECLARED,
+            idleStatus);
     return Optional.of(update)
         .filter(
             _ ->
                 !new ServiceDecider(step.id().value())
-                    .decide(present, update)
-                    .equals(Decision.nothing()));
+                    .decide(current, update)
+                    .equals(Decision.noChange()));
   }
 
-  private Optional<ServiceCommand> revert(ServiceStep step, Service present) {
-    Version to = Reversal.target(step, present);
+  private Optional<ServiceCommand> revert(ServiceStep step, Service current) {
+    Version to = Reversal.target(step, current);
     // An undo chose its login when it was planned; a rollback after a failure chooses it here.
     Sealed login =
-        source.back() && RollbackLogin.stays(view, step.id(), to.spec())
-            ? present.registryAuth()
+        source.rollback() && RollbackLogin.keepsCurrent(view, step.id(), to.spec())
+            ? current.registryAuth()
             : to.registryAuth();
-    boolean isJob = present.spec().runsToCompletion();
-    boolean isThere =
-        to.spec().equals(present.spec())
-            && (source.back() || Objects.equals(login, present.registryAuth()))
+    boolean isJob = current.spec().runsToCompletion();
+    boolean isAlreadyReverted =
+        to.spec().equals(current.spec())
+            && (source.rollback() || Objects.equals(login, current.registryAuth()))
             && (!isJob || JobOutcome.isComplete(view, step.id()));
     UpdateStatus status =
         Objects.requireNonNullElse(
-            EndedServices.rest(EndedServices.afterRevert(view, step, step.id()), now),
+            EndedServices.idleStatus(EndedServices.afterRevert(view, step, step.id()), now),
             new UpdateStatus(
                 isJob ? UpdateState.ROLLBACK_COMPLETED : UpdateState.ROLLBACK_STARTED,
                 now,
                 isJob ? now : null,
-                UpdateStatus.TAKEN_BACK));
-    return isThere || to.revision() == present.revision()
+                UpdateStatus.DEPLOYMENT_ROLLED_BACK));
+    return isAlreadyReverted || to.revision() == current.revision()
         ? Optional.empty()
         : Optional.of(
-            new RevertService(to.spec(), to.revision(), present.revision(), status, login));
+            new RevertService(to.spec(), to.revision(), current.revision(), status, login));
   }
 
   /** Returns the readiness of the step's service; empty if the step has not started. */
   public Optional<Readiness> readiness(ServiceStep step) {
-    return ofTasks(step)
+    return taskReadiness(step)
         .map(
             own ->
                 own.state() == Readiness.State.READY && holdsStorage(step)
-                    ? stopping(step, "its old tasks stop")
+                    ? awaitOldTasks(step, "its old tasks stop")
                     : own)
-        .map(own -> own.state() == Readiness.State.READY ? ending(step).orElse(own) : own)
-        .or(() -> behindStragglers(step));
+        .map(own -> own.state() == Readiness.State.READY ? awaitTaskStop(step).orElse(own) : own)
+        .or(() -> awaitLingeringTasks(step));
   }
 
   /** Returns a waiting state if the step waits only for old tasks that still use its storage. */
-  private Optional<Readiness> behindStragglers(ServiceStep step) {
-    if (Holdings.takenStorage(step).isEmpty() || !awaited(step).isEmpty()) {
+  private Optional<Readiness> awaitLingeringTasks(ServiceStep step) {
+    if (ExclusiveResources.acquiredStorage(step).isEmpty() || !blockers(step).isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(new Stragglers(view, changes).before(step))
+    return Optional.of(new LingeringWriters(view, changes).servicesBlocking(step))
         .filter(names -> !names.isEmpty())
         .map(
             names ->
-                stopping(step, "the old tasks of " + String.join(", ", names) + " stop first"));
+                awaitOldTasks(
+                    step, "the old tasks of " + String.join(", ", names) + " stop first"));
   }
 
   /**
@@ -209,64 +214,69 @@ public record Rollout(
    * service counts, because the next deployment may take it.
    */
   private boolean holdsStorage(ServiceStep step) {
-    return (step.action() == Action.REMOVE && Holdings.writes(view, step.id()))
+    return (step.action() == Action.REMOVE && ExclusiveResources.hasLiveWriter(view, step.id()))
         || changes.services().stream()
             .anyMatch(
                 taker ->
-                    Holdings.stillWrites(view, step, taker)
+                    ExclusiveResources.stillWrites(view, step, taker)
                         || new VolumeHandover(view, step, taker).isHeld());
   }
 
   /** Returns a state that waits for old tasks to release storage, and fails after the timeout. */
-  private Readiness stopping(ServiceStep step, String detail) {
+  private Readiness awaitOldTasks(ServiceStep step, String detail) {
     Instant since =
         Stream.concat(
                 service(step).map(Service::updatedAt).stream(),
                 applied(step).map(Applied::time).stream())
             .reduce(deployment.updatedAt(), (one, other) -> one.isAfter(other) ? one : other);
-    Instant end = since.plusSeconds(deployment.spec().timeoutSeconds());
-    String away =
-        Holdings.silentNodes(view, step.id()).stream()
+    Instant deadline = since.plusSeconds(deployment.spec().timeoutSeconds());
+    String unresponsiveNote =
+        ExclusiveResources.unresponsiveNodes(view, step.id()).stream()
             .map(name -> "; " + name + " does not answer")
             .collect(Collectors.joining());
-    return now.isBefore(end)
-        ? new Readiness(Readiness.State.STARTING, detail + away, lastTurn(), end)
-        : plainly(
+    return now.isBefore(deadline)
+        ? new Readiness(
+            Readiness.State.STARTING, detail + unresponsiveNote, directionIndex(), deadline)
+        : readinessOf(
             Readiness.State.FAILED,
-            "an old task is not known to have ended, and may still write to its volume" + away);
+            "an old task is not known to have ended, and may still write to its volume"
+                + unresponsiveNote);
   }
 
-  private Optional<Readiness> ofTasks(ServiceStep step) {
-    if (command(step).isPresent() || (!step.changes() && !dependenciesOf(step).isEmpty())) {
+  private Optional<Readiness> taskReadiness(ServiceStep step) {
+    if (command(step).isPresent()
+        || (!step.changesService() && !unmetDependencies(step).isEmpty())) {
       return Optional.empty();
     }
     Service service = service(step).orElse(null);
     if (service == null) {
       return Optional.of(
-          step.action() == Action.REMOVE ? plainly(Readiness.State.READY, "removed") : removed());
+          step.action() == Action.REMOVE
+              ? readinessOf(Readiness.State.READY, "removed")
+              : removedFailure());
     }
-    if (step.stops()) {
-      return Optional.of(ofStop(step, service));
+    if (step.stopsService()) {
+      return Optional.of(stopReadiness(step, service));
     }
     // Wait for a backup job that a user restarts, because the user relies on its result.
-    boolean isAskedBackup =
+    boolean isManualBackup =
         deployment.spec().operation() == Operation.RESTART
-            && step.changes()
-            && !source.back()
+            && step.changesService()
+            && !source.rollback()
             && BackupLabels.isBackup(service.spec());
-    if (!Schedule.isAsked(service.spec()) || isAwaited(step) || isAskedBackup) {
+    if (!Schedule.isRequested(service.spec()) || isAwaited(step) || isManualBackup) {
       return Optional.of(watch(step).readiness());
     }
     return Optional.of(
-        step.changes() && !source.back() && view.has(Default.FIRST_RUNS)
-            ? watch(step).ofFirstRun()
-            : plainly(Readiness.State.READY, "scheduled"));
+        step.changesService() && !source.rollback() && view.has(Default.FIRST_RUNS)
+            ? watch(step).firstRunReadiness()
+            : readinessOf(Readiness.State.READY, "scheduled"));
   }
 
   /** A stop waits for each task's grace period plus the timeout, unless its node is down. */
-  private Readiness ofStop(ServiceStep step, Service service) {
+  private Readiness stopReadiness(ServiceStep step, Service service) {
     if (!service.isStopped()) {
-      return plainly(Readiness.State.FAILED, "another request has started it meanwhile");
+      return readinessOf(Readiness.State.FAILED, "another request has started it meanwhile");
     }
     UnstoppedTasks tasks = UnstoppedTasks.of(view, step.id());
     Instant since = applied(step).map(Applied::time).orElse(deployment.updatedAt());
@@ -275,36 +285,41 @@ public record Rollout(
         .map(
             task ->
                 since
-                    .plus(RemovalOrder.grace(task))
+                    .plus(RemovalOrder.gracePeriod(task))
                     .plusSeconds(deployment.spec().timeoutSeconds()))
         .filter(now::isBefore)
         .max(Instant::compareTo)
         .map(
-            end ->
+            deadline ->
                 new Readiness(
-                    Readiness.State.STARTING, tasks.words().orElseThrow(), lastTurn(), end))
-        .orElseGet(() -> plainly(Readiness.State.READY, "stopped"));
+                    Readiness.State.STARTING,
+                    tasks.describe().orElseThrow(),
+                    directionIndex(),
+                    deadline))
+        .orElseGet(() -> readinessOf(Readiness.State.READY, "stopped"));
   }
 
   /** Returns a failure of a changed service that has occurred since it was ready, if any. */
-  Optional<Readiness> relapse(ServiceStep step) {
-    if (step.to() == null || step.stops() || step.specs().anyMatch(ServiceSpec::runsToCompletion)) {
+  Optional<Readiness> laterFailure(ServiceStep step) {
+    if (step.to() == null
+        || step.stopsService()
+        || step.specs().anyMatch(ServiceSpec::runsToCompletion)) {
       return Optional.empty();
     }
-    return service(step).isEmpty() ? Optional.of(removed()) : watch(step).relapse();
+    return service(step).isEmpty() ? Optional.of(removedFailure()) : watch(step).lastingFailure();
   }
 
-  private Readiness removed() {
-    return plainly(Readiness.State.FAILED, "it was removed meanwhile");
+  private Readiness removedFailure() {
+    return readinessOf(Readiness.State.FAILED, "it was removed meanwhile");
   }
 
   /** Returns a readiness with no deadline, whose cause is the deployment's start or failure. */
-  Readiness plainly(Readiness.State state, String detail) {
-    return new Readiness(state, detail, lastTurn(), null);
+  Readiness readinessOf(Readiness.State state, String detail) {
+    return new Readiness(state, detail, directionIndex(), null);
   }
 
   /** Returns the log index of the deployment's start or, in a rollback, of its failure. */
-  long lastTurn() {
+  long directionIndex() {
     return requireNonNull(view.shared().deployments().all().get(source.id())).desiredIndex();
   }
 
@@ -323,10 +338,12 @@ public record Rollout(
    * Returns the services that the step must wait for. A removal comes last, unless another service
    * waits only for its port or storage.
    */
-  public List<String> awaited(ServiceStep step) {
+  public List<String> blockers(ServiceStep step) {
     if (step.action() != Action.REMOVE) {
       return Stream.of(
-              failedDependency(step).stream(), dependenciesOf(step).stream(), holders(step))
+              failedDependency(step).stream(),
+              unmetDependencies(step).stream(),
+              resourceHolders(step))
           .flatMap(names -> names)
           .distinct()
           .toList();
@@ -335,18 +352,20 @@ public record Rollout(
         changes.services().stream()
             .filter(
                 other ->
-                    other.action() != Action.REMOVE && matters(other) && !isFinished(other.name()))
+                    other.action() != Action.REMOVE
+                        && isRelevant(other)
+                        && !isFinished(other.name()))
             .toList();
-    boolean isInTheWay =
+    boolean blocksAnother =
         others.stream()
             .anyMatch(
                 other ->
-                    holders(other).anyMatch(step.name()::equals)
-                        && dependenciesOf(other).isEmpty());
-    boolean mustStop = source.back() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
-    return isInTheWay || mustStop
+                    resourceHolders(other).anyMatch(step.name()::equals)
+                        && unmetDependencies(other).isEmpty());
+    boolean mustStop = source.rollback() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
+    return blocksAnother || mustStop
         ? List.of()
-        : Stream.concat(others.stream(), new RemovalOrder(this).clients(step))
+        : Stream.concat(others.stream(), new RemovalOrder(this).pendingClients(step))
             .map(ServiceStep::name)
             .toList();
   }
@@ -364,7 +383,7 @@ public record Rollout(
     return changes.services().stream()
         .filter(failed -> failed.id().equals(failure.service()) && failed.action() == Action.REVERT)
         .filter(failed -> !isFinished(failed.name()) && !mayOverlap(step, failed))
-        .filter(failed -> holders(failed).findAny().isEmpty())
+        .filter(failed -> resourceHolders(failed).findAny().isEmpty())
         .map(ServiceStep::name)
         .filter(
             name ->
@@ -373,12 +392,12 @@ public record Rollout(
         .findFirst();
   }
 
-  private Optional<Readiness> ending(ServiceStep step) {
-    return applied(step).flatMap(it -> new RemovalOrder(this).ending(step, it.time()));
+  private Optional<Readiness> awaitTaskStop(ServiceStep step) {
+    return applied(step).flatMap(it -> new RemovalOrder(this).awaitTaskStop(step, it.time()));
   }
 
   /** Returns the unmet dependencies, including indirect ones through unchanged services. */
-  private List<String> dependenciesOf(ServiceStep step) {
+  private List<String> unmetDependencies(ServiceStep step) {
     return allDependencies(changes, step.name())
         .filter(
             each -> {
@@ -395,13 +414,13 @@ public record Rollout(
   /** Returns the direct and indirect dependencies of a service that are part of these changes. */
   private static Stream<Dependency> allDependencies(StackChanges changes, String service) {
     Set<Dependency> all = new LinkedHashSet<>();
-    Deque<Dependency> open =
+    Deque<Dependency> queue =
         new ArrayDeque<>(changes.service(service).orElseThrow().dependencies());
-    while (!open.isEmpty()) {
-      Dependency next = open.removeFirst();
+    while (!queue.isEmpty()) {
+      Dependency next = queue.removeFirst();
       ServiceStep other = changes.service(next.service()).orElse(null);
       if (other != null && all.add(next)) {
-        open.addAll(other.dependencies());
+        queue.addAll(other.dependencies());
       }
     }
     return all.stream();
@@ -419,7 +438,7 @@ public record Rollout(
       case CREATE -> startSuffices && service(step).isPresent() && watch(step).hasStarted();
       case UPDATE ->
           startSuffices
-              && step.starts()
+              && step.startsService()
               && isApplied(step)
               && service(step).isPresent()
               && watch(step).hasStarted();
@@ -439,7 +458,7 @@ public record Rollout(
             view.has(Default.OVERLAPPING_MONITORING) && ComposeService.isOfComposeFile(spec))
         && !runsOnce(step)
         && !runsOnce(dependency)
-        && !dependency.stops()
+        && !dependency.stopsService()
         && isApplied(dependency)
         && rolledOut.computeIfAbsent(dependency.id(), _ -> watch(dependency).isRolledOut());
   }
@@ -452,15 +471,15 @@ public record Rollout(
   }
 
   /** Returns the services that still have to release a port or storage for this step. */
-  private Stream<String> holders(ServiceStep step) {
+  private Stream<String> resourceHolders(ServiceStep step) {
     return changes.services().stream()
         .filter(
             other ->
-                Holdings.stillWrites(view, other, step)
+                ExclusiveResources.stillWrites(view, other, step)
                     || new VolumeHandover(view, other, step).isHeld()
-                    || ((Holdings.passesPort(other, step)
+                    || ((ExclusiveResources.passesPort(other, step)
                             || !new VolumeHandover(view, other, step).volumes().isEmpty()
-                            || !Holdings.passedStorage(other, step).isEmpty())
+                            || !ExclusiveResources.passedStorage(other, step).isEmpty())
                         && command(other).isPresent()))
         .map(ServiceStep::name);
   }

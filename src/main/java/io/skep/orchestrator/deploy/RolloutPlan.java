@@ -30,111 +30,115 @@ import org.jspecify.annotations.Nullable;
  */
 final class RolloutPlan {
   /** How long a failed new service is kept, so that the leader can fetch its last output. */
-  private static final Duration FOR_OUTPUT = Duration.ofSeconds(3);
+  private static final Duration LOG_FETCH_DELAY = Duration.ofSeconds(3);
 
   private final Rollout rollout;
   private final Deployment deployment;
-  private final boolean back;
+  private final boolean isRollback;
   private final List<PlannedCommand> orders = new ArrayList<>();
-  private final List<Instant> wakes = new ArrayList<>();
+  private final List<Instant> wakeTimes = new ArrayList<>();
 
-  private record Watched(ServiceStep step, Readiness readiness) {}
+  private record StepStatus(ServiceStep step, Readiness readiness) {}
 
   RolloutPlan(Rollout rollout) {
     this.rollout = rollout;
     this.deployment = rollout.deployment();
-    this.back = deployment.goesBack();
+    this.isRollback = deployment.hasFailed();
   }
 
   Plan plan() {
     SwarmView view = rollout.view();
-    if (deployment.stopsShort()
-        || (noneOf(SharedSteps.first(view, rollout.changes(), rollout::isFinished))
-            && volumes()
-            && ImageSteps.open(deployment).isEmpty()
-            && containers(TakeOverSteps.Phase.STOP)
-            && noneOf(completedContainers())
-            && services()
-            && containers(TakeOverSteps.Phase.START)
-            && noneOf(SharedSteps.last(view, rollout.changes(), rollout::isFinished)))) {
-      note(
-          new EndDeployment(back, SharedSteps.discarded(view, deployment.changes())),
-          rollout.lastTurn());
+    if (deployment.skipsRollback()
+        || (planOrders(
+                SharedObjectSteps.beforeServices(view, rollout.changes(), rollout::isFinished))
+            && planVolumes()
+            && ImageSteps.pending(deployment).isEmpty()
+            && planContainers(TakeOverSteps.Phase.STOP)
+            && planOrders(completedContainers())
+            && planServices()
+            && planContainers(TakeOverSteps.Phase.START)
+            && planOrders(
+                SharedObjectSteps.afterServices(view, rollout.changes(), rollout::isFinished)))) {
+      addToSelf(
+          new EndDeployment(isRollback, SharedObjectSteps.discarded(view, deployment.changes())),
+          rollout.directionIndex());
     }
-    return new Plan(orders, wakes.stream().min(Instant::compareTo).orElse(null));
+    return new Plan(orders, wakeTimes.stream().min(Instant::compareTo).orElse(null));
   }
 
   /** Adds the commands to the plan; returns true if there are none. */
-  private boolean noneOf(List<DeploymentOrder> due) {
-    due.forEach(order -> add(order, rollout.lastTurn()));
+  private boolean planOrders(List<DeploymentOrder> due) {
+    due.forEach(order -> add(order, rollout.directionIndex()));
     return due.isEmpty();
   }
 
   /** Plans the new cluster volumes; returns whether their drivers have created them all. */
-  private boolean volumes() {
+  private boolean planVolumes() {
     VolumeSteps volumes = new VolumeSteps(rollout.view(), rollout.changes());
-    List<Readiness> awaited = volumes.awaited(deployment, rollout.now());
+    List<Readiness> awaited = volumes.pending(deployment, rollout.now());
     Optional<Readiness> failed =
         awaited.stream().filter(each -> each.state() == State.FAILED).findFirst();
     failed.ifPresent(
-        why -> note(new FailDeployment(new DeploymentFailed(why.detail(), null)), why.cause()));
-    awaited.forEach(each -> Optional.ofNullable(each.wakeAt()).ifPresent(wakes::add));
-    return failed.isEmpty() && noneOf(volumes.orders()) && awaited.isEmpty();
+        failure ->
+            addToSelf(
+                new FailDeployment(new DeploymentFailed(failure.detail(), null)), failure.cause()));
+    awaited.forEach(each -> Optional.ofNullable(each.wakeAt()).ifPresent(wakeTimes::add));
+    return failed.isEmpty() && planOrders(volumes.orders()) && awaited.isEmpty();
   }
 
   /** Plans to stop or start a Compose project's containers; returns whether that is done. */
-  private boolean containers(TakeOverSteps.Phase phase) {
+  private boolean planContainers(TakeOverSteps.Phase phase) {
     TakeOverSteps steps = new TakeOverSteps(rollout);
-    if (steps.open(phase).isEmpty()) {
+    if (steps.pending(phase).isEmpty()) {
       return true;
     }
-    steps.notes(phase).forEach(command -> note(command, rollout.lastTurn()));
-    wakes.add(steps.deadline());
+    steps.phaseCommands(phase).forEach(command -> addToSelf(command, rollout.directionIndex()));
+    wakeTimes.add(steps.deadline());
     return false;
   }
 
   private List<DeploymentOrder> completedContainers() {
     return new TakeOverSteps(rollout)
-        .completed().stream().<DeploymentOrder>map(DeploymentOrder.ToItself::new).toList();
+        .skipCompleted().stream().<DeploymentOrder>map(DeploymentOrder.ToDeployment::new).toList();
   }
 
   /** Plans the service steps; returns whether all of them have finished. */
-  private boolean services() {
-    List<Watched> watched = new ArrayList<>();
+  private boolean planServices() {
+    List<StepStatus> started = new ArrayList<>();
     List<ServiceStep> waiting = new ArrayList<>();
     for (ServiceStep step : rollout.changes().services()) {
       if (rollout.isFinished(step.name())) {
-        (back ? Optional.<Readiness>empty() : rollout.relapse(step))
-            .ifPresent(found -> watched.add(new Watched(step, found)));
-      } else if (rollout.matters(step)) {
+        (isRollback ? Optional.<Readiness>empty() : rollout.laterFailure(step))
+            .ifPresent(found -> started.add(new StepStatus(step, found)));
+      } else if (rollout.isRelevant(step)) {
         rollout
             .readiness(step)
-            .or(() -> interference(step))
+            .or(() -> concurrentChange(step))
             .ifPresentOrElse(
-                found -> watched.add(new Watched(step, found)), () -> waiting.add(step));
+                found -> started.add(new StepStatus(step, found)), () -> waiting.add(step));
       }
     }
     List<ServiceStep> due =
-        waiting.stream().filter(step -> rollout.awaited(step).isEmpty()).toList();
+        waiting.stream().filter(step -> rollout.blockers(step).isEmpty()).toList();
     // A crash loop is not a failure yet while other services, which it may need, make progress.
-    boolean helpMayCome =
+    boolean othersProgress =
         !due.isEmpty()
-            || first(watched, State.STARTING).or(() -> first(watched, State.READY)).isPresent();
-    Optional<Watched> failed =
-        first(watched, State.FAILED)
-            .or(() -> helpMayCome ? Optional.empty() : first(watched, State.CRASHING));
+            || first(started, State.STARTING).or(() -> first(started, State.READY)).isPresent();
+    Optional<StepStatus> failed =
+        first(started, State.FAILED)
+            .or(() -> othersProgress ? Optional.empty() : first(started, State.CRASHING));
     if (failed.isPresent()) {
       fail(failed.get().step(), failed.get().readiness());
-    } else if (watched.isEmpty() && due.isEmpty() && !waiting.isEmpty()) {
-      deadlock(waiting);
+    } else if (started.isEmpty() && due.isEmpty() && !waiting.isEmpty()) {
+      failDeadlock(waiting);
     } else {
-      watched.forEach(this::follow);
+      started.forEach(this::finishOrWait);
       due.forEach(this::send);
     }
-    return watched.isEmpty() && waiting.isEmpty();
+    return started.isEmpty() && waiting.isEmpty();
   }
 
-  private static Optional<Watched> first(List<Watched> all, State state) {
+  private static Optional<StepStatus> first(List<StepStatus> all, State state) {
     return all.stream().filter(each -> each.readiness().state() == state).findFirst();
   }
 
@@ -142,13 +146,13 @@ final class RolloutPlan {
    * Fails a step whose service another request has changed, because the step would overwrite a
    * change that its author has neither seen nor been authorized for.
    */
-  private Optional<Readiness> interference(ServiceStep step) {
+  private Optional<Readiness> concurrentChange(ServiceStep step) {
     ServiceStep.Version from = step.from();
-    return back || from == null
+    return isRollback || from == null
         ? Optional.empty()
         : rollout
             .service(step)
-            .filter(present -> !ServiceUndo.isUntouched(present.spec(), from.spec()))
+            .filter(current -> !ServiceUndo.isUntouched(current.spec(), from.spec()))
             .map(
                 _ ->
                     new Readiness(
@@ -158,7 +162,7 @@ final class RolloutPlan {
                         null));
   }
 
-  private void deadlock(List<ServiceStep> waiting) {
+  private void failDeadlock(List<ServiceStep> waiting) {
     ServiceStep step =
         waiting.stream()
             .filter(each -> each.action() != Action.REMOVE)
@@ -166,45 +170,45 @@ final class RolloutPlan {
             .orElse(waiting.getFirst());
     fail(
         step,
-        rollout.plainly(
+        rollout.readinessOf(
             State.FAILED,
             "it waits for %s, which keeps a port or a volume, or waits in a circle; free that in a deployment of its own"
-                .formatted(String.join(", ", rollout.awaited(step)))));
+                .formatted(String.join(", ", rollout.blockers(step)))));
   }
 
-  private void fail(ServiceStep step, Readiness why) {
-    note(
-        back
-            ? new FinishStep(new StepFinished(step.name(), true, why.detail()))
+  private void fail(ServiceStep step, Readiness failure) {
+    addToSelf(
+        isRollback
+            ? new FinishStep(new StepFinished(step.name(), true, failure.detail()))
             : new FailDeployment(
-                new DeploymentFailed(step.name() + ": " + why.detail(), step.id())),
-        why.cause());
+                new DeploymentFailed(step.name() + ": " + failure.detail(), step.id())),
+        failure.cause());
   }
 
-  private void follow(Watched each) {
+  private void finishOrWait(StepStatus each) {
     Readiness readiness = each.readiness();
     if (readiness.state() == State.READY) {
-      note(
-          new FinishStep(new StepFinished(each.step().name(), back, problem(each.step()))),
+      addToSelf(
+          new FinishStep(new StepFinished(each.step().name(), isRollback, problem(each.step()))),
           readiness.cause());
     }
-    Optional.ofNullable(readiness.wakeAt()).ifPresent(wakes::add);
+    Optional.ofNullable(readiness.wakeAt()).ifPresent(wakeTimes::add);
   }
 
   private @Nullable String problem(ServiceStep step) {
-    return step.stops()
-        ? UnstoppedTasks.of(rollout.view(), step.id()).words().orElse(null)
+    return step.stopsService()
+        ? UnstoppedTasks.of(rollout.view(), step.id()).describe().orElse(null)
         : lostData(step);
   }
 
   /** Returns a problem if a rollback has re-created the service without its data; else null. */
   private @Nullable String lostData(ServiceStep step) {
     boolean hasMoved =
-        back
+        isRollback
             && step.action() == Action.CREATE
             && rollout.view().shared().homes().of(step.name()).values().stream()
                 .flatMap(slot -> Stream.ofNullable(slot.move()))
-                .anyMatch(move -> move.index() > rollout.lastTurn());
+                .anyMatch(move -> move.index() > rollout.directionIndex());
     return hasMoved
         ? "it runs without its data; 'skep why %s' says where that is".formatted(step.name())
         : null;
@@ -212,22 +216,22 @@ final class RolloutPlan {
 
   private void send(ServiceStep step) {
     DeploymentFailed failure = deployment.failure();
-    Instant fetched = deployment.updatedAt().plus(FOR_OUTPUT);
+    Instant logsFetchedAt = deployment.updatedAt().plus(LOG_FETCH_DELAY);
     if (failure != null
         && step.action() == Action.REMOVE
         && step.id().equals(failure.service())
-        && rollout.now().isBefore(fetched)) {
-      wakes.add(fetched);
+        && rollout.now().isBefore(logsFetchedAt)) {
+      wakeTimes.add(logsFetchedAt);
     } else {
       add(
           new DeploymentOrder.ToService(
               step.id(), step.name(), rollout.command(step).orElseThrow()),
-          rollout.lastTurn());
+          rollout.directionIndex());
     }
   }
 
-  private void note(DeploymentCommand command, long cause) {
-    add(new DeploymentOrder.ToItself(command), cause);
+  private void addToSelf(DeploymentCommand command, long cause) {
+    add(new DeploymentOrder.ToDeployment(command), cause);
   }
 
   private void add(DeploymentOrder order, long cause) {

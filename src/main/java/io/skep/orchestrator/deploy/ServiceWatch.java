@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives a service's {@link Readiness} from its tasks, after a deployment has changed it. */
 final class ServiceWatch {
-  private static final int MOST_RESTARTS = 3;
-  private static final Duration RECOVERY = Duration.ofSeconds(30);
+  private static final int MAX_RESTARTS = 3;
+  private static final Duration HEALTH_RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
   private final SwarmView view;
   private final Deployment deployment;
@@ -70,7 +70,7 @@ final class ServiceWatch {
   /** Whether a container of the service has started since the change. */
   boolean hasStarted() {
     return tasks()
-        .filter(this::isRecent)
+        .filter(this::isSinceChange)
         .anyMatch(task -> hasProcess(task) || task.runningAt() != null);
   }
 
@@ -88,22 +88,22 @@ final class ServiceWatch {
   }
 
   Readiness readiness() {
-    if (service.rests()) {
-      return is(State.READY, "has its spec back, and does not run");
+    if (service.runsNoTasks()) {
+      return readinessOf(State.READY, "has its spec back, and does not run");
     }
-    return relapse()
-        .or(this::overdue)
-        .or(this::lateRestart)
-        .orElseGet(() -> service.spec().runsToCompletion() ? ofJob() : ofService());
+    return lastingFailure()
+        .or(this::timeoutFailure)
+        .or(this::lateRestartFailure)
+        .orElseGet(() -> service.spec().runsToCompletion() ? jobReadiness() : serviceReadiness());
   }
 
   /** Watches a scheduled job only for the monitoring period, because its run may take hours. */
-  Readiness ofFirstRun() {
+  Readiness firstRunReadiness() {
     Readiness run = readiness();
     Instant until =
-        wanted()
-            .filter(task -> isRecent(task) && task.outcome() == TaskOutcome.NOT_ENDED)
-            .map(this::provenAt)
+        runnableTasks()
+            .filter(task -> isSinceChange(task) && task.outcome() == TaskOutcome.NOT_ENDED)
+            .map(this::monitoredUntil)
             .max(Instant::compareTo)
             .orElse(Instant.MAX);
     if (until.equals(Instant.MAX)
@@ -112,23 +112,26 @@ final class ServiceWatch {
     }
     return now.isBefore(until)
         ? new Readiness(run.state(), run.detail(), run.cause(), until)
-        : is(State.READY, "its first run goes on");
+        : readinessOf(State.READY, "its first run goes on");
   }
 
   /** Returns a failure that counts even after the service was ready: a failed update or crashes. */
-  Optional<Readiness> relapse() {
+  Optional<Readiness> lastingFailure() {
     UpdateStatus status = service.updateStatus();
     String why =
-        status != null && service.hasPaused() && !runsOnlyOnce()
+        status != null && service.hasPaused() && !allExitedAsIntended()
             ? status.message()
             : change.rolledBack();
     if (why != null) {
 
-      return Optional.of(is(State.FAILED, with(UpdateStatus.words(why), lastError())));
+      return Optional.of(
+          readinessOf(State.FAILED, withError(UpdateStatus.displayMessage(why), lastError())));
     }
-    return restarts() >= MOST_RESTARTS && !givesUpByItself() && !newest().allMatch(this::isFine)
+    return maxSlotRestarts() >= MAX_RESTARTS
+            && !hasRestartLimit()
+            && !newestTasks().allMatch(this::isStable)
         ? Optional.of(
-            byLastFailure(
+            withLastFailure(
                 State.CRASHING,
                 lastFailure().isPresent()
                     ? "its tasks fail again and again"
@@ -136,20 +139,20 @@ final class ServiceWatch {
         : Optional.empty();
   }
 
-  private Readiness ofJob() {
-    if (mayLeavePending() && wanted().allMatch(Task::lacksNode)) {
-      return is(State.READY, counts());
+  private Readiness jobReadiness() {
+    if (mayLeavePending() && runnableTasks().allMatch(Task::lacksNode)) {
+      return readinessOf(State.READY, progressMessage());
     }
-    if (JobRuns.isUnderWay(view, id, now, limits)) {
+    if (JobRuns.isInProgress(view, id, now, limits)) {
       return new Readiness(
-          restarts() > 0 ? State.RETRYING : State.STARTING,
-          with("the job runs", obstacle()),
-          latest(),
-          nextTimeout());
+          maxSlotRestarts() > 0 ? State.RETRYING : State.STARTING,
+          withError("the job runs", waitReason()),
+          serviceIndex(),
+          nextDeadline());
     }
     return JobOutcome.isComplete(view, id)
-        ? is(State.READY, "completed")
-        : byLastFailure(
+        ? readinessOf(State.READY, "completed")
+        : withLastFailure(
             State.FAILED,
             lastFailure().isPresent()
                 ? "the job has failed"
@@ -159,8 +162,8 @@ final class ServiceWatch {
   }
 
   private boolean wasDrained() {
-    return newest()
-        .filter(task -> isRecent(task) && task.outcome() == TaskOutcome.STOPPED)
+    return newestTasks()
+        .filter(task -> isSinceChange(task) && task.outcome() == TaskOutcome.STOPPED)
         .anyMatch(task -> NodeDrain.of(view, task.nodeId()).isPresent());
   }
 
@@ -171,74 +174,82 @@ final class ServiceWatch {
   boolean isRolledOut() {
     return switch (readiness().state()) {
       case READY -> true;
-      case STARTING, WATCHED -> lastFailure().isEmpty() && hasOnlyNewTasks();
+      case STARTING, MONITORING -> lastFailure().isEmpty() && hasOnlyNewTasks();
       case RETRYING, CRASHING, FAILED -> false;
     };
   }
 
   private boolean hasOnlyNewTasks() {
     return !service.awaitsPromotion()
-        && wanted().filter(this::isAwaited).allMatch(task -> task.isServing() && isCurrent(task))
-        && isPlanned();
+        && runnableTasks()
+            .filter(this::isAwaited)
+            .allMatch(task -> task.isServing() && isUpToDate(task))
+        && isPlannerIdle();
   }
 
   /** Whether the service's planner has no commands left to issue. */
-  private boolean isPlanned() {
+  private boolean isPlannerIdle() {
     return new ServicePlanner(() -> new TaskId("trial"), limits)
         .plan(view, id, now)
-        .orders()
+        .commands()
         .isEmpty();
   }
 
   private boolean isAwaited(Task task) {
-    return !hasDoneItsWork(task) && !(allowsPending && task.lacksNode());
+    return !hasExitedAsIntended(task) && !(allowsPending && task.lacksNode());
   }
 
-  private Readiness ofService() {
-    boolean isPlanned = isPlanned();
-    List<Task> awaited = newest().filter(this::isAwaited).toList();
+  private Readiness serviceReadiness() {
+    boolean isPlannerIdle = isPlannerIdle();
+    List<Task> awaited = newestTasks().filter(this::isAwaited).toList();
     boolean isUpdating = !service.hasSettled() && !service.hasPaused() && !mayLeavePending();
-    if (isPlanned && !isUpdating && awaited.stream().anyMatch(this::leavesSlotEmpty)) {
+    if (isPlannerIdle && !isUpdating && awaited.stream().anyMatch(this::leavesSlotEmpty)) {
       String how = lastFailure().isPresent() ? "failed" : "ended";
-      return byLastFailure(
+      return withLastFailure(
           State.FAILED, "a task has " + how + ", and its restart policy allows no other");
     }
     List<Task> live = awaited.stream().filter(Task::isWanted).toList();
-    if (failingChecks().anyMatch(limit -> !now.isBefore(limit))) {
-      return is(
-          State.FAILED, TaskStatus.CHECK_FAILS + "; with --no-rollback it would keep running");
+    if (recoveryDeadlines().anyMatch(deadline -> !now.isBefore(deadline))) {
+      return readinessOf(
+          State.FAILED,
+          TaskStatus.HEALTH_CHECK_FAILS + "; with --no-rollback it would keep running");
     }
-    if (!isPlanned || live.stream().anyMatch(task -> !task.isServing())) {
+    if (!isPlannerIdle || live.stream().anyMatch(task -> !task.isServing())) {
       return new Readiness(
-          restarts() > 0 ? State.RETRYING : State.STARTING,
-          with(counts(), obstacle()),
-          latest(),
-          nextTimeout());
+          maxSlotRestarts() > 0 ? State.RETRYING : State.STARTING,
+          withError(progressMessage(), waitReason()),
+          serviceIndex(),
+          nextDeadline());
     }
     if (isUpdating) {
-      return new Readiness(State.WATCHED, updateWords(), latest(), nextTimeout());
+      return new Readiness(State.MONITORING, updateMessage(), serviceIndex(), nextDeadline());
     }
     return live.stream()
-        .map(this::provenAt)
+        .map(this::monitoredUntil)
         .max(Instant::compareTo)
         .filter(now::isBefore)
         .map(
             until ->
                 new Readiness(
-                    restarts() > 0 ? State.RETRYING : State.STARTING, counts(), latest(), until))
-        .orElseGet(() -> is(State.READY, counts()));
+                    maxSlotRestarts() > 0 ? State.RETRYING : State.STARTING,
+                    progressMessage(),
+                    serviceIndex(),
+                    until))
+        .orElseGet(() -> readinessOf(State.READY, progressMessage()));
   }
 
   /** Describes an update whose tasks all serve, with its status only if that adds information. */
-  private String updateWords() {
-    String status = Objects.requireNonNull(service.updateStatus()).words();
+  private String updateMessage() {
+    String status = Objects.requireNonNull(service.updateStatus()).displayMessage();
     if (service.awaitsPromotion()) {
       return status;
     }
     if (hasOnlyNewTasks()) {
-      return counts() + "; monitoring them";
+      return progressMessage() + "; monitoring them";
     }
-    return status.equals(UpdateStatus.IN_PROGRESS) ? counts() : counts() + "; " + status;
+    return status.equals(UpdateStatus.IN_PROGRESS)
+        ? progressMessage()
+        : progressMessage() + "; " + status;
   }
 
   /**
@@ -246,7 +257,7 @@ final class ServiceWatch {
    * node does not count, because its slot may be gone too.
    */
   private boolean leavesSlotEmpty(Task task) {
-    return isRecent(task)
+    return isSinceChange(task)
         && !task.isWanted()
         && switch (task.outcome()) {
           case COMPLETED, CRASHED, REJECTED -> task.hasFailed(service.spec());
@@ -256,7 +267,7 @@ final class ServiceWatch {
   }
 
   /** Returns when the task will have run for the monitoring period. */
-  private Instant provenAt(Task task) {
+  private Instant monitoredUntil(Task task) {
     UpdateConfig config = service.spec().updateConfig();
     Duration monitor = config == null ? UpdateConfig.DEFAULT_MONITOR : config.monitorOrDefault();
     Instant since = task.runningAt();
@@ -265,7 +276,7 @@ final class ServiceWatch {
     }
     // The update has already monitored such a task.
     boolean isOfUpdate = task.isMadeByUpdate() && service.hasSettled();
-    if (!isRecent(task)) {
+    if (!isSinceChange(task)) {
       return task.replaces() == null
           ? Instant.MIN
           // An older task that replaces another may be in a crash loop.
@@ -274,96 +285,97 @@ final class ServiceWatch {
     return isOfUpdate ? Instant.MIN : since.plus(monitor);
   }
 
-  private boolean isFine(Task task) {
-    return hasDoneItsWork(task)
+  private boolean isStable(Task task) {
+    return hasExitedAsIntended(task)
         || (!task.hasFailed(service.spec())
-            && (!task.isRunnable() || !now.isBefore(provenAt(task))));
+            && (!task.isRunnable() || !now.isBefore(monitoredUntil(task))));
   }
 
-  private Optional<Readiness> overdue() {
-    return starting()
-        .filter(task -> !now.isBefore(timeout(task)))
+  private Optional<Readiness> timeoutFailure() {
+    return startingTasks()
+        .filter(task -> !now.isBefore(deadline(task)))
         .findFirst()
         .map(
             task ->
-                is(
+                readinessOf(
                     State.FAILED,
-                    with(
+                    withError(
                         "a task is still %s after %d s"
                             .formatted(
                                 isContainerStarting(task) ? "not healthy" : task.state(),
                                 deployment.spec().timeoutSeconds()),
-                        obstacle())));
+                        waitReason())));
   }
 
   /** Fails the service immediately if a failed task's restart is not due before the timeout. */
-  private Optional<Readiness> lateRestart() {
-    return starting()
-        .filter(task -> isRecent(task) && lastFailure().isPresent())
-        .filter(task -> task.notBefore() != null && task.notBefore().isAfter(timeout(task)))
+  private Optional<Readiness> lateRestartFailure() {
+    return startingTasks()
+        .filter(task -> isSinceChange(task) && lastFailure().isPresent())
+        .filter(task -> task.notBefore() != null && task.notBefore().isAfter(deadline(task)))
         .findFirst()
         .map(
             _ ->
-                byLastFailure(
+                withLastFailure(
                     State.FAILED,
                     "a task has failed, and its restart delay is longer than the timeout of %d s"
                         .formatted(deployment.spec().timeoutSeconds())));
   }
 
-  private Stream<Task> starting() {
-    return wanted().filter(task -> task.state() != TaskState.RUNNING && isAwaited(task));
+  private Stream<Task> startingTasks() {
+    return runnableTasks().filter(task -> task.state() != TaskState.RUNNING && isAwaited(task));
   }
 
-  private Instant timeout(Task task) {
+  private Instant deadline(Task task) {
     return (task.createdAt().isAfter(change.time()) ? task.createdAt() : change.time())
         .plusSeconds(deployment.spec().timeoutSeconds());
   }
 
-  private @Nullable Instant nextTimeout() {
-    return Stream.concat(starting().map(this::timeout), failingChecks())
+  private @Nullable Instant nextDeadline() {
+    return Stream.concat(startingTasks().map(this::deadline), recoveryDeadlines())
         .filter(now::isBefore)
         .min(Instant::compareTo)
         .orElse(null);
   }
 
   /** Returns the recovery deadline of each task that keeps running with a failing health check. */
-  private Stream<Instant> failingChecks() {
-    return wanted()
-        .filter(task -> task.status().failsCheck() && isCurrent(task))
-        .map(task -> task.updatedAt().plus(RECOVERY));
+  private Stream<Instant> recoveryDeadlines() {
+    return runnableTasks()
+        .filter(task -> task.status().failsHealthCheck() && isUpToDate(task))
+        .map(task -> task.updatedAt().plus(HEALTH_RECOVERY_TIMEOUT));
   }
 
   private boolean mayLeavePending() {
-    return allowsPending && !service.awaitsPromotion() && wanted().anyMatch(Task::lacksNode);
+    return allowsPending && !service.awaitsPromotion() && runnableTasks().anyMatch(Task::lacksNode);
   }
 
   /**
    * Returns the highest number of restarts in one slot since the deployment last made progress.
    * Earlier restarts do not count, because that progress may have fixed their cause.
    */
-  private long restarts() {
+  private long maxSlotRestarts() {
     Instant since =
         deployment.updatedAt().isAfter(change.time()) ? deployment.updatedAt() : change.time();
-    Predicate<Task> counts = task -> isRecent(task) && task.hasFailed(service.spec());
+    Predicate<Task> isCounted = task -> isSinceChange(task) && task.hasFailed(service.spec());
     return slots.stream()
-        .map(slot -> slot.restarts(view, revision -> revision >= change.revision(), counts))
+        .map(slot -> slot.restartTimes(view, revision -> revision >= change.revision(), isCounted))
         .mapToLong(restarts -> restarts.tailSet(since, false).size())
         .max()
         .orElse(0);
   }
 
-  private boolean givesUpByItself() {
+  private boolean hasRestartLimit() {
     RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
     return policy.attemptLimit() > 0 && Objects.requireNonNullElse(policy.window(), 0L) == 0;
   }
 
   /** Whether all tasks exited as intended. An update mistakes that for a failure, and pauses. */
-  private boolean runsOnlyOnce() {
-    return !slots.isEmpty() && newest().allMatch(task -> hasDoneItsWork(task) && isCurrent(task));
+  private boolean allExitedAsIntended() {
+    return !slots.isEmpty()
+        && newestTasks().allMatch(task -> hasExitedAsIntended(task) && isUpToDate(task));
   }
 
   /** Whether the task exited as intended, or is waiting to repeat a periodic run that did. */
-  private boolean hasDoneItsWork(Task task) {
+  private boolean hasExitedAsIntended(Task task) {
     if (task.outcome() == TaskOutcome.COMPLETED) {
       return !task.hasFailed(service.spec());
     }
@@ -375,7 +387,7 @@ final class ServiceWatch {
   }
 
   /** Returns the current task of each slot. */
-  private Stream<Task> newest() {
+  private Stream<Task> newestTasks() {
     return slots.stream().map(slot -> slot.current().task());
   }
 
@@ -383,29 +395,30 @@ final class ServiceWatch {
     return slots.stream().flatMap(slot -> slot.tasks().stream()).map(SlotHistory.Entry::task);
   }
 
-  private Stream<Task> wanted() {
+  private Stream<Task> runnableTasks() {
     return tasks().filter(Task::isRunnable);
   }
 
-  private boolean isRecent(Task task) {
+  private boolean isSinceChange(Task task) {
     return task.revision() >= change.revision();
   }
 
-  private boolean isCurrent(Task task) {
-    return !SpecDrift.isOn(view, service, task);
+  private boolean isUpToDate(Task task) {
+    return !SpecDrift.isOutdated(view, service, task);
   }
 
-  private String counts() {
+  private String progressMessage() {
     Optional<CanaryProgress> canaries = CanaryProgress.of(view, id);
     if (canaries.isPresent()) {
-      return canaries.get().words();
+      return canaries.get().describe();
     }
-    long all = service.spec().replicas().orElseGet(() -> newest().filter(Task::isRunnable).count());
+    long all =
+        service.spec().replicas().orElseGet(() -> newestTasks().filter(Task::isRunnable).count());
     return "%d of %d tasks %s"
         .formatted(
-            newest()
-                .filter(task -> task.isRunning() || hasDoneItsWork(task))
-                .filter(this::isCurrent)
+            newestTasks()
+                .filter(task -> task.isRunning() || hasExitedAsIntended(task))
+                .filter(this::isUpToDate)
                 .count(),
             all,
             replacesTasks() ? "replaced" : "are up");
@@ -413,22 +426,23 @@ final class ServiceWatch {
 
   /** Whether the change replaces tasks, in which case the progress message omits the old ones. */
   private boolean replacesTasks() {
-    return wanted().anyMatch(task -> !isCurrent(task) || (isRecent(task) && task.isMadeByUpdate()));
+    return runnableTasks()
+        .anyMatch(task -> !isUpToDate(task) || (isSinceChange(task) && task.isMadeByUpdate()));
   }
 
   /** Appends the error, unless the message (of canaries or an update) already contains it. */
-  private static String with(String words, String error) {
-    return words.contains(error) ? words : words + " (" + error + ")";
+  private static String withError(String message, String error) {
+    return message.contains(error) ? message : message + " (" + error + ")";
   }
 
-  private String obstacle() {
-    return wanted()
-        .filter(task -> task.lacksNode() || VolumeWait.of(task).isPresent())
+  private String waitReason() {
+    return runnableTasks()
+        .filter(task -> task.lacksNode() || VolumeWait.reasonOf(task).isPresent())
         .findFirst()
         .or(
             () ->
-                wanted()
-                    .filter(task -> task.status().isWaiting() || task.status().failsCheck())
+                runnableTasks()
+                    .filter(task -> task.status().isWaiting() || task.status().failsHealthCheck())
                     .findFirst())
         .map(task -> task.status().err())
         .orElseGet(this::lastError);
@@ -437,8 +451,8 @@ final class ServiceWatch {
   private Optional<Versioned<Task>> lastFailure() {
     return slots.stream()
         .flatMap(slot -> slot.tasks().stream())
-        .filter(each -> isRecent(each.task()) && each.task().outcome().isError())
-        .max(Comparator.comparingLong(SlotHistory.Entry::created))
+        .filter(each -> isSinceChange(each.task()) && each.task().outcome().isError())
+        .max(Comparator.comparingLong(SlotHistory.Entry::createdIndex))
         .flatMap(each -> view.task(each.id()));
   }
 
@@ -446,19 +460,19 @@ final class ServiceWatch {
     return lastFailure().map(each -> each.value().status().explainedError()).orElse("");
   }
 
-  private long latest() {
+  private long serviceIndex() {
     return view.service(id).orElseThrow().index();
   }
 
-  private Readiness byLastFailure(State state, String detail) {
+  private Readiness withLastFailure(State state, String detail) {
     return new Readiness(
         state,
-        with(detail, lastError()),
-        lastFailure().map(Versioned::index).orElseGet(this::latest),
+        withError(detail, lastError()),
+        lastFailure().map(Versioned::index).orElseGet(this::serviceIndex),
         null);
   }
 
-  private Readiness is(State state, String detail) {
-    return new Readiness(state, detail, latest(), null);
+  private Readiness readinessOf(State state, String detail) {
+    return new Readiness(state, detail, serviceIndex(), null);
   }
 }

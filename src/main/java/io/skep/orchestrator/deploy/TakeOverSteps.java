@@ -26,10 +26,10 @@ public record TakeOverSteps(Rollout rollout) {
     STOP("the order to stop the Compose project"),
     START("the order to start the Compose project");
 
-    private final String step;
+    private final String stepName;
 
-    Phase(String step) {
-      this.step = step;
+    Phase(String stepName) {
+      this.stepName = stepName;
     }
   }
 
@@ -40,17 +40,18 @@ public record TakeOverSteps(Rollout rollout) {
    * @param restart the restart policy to set
    * @param awaitsHealth whether other containers wait for this one to become healthy
    */
-  public record Call(
+  public record Request(
       ContainerStep container, boolean stop, boolean start, String restart, boolean awaitsHealth) {}
 
   /** Returns the requests to send now. */
-  public List<Call> calls() {
-    if (deployment().stopsShort()) {
+  public List<Request> dueRequests() {
+    if (deployment().skipsRollback()) {
       return List.of();
     }
     return Stream.concat(
-            due(Phase.STOP).map(each -> new Call(each, true, false, restingPolicy(each), false)),
-            due(Phase.START).map(this::start))
+            dueContainers(Phase.STOP)
+                .map(each -> new Request(each, true, false, stoppedPolicy(each), false)),
+            dueContainers(Phase.START).map(this::startRequest))
         .toList();
   }
 
@@ -58,73 +59,76 @@ public record TakeOverSteps(Rollout rollout) {
    * Returns a restart policy that keeps the container stopped across a reboot. {@code
    * unless-stopped} resumes restarts once the user goes back with {@code docker compose up}.
    */
-  private static String restingPolicy(ContainerStep container) {
+  private static String stoppedPolicy(ContainerStep container) {
     return container.running() && container.restart().matches("always|unless-stopped")
         ? "unless-stopped"
         : "no";
   }
 
-  private Call start(ContainerStep container) {
-    return new Call(
+  private Request startRequest(ContainerStep container) {
+    return new Request(
         container,
-        isBack() && deployment().finished(container.words(), false).isEmpty(),
+        isRollback() && deployment().finishedStep(container.stepName(), false).isEmpty(),
         container.running(),
         container.restart(),
-        all(Phase.START).stream().anyMatch(other -> waitsFor(Phase.START, other, container)));
+        containers(Phase.START).stream()
+            .anyMatch(other -> waitsFor(Phase.START, other, container)));
   }
 
   /** Returns the command that records a request's result. {@code error} is empty on success. */
-  public DeploymentCommand ended(ContainerStep container, String error) {
-    return error.isEmpty() || isBack()
+  public DeploymentCommand resultCommand(ContainerStep container, String error) {
+    return error.isEmpty() || isRollback()
         ? new FinishStep(
-            new StepFinished(container.words(), isBack(), error.isEmpty() ? null : error))
-        : new FailDeployment(new DeploymentFailed(container.words() + ": " + error, null));
+            new StepFinished(container.stepName(), isRollback(), error.isEmpty() ? null : error))
+        : new FailDeployment(new DeploymentFailed(container.stepName() + ": " + error, null));
   }
 
   /** Returns the log index of the deployment's start or, in a rollback, of its failure. */
   public long version() {
-    return rollout.lastTurn();
+    return rollout.directionIndex();
   }
 
   /** Returns the containers that have not finished the phase. */
-  List<ContainerStep> open(Phase phase) {
-    return all(phase).stream().filter(each -> !rollout.isFinished(each.words())).toList();
+  List<ContainerStep> pending(Phase phase) {
+    return containers(phase).stream().filter(each -> !rollout.isFinished(each.stepName())).toList();
   }
 
   /** Returns the commands that record the start or the timeout of an unfinished phase. */
-  List<DeploymentCommand> notes(Phase phase) {
+  List<DeploymentCommand> phaseCommands(Phase phase) {
     if (!rollout.now().isBefore(deadline())) {
       String why =
           phase == Phase.STOP
               ? "it is not known to have stopped"
               : "it is not known to run; once the stack's tasks have ended, start it with docker start";
-      return open(phase).stream()
-          .limit(isBack() ? Long.MAX_VALUE : 1)
-          .map(it -> ended(it, why))
+      return pending(phase).stream()
+          .limit(isRollback() ? Long.MAX_VALUE : 1)
+          .map(it -> resultCommand(it, why))
           .toList();
     }
-    return rollout.isFinished(phase.step) || (phase == Phase.START && hasSuccessors())
+    return rollout.isFinished(phase.stepName) || (phase == Phase.START && hasBlockingTasks())
         ? List.of()
-        : List.of(new FinishStep(new StepFinished(phase.step, isBack(), null)));
+        : List.of(new FinishStep(new StepFinished(phase.stepName, isRollback(), null)));
   }
 
   /** Returns commands that skip restarting run-once containers whose service has completed. */
-  List<DeploymentCommand> completed() {
-    return open(Phase.START).stream()
+  List<DeploymentCommand> skipCompleted() {
+    return pending(Phase.START).stream()
         .filter(each -> each.restart().matches("no|on-failure.*"))
-        .filter(each -> rollout.changes().service(each.service()).filter(this::isDone).isPresent())
-        .map(each -> ended(each, ""))
+        .filter(
+            each ->
+                rollout.changes().service(each.service()).filter(this::hasCompleted).isPresent())
+        .map(each -> resultCommand(each, ""))
         .toList();
   }
 
-  private boolean isDone(ServiceStep step) {
+  private boolean hasCompleted(ServiceStep step) {
     return step.action() == ServiceStep.Action.REMOVE
         && rollout
             .service(step)
             .filter(
                 service ->
                     service.spec().runsToCompletion()
-                        ? !service.rests() && JobOutcome.isComplete(rollout.view(), step.id())
+                        ? !service.runsNoTasks() && JobOutcome.isComplete(rollout.view(), step.id())
                         : EndedServices.of(rollout.view(), step.id())
                             == ServiceStep.Ending.COMPLETED)
             .isPresent();
@@ -135,23 +139,23 @@ public record TakeOverSteps(Rollout rollout) {
     return deployment().updatedAt().plusSeconds(deployment().spec().timeoutSeconds());
   }
 
-  private boolean hasSuccessors() {
+  private boolean hasBlockingTasks() {
     return rollout.changes().services().stream()
         .filter(step -> step.action() == ServiceStep.Action.REMOVE)
         .flatMap(step -> rollout.view().tasksOf(step.id()).stream())
         .map(id -> rollout.view().task(id).orElseThrow().value())
-        .anyMatch(this::isBesideProject);
+        .anyMatch(this::isLiveOnProjectNode);
   }
 
-  private boolean isBesideProject(Task task) {
+  private boolean isLiveOnProjectNode(Task task) {
     return !task.state().isTerminal()
         && rollout.changes().starts().stream().anyMatch(it -> it.node().equals(task.nodeId()));
   }
 
-  private Stream<ContainerStep> due(Phase phase) {
-    List<ContainerStep> open = rollout.isFinished(phase.step) ? open(phase) : List.of();
-    return open.stream()
-        .filter(each -> open.stream().noneMatch(other -> waitsFor(phase, each, other)));
+  private Stream<ContainerStep> dueContainers(Phase phase) {
+    List<ContainerStep> pending = rollout.isFinished(phase.stepName) ? pending(phase) : List.of();
+    return pending.stream()
+        .filter(each -> pending.stream().noneMatch(other -> waitsFor(phase, each, other)));
   }
 
   /** A container stops before those that it depends on, and starts after them. */
@@ -162,26 +166,28 @@ public record TakeOverSteps(Rollout rollout) {
   }
 
   /** Returns the phase's containers. A rollback omits those that the rollout had not reached. */
-  private List<ContainerStep> all(Phase phase) {
+  private List<ContainerStep> containers(Phase phase) {
     List<ContainerStep> all =
         phase == Phase.STOP ? rollout.changes().stops() : rollout.changes().starts();
-    if (!isBack()) {
+    if (!isRollback()) {
       return all;
     }
-    Phase there = phase == Phase.STOP ? Phase.START : Phase.STOP;
+    Phase forwardPhase = phase == Phase.STOP ? Phase.START : Phase.STOP;
     return all.stream()
-        .filter(_ -> wasDone(there.step))
+        .filter(_ -> wasDone(forwardPhase.stepName))
         .filter(
-            each -> all.stream().allMatch(it -> !waitsFor(there, each, it) || wasDone(it.words())))
+            each ->
+                all.stream()
+                    .allMatch(it -> !waitsFor(forwardPhase, each, it) || wasDone(it.stepName())))
         .toList();
   }
 
   private boolean wasDone(String step) {
-    return deployment().finished(step, false).isPresent();
+    return deployment().finishedStep(step, false).isPresent();
   }
 
-  private boolean isBack() {
-    return rollout.source().back();
+  private boolean isRollback() {
+    return rollout.source().rollback();
   }
 
   private Deployment deployment() {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the cluster volumes that one service of a deployment (the giver) releases, and that another
- * (the taker) can use only afterwards. Unlike {@link Holdings}, this also counts read-only mounts,
- * and the volumes that a group mount selects.
+ * (the taker) can use only afterwards. Unlike {@link ExclusiveResources}, this also counts
+ * read-only mounts, and the volumes that a group mount selects.
  */
 public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep taker) {
   /** Returns the volumes that are handed over. */
@@ -22,19 +22,20 @@ public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep take
     return mounts(giver.from())
         .flatMap(
             old ->
-                all.selectedBy(old).stream().filter(id -> passes(old, all.get(id).orElseThrow())))
+                all.selectedBy(old).stream()
+                    .filter(id -> isHandedOver(old, all.get(id).orElseThrow())))
         .distinct()
         .toList();
   }
 
-  private boolean passes(ClusterMount old, Volume volume) {
+  private boolean isHandedOver(ClusterMount old, Volume volume) {
     return mounts(giver.to()).noneMatch(each -> each.selects(volume.spec()))
         && mounts(taker.from()).noneMatch(each -> each.selects(volume.spec()))
         && mounts(taker.to())
             .filter(each -> each.selects(volume.spec()))
             .anyMatch(
                 each ->
-                    volume.mode().onOneNode()
+                    volume.mode().attachesToOneNode()
                         || !volume.mode().allows(each.writes(), old.writes()));
   }
 

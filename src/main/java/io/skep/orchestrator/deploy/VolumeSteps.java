@@ -8,7 +8,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.orchestrator.DeploymentOrder;
-import io.skep.orchestrator.TrialSwarm;
+import io.skep.orchestrator.DryRunSwarm;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 /** Creates a deployment's cluster volumes. No service changes until the drivers have done so. */
 public record VolumeSteps(SwarmView view, StackChanges changes) {
   /** How long a driver's error is tolerated, because the next attempt may succeed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration DRIVER_ERROR_TIMEOUT = Duration.ofSeconds(15);
 
   /** Matches errors that only mean that the driver is still working. */
-  private static final Pattern SLOW =
+  private static final Pattern IN_PROGRESS_ERROR =
       Pattern.compile(" in time$|\\((ABORTED|DEADLINE_EXCEEDED)\\)");
 
   /** Returns the commands that create the volumes which the swarm does not have yet. */
@@ -37,18 +37,18 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
   }
 
   /** Returns the names of the volumes that exist. They stay, however the deployment ends. */
-  public List<String> existing() {
-    return recorded().map(Versioned::value).filter(Volume::listed).map(Volume::name).toList();
+  public List<String> existingNames() {
+    return storedVolumes().map(Versioned::value).filter(Volume::listed).map(Volume::name).toList();
   }
 
-  private Stream<Versioned<Volume>> recorded() {
+  private Stream<Versioned<Volume>> storedVolumes() {
     return changes.volumes().stream()
         .flatMap(each -> Stream.ofNullable(view.shared().volumes().all().get(each.id())));
   }
 
   /** Returns the readiness of each volume that its driver has not created yet. */
-  List<Readiness> awaited(Deployment deployment, Instant now) {
-    return recorded()
+  List<Readiness> pending(Deployment deployment, Instant now) {
+    return storedVolumes()
         .filter(each -> each.value().info() == null)
         .map(each -> readiness(each, deployment, now))
         .toList();
@@ -57,36 +57,43 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
   private static Readiness readiness(Versioned<Volume> entry, Deployment deployment, Instant now) {
     Volume volume = entry.value();
     Instant start = deployment.origin().time();
-    Instant end = start.plusSeconds(deployment.spec().timeoutSeconds());
-    if (volume.faultOn(null).filter(fault -> !SLOW.matcher(fault.error()).find()).isPresent()) {
+    Instant deadline = start.plusSeconds(deployment.spec().timeoutSeconds());
+    if (volume
+        .faultOn(null)
+        .filter(fault -> !IN_PROGRESS_ERROR.matcher(fault.error()).find())
+        .isPresent()) {
       Instant since = Collections.max(List.of(start, volume.updatedAt()));
-      end = Collections.min(List.of(end, since.plus(PATIENCE)));
+      deadline = Collections.min(List.of(deadline, since.plus(DRIVER_ERROR_TIMEOUT)));
     }
     String why = volume.whyUnavailable().orElse("");
-    if (now.isBefore(end)) {
+    if (now.isBefore(deadline)) {
       return new Readiness(
           Readiness.State.STARTING,
           "volume " + volume.name() + ", which " + why,
           entry.index(),
-          end);
+          deadline);
     }
-    String late = "is still not created after " + deployment.spec().timeoutSeconds() + " s";
+    String timeoutMessage =
+        "is still not created after " + deployment.spec().timeoutSeconds() + " s";
     return new Readiness(
         Readiness.State.FAILED,
-        "volume " + volume.name() + " " + (volume.faultOn(null).isEmpty() ? late : why),
+        "volume " + volume.name() + " " + (volume.faultOn(null).isEmpty() ? timeoutMessage : why),
         entry.index(),
         null);
   }
 
   /** Returns the view as if the drivers had created each volume in its requisite topology. */
   public SwarmView assumeCreated(Meta meta) {
-    TrialSwarm swarm = new TrialSwarm(view, (before, after, event) -> {});
+    DryRunSwarm swarm = new DryRunSwarm(view, (before, after, event) -> {});
     for (StackChanges.NewVolume each : changes.volumes()) {
       if (view.shared().volumes().get(each.id()).filter(it -> it.info() == null).isPresent()) {
-        var places = each.spec().clusterVolumeSpec().accessibilityRequirements();
+        var topology = each.spec().clusterVolumeSpec().accessibilityRequirements();
         VolumeInfo info =
             new VolumeInfo(
-                0, Map.of(), each.object().id(), places == null ? List.of() : places.requisite());
+                0,
+                Map.of(),
+                each.object().id(),
+                topology == null ? List.of() : topology.requisite());
         swarm.append(
             each.object().persistenceId(), new VolumeEvent.VolumeProvisioned(info, true), meta);
       }
@@ -95,7 +102,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
   }
 
   /** Whether the object is a secret that a volume's driver uses, and so must not be removed. */
-  public static boolean needs(SwarmView view, StackChanges.SharedObject object) {
+  public static boolean isDriverSecret(SwarmView view, StackChanges.SharedObject object) {
     return object.kind() == EntityKind.SECRET
         && view.shared().volumes().all().values().stream()
             .flatMap(each -> each.value().spec().clusterVolumeSpec().secrets().stream())

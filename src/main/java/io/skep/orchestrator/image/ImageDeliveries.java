@@ -7,7 +7,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.image.ImageDelivery.Copies;
 import io.skep.state.SwarmView;
 import java.time.Instant;
@@ -19,7 +19,8 @@ public final class ImageDeliveries {
   private ImageDeliveries() {}
 
   /** May be slow, because for an update it predicts the nodes of the new tasks. */
-  public static ImageDelivery of(ImageNeed need, SwarmView view, Instant now, Effort effort) {
+  public static ImageDelivery of(
+      ImageNeed need, SwarmView view, Instant now, ForecastBudget effort) {
     PinnedImage image = need.image();
     return switch (need) {
       case ImageNeed.OfTasks tasks ->
@@ -27,10 +28,10 @@ public final class ImageDeliveries {
       case ImageNeed.OfUpdate update ->
           new ImageDelivery(
               image,
-              update.in(view).map(wait -> wait.nodes(now, effort)).orElse(List.of()),
+              update.imageWait(view).map(wait -> wait.targetNodes(now, effort)).orElse(List.of()),
               Copies.ONE,
               List.of());
-      case ImageNeed.OfRelease release ->
+      case ImageNeed.OfService release ->
           new ImageDelivery(
               image,
               List.of(),

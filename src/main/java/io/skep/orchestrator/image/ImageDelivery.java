@@ -32,31 +32,31 @@ import java.util.stream.Stream;
  * are trusted, because anybody may have removed the image from a node. Not thread-safe.
  */
 public final class ImageDelivery {
-  private static final int MOST_ASKED = 64;
-  private static final int MOST_SENT = 16;
-  private static final int MOST_PER_SENDER = 4;
+  private static final int MAX_QUERIES_PER_STEP = 64;
+  private static final int MAX_TRANSFERS_PER_STEP = 16;
+  private static final int MAX_TRANSFERS_PER_SENDER = 4;
 
   /**
    * The score of a failure that a node caused; a transient failure scores 1. A sender gets two such
    * attempts per receiver, because its second attempt reads the image in another way.
    */
-  private static final int FAULT = 3;
+  private static final int FAULT_SCORE = 3;
 
-  private static final int MOST_OF_A_PAIR = 2 * FAULT;
-  private static final int MOST_OF_A_RECEIVER = 3 * MOST_OF_A_PAIR;
+  private static final int MAX_ROUTE_SCORE = 2 * FAULT_SCORE;
+  private static final int MAX_RECEIVER_SCORE = 3 * MAX_ROUTE_SCORE;
 
   private final PinnedImage image;
   private final Set<NodeId> targets;
   private final Copies copies;
   private final List<Placement> placements;
-  private final Map<NodeId, Boolean> has = new TreeMap<>();
+  private final Map<NodeId, Boolean> hasImageByNode = new TreeMap<>();
 
   /** The nodes that did not respond to a query, each mapped to whether a retry is worthwhile. */
-  private final Map<NodeId, Boolean> silences = new HashMap<>();
+  private final Map<NodeId, Boolean> unresponsive = new HashMap<>();
 
-  private final Map<Way, Integer> failures = new HashMap<>();
+  private final Map<Route, Integer> failureScores = new HashMap<>();
   private final Map<NodeId, String> errors = new TreeMap<>();
-  private boolean isDisturbed;
+  private boolean needsPause;
   private boolean hasPaused;
 
   /** How many nodes must keep the image. */
@@ -66,15 +66,15 @@ public final class ImageDelivery {
     TWO
   }
 
-  public record Way(NodeId from, NodeId to) {}
+  public record Route(NodeId from, NodeId to) {}
 
   /** The next action for the caller. */
   public sealed interface Step {
     /** Tell these nodes to retain the image if they have it, and record each response. */
-    record Ask(List<NodeId> nodes) implements Step {}
+    record Query(List<NodeId> nodes) implements Step {}
 
     /** Run these transfers, and record the result of each. */
-    record Send(List<Way> ways) implements Step {}
+    record Send(List<Route> routes) implements Step {}
 
     /** Wait briefly before the next step. */
     record Pause() implements Step {}
@@ -97,149 +97,158 @@ public final class ImageDelivery {
     this.placements = placements;
   }
 
-  public void answered(NodeId node, boolean hasImage) {
-    has.put(node, hasImage);
-    silences.remove(node);
+  public void recordResponse(NodeId node, boolean hasImage) {
+    hasImageByNode.put(node, hasImage);
+    unresponsive.remove(node);
   }
 
-  public void silent(NodeId node, String why, boolean isWorthRetrying) {
-    silences.put(node, isWorthRetrying);
+  public void recordNoResponse(NodeId node, String why, boolean isWorthRetrying) {
+    unresponsive.put(node, isWorthRetrying);
     errors.put(node, why);
   }
 
-  public void sent(Way way) {
-    has.put(way.to(), true);
+  public void recordSuccess(Route route) {
+    hasImageByNode.put(route.to(), true);
   }
 
   /** Records a failed transfer. A failure is transient if neither node is at fault. */
-  public void failed(Way way, String error, boolean passing) {
-    failures.merge(way, passing ? 1 : FAULT, Integer::sum);
-    errors.put(way.to(), error);
-    isDisturbed |= passing;
-    if (passing) {
+  public void recordFailure(Route route, String error, boolean isTransient) {
+    failureScores.merge(route, isTransient ? 1 : FAULT_SCORE, Integer::sum);
+    errors.put(route.to(), error);
+    needsPause |= isTransient;
+    if (isTransient) {
       // Either node may be gone, so both are queried again.
-      has.remove(way.from());
-      has.remove(way.to());
+      hasImageByNode.remove(route.from());
+      hasImageByNode.remove(route.to());
     }
   }
 
   /** Returns the next step. Nodes that are down neither send nor receive the image. */
   public Step next(SwarmView view) {
-    if (isDisturbed) {
-      isDisturbed = false;
+    if (needsPause) {
+      needsPause = false;
       return new Step.Pause();
     }
-    List<NodeId> up = ranked(view);
-    List<NodeId> holders = up.stream().filter(node -> has.getOrDefault(node, false)).toList();
-    List<NodeId> open =
+    List<NodeId> up = rankedLiveNodes(view);
+    List<NodeId> holders =
+        up.stream().filter(node -> hasImageByNode.getOrDefault(node, false)).toList();
+    List<NodeId> pending =
         up.stream()
             .filter(
-                node -> targets.contains(node) && !holders.contains(node) && !isAway(view, node))
+                node ->
+                    targets.contains(node) && !holders.contains(node) && !isUnavailable(view, node))
             .toList();
-    List<NodeId> unknown = up.stream().filter(node -> !has.containsKey(node)).toList();
-    List<NodeId> fresh = unknown.stream().filter(node -> !silences.containsKey(node)).toList();
-    if (open.stream().anyMatch(fresh::contains)) {
+    List<NodeId> unknown = up.stream().filter(node -> !hasImageByNode.containsKey(node)).toList();
+    List<NodeId> unqueried =
+        unknown.stream().filter(node -> !unresponsive.containsKey(node)).toList();
+    if (pending.stream().anyMatch(unqueried::contains)) {
       // A deployment's image is usually new, so managers are queried too, as likely senders.
-      return ask(
-          fresh.stream()
+      return query(
+          unqueried.stream()
               .filter(
                   node ->
-                      open.contains(node)
+                      pending.contains(node)
                           || (copies != Copies.ONE
                               && isManager(view, node)
                               && !node(view, node).isSilent())));
     }
-    boolean needsSpare = copies != Copies.ONE && holders.size() + open.size() < 2;
-    List<NodeId> lacking = open.stream().filter(has::containsKey).toList();
+    boolean needsSpare = copies != Copies.ONE && holders.size() + pending.size() < 2;
+    List<NodeId> withoutImage = pending.stream().filter(hasImageByNode::containsKey).toList();
     boolean needsSender =
-        holders.isEmpty() || lacking.stream().anyMatch(to -> senders(holders, to).isEmpty());
-    if ((needsSender || needsSpare) && !fresh.isEmpty()) {
+        holders.isEmpty() || withoutImage.stream().anyMatch(to -> senders(holders, to).isEmpty());
+    if ((needsSender || needsSpare) && !unqueried.isEmpty()) {
       // Query the managers first, because images are built there.
-      List<NodeId> managers = fresh.stream().filter(node -> isManager(view, node)).toList();
-      return ask((managers.isEmpty() ? fresh : managers).stream());
+      List<NodeId> managers = unqueried.stream().filter(node -> isManager(view, node)).toList();
+      return query((managers.isEmpty() ? unqueried : managers).stream());
     }
     if (needsSender) {
       NodeId stuck =
-          lacking.stream().filter(to -> senders(holders, to).isEmpty()).findFirst().orElse(null);
+          withoutImage.stream()
+              .filter(to -> senders(holders, to).isEmpty())
+              .findFirst()
+              .orElse(null);
       return holders.isEmpty() || stuck == null
-          ? askAgain(unknown, () -> nowhere(view, unknown))
-          : new Step.End(undelivered(view, stuck));
+          ? retryQuery(unknown, () -> notFoundMessage(view, unknown))
+          : new Step.End(undeliveredMessage(view, stuck));
     }
-    List<NodeId> candidates = needsSpare ? spares(view, up, holders) : List.of();
+    List<NodeId> candidates = needsSpare ? spareCandidates(view, up, holders) : List.of();
     List<NodeId> receivers =
         Stream.concat(
-                lacking.stream(),
+                withoutImage.stream(),
                 candidates.stream()
-                    .filter(to -> has.containsKey(to) && !senders(holders, to).isEmpty())
+                    .filter(to -> hasImageByNode.containsKey(to) && !senders(holders, to).isEmpty())
                     .limit(1))
             .toList();
     if (!receivers.isEmpty()) {
       return send(holders, receivers);
     }
-    if (!open.isEmpty()) {
-      return askAgain(open, () -> undelivered(view, open.getFirst()));
+    if (!pending.isEmpty()) {
+      return retryQuery(pending, () -> undeliveredMessage(view, pending.getFirst()));
     }
     return candidates.isEmpty() || copies != Copies.TWO
         ? new Step.End("")
-        : askAgain(
+        : retryQuery(
             candidates.stream().filter(unknown::contains).toList(),
             () ->
                 "no second copy can be kept: %s%s; --allow-pending deploys without one"
-                    .formatted(absent(view), undelivered(view, candidates.getFirst())));
+                    .formatted(
+                        unavailablePrefix(view), undeliveredMessage(view, candidates.getFirst())));
   }
 
   /** Whether to skip a node that failed to respond and is not ready or has no engine. */
-  private boolean isAway(SwarmView view, NodeId id) {
+  private boolean isUnavailable(SwarmView view, NodeId id) {
     Node node = node(view, id);
     return (!node.isReady() || node.condition(NodeCondition.Type.ENGINE_UNAVAILABLE).isPresent())
-        && !silences.getOrDefault(id, true);
+        && !unresponsive.getOrDefault(id, true);
   }
 
-  private static Step ask(Stream<NodeId> nodes) {
-    return new Step.Ask(nodes.limit(MOST_ASKED).toList());
+  private static Step query(Stream<NodeId> nodes) {
+    return new Step.Query(nodes.limit(MAX_QUERIES_PER_STEP).toList());
   }
 
   /** Pauses, then queries the nodes again. Ends with the error if none is worth a retry. */
-  private Step askAgain(List<NodeId> silent, Supplier<String> error) {
-    List<NodeId> left = silent.stream().filter(node -> silences.getOrDefault(node, true)).toList();
-    if (left.isEmpty()) {
+  private Step retryQuery(List<NodeId> silent, Supplier<String> error) {
+    List<NodeId> retryable =
+        silent.stream().filter(node -> unresponsive.getOrDefault(node, true)).toList();
+    if (retryable.isEmpty()) {
       return new Step.End(error.get());
     }
     hasPaused = !hasPaused;
-    return hasPaused ? new Step.Pause() : ask(left.stream());
+    return hasPaused ? new Step.Pause() : query(retryable.stream());
   }
 
   /** Returns the holders that may still send to a receiver, the lowest failure score first. */
   private List<NodeId> senders(List<NodeId> holders, NodeId to) {
-    ToIntFunction<NodeId> failed = from -> failures.getOrDefault(new Way(from, to), 0);
-    return holders.stream().mapToInt(failed).sum() >= MOST_OF_A_RECEIVER
+    ToIntFunction<NodeId> score = from -> failureScores.getOrDefault(new Route(from, to), 0);
+    return holders.stream().mapToInt(score).sum() >= MAX_RECEIVER_SCORE
         ? List.of()
         : holders.stream()
-            .filter(from -> failed.applyAsInt(from) < MOST_OF_A_PAIR)
-            .sorted(Comparator.comparingInt(failed))
+            .filter(from -> score.applyAsInt(from) < MAX_ROUTE_SCORE)
+            .sorted(Comparator.comparingInt(score))
             .toList();
   }
 
   private Step send(List<NodeId> holders, List<NodeId> receivers) {
     Map<NodeId, Integer> load = new HashMap<>();
-    List<Way> ways = new ArrayList<>();
-    for (NodeId to : receivers.stream().limit(MOST_SENT).toList()) {
+    List<Route> routes = new ArrayList<>();
+    for (NodeId to : receivers.stream().limit(MAX_TRANSFERS_PER_STEP).toList()) {
       senders(holders, to).stream()
-          .filter(from -> load.getOrDefault(from, 0) < MOST_PER_SENDER)
+          .filter(from -> load.getOrDefault(from, 0) < MAX_TRANSFERS_PER_SENDER)
           .min(
-              Comparator.comparing((NodeId from) -> failures.getOrDefault(new Way(from, to), 0))
+              Comparator.comparing(
+                      (NodeId from) -> failureScores.getOrDefault(new Route(from, to), 0))
                   .thenComparing(from -> load.getOrDefault(from, 0)))
           .ifPresent(
               from -> {
                 load.merge(from, 1, Integer::sum);
-                ways.add(new Way(from, to));
+                routes.add(new Route(from, to));
               });
     }
-    return new Step.Send(ways);
+    return new Step.Send(routes);
   }
 
   /** Returns the live nodes: first those that may run the image, then managers, then by ID. */
-  private List<NodeId> ranked(SwarmView view) {
+  private List<NodeId> rankedLiveNodes(SwarmView view) {
     return view.nodes().keySet().stream()
         .filter(id -> !node(view, id).isDown() && !node(view, id).isLeaving())
         .sorted(
@@ -256,10 +265,10 @@ public final class ImageDelivery {
   }
 
   /** Returns the healthy nodes that could hold a second copy: those with the holder's platform. */
-  private List<NodeId> spares(SwarmView view, List<NodeId> up, List<NodeId> holders) {
+  private List<NodeId> spareCandidates(SwarmView view, List<NodeId> up, List<NodeId> holders) {
     return up.stream()
-        .filter(id -> !holders.contains(id) && !isAway(view, id))
-        .filter(id -> SickNodes.hindering(node(view, id), false).findAny().isEmpty())
+        .filter(id -> !holders.contains(id) && !isUnavailable(view, id))
+        .filter(id -> SickNodes.preventingStart(node(view, id), false).findAny().isEmpty())
         .filter(id -> platform(view, id).equals(platform(view, holders.getFirst())))
         .toList();
   }
@@ -268,8 +277,8 @@ public final class ImageDelivery {
     return Optional.ofNullable(node(view, id).description()).map(NodeDescription::platform);
   }
 
-  private String nowhere(SwarmView view, List<NodeId> silent) {
-    String away =
+  private String notFoundMessage(SwarmView view, List<NodeId> silent) {
+    String unreachable =
         view.nodes().keySet().stream()
             .filter(id -> silent.contains(id) || node(view, id).isDown())
             .map(id -> name(view, id))
@@ -278,19 +287,22 @@ public final class ImageDelivery {
             .collect(Collectors.joining(", "));
     return "no node has the image "
         + image.tag()
-        + (away.isEmpty() ? "" : ", except perhaps " + away + ", which cannot be asked");
+        + (unreachable.isEmpty()
+            ? ""
+            : ", except perhaps " + unreachable + ", which cannot be asked");
   }
 
   /** Returns a message prefix that names an unavailable target node; empty if there is none. */
-  private String absent(SwarmView view) {
+  private String unavailablePrefix(SwarmView view) {
     return targets.stream()
-        .filter(id -> view.node(id).isPresent() && (node(view, id).isDown() || isAway(view, id)))
+        .filter(
+            id -> view.node(id).isPresent() && (node(view, id).isDown() || isUnavailable(view, id)))
         .findFirst()
         .map(id -> name(view, id) + " is away, and ")
         .orElse("");
   }
 
-  private String undelivered(SwarmView view, NodeId to) {
+  private String undeliveredMessage(SwarmView view, NodeId to) {
     return "the image %s cannot be sent to %s (%s)"
         .formatted(image.tag(), name(view, to), errors.get(to));
   }

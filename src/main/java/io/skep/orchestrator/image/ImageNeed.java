@@ -43,16 +43,16 @@ public sealed interface ImageNeed {
     @Override
     public OptionalLong cause(SwarmView view) {
       Versioned<Deployment> entry = view.shared().deployments().all().get(id);
-      return entry != null && ImageSteps.open(entry.value()).contains(step)
+      return entry != null && ImageSteps.pending(entry.value()).contains(step)
           ? OptionalLong.of(entry.createdIndex())
           : OptionalLong.empty();
     }
 
     /** Returns the command that finishes the step, or fails the deployment if there is an error. */
-    public DeploymentCommand ended(String error) {
+    public DeploymentCommand resultCommand(String error) {
       return error.isEmpty()
           ? new DeploymentCommand.FinishStep(
-              new DeploymentEvent.StepFinished(step.words(), false, null))
+              new DeploymentEvent.StepFinished(step.stepName(), false, null))
           : new DeploymentCommand.FailDeployment(new DeploymentEvent.DeploymentFailed(error, null));
     }
   }
@@ -61,13 +61,13 @@ public sealed interface ImageNeed {
   record OfUpdate(ServiceId id, long revision, PinnedImage image) implements ImageNeed {
     @Override
     public OptionalLong cause(SwarmView view) {
-      return in(view).stream()
+      return imageWait(view).stream()
           .mapToLong(_ -> view.service(id).orElseThrow().desiredIndex())
           .findAny();
     }
 
     /** Returns the update's wait for the image; empty once the update no longer waits. */
-    public Optional<ImageWait> in(SwarmView view) {
+    public Optional<ImageWait> imageWait(SwarmView view) {
       return ImageWait.of(view, id)
           .filter(_ -> view.service(id).orElseThrow().value().revision() == revision);
     }
@@ -86,10 +86,10 @@ public sealed interface ImageNeed {
   }
 
   /** A service uses the image or would roll back to it, so two nodes should keep a copy. */
-  record OfRelease(ServiceId id, PinnedImage image) implements ImageNeed {
+  record OfService(ServiceId id, PinnedImage image) implements ImageNeed {
     @Override
     public OptionalLong cause(SwarmView view) {
-      return releases(view, id)
+      return ofServiceImages(view, id)
           .filter(this::equals)
           .mapToLong(_ -> view.service(id).orElseThrow().desiredIndex())
           .findAny();
@@ -118,13 +118,13 @@ public sealed interface ImageNeed {
   }
 
   /** Returns the needs for the pinned images in a service's current and previous specs. */
-  static Stream<ImageNeed> releases(SwarmView view, ServiceId id) {
+  static Stream<ImageNeed> ofServiceImages(SwarmView view, ServiceId id) {
     return view.service(id).filter(_ -> view.allows(Feature.IMAGE_SENDING)).stream()
         .map(Versioned::value)
         .flatMap(it -> Stream.concat(Stream.of(it.spec()), Stream.ofNullable(it.previousSpec())))
         .flatMap(spec -> PinnedImage.in(spec.taskTemplate()).stream())
         .distinct()
-        .map(image -> new OfRelease(id, image));
+        .map(image -> new OfService(id, image));
   }
 
   private static Stream<ImageNeed> ofDeployments(SwarmView view) {
@@ -132,7 +132,7 @@ public sealed interface ImageNeed {
     return all.underWay().keySet().stream()
         .flatMap(
             id ->
-                ImageSteps.open(all.get(id).orElseThrow()).stream()
+                ImageSteps.pending(all.get(id).orElseThrow()).stream()
                     .map(step -> new OfDeployment(id, step)));
   }
 

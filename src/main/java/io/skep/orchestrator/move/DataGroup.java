@@ -58,14 +58,14 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                     .forEach(
                         (slot, data) ->
                             data.homes().stream()
-                                .filter(home -> local.node(home).equals(node))
-                                .forEach(home -> ofHome(view, service, slot, home, all))));
+                                .filter(home -> local.currentNode(home).equals(node))
+                                .forEach(home -> addHome(view, service, slot, home, all))));
     for (TaskId id : new TreeSet<>(view.tasksOn(node))) {
       Task task = view.task(id).orElseThrow().value();
-      if (task.isRunnable() && task.slot() > 0 && !OneOff.is(task.serviceId())) {
-        for (String volume : LocalVolumes.onlyRead(task.spec())) {
+      if (task.isRunnable() && task.slot() > 0 && !OneOff.isOneOff(task.serviceId())) {
+        for (String volume : LocalVolumes.readOnly(task.spec())) {
           Use use = new Use(task.serviceName(), task.slot(), volume, volume);
-          join(all, new DataGroup(List.of(use), Set.of(), ""));
+          merge(all, new DataGroup(List.of(use), Set.of(), ""));
         }
       }
     }
@@ -81,14 +81,18 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
    */
   public static List<DataGroup> neededOn(SwarmView view, NodeId node) {
     LocalData local = new LocalData(view);
-    Stream<DataGroup> left =
+    Stream<DataGroup> abandoned =
         local.all().stream()
-            .filter(record -> !record.state().isLost() && local.node(record.host()).equals(node))
-            .flatMap(record -> local.users().whoLeft(record).map(user -> left(record, user)));
-    return Stream.concat(on(view, node).stream().filter(it -> it.isNeeded(view)), left).toList();
+            .filter(
+                record -> !record.state().isLost() && local.currentNode(record.host()).equals(node))
+            .flatMap(
+                record ->
+                    local.users().usersThatLeft(record).map(user -> leftBehind(record, user)));
+    return Stream.concat(on(view, node).stream().filter(it -> it.isNeeded(view)), abandoned)
+        .toList();
   }
 
-  private static DataGroup left(VolumeRecord record, SlotUse user) {
+  private static DataGroup leftBehind(VolumeRecord record, SlotUse user) {
     return new DataGroup(
         List.of(new Use(user.service(), user.slot(), record.name(), record.name())),
         Set.of(record.name()),
@@ -100,36 +104,36 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   public static Optional<NodeId> nodeOf(SwarmView view, String service, long slot) {
     return view.shared().homes().of(service).getOrDefault(slot, SlotData.NONE).homes().stream()
         .findFirst()
-        .map(new LocalData(view)::node)
+        .map(new LocalData(view)::currentNode)
         .filter(node -> view.node(node).isPresent());
   }
 
-  private static void ofHome(
+  private static void addHome(
       SwarmView view, String service, long slot, Home home, List<DataGroup> all) {
     Optional<TaskSpec> spec = service(view, service).map(it -> it.spec().taskTemplate());
     boolean mounted =
-        spec.filter(it -> LocalVolumes.withHomes(it).contains(home.source())).isPresent();
+        spec.filter(it -> LocalVolumes.allDataSources(it).contains(home.source())).isPresent();
     List<String> volumes =
         home.source().equals(AnonymousVolumes.SOURCE)
-            ? new LocalData(view).kept().anonymous(service, slot)
+            ? new LocalData(view).keptVolumes().namesForSlot(service, slot)
             : List.of(home.volume());
     Use first = new Use(service, slot, home.source(), home.volume());
-    if (!first.hasPath() && !volumes.isEmpty() && !home.volume().contains("{{")) {
+    if (!first.hasHostPath() && !volumes.isEmpty() && !home.volume().contains("{{")) {
       List<Use> uses =
           volumes.stream().map(volume -> new Use(service, slot, home.source(), volume)).toList();
-      join(all, new DataGroup(uses, Set.copyOf(volumes), ""));
+      merge(all, new DataGroup(uses, Set.copyOf(volumes), ""));
     } else if (mounted) {
       String obstacle =
-          first.hasPath()
+          first.hasHostPath()
               ? ""
               : "the volumes of " + first.slotName() + " are known only once it has a task there";
-      join(all, new DataGroup(List.of(first), Set.of(home.volume()), obstacle));
+      merge(all, new DataGroup(List.of(first), Set.of(home.volume()), obstacle));
     }
   }
 
   /** Adds a group to the list, merging it with all groups that share a slot or a volume. */
-  private static void join(List<DataGroup> all, DataGroup added) {
-    List<DataGroup> related = new ArrayList<>(all.stream().filter(added::touches).toList());
+  private static void merge(List<DataGroup> all, DataGroup added) {
+    List<DataGroup> related = new ArrayList<>(all.stream().filter(added::overlaps).toList());
     all.removeAll(related);
     related.add(added);
     all.add(
@@ -140,11 +144,11 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   }
 
   /** Whether two groups share a slot or a named volume. Host paths are never copied or compared. */
-  private boolean touches(DataGroup other) {
+  private boolean overlaps(DataGroup other) {
     for (Use use : uses) {
       for (Use each : other.uses) {
         if ((use.slot() == each.slot() && use.service().equals(each.service()))
-            || (use.volume().equals(each.volume()) && LocalVolumes.isName(use.volume()))) {
+            || (use.volume().equals(each.volume()) && LocalVolumes.isVolumeName(use.volume()))) {
           return true;
         }
       }
@@ -176,21 +180,21 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                     .map(Service::spec)
                     .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
                     .map(ServiceSpec::taskTemplate)
-                    .filter(task -> LocalVolumes.withHomes(task).contains(use.source()))
+                    .filter(task -> LocalVolumes.allDataSources(task).contains(use.source()))
                     .isPresent());
   }
 
   /** Returns the host paths that the group's tasks mount, sorted. */
-  public List<String> paths(SwarmView view) {
+  public List<String> hostPaths(SwarmView view) {
     return movers(view, uses).stream()
-        .flatMap(slot -> LocalVolumes.withHomes(slot.group().spec()).stream())
+        .flatMap(slot -> LocalVolumes.allDataSources(slot.group().spec()).stream())
         .filter(source -> source.startsWith("/") && !source.contains("{{"))
         .distinct()
         .sorted()
         .toList();
   }
 
-  public boolean has(String service, long slot) {
+  public boolean hasSlot(String service, long slot) {
     return uses.stream().anyMatch(use -> use.slot() == slot && use.service().equals(service));
   }
 
@@ -199,25 +203,30 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   }
 
   /** Returns the slot names to show to users: those with tasks, or all if none has a task. */
-  public static List<String> shown(SwarmView view, List<Use> uses) {
-    List<Use> filled =
+  public static List<String> displayedSlots(SwarmView view, List<Use> uses) {
+    List<Use> withTasks =
         uses.stream()
             .filter(
                 use ->
                     tasks(view, use.service(), use.slot())
                         .anyMatch(task -> task.desired() != TaskState.REMOVE))
             .toList();
-    return (filled.isEmpty() ? uses : filled)
+    return (withTasks.isEmpty() ? uses : withTasks)
         .stream().map(Use::slotName).distinct().sorted().toList();
   }
 
   public List<String> volumes() {
-    return uses.stream().map(Use::volume).filter(LocalVolumes::isName).distinct().sorted().toList();
+    return uses.stream()
+        .map(Use::volume)
+        .filter(LocalVolumes::isVolumeName)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Returns each slot's placement requirements, except for slots not tied to their data. */
-  public static List<MoveTargets.Mover> movers(SwarmView view, List<Use> uses) {
-    Map<String, MoveTargets.Mover> movers = new TreeMap<>();
+  public static List<MoveTargets.MovingSlot> movers(SwarmView view, List<Use> uses) {
+    Map<String, MoveTargets.MovingSlot> movers = new TreeMap<>();
     for (Use use : uses) {
       Service service = service(view, use.service()).orElse(null);
       TaskSpec template = service == null ? null : service.spec().taskTemplate();
@@ -235,7 +244,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                 service.revision(),
                 template,
                 service.spec().endpointSpec());
-        movers.put(use.slotName(), new MoveTargets.Mover(use.slotName(), group, task));
+        movers.put(use.slotName(), new MoveTargets.MovingSlot(use.slotName(), group, task));
       }
     }
     return List.copyOf(movers.values());

@@ -8,9 +8,9 @@ import java.util.List;
  */
 public final class LivePasses {
   /** After a pass of at most this size, the rest is copied with the tasks stopped. */
-  private static final long LITTLE = 8 << 20;
+  private static final long SMALL_PASS_BYTES = 8 << 20;
 
-  private static final int MOST = 6;
+  private static final int MAX_PASSES = 6;
 
   private LivePasses() {}
 
@@ -24,8 +24,8 @@ public final class LivePasses {
   public static boolean needsAnother(List<Long> sent) {
     int passes = sent.size();
     return passes == 0
-        || (passes < MOST
-            && sent.getLast() > LITTLE
+        || (passes < MAX_PASSES
+            && sent.getLast() > SMALL_PASS_BYTES
             && (passes == 1 || sent.getLast() < sent.get(passes - 2) * 3 / 4));
   }
 }

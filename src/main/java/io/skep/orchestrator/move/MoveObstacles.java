@@ -28,25 +28,32 @@ final class MoveObstacles {
   /**
    * Returns why the volumes cannot leave their node.
    *
-   * @param moves whether a task's slot moves with the volumes
+   * @param movesAlong whether a task's slot moves with the volumes
    */
   static Optional<String> ofSource(
       SwarmView view,
       NodeId node,
       VolumeSurvey source,
       Collection<String> volumes,
-      Predicate<Task> moves) {
-    Predicate<VolumeSurvey.User> stays =
+      Predicate<Task> movesAlong) {
+    Predicate<VolumeSurvey.User> blocksMove =
         user ->
             task(view, user)
-                .filter(task -> !task.isWanted() || moves.test(task) || OneOff.is(task.serviceId()))
+                .filter(
+                    task ->
+                        !task.isWanted()
+                            || movesAlong.test(task)
+                            || OneOff.isOneOff(task.serviceId()))
                 .isEmpty();
-    return first(
-        source, volumes, volume -> lost(view, node, volume).or(() -> inUse(view, volume, stays)));
+    return firstObstacle(
+        source,
+        volumes,
+        volume -> lostFiles(view, node, volume).or(() -> inUse(view, volume, blocksMove)));
   }
 
   /** Rejects a volume that has lost its files, because the move would deliver it empty. */
-  private static Optional<String> lost(SwarmView view, NodeId node, VolumeSurvey.Volume volume) {
+  private static Optional<String> lostFiles(
+      SwarmView view, NodeId node, VolumeSurvey.Volume volume) {
     return new LocalData(view)
         .find(node, volume.name())
         .map(VolumeRecord::state)
@@ -58,11 +65,11 @@ final class MoveObstacles {
   static Optional<String> ofTarget(SwarmView view, Part part, VolumeSurvey target) {
     return Optional.of(target.obstacle())
         .filter(why -> !why.isEmpty())
-        .or(() -> ofHomes(view, part.to().id(), part.volumes()))
-        .or(() -> first(target, part.volumes(), volume -> inUse(view, volume, _ -> true)))
+        .or(() -> nameConflict(view, part.to().id(), part.volumes()))
+        .or(() -> firstObstacle(target, part.volumes(), volume -> inUse(view, volume, _ -> true)))
         .or(
             () ->
-                first(
+                firstObstacle(
                     target,
                     part.volumes(),
                     volume ->
@@ -72,7 +79,7 @@ final class MoveObstacles {
   }
 
   /** Returns a message if a slot already has its own volume with one of these names on the node. */
-  static Optional<String> ofHomes(SwarmView view, NodeId node, Collection<String> volumes) {
+  static Optional<String> nameConflict(SwarmView view, NodeId node, Collection<String> volumes) {
     LocalData data = new LocalData(view);
     return volumes.stream()
         .flatMap(name -> data.find(node, name).stream())
@@ -84,7 +91,7 @@ final class MoveObstacles {
                         user ->
                             user.slot() != SlotUse.GLOBAL
                                 && (data.service(user.service()).isPresent()
-                                    || data.users().mayComeBack(record, user)))
+                                    || data.users().mayBeRedeployed(record, user)))
                     .map(
                         user ->
                             "%s.%d has its own volume %s there"
@@ -105,7 +112,7 @@ final class MoveObstacles {
                                 use.slot() == user.slot() && use.service().equals(user.service())));
   }
 
-  private static Optional<String> first(
+  private static Optional<String> firstObstacle(
       VolumeSurvey survey,
       Collection<String> volumes,
       Function<VolumeSurvey.Volume, Optional<String>> obstacle) {
@@ -121,9 +128,9 @@ final class MoveObstacles {
   }
 
   private static Optional<String> inUse(
-      SwarmView view, VolumeSurvey.Volume volume, Predicate<VolumeSurvey.User> counts) {
+      SwarmView view, VolumeSurvey.Volume volume, Predicate<VolumeSurvey.User> isBlocking) {
     return volume.users().stream()
-        .filter(user -> user.running() && counts.test(user))
+        .filter(user -> user.running() && isBlocking.test(user))
         .map(
             user ->
                 task(view, user)

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MovePlan {
   /** How many suitable nodes per group are asked for their free space. */
-  private static final int ASKED = 8;
+  private static final int MAX_CANDIDATES = 8;
 
-  private static final int NAMED = 5;
+  private static final int MAX_NODES_IN_REFUSAL = 5;
 
   /**
    * The plan for one group.
@@ -43,7 +43,7 @@ public final class MovePlan {
    * @param part the volumes and their target; null if the group cannot move
    * @param refusal why the group cannot move; empty if it can
    * @param sizes the size of each volume in bytes
-   * @param free the bytes that remain free on the target after the move
+   * @param freeBytes the bytes that remain free on the target after the move
    * @param replaces the volumes of which the target has an old copy, which the move renames
    */
   public record Entry(
@@ -52,35 +52,35 @@ public final class MovePlan {
       @Nullable Part part,
       String refusal,
       Map<String, Long> sizes,
-      long free,
+      long freeBytes,
       List<String> replaces) {}
 
   private final SwarmView view;
   private final NodeId from;
   private final List<DataGroup> groups;
-  private final @Nullable NodeId wanted;
+  private final @Nullable NodeId requestedTarget;
   private final boolean leavesPaths;
   private final MoveTargets targets;
-  private final Map<NodeId, Long> bytes = new HashMap<>();
-  private final Map<NodeId, Long> files = new HashMap<>();
+  private final Map<NodeId, Long> plannedBytes = new HashMap<>();
+  private final Map<NodeId, Long> plannedFiles = new HashMap<>();
 
   /**
    * Creates a planner for groups on the node {@code from}.
    *
-   * @param wanted the target that the user chose; null for any node
+   * @param requestedTarget the target that the user chose; null for any node
    * @param leavesPaths whether slots may move although they mount host paths, which stay behind
    */
   public MovePlan(
       SwarmView view,
       NodeId from,
       List<DataGroup> groups,
-      @Nullable NodeId wanted,
+      @Nullable NodeId requestedTarget,
       boolean leavesPaths) {
     this.leavesPaths = leavesPaths;
     this.view = view;
     this.from = from;
     this.groups = List.copyOf(groups);
-    this.wanted = wanted;
+    this.requestedTarget = requestedTarget;
     this.targets = new MoveTargets(view);
   }
 
@@ -91,19 +91,24 @@ public final class MovePlan {
 
   /** Returns the host paths whose existence the candidates must check. */
   public List<String> paths() {
-    return groups.stream().flatMap(group -> group.paths(view).stream()).distinct().toList();
+    return groups.stream().flatMap(group -> group.hostPaths(view).stream()).distinct().toList();
   }
 
   /** Returns the possible target nodes to survey. */
   public Set<NodeId> candidates() {
     return groups.stream()
-        .flatMap(group -> others().filter(node -> unfit(group, node).isEmpty()).limit(ASKED))
+        .flatMap(
+            group ->
+                targetNodes()
+                    .filter(node -> placementObstacle(group, node).isEmpty())
+                    .limit(MAX_CANDIDATES))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private Stream<NodeId> others() {
+  private Stream<NodeId> targetNodes() {
     return targets.byLoad().stream()
-        .filter(node -> wanted == null ? !node.equals(from) : node.equals(wanted));
+        .filter(
+            node -> requestedTarget == null ? !node.equals(from) : node.equals(requestedTarget));
   }
 
   /**
@@ -123,34 +128,35 @@ public final class MovePlan {
     group
         .volumes()
         .forEach(name -> source.volume(name).ifPresent(it -> sizes.put(name, it.bytes())));
-    Optional<String> held = tie(group).or(() -> obstacle(group, group.written(), source));
-    if (held.isPresent()) {
-      return refused(group, held.get(), sizes);
+    Optional<String> blocker =
+        hostPathObstacle(group).or(() -> sourceObstacle(group, group.written(), source));
+    if (blocker.isPresent()) {
+      return refused(group, blocker.get(), sizes);
     }
     List<String> reasons = new ArrayList<>();
-    for (NodeId node : others().toList()) {
+    for (NodeId node : targetNodes().toList()) {
       VolumeSurvey target = surveys.get(node);
-      Optional<String> refusal = unfit(group, node);
+      Optional<String> refusal = placementObstacle(group, node);
       if (refusal.isEmpty() && target != null) {
-        List<Use> uses = lacking(group, source, target);
+        List<Use> uses = usesToCopy(group, source, target);
         Part part = new Part(host(node), uses, sum(source, uses, VolumeSurvey.Volume::bytes));
         refusal =
-            obstacle(group, part.volumes(), source)
-                .or(() -> against(part, source, target))
+            sourceObstacle(group, part.volumes(), source)
+                .or(() -> targetObstacle(part, source, target))
                 .or(
                     () ->
-                        group.paths(view).stream()
+                        group.hostPaths(view).stream()
                             .filter(path -> !paths.getOrDefault(node, List.of()).contains(path))
                             .findFirst()
                             .map(path -> "it lacks the path " + path));
         if (refusal.isEmpty()) {
-          targets.take(node, DataGroup.movers(view, uses));
-          files.merge(node, sum(source, uses, VolumeSurvey.Volume::files), Long::sum);
+          targets.reserve(node, DataGroup.movers(view, uses));
+          plannedFiles.merge(node, sum(source, uses, VolumeSurvey.Volume::files), Long::sum);
           sizes.keySet().retainAll(part.volumes());
-          long free = target.freeBytes() - bytes.merge(node, part.bytes(), Long::sum);
+          long free = target.freeBytes() - plannedBytes.merge(node, part.bytes(), Long::sum);
           return new Entry(
-              DataGroup.shown(view, uses),
-              group.paths(view),
+              DataGroup.displayedSlots(view, uses),
+              group.hostPaths(view),
               part,
               "",
               sizes,
@@ -160,20 +166,27 @@ public final class MovePlan {
       }
       refusal.ifPresent(why -> reasons.add(host(node).hostname() + ": " + why));
     }
-    String why = String.join("; ", reasons.subList(0, Math.min(reasons.size(), NAMED)));
+    String why =
+        String.join("; ", reasons.subList(0, Math.min(reasons.size(), MAX_NODES_IN_REFUSAL)));
     return refused(
         group, why.isEmpty() ? "there is no other node" : "no node fits (" + why + ")", sizes);
   }
 
   private Entry refused(DataGroup group, String why, Map<String, Long> sizes) {
     return new Entry(
-        DataGroup.shown(view, group.uses()), group.paths(view), null, why, sizes, 0, List.of());
+        DataGroup.displayedSlots(view, group.uses()),
+        group.hostPaths(view),
+        null,
+        why,
+        sizes,
+        0,
+        List.of());
   }
 
-  private Optional<String> tie(DataGroup group) {
+  private Optional<String> hostPathObstacle(DataGroup group) {
     boolean hasVolumes = !group.volumes().isEmpty();
     return group.uses().stream()
-        .filter(use -> use.hasPath() && !(leavesPaths && hasVolumes))
+        .filter(use -> use.hasHostPath() && !(leavesPaths && hasVolumes))
         .findFirst()
         .map(
             use ->
@@ -188,7 +201,7 @@ public final class MovePlan {
    * Returns what to copy: all written volumes, and each read-only volume that has files on the
    * source and none on the target.
    */
-  private static List<Use> lacking(DataGroup group, VolumeSurvey source, VolumeSurvey target) {
+  private static List<Use> usesToCopy(DataGroup group, VolumeSurvey source, VolumeSurvey target) {
     return group.uses().stream()
         .filter(
             use ->
@@ -216,17 +229,17 @@ public final class MovePlan {
   }
 
   /** Returns why these volumes of a group cannot leave their node. */
-  private Optional<String> obstacle(
+  private Optional<String> sourceObstacle(
       DataGroup group, Collection<String> volumes, VolumeSurvey source) {
-    String there = host(from).hostname();
+    String hostname = host(from).hostname();
     return Optional.of(group.obstacle())
         .filter(why -> !why.isEmpty())
         .or(
             () ->
                 Optional.of(source.obstacle())
                     .filter(why -> !why.isEmpty())
-                    .map(why -> there + ": " + why))
-        .or(() -> claimed(from, volumes))
+                    .map(why -> hostname + ": " + why))
+        .or(() -> conflictingMove(from, volumes))
         .or(
             () ->
                 MoveObstacles.ofSource(
@@ -234,41 +247,41 @@ public final class MovePlan {
                     from,
                     source,
                     volumes,
-                    task -> group.has(task.serviceName(), task.slot())));
+                    task -> group.hasSlot(task.serviceName(), task.slot())));
   }
 
-  private Optional<String> claimed(NodeId node, Collection<String> volumes) {
+  private Optional<String> conflictingMove(NodeId node, Collection<String> volumes) {
     return volumes.stream()
         .sorted()
         .flatMap(
             volume ->
-                view.shared().moves().claiming(node, volume).stream()
+                view.shared().moves().claimingMove(node, volume).stream()
                     .map(move -> "volume " + volume + " is part of the move " + move))
         .findFirst();
   }
 
   /** Returns why a node cannot take a group, judged from the swarm state alone. */
-  private Optional<String> unfit(DataGroup group, NodeId node) {
+  private Optional<String> placementObstacle(DataGroup group, NodeId node) {
     return node.equals(from)
         ? Optional.of("the data are there already")
         : targets
             .refusal(node, DataGroup.movers(view, group.uses()))
-            .or(() -> claimed(node, group.written()))
-            .or(() -> MoveObstacles.ofHomes(view, node, group.written()));
+            .or(() -> conflictingMove(node, group.written()))
+            .or(() -> MoveObstacles.nameConflict(view, node, group.written()));
   }
 
-  private Optional<String> against(Part part, VolumeSurvey source, VolumeSurvey target) {
+  private Optional<String> targetObstacle(Part part, VolumeSurvey source, VolumeSurvey target) {
     NodeId node = part.to().id();
-    long free = target.freeBytes() - bytes.getOrDefault(node, 0L);
+    long free = target.freeBytes() - plannedBytes.getOrDefault(node, 0L);
     long inodes = sum(source, part.uses(), VolumeSurvey.Volume::files);
     Optional<String> refusal =
-        claimed(node, part.volumes()).or(() -> MoveObstacles.ofTarget(view, part, target));
+        conflictingMove(node, part.volumes()).or(() -> MoveObstacles.ofTarget(view, part, target));
     if (refusal.isEmpty() && part.bytes() > free) {
       return Optional.of(
           "it has room for %s of %s"
               .formatted(Sizes.text(Math.max(0, free)), Sizes.text(part.bytes())));
     }
-    return refusal.isEmpty() && inodes > target.freeFiles() - files.getOrDefault(node, 0L)
+    return refusal.isEmpty() && inodes > target.freeFiles() - plannedFiles.getOrDefault(node, 0L)
         ? Optional.of("it has no room for " + inodes + " more files")
         : refusal;
   }

@@ -47,7 +47,7 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
     ServiceSlot slot = resolveSlot();
     List<DataGroup> groups =
         DataGroup.on(view, node).stream()
-            .filter(group -> group.has(slot.service(), slot.number()) && group.isNeeded(view))
+            .filter(group -> group.hasSlot(slot.service(), slot.number()) && group.isNeeded(view))
             .toList();
     if (groups.isEmpty()) {
       throw new MoveRefusedException(
@@ -91,7 +91,7 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
     boolean shareVolumes =
         DataGroup.nodeOf(view, service, first).stream()
             .flatMap(node -> DataGroup.on(view, node).stream())
-            .anyMatch(group -> slots.stream().allMatch(each -> group.has(service, each)));
+            .anyMatch(group -> slots.stream().allMatch(each -> group.hasSlot(service, each)));
     if (!slots.contains(number) || !(hasNumber || slots.size() == 1 || shareVolumes)) {
       String examples =
           slots.stream()

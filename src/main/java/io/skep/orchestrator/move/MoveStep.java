@@ -13,7 +13,7 @@ public sealed interface MoveStep {
   record Wait(String why) implements MoveStep {}
 
   /** Send a command to the move's entity. */
-  record Tell(MoveCommand command) implements MoveStep {}
+  record SendCommand(MoveCommand command) implements MoveStep {}
 
   /** Copy the current part: while its tasks run, or, if {@code last}, after they have stopped. */
   record Copy(boolean last) implements MoveStep {}

@@ -44,10 +44,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   /** How long to retry while the tasks run; long enough for a daemon or host to restart. */
-  private static final Duration WHILE_RUNNING = Duration.ofMinutes(5);
+  private static final Duration RUNNING_RETRY_TIMEOUT = Duration.ofMinutes(5);
 
   /** How long to retry while the tasks are stopped. */
-  private static final Duration WHILE_STOPPED = Duration.ofSeconds(30);
+  private static final Duration STOPPED_RETRY_TIMEOUT = Duration.ofSeconds(30);
 
   /** Returns the steps of a move; empty unless the move is in progress. */
   public static Optional<MoveSteps> of(SwarmView view, MoveId id) {
@@ -59,66 +59,71 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     return entry.value();
   }
 
-  public String name() {
-    return name(move().part());
+  public String partName() {
+    return partName(move().part());
   }
 
   /** Returns the name that identifies a part on the nodes and in the names of its copies. */
-  public String name(int part) {
-    String printed = id.value().substring(0, Math.min(id.value().length(), 12));
-    return part == 0 ? printed : printed + "p" + part;
+  public String partName(int part) {
+    String shortId = id.value().substring(0, Math.min(id.value().length(), 12));
+    return part == 0 ? shortId : shortId + "p" + part;
   }
 
   /**
    * Returns the step that renames the source's old copies of a moved part, if one is due. It runs
    * in addition to {@link #next}, and its failure does not block the move.
    */
-  public Optional<MoveStep.SetAside> tidying() {
+  public Optional<MoveStep.SetAside> cleanupStep() {
     return move().untidy().stream()
         .filter(_ -> !move().phase().stopsTasks())
         .findFirst()
         .flatMap(
-            part -> present(move().spec().from()).map(node -> new MoveStep.SetAside(node, part)));
+            part -> liveNode(move().spec().from()).map(node -> new MoveStep.SetAside(node, part)));
   }
 
   public MoveStep next() {
     Host from = move().spec().from();
     return switch (move().phase()) {
-      case COPYING -> lost().or(this::busy).orElse(new MoveStep.Copy(false));
-      case STOPPING -> lost().or(this::stillRuns).orElse(new MoveStep.Copy(true));
+      case COPYING -> abortIfNodeLost().or(this::waitIfBusy).orElse(new MoveStep.Copy(false));
+      case STOPPING ->
+          abortIfNodeLost().or(this::waitForTasksToStop).orElse(new MoveStep.Copy(true));
       case SWITCHING ->
-          lost(move().present().to()).orElse(new MoveStep.Adopt(move().present().to().id()));
-      case TIDYING -> tidying().<MoveStep>map(it -> it).orElse(away(from, "set its copy aside"));
+          abortIfNodeLost(move().currentPart().to())
+              .orElse(new MoveStep.Adopt(move().currentPart().to().id()));
+      case TIDYING ->
+          cleanupStep().<MoveStep>map(it -> it).orElse(waitForHost(from, "set its copy aside"));
       case DISCARDING ->
-          present(move().present().to())
+          liveNode(move().currentPart().to())
               .<MoveStep>map(MoveStep.Discard::new)
-              .orElse(away(move().present().to(), "delete its copy"));
+              .orElse(waitForHost(move().currentPart().to(), "delete its copy"));
       case DRAINING -> drain(from);
       case DONE, FAILED -> new MoveStep.Wait("");
     };
   }
 
-  public static MoveStep abandon(String reason) {
-    return new MoveStep.Tell(new MoveCommand.AbandonMove(reason));
+  public static MoveStep abort(String reason) {
+    return new MoveStep.SendCommand(new MoveCommand.AbandonMove(reason));
   }
 
-  public static MoveStep finish(MoveEvent.Step step) {
-    return new MoveStep.Tell(new MoveCommand.FinishPhase(step));
+  public static MoveStep finishPhase(MoveEvent.Step step) {
+    return new MoveStep.SendCommand(new MoveCommand.FinishPhase(step));
   }
 
   /**
    * Returns the step after a failed one: wait and retry, or abort after a timeout. Cleanup steps
    * are retried forever.
    *
-   * @param lasting whether the node's disk or engine is at fault, which cuts the timeout to a tenth
+   * @param isPersistent whether the node's disk or engine is at fault, which cuts the timeout to a
+   *     tenth
    * @param failingFor the time since the first of the consecutive failures
    */
-  public MoveStep failed(String why, boolean lasting, Duration failingFor) {
+  public MoveStep afterFailure(String why, boolean isPersistent, Duration failingFor) {
     MovePhase phase = move().phase();
-    Duration patience =
-        (phase.stopsTasks() ? WHILE_STOPPED : WHILE_RUNNING).dividedBy(lasting ? 10 : 1);
-    return phase.isBeforeSwitch() && failingFor.compareTo(patience) >= 0
-        ? abandon(why)
+    Duration timeout =
+        (phase.stopsTasks() ? STOPPED_RETRY_TIMEOUT : RUNNING_RETRY_TIMEOUT)
+            .dividedBy(isPersistent ? 10 : 1);
+    return phase.isBeforeSwitch() && failingFor.compareTo(timeout) >= 0
+        ? abort(why)
         : new MoveStep.Wait(why);
   }
 
@@ -128,52 +133,53 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
    *
    * @param source the source's report on its volumes; null if the source did not respond
    */
-  public List<String> unseen(@Nullable VolumeSurvey source) {
-    return move().present().volumes().stream()
+  public List<String> copiesToKeep(@Nullable VolumeSurvey source) {
+    return move().currentPart().volumes().stream()
         .filter(name -> source == null || source.volume(name).filter(it -> !it.empty()).isEmpty())
         .toList();
   }
 
   /** Returns the event that records that the current part has moved. */
-  public MoveEvent.DataMoved moved(Map<String, String> replaced) {
-    Part part = move().present();
+  public MoveEvent.DataMoved movedEvent(Map<String, String> replaced) {
+    Part part = move().currentPart();
     return new MoveEvent.DataMoved(
         move().part(), part.volumes(), move().spec().from(), part.to(), replaced);
   }
 
   /** Returns the slots of a moved part whose tasks do not run yet, each with its status text. */
-  public Map<String, String> notBack(Part part) {
+  public Map<String, String> slotsNotRunning(Part part) {
     Map<String, String> states = new TreeMap<>();
-    for (MoveTargets.Mover slot : DataGroup.movers(view, part.uses())) {
+    for (MoveTargets.MovingSlot slot : DataGroup.movers(view, part.uses())) {
       Task task = slot.task();
-      if (task != null && !task.isServing() && !endsByItself(task)) {
+      if (task != null && !task.isServing() && !runsToCompletion(task)) {
         states.put(slot.name(), Objects.requireNonNullElse(task.status().err(), "starting"));
       }
     }
     return states;
   }
 
-  private Optional<MoveStep> lost() {
-    return lost(move().spec().from()).or(() -> lost(move().present().to()));
+  private Optional<MoveStep> abortIfNodeLost() {
+    return abortIfNodeLost(move().spec().from())
+        .or(() -> abortIfNodeLost(move().currentPart().to()));
   }
 
-  private Optional<MoveStep> lost(Host host) {
+  private Optional<MoveStep> abortIfNodeLost(Host host) {
     Node node = view.node(host.id()).map(Versioned::value).orElse(null);
     if (node == null || node.isDown() || node.isLeaving()) {
       return Optional.of(
-          abandon(host.hostname() + (node != null && node.isDown() ? " is down" : " has left")));
+          abort(host.hostname() + (node != null && node.isDown() ? " is down" : " has left")));
     }
     return !node.isActive() && !host.equals(move().spec().from())
-        ? Optional.of(abandon(host.hostname() + " is no longer active"))
+        ? Optional.of(abort(host.hostname() + " is no longer active"))
         : Optional.empty();
   }
 
   /** Returns the host's current node ID, which changes if it rejoins; empty if down or gone. */
-  private Optional<NodeId> present(Host host) {
+  private Optional<NodeId> liveNode(Host host) {
     return Moves.node(view, host).filter(it -> !view.node(it).orElseThrow().value().isDown());
   }
 
-  private static MoveStep away(Host host, String work) {
+  private static MoveStep waitForHost(Host host, String work) {
     return new MoveStep.Wait(
         "%s is away; it will %s when it is back".formatted(host.hostname(), work));
   }
@@ -182,15 +188,15 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
    * Returns a wait while an update or a job uses the volumes, because stopping their tasks would
    * fail them. An update with no task on the source has nothing to stop, and is not waited for.
    */
-  private Optional<MoveStep> busy() {
-    for (Use use : move().present().uses()) {
+  private Optional<MoveStep> waitIfBusy() {
+    for (Use use : move().currentPart().uses()) {
       Service service = DataGroup.service(view, use.service()).orElse(null);
-      if (service != null && isChanging(service) && users().findAny().isPresent()) {
+      if (service != null && isChanging(service) && tasksUsingVolumes().findAny().isPresent()) {
         return Optional.of(new MoveStep.Wait(service.name() + " is being updated"));
       }
     }
-    return users()
-        .filter(task -> endsByItself(task.value()))
+    return tasksUsingVolumes()
+        .filter(task -> runsToCompletion(task.value()))
         .map(
             task ->
                 (MoveStep) new MoveStep.Wait(task.value().serviceName() + " has to finish first"))
@@ -207,25 +213,25 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
             .isPresent();
   }
 
-  private boolean endsByItself(Task task) {
-    return OneOff.is(task.serviceId())
+  private boolean runsToCompletion(Task task) {
+    return OneOff.isOneOff(task.serviceId())
         || view.service(task.serviceId())
             .filter(service -> service.value().spec().runsToCompletion())
             .isPresent();
   }
 
   /** Returns the tasks on the source that have, or may get, a container with a moving volume. */
-  private Stream<Versioned<Task>> users() {
+  private Stream<Versioned<Task>> tasksUsingVolumes() {
     return view.tasksOn(move().spec().from().id()).stream()
         .flatMap(task -> view.task(task).stream())
         .filter(task -> !task.value().state().isTerminal())
         .filter(task -> task.value().state().isAfter(TaskState.PENDING))
-        .filter(task -> moves(task.value()) || Moves.mounts(task.value(), move().present()))
+        .filter(task -> isMoving(task.value()) || Moves.mounts(task.value(), move().currentPart()))
         .sorted(Comparator.comparingLong(Versioned::createdIndex));
   }
 
-  private boolean moves(Task task) {
-    return Moves.isIn(view, move(), move().present(), task);
+  private boolean isMoving(Task task) {
+    return Moves.movesWithPart(view, move(), move().currentPart(), task);
   }
 
   /**
@@ -233,7 +239,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
    * the volumes. Also waits for unassigned tasks that predate the order to stop, because the
    * scheduler may have assigned one whose assignment is not stored yet.
    */
-  private Optional<MoveStep> stillRuns() {
+  private Optional<MoveStep> waitForTasksToStop() {
     Stream<Task> unplaced =
         slots().stream()
             .map(Use::service)
@@ -243,12 +249,12 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
             .flatMap(task -> view.task(task).stream())
             .filter(task -> task.createdIndex() < entry.desiredIndex())
             .map(Versioned::value)
-            .filter(task -> task.isRunnable() && task.nodeId() == null && moves(task))
-            .filter(task -> !endsByItself(task));
-    List<Task> all = Stream.concat(users().map(Versioned::value), unplaced).toList();
+            .filter(task -> task.isRunnable() && task.nodeId() == null && isMoving(task))
+            .filter(task -> !runsToCompletion(task));
+    List<Task> all = Stream.concat(tasksUsingVolumes().map(Versioned::value), unplaced).toList();
     return all.stream()
-        .filter(task -> task.isWanted() && !isStopped(task))
-        .map(task -> abandon(task.serviceName() + " has begun to use the volumes"))
+        .filter(task -> task.isWanted() && !isStoppedForMove(task))
+        .map(task -> abort(task.serviceName() + " has begun to use the volumes"))
         .findFirst()
         .or(
             () ->
@@ -258,25 +264,25 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /** Whether the service's planner stops the task for this move. */
-  private boolean isStopped(Task task) {
+  private boolean isStoppedForMove(Task task) {
     return view.service(task.serviceId())
         .map(Versioned::value)
         .map(
             service ->
-                moves(task)
-                    && !endsByItself(task)
+                isMoving(task)
+                    && !runsToCompletion(task)
                     && !service.spec().isGlobal()
                     && !service.isCanary(task.revision()))
-        .orElse(!OneOff.is(task.serviceId()));
+        .orElse(!OneOff.isOneOff(task.serviceId()));
   }
 
   /** Returns the planned slots, and those that have since begun to share a moving volume. */
   private List<Use> slots() {
     return Stream.concat(
-            move().present().uses().stream(),
+            move().currentPart().uses().stream(),
             DataGroup.on(view, move().spec().from().id()).stream()
                 .flatMap(group -> group.uses().stream())
-                .filter(use -> move().present().volumes().contains(use.volume())))
+                .filter(use -> move().currentPart().volumes().contains(use.volume())))
         .distinct()
         .toList();
   }
@@ -289,39 +295,39 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /** Returns the step after the live copy: proceed, or abort if fresh reports show an obstacle. */
-  public MoveStep copied(VolumeSurvey source, VolumeSurvey target) {
+  public MoveStep afterLiveCopy(VolumeSurvey source, VolumeSurvey target) {
     MoveStep due = next();
     if (!due.equals(new MoveStep.Copy(false))) {
       return due;
     }
-    Part part = move().present();
-    String there = part.to().hostname() + ": ";
-    return outgrown()
+    Part part = move().currentPart();
+    String prefix = part.to().hostname() + ": ";
+    return unplannedVolume()
         .or(
             () ->
                 MoveObstacles.ofSource(
-                    view, move().spec().from().id(), source, part.volumes(), this::moves))
-        .or(() -> MoveObstacles.ofTarget(view, part, target).map(there::concat))
+                    view, move().spec().from().id(), source, part.volumes(), this::isMoving))
+        .or(() -> MoveObstacles.ofTarget(view, part, target).map(prefix::concat))
         .or(
             () ->
                 new MoveTargets(view)
                     .refusal(part.to().id(), DataGroup.movers(view, slots()))
-                    .map(there::concat))
-        .map(MoveSteps::abandon)
-        .orElse(finish(new MoveEvent.DataCopied(move().part())));
+                    .map(prefix::concat))
+        .map(MoveSteps::abort)
+        .orElse(finishPhase(new MoveEvent.DataCopied(move().part())));
   }
 
   /** Returns the step after the final copy, which is void if a task may have started during it. */
-  public MoveStep verified() {
+  public MoveStep afterFinalCopy() {
     MoveStep due = next();
     return due.equals(new MoveStep.Copy(true))
-        ? finish(new MoveEvent.CopyVerified(move().part()))
+        ? finishPhase(new MoveEvent.CopyVerified(move().part()))
         : due;
   }
 
   /** Returns a message if a moving slot has gained a volume that the move would leave behind. */
-  private Optional<String> outgrown() {
-    Part part = move().present();
+  private Optional<String> unplannedVolume() {
+    Part part = move().currentPart();
     List<String> slots = slots().stream().map(Use::slotName).toList();
     List<DataGroup> groups =
         DataGroup.on(view, move().spec().from().id()).stream()
@@ -343,12 +349,12 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
     Node node = view.node(from.id()).map(Versioned::value).orElse(null);
     MoveSpec.Drain drain = Objects.requireNonNull(move().spec().drain());
     if (node == null || node.isDrained()) {
-      return finish(new MoveEvent.DrainBegun(move().part()));
+      return finishPhase(new MoveEvent.DrainBegun(move().part()));
     }
     return DataGroup.neededOn(view, from.id()).stream()
         .filter(_ -> !drain.leaveData())
         .findFirst()
-        .map(group -> abandon(group.slotNames().getFirst() + " has got data there meanwhile"))
+        .map(group -> abort(group.slotNames().getFirst() + " has got data there meanwhile"))
         .orElse(
             new MoveStep.Drain(
                 new NodeCommand.UpdateNode(

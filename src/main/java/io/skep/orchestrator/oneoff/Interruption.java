@@ -41,7 +41,7 @@ public record Interruption(String why, long cause) {
   }
 
   /** Whether the task's node is down or removed, and so cannot report the task's end. */
-  public static boolean isCutOff(SwarmView view, Task task) {
+  public static boolean isNodeLost(SwarmView view, Task task) {
     NodeId id = task.nodeId();
     return id != null && view.node(id).filter(node -> !node.value().isDown()).isEmpty();
   }

@@ -13,32 +13,32 @@ import java.util.function.LongSupplier;
  * nothing is stored, so a new leader grants each task a full lease. Thread-safe.
  */
 public final class Leases {
-  public static final Duration LENGTH = Duration.ofSeconds(30);
+  public static final Duration LEASE_DURATION = Duration.ofSeconds(30);
 
-  public static final Duration RENEWAL = Duration.ofSeconds(5);
+  public static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(5);
 
-  private final Map<TaskId, Long> renewed = new HashMap<>();
-  private final LongSupplier nanos;
+  private final Map<TaskId, Long> renewedAtNanos = new HashMap<>();
+  private final LongSupplier nanoClock;
 
   /** Takes a monotonic clock, so that a change of the system time expires no lease. */
-  public Leases(LongSupplier nanos) {
-    this.nanos = nanos;
+  public Leases(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
   }
 
   /** Renews a task's lease, and drops the leases of tasks that no longer exist. */
   public synchronized void renew(SwarmView view, TaskId task) {
-    renewed.put(task, nanos.getAsLong());
-    renewed.keySet().removeIf(each -> view.task(each).isEmpty());
+    renewedAtNanos.put(task, nanoClock.getAsLong());
+    renewedAtNanos.keySet().removeIf(each -> view.task(each).isEmpty());
   }
 
   /** Discards the renewals of earlier Raft terms, and returns the planner for the new term. */
-  public synchronized OneOffPlanner lead() {
-    renewed.clear();
-    return new OneOffPlanner(this::left);
+  public synchronized OneOffPlanner startTerm() {
+    renewedAtNanos.clear();
+    return new OneOffPlanner(this::remaining);
   }
 
-  private synchronized Duration left(TaskId task) {
-    long now = nanos.getAsLong();
-    return LENGTH.minusNanos(now - renewed.computeIfAbsent(task, _ -> now));
+  private synchronized Duration remaining(TaskId task) {
+    long now = nanoClock.getAsLong();
+    return LEASE_DURATION.minusNanos(now - renewedAtNanos.computeIfAbsent(task, _ -> now));
   }
 }

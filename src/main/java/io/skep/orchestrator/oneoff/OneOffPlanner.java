@@ -38,12 +38,12 @@ import java.util.stream.Stream;
  */
 public final class OneOffPlanner implements Planner<ServiceId> {
   /** How long the container of a finished detached command is kept, so its output can be read. */
-  private static final Duration KEPT = Duration.ofHours(1);
+  private static final Duration DETACHED_RETENTION = Duration.ofHours(1);
 
-  private static final int MOST_KEPT = 32;
+  private static final int MAX_RETAINED = 32;
 
   /** How long a command waits for a cluster volume; limited because a user is waiting. */
-  private static final Duration FOR_VOLUME = Duration.ofMinutes(2);
+  private static final Duration VOLUME_TIMEOUT = Duration.ofMinutes(2);
 
   private final Function<TaskId, Duration> leaseLeft;
 
@@ -59,71 +59,72 @@ public final class OneOffPlanner implements Planner<ServiceId> {
 
   @Override
   public Plan plan(SwarmView view, ServiceId owner, Instant now) {
-    List<PlannedCommand> orders = new ArrayList<>();
+    List<PlannedCommand> commands = new ArrayList<>();
     List<Instant> deadlines = new ArrayList<>();
-    int room = MOST_KEPT;
+    int retainable = MAX_RETAINED;
     for (TaskId id : OneOffs.of(view, owner)) {
       Versioned<Task> entry = view.task(id).orElseThrow();
       Task task = entry.value();
       if (task.desired() == TaskState.REMOVE) {
         continue;
       }
-      if (VolumeWait.of(task).isPresent() && !hasItsVolumes(view, id, task)) {
-        Instant end = task.createdAt().plus(FOR_VOLUME);
+      if (VolumeWait.reasonOf(task).isPresent() && !areVolumesMounted(view, id, task)) {
+        Instant end = task.createdAt().plus(VOLUME_TIMEOUT);
         if (!now.isBefore(end)) {
-          orders.add(giveUp(id, entry, now));
+          commands.add(rejectAfterTimeout(id, entry, now));
           continue;
         }
         deadlines.add(end);
       }
-      Instant until = null;
+      Instant removeAt = null;
       if (needsClient(task)) {
-        until = now.plus(leaseLeft.apply(id));
+        removeAt = now.plus(leaseLeft.apply(id));
       } else if (view.service(owner).isEmpty()) {
-        until = now;
+        removeAt = now;
       } else if (task.endedAt() != null) {
-        until = room-- > 0 ? task.endedAt().plus(KEPT) : now;
+        removeAt = retainable-- > 0 ? task.endedAt().plus(DETACHED_RETENTION) : now;
       }
-      if (until != null && !until.isAfter(now)) {
-        orders.add(desire(id, TaskState.REMOVE, entry.index()));
+      if (removeAt != null && !removeAt.isAfter(now)) {
+        commands.add(setDesiredState(id, TaskState.REMOVE, entry.index()));
       } else {
-        Optional.ofNullable(until).ifPresent(deadlines::add);
-        sparingDrain(view, task, now)
+        Optional.ofNullable(removeAt).ifPresent(deadlines::add);
+        drainInGracePeriod(view, task, now)
             .ifPresentOrElse(
-                drain -> drain.end().ifPresent(deadlines::add),
+                drain -> drain.finiteDeadline().ifPresent(deadlines::add),
                 () ->
                     causeOfStop(view, entry)
-                        .ifPresent(cause -> orders.add(desire(id, TaskState.SHUTDOWN, cause))));
+                        .ifPresent(
+                            cause -> commands.add(setDesiredState(id, TaskState.SHUTDOWN, cause))));
       }
     }
-    return new Plan(orders, deadlines.stream().min(Comparator.naturalOrder()).orElse(null));
+    return new Plan(commands, deadlines.stream().min(Comparator.naturalOrder()).orElse(null));
   }
 
   /** Checks the mounts, because a task's status still shows the wait during the image pull. */
-  private static boolean hasItsVolumes(SwarmView view, TaskId id, Task task) {
+  private static boolean areVolumesMounted(SwarmView view, TaskId id, Task task) {
     return task.volumes().stream()
         .allMatch(
             each ->
                 view.shared().volumes().get(each.id()).stream()
                     .flatMap(volume -> volume.attachments().stream())
-                    .anyMatch(it -> it.phase() == Attachment.Phase.MOUNTED && it.serves(id)));
+                    .anyMatch(it -> it.phase() == Attachment.Phase.MOUNTED && it.hasGrantFor(id)));
   }
 
-  private static PlannedCommand giveUp(TaskId id, Versioned<Task> entry, Instant now) {
+  private static PlannedCommand rejectAfterTimeout(TaskId id, Versioned<Task> entry, Instant now) {
     String why =
         "the command was not started after %d minutes of %s"
-            .formatted(FOR_VOLUME.toMinutes(), entry.value().status().err());
+            .formatted(VOLUME_TIMEOUT.toMinutes(), entry.value().status().err());
     TaskStatus status = new TaskStatus(now, TaskState.REJECTED, "preparing", why, null, null);
     return new PlannedCommand.ToTask(id, new TaskCommand.SettleTaskStatus(status), entry.index());
   }
 
   /** Returns the drain of the task's node while it still lets the command finish, like a job. */
-  private static Optional<NodeDrain> sparingDrain(SwarmView view, Task task, Instant now) {
-    boolean mayGoOn =
+  private static Optional<NodeDrain> drainInGracePeriod(SwarmView view, Task task, Instant now) {
+    boolean mayContinue =
         task.isRunnable()
-            && !Interruption.isCutOff(view, task)
+            && !Interruption.isNodeLost(view, task)
             && view.service(OneOff.owner(task.serviceId())).isPresent();
-    return NodeDrain.of(view, task.nodeId()).filter(drain -> mayGoOn && !drain.isOver(now));
+    return NodeDrain.of(view, task.nodeId()).filter(drain -> mayContinue && !drain.isOver(now));
   }
 
   /** Whether the task is removed when its client goes: always, unless detached and started. */
@@ -144,12 +145,12 @@ public final class OneOffPlanner implements Planner<ServiceId> {
         : Optional.empty();
   }
 
-  private static PlannedCommand desire(TaskId id, TaskState state, long cause) {
+  private static PlannedCommand setDesiredState(TaskId id, TaskState state, long cause) {
     return new PlannedCommand.ToTask(id, new DesireTaskState(state), cause);
   }
 
   @Override
-  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<ServiceId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     return switch (event.recorded().event()) {
       case ServiceEvent.ServiceRemoved _ -> Set.of(new ServiceId(event.id()));
       case TaskEvent _ -> ownersOf(after, Set.of(new TaskId(event.id())));
@@ -159,7 +160,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
   }
 
   @Override
-  public Set<ServiceId> all(SwarmView view) {
+  public Set<ServiceId> allKeys(SwarmView view) {
     return owners(view.tasksByService().keySet().stream());
   }
 
@@ -169,6 +170,6 @@ public final class OneOffPlanner implements Planner<ServiceId> {
   }
 
   private static Set<ServiceId> owners(Stream<ServiceId> ofTasks) {
-    return ofTasks.filter(OneOff::is).map(OneOff::owner).collect(Collectors.toSet());
+    return ofTasks.filter(OneOff::isOneOff).map(OneOff::owner).collect(Collectors.toSet());
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the spec of a one-off task ({@code skep run}) from the spec of its service. */
 final class OneOffSpec {
-  private static final Healthcheck NO_CHECK = new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0);
+  private static final Healthcheck NO_HEALTHCHECK = new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0);
   private static final RestartPolicy NO_RESTART = new RestartPolicy("none", null, null, null);
 
   /** As with an exec, only the client gets the output, because it may be a database dump. */
@@ -51,47 +51,48 @@ final class OneOffSpec {
         template.runtime());
   }
 
-  private static ContainerSpec container(ContainerSpec own, RunRequest run) {
+  private static ContainerSpec container(ContainerSpec base, RunRequest run) {
     return new ContainerSpec(
-        own.image(),
-        labels(own, run),
-        run.withEntrypoint() ? own.command() : run.cmd(),
+        base.image(),
+        labels(base, run),
+        run.withEntrypoint() ? base.command() : run.cmd(),
         run.withEntrypoint() ? run.cmd() : null,
         null, // No hostname, or clients on the networks could resolve that name to this task.
-        environment(own, run),
-        run.workingDir().isEmpty() ? own.dir() : run.workingDir(),
-        run.user().isEmpty() ? own.user() : run.user(),
-        own.groups(),
-        own.privileges(),
+        environment(base, run),
+        run.workingDir().isEmpty() ? base.dir() : run.workingDir(),
+        run.user().isEmpty() ? base.user() : run.user(),
+        base.groups(),
+        base.privileges(),
         !run.noInit(),
         run.tty() ? "SIGHUP" : "SIGTERM", // Interactive shells ignore SIGTERM.
         run.tty(),
         run.attachStdin(),
-        own.readOnly(),
-        own.mounts(),
-        own.stopGracePeriod(),
-        NO_CHECK,
-        own.hosts(),
-        own.dnsConfig(),
-        own.secrets(),
-        own.configs(),
-        own.isolation(),
-        own.sysctls(),
-        own.capabilityAdd(),
-        own.capabilityDrop(),
-        own.ulimits(),
-        own.oomScoreAdj());
+        base.readOnly(),
+        base.mounts(),
+        base.stopGracePeriod(),
+        NO_HEALTHCHECK,
+        base.hosts(),
+        base.dnsConfig(),
+        base.secrets(),
+        base.configs(),
+        base.isolation(),
+        base.sysctls(),
+        base.capabilityAdd(),
+        base.capabilityDrop(),
+        base.ulimits(),
+        base.oomScoreAdj());
   }
 
   /** Drops labels, because a proxy may route by them. Keeps Skep's, as some restrict the task. */
-  private static Map<String, String> labels(ContainerSpec own, RunRequest run) {
-    Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(own.labels()));
+  private static Map<String, String> labels(ContainerSpec base, RunRequest run) {
+    Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(base.labels()));
     labels
         .keySet()
         .removeIf(key -> !key.startsWith("io.skep.") && !key.equals(StackSpec.NAMESPACE));
     labels.put(OneOff.LABEL, mode(run));
     if (run.tty() && !run.consoleSize().isEmpty()) {
-      labels.put(OneOff.CONSOLE, run.consoleSize().getFirst() + "x" + run.consoleSize().getLast());
+      labels.put(
+          OneOff.CONSOLE_LABEL, run.consoleSize().getFirst() + "x" + run.consoleSize().getLast());
     }
     return labels;
   }
@@ -100,9 +101,9 @@ final class OneOffSpec {
     return run.detach() ? OneOff.DETACHED : OneOff.ATTACHED;
   }
 
-  private static List<String> environment(ContainerSpec own, RunRequest run) {
+  private static List<String> environment(ContainerSpec base, RunRequest run) {
     Map<String, String> byName = new LinkedHashMap<>();
-    Objects.requireNonNullElse(own.env(), List.<String>of())
+    Objects.requireNonNullElse(base.env(), List.<String>of())
         .forEach(variable -> byName.put(RunRequest.nameOf(variable), variable));
     for (String variable : run.env()) {
       String name = RunRequest.nameOf(variable);
@@ -113,25 +114,25 @@ final class OneOffSpec {
   }
 
   /** Reserves only devices, because the node may not fit a large service's reservation twice. */
-  private static @Nullable ResourceRequirements resources(@Nullable ResourceRequirements own) {
-    if (own == null || own.reservations() == null) {
-      return own;
+  private static @Nullable ResourceRequirements resources(@Nullable ResourceRequirements base) {
+    if (base == null || base.reservations() == null) {
+      return base;
     }
     return new ResourceRequirements(
-        own.limits(),
-        new Resources(0, 0, own.reservations().genericResources()),
-        own.swapBytes(),
-        own.memorySwappiness());
+        base.limits(),
+        new Resources(0, 0, base.reservations().genericResources()),
+        base.swapBytes(),
+        base.memorySwappiness());
   }
 
-  private static Placement placement(@Nullable Placement own, @Nullable NodeId node) {
+  private static Placement placement(@Nullable Placement base, @Nullable NodeId node) {
     List<String> constraints = new ArrayList<>();
-    if (own != null && own.constraints() != null) {
-      constraints.addAll(own.constraints());
+    if (base != null && base.constraints() != null) {
+      constraints.addAll(base.constraints());
     }
     if (node != null) {
       constraints.add("node.id==" + node);
     }
-    return new Placement(constraints, null, 0, own == null ? null : own.platforms());
+    return new Placement(constraints, null, 0, base == null ? null : base.platforms());
   }
 }

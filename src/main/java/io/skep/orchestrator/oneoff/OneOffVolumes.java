@@ -21,11 +21,13 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
   Optional<String> obstacle(@Nullable Long slot) {
     return ClusterMount.of(template).stream()
         .flatMap(
-            mount -> (mount.group().isPresent() ? ofGroup(mount, slot) : ofVolume(mount)).stream())
+            mount ->
+                (mount.group().isPresent() ? groupObstacle(mount, slot) : volumeObstacle(mount))
+                    .stream())
         .findFirst();
   }
 
-  private static Optional<String> ofGroup(ClusterMount mount, @Nullable Long slot) {
+  private static Optional<String> groupObstacle(ClusterMount mount, @Nullable Long slot) {
     return Optional.ofNullable(slot)
         .map(
             number ->
@@ -33,11 +35,11 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
                     .formatted(number, mount.source()));
   }
 
-  private Optional<String> ofVolume(ClusterMount mount) {
+  private Optional<String> volumeObstacle(ClusterMount mount) {
     Volumes volumes = view.shared().volumes();
     VolumeId id = volumes.named(mount.source()).orElse(null);
     if (id == null) {
-      return Optional.of(Volumes.missing(view, mount));
+      return Optional.of(Volumes.notFoundMessage(view, mount));
     }
     AccessMode mode = volumes.get(id).orElseThrow().mode();
     return volumes.usersOf(id).stream()
@@ -52,7 +54,7 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
                         mount.source(),
                         mode.sharing(),
                         task.slotName(),
-                        OneOff.is(task.serviceId())
+                        OneOff.isOneOff(task.serviceId())
                             ? "wait for that command"
                             : "use docker exec, or scale " + task.serviceName() + " to 0"));
   }

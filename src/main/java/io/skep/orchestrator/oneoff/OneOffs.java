@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Creates and finds one-off tasks: single commands that {@code skep run} runs for a service. */
 public final class OneOffs {
   /** The limit on unfinished one-off tasks per service. */
-  static final int MOST_AT_ONCE = 32;
+  static final int MAX_CONCURRENT = 32;
 
   record NotRunnable(String message) implements Rejection {
     @Override
@@ -52,10 +52,10 @@ public final class OneOffs {
     if (template == null || template.containerSpec() == null) {
       return refuse(service, "it has no containers");
     }
-    long count = of(view, owner).stream().filter(each -> takesRoom(view, each)).count() + 1;
-    if (count > MOST_AT_ONCE) {
+    long count = of(view, owner).stream().filter(each -> countsTowardLimit(view, each)).count() + 1;
+    if (count > MAX_CONCURRENT) {
       return refuse(
-          service, "commands at once: %d (expected: <= %d)".formatted(count, MOST_AT_ONCE));
+          service, "commands at once: %d (expected: <= %d)".formatted(count, MAX_CONCURRENT));
     }
     Optional<String> obstacle = new OneOffVolumes(view, template).obstacle(run.slot());
     if (obstacle.isPresent()) {
@@ -67,17 +67,17 @@ public final class OneOffs {
     labels.remove(BackupLabels.RESTORES);
     String restores = run.restores();
     if (restores == null) {
-      return switch (new OneOffPlace(view, owner, service.spec(), template)
+      return switch (new OneOffPlacement(view, owner, service.spec(), template)
           .choose(run.slot(), node)) {
-        case OneOffPlace.Nowhere nowhere -> refuse(service, nowhere.why());
-        case OneOffPlace.At at ->
+        case OneOffPlacement.Refused refused -> refuse(service, refused.why());
+        case OneOffPlacement.Placed placed ->
             created(
                 owner,
                 id,
                 service,
                 labels,
-                at.slot(),
-                OneOffSpec.of(service.spec(), run, at.node()));
+                placed.slot(),
+                OneOffSpec.of(service.spec(), run, placed.node()));
       };
     }
     return switch (BackupRestore.of(view, restores, node)) {
@@ -86,9 +86,9 @@ public final class OneOffs {
           refuse(service, "the backup job of " + plan.slot() + " is " + plan.job().name());
       case BackupRestore.Plan plan -> {
         labels.put(BackupLabels.RESTORES, plan.slot());
-        TaskSpec usual = OneOffSpec.of(service.spec(), run, plan.node());
-        for (Map.Entry<String, String> each : plan.variables().entrySet()) {
-          usual = BackupLabels.withVariable(usual, each.getKey(), each.getValue());
+        TaskSpec restoreSpec = OneOffSpec.of(service.spec(), run, plan.node());
+        for (Map.Entry<String, String> each : plan.environment().entrySet()) {
+          restoreSpec = BackupLabels.withVariable(restoreSpec, each.getKey(), each.getValue());
         }
         yield created(
             owner,
@@ -96,7 +96,7 @@ public final class OneOffs {
             service,
             labels,
             plan.jobSlot(),
-            BackupLabels.restoring(usual, plan.volumes()));
+            BackupLabels.toRestoreTask(restoreSpec, plan.volumes()));
       }
     };
   }
@@ -110,8 +110,8 @@ public final class OneOffs {
       TaskSpec spec) {
     return Decision.accept(
         new TaskCreated(
-            OneOff.id(owner, id),
-            OneOff.name(service.name()),
+            OneOff.serviceId(owner, id),
+            OneOff.serviceName(service.name()),
             labels,
             slot,
             null,
@@ -123,9 +123,9 @@ public final class OneOffs {
             null));
   }
 
-  private static boolean takesRoom(SwarmView view, TaskId id) {
+  private static boolean countsTowardLimit(SwarmView view, TaskId id) {
     Task task = view.task(id).orElseThrow().value();
-    return !task.state().isTerminal() && !Interruption.isCutOff(view, task);
+    return !task.state().isTerminal() && !Interruption.isNodeLost(view, task);
   }
 
   private static Decision<TaskCreated> refuse(Service service, String why) {
@@ -136,7 +136,7 @@ public final class OneOffs {
   /** Returns the one-off tasks of a service, the newest first. */
   public static List<TaskId> of(SwarmView view, ServiceId owner) {
     return view.tasksByService().keySet().stream()
-        .filter(id -> OneOff.is(id) && OneOff.owner(id).equals(owner))
+        .filter(id -> OneOff.isOneOff(id) && OneOff.owner(id).equals(owner))
         .flatMap(id -> view.tasksOf(id).stream())
         .sorted(Comparator.comparingLong(id -> -view.task(id).orElseThrow().createdIndex()))
         .toList();

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param error null if the command exited on its own
  */
 public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
-  private static final String FROM_OUTSIDE = "the container was stopped from outside";
+  private static final String STOPPED_EXTERNALLY = "the container was stopped from outside";
 
   /**
    * Drops the "stopped from outside" error, for a client that sent the signal itself. The node
    * cannot tell who sent a signal.
    */
   public RunOutcome afterOwnSignal() {
-    return FROM_OUTSIDE.equals(error) ? new RunOutcome(exitCode, null) : this;
+    return STOPPED_EXTERNALLY.equals(error) ? new RunOutcome(exitCode, null) : this;
   }
 
   /** Returns the outcome; empty while the task may still start or is running. */
@@ -44,11 +44,11 @@ public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
     }
     Long code = OneOffTasks.exitCode(task).orElse(null);
     return switch (task.outcome()) {
-      case NOT_ENDED -> Interruption.isCutOff(view, task) ? unknown(why) : Optional.empty();
+      case NOT_ENDED -> Interruption.isNodeLost(view, task) ? unknown(why) : Optional.empty();
       case NODE_LOST -> unknown(why);
       case STOPPED, VOLUME_LOST ->
           Optional.of(new RunOutcome(code, "the command was stopped: " + why));
-      case INTERRUPTED -> Optional.of(ended(task, code, FROM_OUTSIDE));
+      case INTERRUPTED -> Optional.of(ended(task, code, STOPPED_EXTERNALLY));
       case COMPLETED, CRASHED, REJECTED, EVICTED, WITHDRAWN -> Optional.of(ended(task, code, null));
     };
   }

@@ -36,12 +36,12 @@ public record RunRequest(
     boolean noInit,
     @Nullable String restores) {
   /** The maximum number of rows or columns of a terminal. */
-  public static final int LARGEST_CONSOLE = 65_535;
+  public static final int MAX_CONSOLE_SIZE = 65_535;
 
-  private static final int LONGEST = 128 << 10;
+  private static final int MAX_TOTAL_LENGTH = 128 << 10;
 
   /** Variables that make container runtimes add host devices to a new container. */
-  private static final Pattern FOR_RUNTIME =
+  private static final Pattern DEVICE_VARIABLES =
       Pattern.compile("NVIDIA_.*|DOCKER_RESOURCE_.*|(?!CUDA_).*_VISIBLE_DEVICES");
 
   public RunRequest {
@@ -53,44 +53,45 @@ public record RunRequest(
     node = Objects.requireNonNullElse(node, "");
   }
 
-  public Optional<String> fault() {
+  public Optional<String> validationError() {
     if (cmd.isEmpty() || cmd.getFirst().isEmpty()) {
-      return fault("Cmd", "empty", "a command and its arguments");
+      return invalid("Cmd", "empty", "a command and its arguments");
     }
     String all =
         String.join(" ", cmd) + String.join(" ", env) + user + workingDir + node + restores;
-    if (all.length() > LONGEST) {
-      return fault("command and variables", all.length() + " characters", "<= " + LONGEST);
+    if (all.length() > MAX_TOTAL_LENGTH) {
+      return invalid(
+          "command and variables", all.length() + " characters", "<= " + MAX_TOTAL_LENGTH);
     }
     if (all.indexOf(0) >= 0) {
-      return fault("command and variables", "a NUL character", "text");
+      return invalid("command and variables", "a NUL character", "text");
     }
     if (!workingDir.isEmpty() && !workingDir.startsWith("/")) {
-      return fault("WorkingDir", workingDir, "an absolute path");
+      return invalid("WorkingDir", workingDir, "an absolute path");
     }
     if (!consoleSize.isEmpty()
         && (consoleSize.size() != 2
-            || consoleSize.stream().anyMatch(each -> each < 0 || each > LARGEST_CONSOLE))) {
-      return fault(
-          "ConsoleSize", consoleSize.toString(), "rows and columns, 0 to " + LARGEST_CONSOLE);
+            || consoleSize.stream().anyMatch(each -> each < 0 || each > MAX_CONSOLE_SIZE))) {
+      return invalid(
+          "ConsoleSize", consoleSize.toString(), "rows and columns, 0 to " + MAX_CONSOLE_SIZE);
     }
     if (detach && attachStdin) {
-      return fault("AttachStdin", "true", "false with Detach");
+      return invalid("AttachStdin", "true", "false with Detach");
     }
-    return env.stream().flatMap(variable -> faultOfVariable(variable).stream()).findFirst();
+    return env.stream().flatMap(variable -> variableError(variable).stream()).findFirst();
   }
 
-  private static Optional<String> fault(String field, String value, String expected) {
+  private static Optional<String> invalid(String field, String value, String expected) {
     return Optional.of(field + ": " + value + " (expected: " + expected + ")");
   }
 
-  private static Optional<String> faultOfVariable(String variable) {
+  private static Optional<String> variableError(String variable) {
     String name = nameOf(variable);
     if (name.isEmpty() || name.equals(variable)) {
-      return fault("Env", name.isEmpty() ? "no name" : name, "NAME=VALUE");
+      return invalid("Env", name.isEmpty() ? "no name" : name, "NAME=VALUE");
     }
-    return FOR_RUNTIME.matcher(name).matches()
-        ? fault("Env", name, "no variable that selects devices; set it on the service")
+    return DEVICE_VARIABLES.matcher(name).matches()
+        ? invalid("Env", name, "no variable that selects devices; set it on the service")
         : Optional.empty();
   }
 

@@ -14,45 +14,48 @@ import java.util.function.Function;
 /** Sends many commands in batches, so that other senders get a turn between the batches. */
 public final class Batches {
   /** The maximum number of commands that one sender has in flight. */
-  public static final int SIZE = 500;
+  public static final int MAX_SIZE = 500;
 
   /** The memory limit for the tasks that one batch creates; a single task may exceed it. */
-  private static final long MEMORY = 4 << 20;
+  private static final long MAX_MEMORY_BYTES = 4 << 20;
 
   private Batches() {}
 
   /** Returns the batch size for these commands: smaller if they create tasks with large specs. */
-  static int sizeFor(List<PlannedCommand> orders) {
-    if (orders.size() > 1
-        && orders.getFirst() instanceof PlannedCommand.ToTask to
+  static int sizeFor(List<PlannedCommand> commands) {
+    if (commands.size() > 1
+        && commands.getFirst() instanceof PlannedCommand.ToTask to
         && to.command() instanceof TaskCommand.CreateTask(TaskEvent.TaskCreated task)) {
-      return Math.clamp(MEMORY / Size.of(task).memory(), 1, SIZE);
+      return Math.clamp(MAX_MEMORY_BYTES / Size.of(task).memory(), 1, MAX_SIZE);
     }
-    return SIZE;
+    return MAX_SIZE;
   }
 
   static <T, R> CompletionStage<List<R>> send(
       List<T> items, Function<T, CompletionStage<R>> command) {
-    return send(items, SIZE, () -> true, command);
+    return send(items, MAX_SIZE, () -> true, command);
   }
 
   /**
    * Sends the first batch immediately, and each later batch on the thread that completes the
    * previous one.
    *
-   * @param goesOn checked before each later batch; once it is false, no more are sent
+   * @param shouldContinue checked before each later batch; once it is false, no more are sent
    * @return the results of the items that were sent, in order
    */
   static <T, R> CompletionStage<List<R>> send(
-      List<T> items, int size, BooleanSupplier goesOn, Function<T, CompletionStage<R>> command) {
+      List<T> items,
+      int size,
+      BooleanSupplier shouldContinue,
+      Function<T, CompletionStage<R>> command) {
     CompletionStage<List<R>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (int from = 0; from < items.size(); from += size) {
       List<T> batch = items.subList(from, Math.min(items.size(), from + size));
-      int before = from;
+      int offset = from;
       all =
           all.thenCompose(
               results -> {
-                if (results.size() < before || (before > 0 && !goesOn.getAsBoolean())) {
+                if (results.size() < offset || (offset > 0 && !shouldContinue.getAsBoolean())) {
                   return CompletableFuture.completedFuture(results);
                 }
                 List<CompletableFuture<R>> sent =

@@ -5,10 +5,10 @@ import io.skep.command.SwarmClock;
 import io.skep.entity.CommandResult;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.orchestrator.AffectedKeysListener;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
-import io.skep.orchestrator.TouchedKeys;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
@@ -45,22 +45,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   /** How long to wait before planning again, after a plan that had no effect. */
-  private static final Duration RETRY = Duration.ofSeconds(1);
-
-  /** With this many commands in flight, only plans of up to {@link #SMALL} commands start. */
-  private static final int WINDOW = 2 * Batches.SIZE;
-
-  private static final int SMALL = 20;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /**
-   * With more tasks than this in the swarm, planning pauses for {@link #REST} times as long as it
-   * took, so that changes accumulate. Otherwise each task event would trigger a plan, and each plan
-   * scans all tasks of its object.
+   * With this many commands in flight, only plans of up to {@link #SMALL_PLAN_SIZE} commands start.
+   */
+  private static final int MAX_IN_FLIGHT = 2 * Batches.MAX_SIZE;
+
+  private static final int SMALL_PLAN_SIZE = 20;
+
+  /**
+   * With more tasks than this in the swarm, planning pauses for {@link #PAUSE_FACTOR} times as long
+   * as it took, so that changes accumulate. Otherwise each task event would trigger a plan, and
+   * each plan scans all tasks of its object.
    */
   private static final int MANY_TASKS = 2_000;
 
-  private static final int REST = 9;
-  private static final Duration LONGEST_REST = Duration.ofSeconds(2);
+  private static final int PAUSE_FACTOR = 9;
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
   /** Replaces the actor's own log, which must not be used on the threads of command callbacks. */
   private static final Logger LOG = LoggerFactory.getLogger(PlanExecutor.class);
@@ -75,7 +77,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
 
   private record Retry<K>(K key) implements Message<K> {}
 
-  private record Created<K>(K key, Plan plan, long clockOffset, boolean changed)
+  private record CreationsDone<K>(K key, Plan plan, long clockOffset, boolean changed)
       implements Message<K> {}
 
   private record Executed<K>(K key, boolean changed) implements Message<K> {}
@@ -83,7 +85,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private final Planner<K> planner;
   private final LiveView live;
   private final Commands commands;
-  private final LongSupplier committed;
+  private final LongSupplier committedIndex;
   private final SwarmClock clock;
   private final TimerScheduler<Message<K>> timers;
   private final ViewListener listener;
@@ -95,7 +97,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   /** The keys whose large plans wait for fewer commands in flight; they are then planned again. */
   private final SequencedSet<K> postponed = new LinkedHashSet<>();
 
-  private int underWay;
+  private int commandsInFlight;
   private boolean flushing;
 
   private PlanExecutor(
@@ -104,19 +106,19 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
       Planner<K> planner,
       LiveView live,
       Commands commands,
-      LongSupplier committed,
+      LongSupplier committedIndex,
       SwarmClock clock) {
     super(context);
     this.planner = planner;
     this.live = live;
     this.commands = commands;
-    this.committed = committed;
+    this.committedIndex = committedIndex;
     this.clock = clock;
     this.timers = timers;
-    TouchedKeys<K> touched =
-        new TouchedKeys<>(planner, keys -> context.getSelf().tell(new Touched<>(keys)));
+    AffectedKeysListener<K> touched =
+        new AffectedKeysListener<>(planner, keys -> context.getSelf().tell(new Touched<>(keys)));
     this.listener = touched;
-    dirty.addAll(planner.all(touched.follow(live)));
+    dirty.addAll(planner.allKeys(touched.listenTo(live)));
     flushSoon();
   }
 
@@ -125,14 +127,14 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
       Planner<K> planner,
       LiveView live,
       Commands commands,
-      LongSupplier committed,
+      LongSupplier committedIndex,
       SwarmClock clock) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new PlanExecutor<>(
-                        context, timers, planner, live, commands, committed, clock)));
+                        context, timers, planner, live, commands, committedIndex, clock)));
   }
 
   @Override
@@ -145,7 +147,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   private Behavior<Message<K>> stopListening() {
-    live.unlisten(listener);
+    live.removeListener(listener);
     return this;
   }
 
@@ -161,8 +163,8 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
         flushSoon();
       }
       case Retry<K> retry -> retry(retry.key());
-      case Created<K> created -> carryOutRest(created);
-      case Executed<K> executed -> conclude(executed);
+      case CreationsDone<K> created -> sendRemaining(created);
+      case Executed<K> executed -> onExecuted(executed);
     }
     return this;
   }
@@ -176,7 +178,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   private void flush() {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     List<K> ready =
         dirty.stream()
             .filter(key -> !inFlight.containsKey(key) && !postponed.contains(key))
@@ -186,14 +188,15 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     if (flushing) {
       timers.startSingleTimer(
           new Flush<>(),
-          Duration.ofNanos(Math.min(REST * (System.nanoTime() - begun), LONGEST_REST.toNanos())));
+          Duration.ofNanos(
+              Math.min(PAUSE_FACTOR * (System.nanoTime() - startNanos), MAX_PAUSE.toNanos())));
     }
   }
 
   private void plan(K key) {
     timers.cancel(key);
     dirty.remove(key);
-    SwarmView view = clock.present(live.current());
+    SwarmView view = clock.shiftToWallClock(live.current());
     Instant now = clock.instant(view.clockOffset());
     Plan plan;
     try {
@@ -204,9 +207,9 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
       retryLater(key);
       return;
     }
-    if (plan.orders().isEmpty()) {
+    if (plan.commands().isEmpty()) {
       if (plan.wakeAt() != null) {
-        Instant latest = now.plus(Plan.LONGEST_WAIT);
+        Instant latest = now.plus(Plan.MAX_WAKE_DELAY);
         Duration wait =
             Duration.between(now, plan.wakeAt().isAfter(latest) ? latest : plan.wakeAt());
         timers.startSingleTimer(
@@ -218,30 +221,32 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   private void execute(K key, Plan plan, long revision, long clockOffset) {
-    int batch = Math.min(plan.orders().size(), Batches.SIZE);
-    if (batch > SMALL && underWay >= WINDOW) {
+    int batch = Math.min(plan.commands().size(), Batches.MAX_SIZE);
+    if (batch > SMALL_PLAN_SIZE && commandsInFlight >= MAX_IN_FLIGHT) {
       postponed.add(key);
       return;
     }
     inFlight.put(key, batch);
-    underWay += batch;
-    List<PlannedCommand> creating = plan.orders().stream().filter(PlannedCommand::creates).toList();
+    commandsInFlight += batch;
+    List<PlannedCommand> creating =
+        plan.commands().stream().filter(PlannedCommand::creates).toList();
     // Stop creating tasks once the spec changes, as when a mistyped replica count is corrected.
-    BooleanSupplier isWanted = () -> planner.revision(live.current(), key) == revision;
+    BooleanSupplier isCurrent = () -> planner.revision(live.current(), key) == revision;
     getContext()
         .pipeToSelf(
-            carryOut(creating, clockOffset, isWanted),
+            sendAll(creating, clockOffset, isCurrent),
             (changes, failure) ->
                 changes != null && changes.size() < creating.size()
                     ? new Executed<>(key, true)
-                    : new Created<>(key, plan, clockOffset, hadEffect(changes)));
+                    : new CreationsDone<>(key, plan, clockOffset, hadEffect(changes)));
   }
 
-  private void carryOutRest(Created<K> created) {
-    List<PlannedCommand> rest = created.plan().orders().stream().filter(o -> !o.creates()).toList();
+  private void sendRemaining(CreationsDone<K> created) {
+    List<PlannedCommand> rest =
+        created.plan().commands().stream().filter(o -> !o.creates()).toList();
     getContext()
         .pipeToSelf(
-            carryOut(rest, created.clockOffset(), () -> true),
+            sendAll(rest, created.clockOffset(), () -> true),
             (changes, failure) ->
                 new Executed<>(created.key(), created.changed() || hadEffect(changes)));
   }
@@ -251,9 +256,9 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   /** Plans again immediately, or after a delay if the last plan had no effect. */
-  private void conclude(Executed<K> executed) {
-    underWay -= Objects.requireNonNullElse(inFlight.remove(executed.key()), 0);
-    while (underWay < WINDOW && !postponed.isEmpty()) {
+  private void onExecuted(Executed<K> executed) {
+    commandsInFlight -= Objects.requireNonNullElse(inFlight.remove(executed.key()), 0);
+    while (commandsInFlight < MAX_IN_FLIGHT && !postponed.isEmpty()) {
       plan(postponed.removeFirst());
     }
     if (executed.changed()) {
@@ -266,7 +271,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   private void retryLater(K key) {
-    timers.startSingleTimer(key, new Retry<>(key), RETRY);
+    timers.startSingleTimer(key, new Retry<>(key), RETRY_DELAY);
   }
 
   /**
@@ -274,21 +279,23 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
    * unavailable may have been stored.
    */
   private void retry(K key) {
-    getContext().pipeToSelf(live.reached(committed.getAsLong()), (seen, failure) -> new Due<>(key));
+    getContext()
+        .pipeToSelf(
+            live.whenReached(committedIndex.getAsLong()), (seen, failure) -> new Due<>(key));
   }
 
   /** Sends the commands; completes with whether each sent command had an effect. */
-  private CompletionStage<List<Boolean>> carryOut(
-      List<PlannedCommand> orders, long clockOffset, BooleanSupplier goesOn) {
+  private CompletionStage<List<Boolean>> sendAll(
+      List<PlannedCommand> orders, long clockOffset, BooleanSupplier shouldContinue) {
     return Batches.send(
         orders,
         Batches.sizeFor(orders),
-        goesOn,
-        order -> give(order, clockOffset).thenApply(result -> note(order, result)));
+        shouldContinue,
+        order -> send(order, clockOffset).thenApply(result -> logAndCheckEffect(order, result)));
   }
 
   /** Uses the clock offset of the plan, because the command may contain times from that clock. */
-  private CompletionStage<CommandResult> give(PlannedCommand plannedCommand, long clockOffset) {
+  private CompletionStage<CommandResult> send(PlannedCommand plannedCommand, long clockOffset) {
     Meta meta =
         new Meta(
             clock.instant(clockOffset),
@@ -299,7 +306,8 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     return PlannedCommands.send(commands, plannedCommand, meta);
   }
 
-  private static boolean note(PlannedCommand plannedCommand, CommandResult commandResult) {
+  private static boolean logAndCheckEffect(
+      PlannedCommand plannedCommand, CommandResult commandResult) {
     return switch (commandResult) {
       case CommandResult.Done done -> done.changed();
       case CommandResult.Refused refused -> {

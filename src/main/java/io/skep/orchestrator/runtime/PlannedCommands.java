@@ -25,16 +25,17 @@ public final class PlannedCommands {
       case PlannedCommand.ToService to -> commands.service(to.id(), to.command(), meta);
       case PlannedCommand.ToVolume to -> commands.volume(to.id(), to.command(), meta);
       case PlannedCommand.ToCluster to -> commands.cluster(to.command(), meta);
-      case PlannedCommand.OfDeployment of ->
-          order(commands, of, of.meta(meta))
-              .thenCompose(result -> noted(commands, of, result, meta));
+      case PlannedCommand.OfDeployment step ->
+          sendForDeployment(commands, step, step.meta(meta))
+              .thenCompose(result -> reportIfRefused(commands, step, result, meta));
     };
   }
 
-  private static CompletionStage<CommandResult> order(
-      Commands commands, PlannedCommand.OfDeployment of, Meta meta) {
-    return switch (of.order()) {
-      case DeploymentOrder.ToItself to -> commands.deployment(of.source().id(), to.command(), meta);
+  private static CompletionStage<CommandResult> sendForDeployment(
+      Commands commands, PlannedCommand.OfDeployment step, Meta meta) {
+    return switch (step.order()) {
+      case DeploymentOrder.ToDeployment to ->
+          commands.deployment(step.source().id(), to.command(), meta);
       case DeploymentOrder.ToService to -> commands.service(to.id(), to.command(), meta);
       case DeploymentOrder.ToVolume to -> commands.volume(to.volume().id(), to.command(), meta);
       case DeploymentOrder.ToNetwork to ->
@@ -47,13 +48,14 @@ public final class PlannedCommands {
   }
 
   /** Reports a refusal to the deployment, which could not otherwise see it in the swarm state. */
-  private static CompletionStage<CommandResult> noted(
-      Commands commands, PlannedCommand.OfDeployment of, CommandResult result, Meta meta) {
-    Optional<DeploymentCommand> note =
+  private static CompletionStage<CommandResult> reportIfRefused(
+      Commands commands, PlannedCommand.OfDeployment step, CommandResult result, Meta meta) {
+    Optional<DeploymentCommand> report =
         result instanceof CommandResult.Refused refused
-            ? of.order().refused(refused.why(), of.source().back())
+            ? step.order().onRejection(refused.why(), step.source().rollback())
             : Optional.empty();
-    return note.map(command -> commands.deployment(of.source().id(), command, meta))
+    return report
+        .map(command -> commands.deployment(step.source().id(), command, meta))
         .orElseGet(() -> CompletableFuture.completedFuture(result));
   }
 }

@@ -56,8 +56,8 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerActor.class);
   private static final Principal PRINCIPAL = Principal.system("scheduler");
   private static final PortStatus NO_PORTS = new PortStatus(null);
-  private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Duration MAX_SLEEP = Duration.ofMinutes(1);
 
   public sealed interface Message {}
 
@@ -80,14 +80,14 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   private final ViewListener listener;
   private final Scheduler scheduler;
   private final UnreportedReasons reasons;
-  private SwarmView seen;
+  private SwarmView latestView;
 
   /** The log index that the view must reach before the next round. */
-  private long settled;
+  private long awaitedIndex;
 
   private boolean flushing;
   private boolean inFlight;
-  private boolean due;
+  private boolean deadlinePassed;
 
   private SchedulerActor(
       ActorContext<Message> context,
@@ -101,8 +101,8 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     this.commands = commands;
     this.clock = clock;
     this.listener = (view, events) -> context.getSelf().tell(new Changed(view, events));
-    this.seen = live.listen(listener);
-    this.scheduler = Scheduler.of(seen, clock.instant(seen.clockOffset()));
+    this.latestView = live.addListener(listener);
+    this.scheduler = Scheduler.of(latestView, clock.instant(latestView.clockOffset()));
     this.reasons = new UnreportedReasons(scheduler);
     flushSoon();
   }
@@ -124,27 +124,27 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   }
 
   private Behavior<Message> stopListening() {
-    live.unlisten(listener);
+    live.removeListener(listener);
     return this;
   }
 
   private Behavior<Message> receive(Message message) {
     switch (message) {
       case Changed changed -> {
-        seen = changed.view();
-        scheduler.follow(seen, changed.events());
+        latestView = changed.view();
+        scheduler.follow(latestView, changed.events());
       }
       case Signal flush -> {
         flushing = false;
-        round();
+        runRound();
       }
-      case Due deadline -> due = true;
+      case Due deadline -> deadlinePassed = true;
       case Executed executed -> {
         inFlight = false;
-        settled = live.current().index();
+        awaitedIndex = live.current().index();
         retryLater(executed.unplaced());
       }
-      case Retry retry -> retry.tasks().forEach(task -> scheduler.refresh(seen, task));
+      case Retry retry -> retry.tasks().forEach(task -> scheduler.refresh(latestView, task));
     }
     flushSoon();
     return this;
@@ -152,50 +152,49 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
 
   private void retryLater(List<TaskId> unplaced) {
     if (!unplaced.isEmpty()) {
-      timers.startSingleTimer(new Retry(unplaced), RETRY);
+      timers.startSingleTimer(new Retry(unplaced), RETRY_DELAY);
     }
   }
 
   private void flushSoon() {
-    boolean hasWork = due || scheduler.hasWork() || !reasons.isEmpty();
-    if (!flushing && !inFlight && seen.index() >= settled && hasWork) {
+    boolean hasWork = deadlinePassed || scheduler.hasWork() || !reasons.isEmpty();
+    if (!flushing && !inFlight && latestView.index() >= awaitedIndex && hasWork) {
       flushing = true;
       getContext().getSelf().tell(Signal.FLUSH);
     }
   }
 
-  private void round() {
+  private void runRound() {
     if (inFlight) {
       return;
     }
     Instant now = clock.instant();
-    Instant ofView = clock.instant(seen.clockOffset());
-    Placements found = scheduler.place(ofView);
-    due = false;
+    Instant viewTime = clock.instant(latestView.clockOffset());
+    Placements found = scheduler.place(viewTime);
+    deadlinePassed = false;
     scheduler
         .wakeAt()
-        .map(at -> Collections.min(List.of(Duration.between(ofView, at), LONGEST_SLEEP)))
+        .map(at -> Collections.min(List.of(Duration.between(viewTime, at), MAX_SLEEP)))
         .ifPresent(wait -> timers.startSingleTimer(new Due(), wait.plusMillis(1)));
     reasons.add(found.waiting());
-    List<Waiting> unplaceable = reasons.take(Batches.SIZE);
+    List<Waiting> unplaceable = reasons.take(Batches.MAX_SIZE);
     if (found.placed().isEmpty() && unplaceable.isEmpty()) {
       return;
     }
     inFlight = true;
-    SwarmView view = seen;
+    SwarmView view = latestView;
     List<Placed> placed = found.placed();
-    List<Integer> turns =
+    List<Integer> assignmentOrder =
         IntStream.range(0, placed.size()).boxed().collect(Collectors.toCollection(ArrayList::new));
-    if (turns.size() > Batches.SIZE) {
+    if (assignmentOrder.size() > Batches.MAX_SIZE) {
       // Sort by node, so that a node gets its tasks in one message instead of one per batch.
-      turns.sort(Comparator.comparing(turn -> placed.get(turn).node()));
+      assignmentOrder.sort(Comparator.comparing(turn -> placed.get(turn).node()));
     }
     CompletionStage<List<TaskId>> unplaced =
-        Batches.send(turns, turn -> assigned(view, placed.get(turn), turn, now))
+        Batches.send(assignmentOrder, turn -> sendAssignment(view, placed.get(turn), turn, now))
             .thenCombine(
                 Batches.send(
-                    unplaceable,
-                    waiting -> command(view, waiting.task(), explain(waiting, now), now)),
+                    unplaceable, waiting -> send(view, waiting.task(), explain(waiting, now), now)),
                 (results, explained) -> results.stream().flatMap(Optional::stream).toList());
     getContext()
         .pipeToSelf(unplaced, (list, failure) -> new Executed(list == null ? List.of() : list));
@@ -215,15 +214,15 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
    * Assigns a task, or sets the reason if one of its networks has no address left. Completes with
    * the task if it was not assigned.
    */
-  private CompletionStage<Optional<TaskId>> assigned(
+  private CompletionStage<Optional<TaskId>> sendAssignment(
       SwarmView view, Placed placed, int turn, Instant now) {
-    return command(
+    return send(
             view, placed.task(), assign(placed, new SchedulingRound(view.index(), turn), now), now)
         .thenCompose(
             commandResult ->
                 noAddress(commandResult)
                     .map(why -> new Waiting(placed.task(), why))
-                    .map(waiting -> command(view, waiting.task(), explain(waiting, now), now))
+                    .map(waiting -> send(view, waiting.task(), explain(waiting, now), now))
                     .orElseGet(() -> CompletableFuture.completedFuture(commandResult))
                     .thenApply(explained -> unplaced(placed, commandResult)));
   }
@@ -234,7 +233,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
         : Optional.empty();
   }
 
-  private CompletionStage<CommandResult> command(
+  private CompletionStage<CommandResult> send(
       SwarmView view, TaskId task, TaskCommand command, Instant now) {
     long cause = view.task(task).map(Versioned::desiredIndex).orElse(view.index());
     return commands.task(task, command, new Meta(now, PRINCIPAL, Cause.event(cause)));

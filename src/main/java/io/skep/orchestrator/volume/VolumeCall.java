@@ -35,7 +35,7 @@ public record VolumeCall(
     return new VolumeCommand.RecordStep(epoch, outcome);
   }
 
-  public VolumeEvent failed(String error) {
+  public VolumeEvent failureEvent(String error) {
     return new VolumeEvent.VolumeFailed(step, node, error);
   }
 }

@@ -8,7 +8,7 @@ import io.skep.entity.volume.VolumeStep;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
-import io.skep.orchestrator.volume.VolumeScene.User;
+import io.skep.orchestrator.volume.VolumeContext.User;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
@@ -19,30 +19,33 @@ public final class VolumeCalls {
 
   /** Returns the due calls: at most one per node, and one for the volume itself. */
   public static List<VolumeCall> due(SwarmView view, VolumeId id) {
-    VolumeScene scene = VolumeScene.of(view, id).orElse(null);
-    if (scene == null || scene.volume().suspended()) {
+    VolumeContext context = VolumeContext.of(view, id).orElse(null);
+    if (context == null || context.volume().suspended()) {
       return List.of();
     }
-    Volume volume = scene.volume();
+    Volume volume = context.volume();
     if (volume.info() == null) {
       return List.of(new VolumeCall(id, VolumeStep.CREATE, null, null, 0, List.of()));
     }
-    if (volume.stage() == Volume.Stage.DELETING && scene.twin(null).isEmpty()) {
+    if (volume.stage() == Volume.Stage.DELETING && context.removedDuplicate(null).isEmpty()) {
       return List.of(new VolumeCall(id, VolumeStep.DELETE, null, null, 0, List.of()));
     }
-    return volume.attachments().stream().flatMap(each -> due(scene, each).stream()).toList();
+    return volume.attachments().stream().flatMap(each -> due(context, each).stream()).toList();
   }
 
-  private static Optional<VolumeCall> due(VolumeScene scene, Attachment attachment) {
+  private static Optional<VolumeCall> due(VolumeContext context, Attachment attachment) {
     return switch (attachment.phase()) {
-      case ATTACHING -> call(scene, attachment, VolumeStep.ATTACH, List.of());
+      case ATTACHING -> call(context, attachment, VolumeStep.ATTACH, List.of());
       case ATTACHED, MOUNTED ->
-          scene.isLost(attachment.node()) ? Optional.empty() : inUse(scene, attachment);
+          context.isLost(attachment.node())
+              ? Optional.empty()
+              : mountOrUnmount(context, attachment);
       case UNMOUNTING, LEFT_OVER ->
-          scene.isLost(attachment.node()) || attachment.grants().stream().allMatch(scene::hasEnded)
-              ? call(scene, attachment, VolumeStep.UNMOUNT, List.of())
+          context.isLost(attachment.node())
+                  || attachment.grants().stream().allMatch(context::hasEnded)
+              ? call(context, attachment, VolumeStep.UNMOUNT, List.of())
               : Optional.empty();
-      case DETACHING, FENCING -> call(scene, attachment, VolumeStep.DETACH, List.of());
+      case DETACHING, FENCING -> call(context, attachment, VolumeStep.DETACH, List.of());
     };
   }
 
@@ -51,46 +54,52 @@ public final class VolumeCalls {
    * task that is about to start, because the mount may be lost, and because the permission to start
    * that comes with a mount lasts only seconds.
    */
-  private static Optional<VolumeCall> inUse(VolumeScene scene, Attachment attachment) {
+  private static Optional<VolumeCall> mountOrUnmount(VolumeContext context, Attachment attachment) {
     List<User> unstarted =
-        scene.users().stream()
-            .filter(user -> attachment.serves(user.id()) && !user.hasContainer())
+        context.users().stream()
+            .filter(user -> attachment.hasGrantFor(user.id()) && !user.hasContainer())
             .toList();
-    boolean first = attachment.phase() == Phase.ATTACHED && !unstarted.isEmpty();
-    if (first || unstarted.stream().anyMatch(user -> user.waits() && hasAll(scene, user))) {
-      return call(scene, attachment, VolumeStep.MOUNT, unstarted.stream().map(User::id).toList());
+    boolean needsFirstMount = attachment.phase() == Phase.ATTACHED && !unstarted.isEmpty();
+    if (needsFirstMount
+        || unstarted.stream()
+            .anyMatch(user -> user.isWaitingForVolumes() && areAllVolumesMounted(context, user))) {
+      return call(context, attachment, VolumeStep.MOUNT, unstarted.stream().map(User::id).toList());
     }
     // An ended task keeps its grant (its right to use the volume) until another task needs the
     // volume, because the grant shows which task's replacement to wait for.
     List<TaskId> ended =
         attachment.grants().stream()
-            .filter(grant -> scene.hasEnded(grant) && !scene.users().isEmpty())
+            .filter(grant -> context.hasEnded(grant) && !context.users().isEmpty())
             .map(Grant::task)
             .toList();
-    return ended.isEmpty() ? Optional.empty() : call(scene, attachment, VolumeStep.UNMOUNT, ended);
+    return ended.isEmpty()
+        ? Optional.empty()
+        : call(context, attachment, VolumeStep.UNMOUNT, ended);
   }
 
-  private static boolean hasAll(VolumeScene scene, User user) {
+  private static boolean areAllVolumesMounted(VolumeContext context, User user) {
     return user.task().volumes().stream()
         .allMatch(
             each ->
-                scene
+                context
                     .view()
                     .shared()
                     .volumes()
                     .get(each.id())
-                    .flatMap(volume -> volume.on(user.node()))
-                    .filter(it -> it.phase() == Phase.MOUNTED && it.serves(user.id()))
+                    .flatMap(volume -> volume.attachmentOn(user.node()))
+                    .filter(it -> it.phase() == Phase.MOUNTED && it.hasGrantFor(user.id()))
                     .isPresent());
   }
 
   private static Optional<VolumeCall> call(
-      VolumeScene scene, Attachment attachment, VolumeStep step, List<TaskId> tasks) {
+      VolumeContext context, Attachment attachment, VolumeStep step, List<TaskId> tasks) {
     NodeId node = attachment.node();
     return step == VolumeStep.MOUNT || step == VolumeStep.UNMOUNT
-        ? scene
-            .speaker(attachment)
-            .map(asked -> new VolumeCall(scene.id(), step, node, asked, attachment.epoch(), tasks))
-        : Optional.of(new VolumeCall(scene.id(), step, node, null, attachment.epoch(), tasks));
+        ? context
+            .unmountingNode(attachment)
+            .map(
+                calledNode ->
+                    new VolumeCall(context.id(), step, node, calledNode, attachment.epoch(), tasks))
+        : Optional.of(new VolumeCall(context.id(), step, node, null, attachment.epoch(), tasks));
   }
 }

@@ -28,11 +28,11 @@ public final class VolumeLoop {
   /** The timeout of a call on the leader; the same as in Swarm. */
   public static final Duration LEASE = Duration.ofSeconds(15);
 
-  private static final Duration FIRST_RETRY = Duration.ofMillis(250);
-  private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
+  private static final Duration BASE_BACKOFF = Duration.ofMillis(250);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
   /** The delay before a call that succeeded, or did not reach its node, is repeated. */
-  private static final Duration REPEAT = Duration.ofSeconds(2);
+  private static final Duration REPEAT_DELAY = Duration.ofSeconds(2);
 
   public enum Result {
     DONE,
@@ -41,69 +41,75 @@ public final class VolumeLoop {
     UNKNOWN
   }
 
-  private record Lane(VolumeId volume, @Nullable NodeId node) {
-    static Lane of(VolumeCall call) {
-      return new Lane(call.volume(), call.asked());
+  private record CallTarget(VolumeId volume, @Nullable NodeId node) {
+    static CallTarget of(VolumeCall call) {
+      return new CallTarget(call.volume(), call.asked());
     }
   }
 
-  private record Pause(Duration until, int failures) {}
+  private record Backoff(Duration until, int failures) {}
 
-  private final Map<VolumeId, Long> inherited = new HashMap<>();
-  private final Map<Lane, VolumeCall> underWay = new HashMap<>();
-  private final Map<VolumeCall, Pause> pauses = new HashMap<>();
-  private Optional<Duration> next = Optional.empty();
+  private final Map<VolumeId, Long> epochsAtTermStart = new HashMap<>();
+  private final Map<CallTarget, VolumeCall> inFlight = new HashMap<>();
+  private final Map<VolumeCall, Backoff> backoffs = new HashMap<>();
+  private Optional<Duration> nextDue = Optional.empty();
 
   /** Starts a leader's term. All times are measured from this moment, on a monotonic clock. */
   public VolumeLoop(SwarmView view) {
-    view.shared().volumes().all().forEach((id, entry) -> inherited.put(id, entry.value().epochs()));
+    view.shared()
+        .volumes()
+        .all()
+        .forEach((id, entry) -> epochsAtTermStart.put(id, entry.value().epochs()));
   }
 
-  /** Returns the calls to make now. The caller reports the end of each to {@link #ended}. */
-  public List<VolumeCall> begin(SwarmView view, Duration now) {
+  /** Returns the calls to make now. The caller reports the end of each to {@link #recordResult}. */
+  public List<VolumeCall> startDueCalls(SwarmView view, Duration now) {
     List<VolumeCall> due =
         view.shared().volumes().all().keySet().stream()
             .sorted()
             .flatMap(id -> VolumeCalls.due(view, id).stream())
-            .sorted(Comparator.comparing(this::earliest))
+            .sorted(Comparator.comparing(this::earliestStart))
             .toList();
-    pauses.keySet().retainAll(new HashSet<>(due));
-    List<VolumeCall> begun = new ArrayList<>();
+    backoffs.keySet().retainAll(new HashSet<>(due));
+    List<VolumeCall> started = new ArrayList<>();
     for (VolumeCall call : due) {
-      if (earliest(call).compareTo(now) <= 0 && underWay.putIfAbsent(Lane.of(call), call) == null) {
-        begun.add(call);
+      if (earliestStart(call).compareTo(now) <= 0
+          && inFlight.putIfAbsent(CallTarget.of(call), call) == null) {
+        started.add(call);
       }
     }
-    next = due.stream().map(this::earliest).filter(at -> at.compareTo(now) > 0).findFirst();
-    return begun;
+    nextDue = due.stream().map(this::earliestStart).filter(at -> at.compareTo(now) > 0).findFirst();
+    return started;
   }
 
-  private Duration earliest(VolumeCall call) {
-    Pause pause = pauses.get(call);
-    if (pause != null) {
-      return pause.until();
+  private Duration earliestStart(VolumeCall call) {
+    Backoff backoff = backoffs.get(call);
+    if (backoff != null) {
+      return backoff.until();
     }
-    boolean undoes = call.step() == VolumeStep.DETACH || call.step() == VolumeStep.DELETE;
-    return undoes && call.epoch() <= inherited.getOrDefault(call.volume(), -1L)
+    boolean isDestructive = call.step() == VolumeStep.DETACH || call.step() == VolumeStep.DELETE;
+    return isDestructive && call.epoch() <= epochsAtTermStart.getOrDefault(call.volume(), -1L)
         ? LEASE
         : Duration.ZERO;
   }
 
   /** Records the end of a call. Call this once the view shows the call's outcome. */
-  public void ended(VolumeCall call, Result result, Duration now) {
-    underWay.remove(Lane.of(call));
-    Pause last = pauses.get(call);
+  public void recordResult(VolumeCall call, Result result, Duration now) {
+    inFlight.remove(CallTarget.of(call));
+    Backoff last = backoffs.get(call);
     int failures = result != Result.FAILED ? 0 : last == null ? 1 : last.failures() + 1;
     Duration wait =
         failures == 0
-            ? REPEAT
+            ? REPEAT_DELAY
             : Collections.min(
-                List.of(FIRST_RETRY.multipliedBy(1L << Math.min(failures, 10)), LONGEST_RETRY));
-    pauses.put(call, new Pause(now.plus(wait), failures));
+                List.of(BASE_BACKOFF.multipliedBy(1L << Math.min(failures, 10)), MAX_BACKOFF));
+    backoffs.put(call, new Backoff(now.plus(wait), failures));
   }
 
-  /** Returns when the next delayed call becomes due, so that {@link #begin} must run again. */
-  public Optional<Duration> next() {
-    return next;
+  /**
+   * Returns when the next delayed call becomes due, so that {@link #startDueCalls} must run again.
+   */
+  public Optional<Duration> nextDue() {
+    return nextDue;
   }
 }

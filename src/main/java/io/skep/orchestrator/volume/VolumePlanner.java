@@ -26,25 +26,25 @@ public final class VolumePlanner implements Planner<VolumeId> {
 
   @Override
   public Plan plan(SwarmView view, VolumeId id, Instant now) {
-    VolumeDraft draft = new VolumeDraft(now);
-    VolumeScene scene = VolumeScene.of(view, id).orElse(null);
-    if (scene == null) {
-      VolumeScene.users(view, id)
-          .forEach(user -> draft.interrupt(user, "its volume was removed", user.entry().index()));
-      return draft.done();
+    VolumePlanBuilder builder = new VolumePlanBuilder(now);
+    VolumeContext context = VolumeContext.of(view, id).orElse(null);
+    if (context == null) {
+      VolumeContext.users(view, id)
+          .forEach(user -> builder.interrupt(user, "its volume was removed", user.entry().index()));
+      return builder.build();
     }
-    UserPlan users = new UserPlan(scene, draft);
-    scene.users().forEach(users::enforce);
-    if (!scene.volume().suspended()) {
-      scene.volume().attachments().forEach(new AttachmentPlan(scene, draft)::tend);
-      new GrantPlan(scene, draft).grant();
+    TaskStatusPlan users = new TaskStatusPlan(context, builder);
+    context.users().forEach(users::stopIfVolumeLost);
+    if (!context.volume().suspended()) {
+      context.volume().attachments().forEach(new AttachmentPlan(context, builder)::plan);
+      new GrantPlan(context, builder).plan();
     }
-    scene.users().forEach(users::explain);
-    return draft.done();
+    context.users().forEach(users::reportWait);
+    return builder.build();
   }
 
   @Override
-  public Set<VolumeId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+  public Set<VolumeId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     Set<VolumeId> touched = new TreeSet<>();
     switch (event.recorded().event()) {
       case VolumeEvent _ -> {
@@ -56,24 +56,24 @@ public final class VolumePlanner implements Planner<VolumeId> {
             .get(id)
             .flatMap(volume -> after.shared().volumes().named(volume.name()))
             .ifPresent(touched::add);
-        after.shared().volumes().usersOf(id).forEach(task -> add(touched, after, task));
+        after.shared().volumes().usersOf(id).forEach(task -> addVolumesOf(touched, after, task));
       }
       case TaskEvent _ -> {
-        add(touched, before, new TaskId(event.id()));
-        add(touched, after, new TaskId(event.id()));
+        addVolumesOf(touched, before, new TaskId(event.id()));
+        addVolumesOf(touched, after, new TaskId(event.id()));
       }
-      case NodeEvent _ -> touched.addAll(all(after));
+      case NodeEvent _ -> touched.addAll(allKeys(after));
       default -> {}
     }
     return touched;
   }
 
-  private static void add(Set<VolumeId> touched, SwarmView view, TaskId task) {
+  private static void addVolumesOf(Set<VolumeId> touched, SwarmView view, TaskId task) {
     view.task(task).ifPresent(it -> it.value().volumes().forEach(each -> touched.add(each.id())));
   }
 
   @Override
-  public Set<VolumeId> all(SwarmView view) {
+  public Set<VolumeId> allKeys(SwarmView view) {
     Set<VolumeId> all = new TreeSet<>(view.shared().volumes().all().keySet());
     all.addAll(view.shared().volumes().users().keySet());
     return all;

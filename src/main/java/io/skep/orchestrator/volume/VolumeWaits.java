@@ -9,7 +9,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.VolumeId;
 import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.TaskVolume;
-import io.skep.orchestrator.volume.VolumeScene.User;
+import io.skep.orchestrator.volume.VolumeContext.User;
 import io.skep.state.SwarmView;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -23,142 +23,148 @@ public final class VolumeWaits {
 
   /** Returns everything that keeps a volume from its desired state; empty if it is healthy. */
   public static List<String> problems(SwarmView view, VolumeId id) {
-    VolumeScene scene = VolumeScene.of(view, id).orElse(null);
-    if (scene == null) {
+    VolumeContext context = VolumeContext.of(view, id).orElse(null);
+    if (context == null) {
       return List.of();
     }
-    Volume volume = scene.volume();
+    Volume volume = context.volume();
     if (volume.suspended()) {
       return volume.whyUnavailable().map(why -> "it " + why).stream().toList();
     }
     List<String> all = new ArrayList<>();
-    volume.faultOn(null).ifPresent(fault -> all.add(failure(fault, "")));
-    scene.twin(null).ifPresent(twin -> all.add(twin(twin)));
-    volume.attachments().forEach(each -> trouble(scene, each).ifPresent(all::add));
+    volume.faultOn(null).ifPresent(fault -> all.add(failureMessage(fault, "")));
+    context.removedDuplicate(null).ifPresent(twin -> all.add(duplicateMessage(twin)));
+    volume.attachments().forEach(each -> problem(context, each).ifPresent(all::add));
     return all;
   }
 
   /** Returns what the replacement of a slot's task would wait for if the task left this node. */
-  public static Optional<String> ofSuccessor(
+  public static Optional<String> ofReplacement(
       SwarmView view, NodeId node, ServiceId service, long slot) {
     return view.tasksOn(node).stream()
         .sorted()
         .map(id -> view.task(id).orElseThrow().value())
         .filter(task -> task.serviceId().equals(service) && task.slot() == slot)
         .flatMap(task -> task.volumes().stream())
-        .flatMap(each -> VolumeScene.of(view, each.id()).stream())
+        .flatMap(each -> VolumeContext.of(view, each.id()).stream())
         .flatMap(
-            scene ->
-                onLeaving(scene, node).stream()
-                    .map(why -> "waits for volume " + scene.volume().name() + ": " + why))
+            context ->
+                onLeaving(context, node).stream()
+                    .map(why -> "waits for volume " + context.volume().name() + ": " + why))
         .findFirst();
   }
 
-  private static Optional<String> onLeaving(VolumeScene scene, NodeId node) {
-    Volume volume = scene.volume();
-    if (scene.isLost(node) && volume.mode().needsFencing()) {
-      return volume.on(node).filter(Attachment::counts).map(it -> lost(scene, it));
+  private static Optional<String> onLeaving(VolumeContext context, NodeId node) {
+    Volume volume = context.volume();
+    if (context.isLost(node) && volume.mode().needsFencing()) {
+      return volume
+          .attachmentOn(node)
+          .filter(Attachment::mayHaveAccess)
+          .map(it -> lostNodeMessage(context, it));
     }
-    return volume.mode().onOneNode() && scene.users().size() > 1
+    return volume.mode().attachesToOneNode() && context.users().size() > 1
         ? Optional.of(
             "it is on one node at a time, so all its tasks stop together, and none starts before that")
         : Optional.empty();
   }
 
   /** Returns why a task cannot start; empty if it waits for an earlier one of its volumes. */
-  static Optional<String> of(VolumeScene scene, User user) {
+  static Optional<String> of(VolumeContext context, User user) {
     for (TaskVolume each : user.task().volumes()) {
-      if (each.id().equals(scene.id())) {
-        return reason(scene, user)
-            .map(why -> "waiting for volume " + scene.volume().name() + ": " + why);
+      if (each.id().equals(context.id())) {
+        return reason(context, user)
+            .map(why -> "waiting for volume " + context.volume().name() + ": " + why);
       }
-      if (VolumeScene.of(scene.view(), each.id()).flatMap(it -> reason(it, user)).isPresent()) {
+      if (VolumeContext.of(context.view(), each.id()).flatMap(it -> reason(it, user)).isPresent()) {
         break;
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<String> reason(VolumeScene scene, User user) {
-    Volume volume = scene.volume();
+  private static Optional<String> reason(VolumeContext context, User user) {
+    Volume volume = context.volume();
     if (volume.suspended()) {
       return volume.whyUnavailable().map(why -> "it " + why);
     }
-    if (scene.hasGrant(user)) {
-      Attachment own = volume.on(user.node()).orElseThrow();
-      return trouble(scene, own).or(() -> step(own));
+    if (context.hasGrant(user)) {
+      Attachment own = volume.attachmentOn(user.node()).orElseThrow();
+      return problem(context, own).or(() -> progressMessage(own));
     }
-    Attachment.Host host = scene.host(user.node()).orElse(null);
+    Attachment.Host host = context.host(user.node()).orElse(null);
     if (host == null) {
       return Optional.of("its node has lost driver " + volume.spec().driver());
     }
-    return scene
-        .twin(user.node())
-        .map(VolumeWaits::twin)
+    return context
+        .removedDuplicate(user.node())
+        .map(VolumeWaits::duplicateMessage)
         .or(
             () ->
                 volume
-                    .inTheWay(host, user.task().writesTo(scene.id()))
+                    .conflictingAttachment(host, user.task().writesTo(context.id()))
                     .map(
-                        held ->
-                            trouble(scene, held).or(() -> step(held)).orElseGet(() -> used(held))));
+                        blocking ->
+                            problem(context, blocking)
+                                .or(() -> progressMessage(blocking))
+                                .orElseGet(() -> inUseMessage(blocking))));
   }
 
   /** Whether the volume fails for a reason specific to the task's node. */
-  static boolean failsOnItsNode(VolumeScene scene, User user) {
-    return scene.hasGrant(user)
-        ? scene.volume().faultOn(user.node()).isPresent()
-        : scene.host(user.node()).isEmpty();
+  static boolean failsOnItsNode(VolumeContext context, User user) {
+    return context.hasGrant(user)
+        ? context.volume().faultOn(user.node()).isPresent()
+        : context.host(user.node()).isEmpty();
   }
 
-  private static String twin(VolumeScene twin) {
+  private static String duplicateMessage(VolumeContext twin) {
     return "the volume of this name that was removed by force is still attached to "
         + twin.volume().attachments().stream()
             .map(each -> each.host().hostname())
             .collect(Collectors.joining(", "));
   }
 
-  private static Optional<String> trouble(VolumeScene scene, Attachment attachment) {
+  private static Optional<String> problem(VolumeContext context, Attachment attachment) {
     String host = attachment.host().hostname();
-    if (attachment.phase() == Phase.UNMOUNTING && scene.speaker(attachment).isEmpty()) {
-      return Optional.of(lost(scene, attachment));
+    if (attachment.phase() == Phase.UNMOUNTING && context.unmountingNode(attachment).isEmpty()) {
+      return Optional.of(lostNodeMessage(context, attachment));
     }
-    return scene.volume().faultOn(attachment.node()).map(fault -> failure(fault, host));
+    return context.volume().faultOn(attachment.node()).map(fault -> failureMessage(fault, host));
   }
 
-  private static String failure(VolumeFault fault, String host) {
-    return "cannot " + fault.step().words(host) + ": " + fault.error();
+  private static String failureMessage(VolumeFault fault, String host) {
+    return "cannot " + fault.step().describe(host) + ": " + fault.error();
   }
 
-  private static String lost(VolumeScene scene, Attachment attachment) {
-    Volume volume = scene.volume();
+  private static String lostNodeMessage(VolumeContext context, Attachment attachment) {
+    Volume volume = context.volume();
     String host = attachment.host().hostname();
-    String state = scene.node(attachment.node()).isPresent() ? "down" : "removed";
+    String state = context.node(attachment.node()).isPresent() ? "down" : "removed";
     String manual =
         "%s; if %s is off, run: skep volume release %s %s"
-            .formatted(whyKept(volume), host, volume.listed() ? volume.name() : scene.id(), host);
+            .formatted(
+                whyNotDetached(volume), host, volume.listed() ? volume.name() : context.id(), host);
     return "it %s attached to %s (%s), and %s"
         .formatted(
             attachment.presumed() ? "may be" : "is",
             host,
             state,
-            scene
+            context
                 .releaseAt(attachment)
                 .map(at -> "will be detached at " + at.truncatedTo(ChronoUnit.SECONDS))
                 .orElse(manual));
   }
 
-  private static String whyKept(Volume volume) {
+  private static String whyNotDetached(Volume volume) {
     if (DetachPolicy.isNever(volume.spec())) {
       return "has " + DetachPolicy.LABEL + "=never";
     }
     return volume.detaches()
         ? "that node may still write, as its label %s does not name %s"
-            .formatted(DetachPolicy.TRUSTED, volume.spec().driver())
+            .formatted(DetachPolicy.TRUSTED_DRIVERS_LABEL, volume.spec().driver())
         : "its driver cannot detach it";
   }
 
-  private static Optional<String> step(Attachment attachment) {
+  private static Optional<String> progressMessage(Attachment attachment) {
     String host = attachment.host().hostname();
     return Optional.ofNullable(
         switch (attachment.phase()) {
@@ -172,7 +178,7 @@ public final class VolumeWaits {
         });
   }
 
-  private static String used(Attachment attachment) {
+  private static String inUseMessage(Attachment attachment) {
     return "it is still in use on " + attachment.host().hostname();
   }
 }

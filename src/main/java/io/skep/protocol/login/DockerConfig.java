@@ -18,7 +18,7 @@ public final class DockerConfig {
   /** What a credential helper prints if it has no login for a registry. */
   public static final String NOT_FOUND = "credentials not found";
 
-  private static final String HUB = "https://index.docker.io/v1/";
+  private static final String DOCKER_HUB_SERVER = "https://index.docker.io/v1/";
 
   /** Runs credential helpers. */
   public interface Helpers {
@@ -36,7 +36,7 @@ public final class DockerConfig {
   /** Returns the server name under which Docker stores the login for an image's registry. */
   public static String server(String image) {
     String host = ImageName.registry(image);
-    return host.isEmpty() ? HUB : host;
+    return host.isEmpty() ? DOCKER_HUB_SERVER : host;
   }
 
   /** Returns the host and port of a server name, without scheme and path. */
@@ -49,16 +49,16 @@ public final class DockerConfig {
     String store =
         config.path("credHelpers").path(server).asText(config.path("credsStore").asText(""));
     return store.isEmpty()
-        ? written(server)
-        : header(asked(helpers, "docker-credential-" + store, server), server);
+        ? inlineLogin(server)
+        : encodeHeader(queryHelper(helpers, "docker-credential-" + store, server), server);
   }
 
   /** Like {@link #login}, but reads only the file's {@code auths}, and runs no helper. */
-  public Optional<String> written(String server) throws IOException {
-    return header(stored(config.path("auths"), server), server);
+  public Optional<String> inlineLogin(String server) throws IOException {
+    return encodeHeader(readAuthEntry(config.path("auths"), server), server);
   }
 
-  private static Optional<String> header(ObjectNode login, String server) throws IOException {
+  private static Optional<String> encodeHeader(ObjectNode login, String server) throws IOException {
     return login.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -67,7 +67,7 @@ public final class DockerConfig {
                     PlainJson.MAPPER.writeValueAsBytes(login.put("serveraddress", server))));
   }
 
-  private static ObjectNode stored(JsonNode auths, String server) throws IOException {
+  private static ObjectNode readAuthEntry(JsonNode auths, String server) throws IOException {
     JsonNode entry =
         auths.has(server)
             ? auths.path(server)
@@ -85,23 +85,24 @@ public final class DockerConfig {
     if (auth.isEmpty()) {
       return login;
     }
-    String damaged = "the login for " + server + " is damaged (expected: USER:PASSWORD in base64)";
+    String errorMessage =
+        "the login for " + server + " is damaged (expected: USER:PASSWORD in base64)";
     try {
       String[] parts = new String(Base64.getMimeDecoder().decode(auth), UTF_8).split(":", 2);
       if (parts.length < 2) {
-        throw new IOException(damaged);
+        throw new IOException(errorMessage);
       }
       return login.put("username", parts[0]).put("password", parts[1]);
     } catch (IllegalArgumentException e) {
-      throw new IOException(damaged, e);
+      throw new IOException(errorMessage, e);
     }
   }
 
-  private static ObjectNode asked(Helpers helpers, String program, String server)
+  private static ObjectNode queryHelper(Helpers helpers, String program, String server)
       throws IOException {
-    JsonNode answer = parse(helpers.get(program, server).orElse(""), "the answer of " + program);
-    String user = answer.path("Username").asText();
-    String secret = answer.path("Secret").asText("");
+    JsonNode response = parse(helpers.get(program, server).orElse(""), "the answer of " + program);
+    String user = response.path("Username").asText();
+    String secret = response.path("Secret").asText("");
     ObjectNode login = PlainJson.MAPPER.createObjectNode();
     if (secret.isEmpty()) {
       return login;

@@ -25,7 +25,7 @@ public record Login(
 
   private static final Pattern HOST =
       Pattern.compile("localhost|[\\w-]*+[.:][\\w.:-]++|\\[[\\p{XDigit}:]++](?::\\d++)?");
-  private static final Pattern HUB =
+  private static final Pattern DOCKER_HUB_HOST =
       Pattern.compile("(?:index\\.|registry-1\\.)?docker\\.io|(?:registry\\.)?hub\\.docker\\.com");
 
   /** Parses {@code X-Registry-Auth}. As in Docker Engine, a malformed value means no login. */
@@ -37,7 +37,7 @@ public record Login(
           .readTree(Base64.getUrlDecoder().decode(text))
           .properties()
           .forEach(field -> fields.put(field.getKey(), field.getValue().asText("")));
-    } catch (IOException | IllegalArgumentException garbage) {
+    } catch (IOException | IllegalArgumentException malformed) {
       return NONE;
     }
     return new Login(
@@ -58,16 +58,16 @@ public record Login(
     String host = DockerConfig.host(server.toLowerCase(Locale.ROOT));
     return isEmpty()
         || !HOST.matcher(host).matches()
-        || plain(host).equals(plain(ImageName.registry(image)));
+        || normalizeHost(host).equals(normalizeHost(ImageName.registry(image)));
   }
 
-  private static String plain(String host) {
+  private static String normalizeHost(String host) {
     String name = host.toLowerCase(Locale.ROOT).replaceFirst(":(?:80|443)$", "");
-    return HUB.matcher(name).matches() ? "" : name;
+    return DOCKER_HUB_HOST.matcher(name).matches() ? "" : name;
   }
 
   /** Returns the value of {@code Authorization} for basic authentication. */
-  public Optional<String> basic() {
+  public Optional<String> basicAuthHeader() {
     return username.isEmpty() || password.isEmpty()
         ? Optional.empty()
         : Optional.of(

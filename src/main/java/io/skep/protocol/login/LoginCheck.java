@@ -18,7 +18,7 @@ public interface LoginCheck {
   }
 
   /** Tests an {@code X-Registry-Auth} value (empty for no login). Blocks a few seconds at most. */
-  Verdict of(String image, String login);
+  Verdict check(String image, String login);
 
   /** Returns the response of {@code GET /distribution/{name}/json}; empty on failure. Blocks. */
   default Optional<JsonNode> describe(String image, String login) {

@@ -14,26 +14,26 @@ public final class LoginChoice {
    * may suffice for this image but not for the next. All logins are values of {@code
    * X-Registry-Auth}.
    *
-   * @param others the fallback logins, in order of preference
+   * @param fallbacks the fallback logins, in order of preference
    */
-  public static String of(
-      String image, String wanted, List<String> others, Function<String, Verdict> registry) {
+  public static String choose(
+      String image, String requested, List<String> fallbacks, Function<String, Verdict> check) {
     List<String> usable =
-        others.stream()
-            .filter(each -> !each.equals(wanted))
+        fallbacks.stream()
+            .filter(each -> !each.equals(requested))
             .filter(each -> !Login.of(each).isEmpty() && Login.of(each).isFor(image))
             .toList();
-    boolean isNone = Login.of(wanted).isEmpty();
-    if (usable.isEmpty() || (!isNone && registry.apply(wanted) != Verdict.REFUSED)) {
-      return wanted;
+    boolean isAnonymous = Login.of(requested).isEmpty();
+    if (usable.isEmpty() || (!isAnonymous && check.apply(requested) != Verdict.REFUSED)) {
+      return requested;
     }
     return usable.stream()
         .filter(
             each ->
-                isNone
-                    ? registry.apply(each) != Verdict.REFUSED
-                    : registry.apply(each) == Verdict.ACCEPTED)
+                isAnonymous
+                    ? check.apply(each) != Verdict.REFUSED
+                    : check.apply(each) == Verdict.ACCEPTED)
         .findFirst()
-        .orElse(wanted);
+        .orElse(requested);
   }
 }

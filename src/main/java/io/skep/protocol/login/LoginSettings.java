@@ -23,16 +23,16 @@ public record LoginSettings(List<String> registries, Optional<Path> directory, D
               + "(?:/[a-z0-9][a-z0-9._-]*)*");
 
   /** Parses the daemon's settings; throws {@link IllegalArgumentException} for an invalid value. */
-  public static LoginSettings of(Config all) {
-    Config own = all.getConfig(SECTION);
-    List<String> registries = List.copyOf(own.getStringList("registries"));
+  public static LoginSettings of(Config config) {
+    Config section = config.getConfig(SECTION);
+    List<String> registries = List.copyOf(section.getStringList("registries"));
     for (String each : registries) {
       require(
           REGISTRY.matcher(each).matches(),
           "registries: " + each,
           "the start of images' names, such as registry.example:5000 or docker.io/shop");
     }
-    String directory = own.getString("docker-config");
+    String directory = section.getString("docker-config");
     require(
         directory.isEmpty() || (directory.startsWith("/") && !directory.endsWith("/config.json")),
         "docker-config: " + directory,
@@ -40,22 +40,22 @@ public record LoginSettings(List<String> registries, Optional<Path> directory, D
     return new LoginSettings(
         registries,
         directory.isEmpty() ? Optional.empty() : Optional.of(Path.of(directory)),
-        own.getDuration("timeout"));
+        section.getDuration("timeout"));
   }
 
   /** Whether the node's own login may be used for this image. */
   boolean covers(String image) {
     String name = ImageName.familiar(image).replaceFirst("@.*", "").replaceFirst(":[^:/]*$", "");
-    String full =
+    String fullName =
         !ImageName.registry(image).isEmpty()
             ? name
             : (name.contains("/") ? "docker.io/" : "docker.io/library/") + name;
-    return !full.contains("/..")
-        && registries.stream().anyMatch(start -> (full + "/").startsWith(start + "/"));
+    return !fullName.contains("/..")
+        && registries.stream().anyMatch(prefix -> (fullName + "/").startsWith(prefix + "/"));
   }
 
-  private static void require(boolean holds, String setting, String expected) {
-    if (!holds) {
+  private static void require(boolean isValid, String setting, String expected) {
+    if (!isValid) {
       throw new IllegalArgumentException(
           "%s.%s (expected: %s)".formatted(SECTION, setting, expected));
     }

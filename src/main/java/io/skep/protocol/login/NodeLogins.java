@@ -20,25 +20,25 @@ public final class NodeLogins {
   /** A request to a registry. */
   public interface Attempt<T> {
     /** Sends the request with this {@code X-Registry-Auth} value; empty for no login. */
-    T with(String login) throws InterruptedException;
+    T send(String login) throws InterruptedException;
   }
 
   /** The last attempt's result, and a hint to append to the error if refused (else empty). */
-  public record Tried<T>(T result, String remark) {}
+  public record Outcome<T>(T result, String refusalHint) {}
 
   private final LoginSettings settings;
   private final Map<String, String> environment;
-  private final LongSupplier nanos;
-  private final Map<String, OwnLogin> own = new ConcurrentHashMap<>();
+  private final LongSupplier nanoClock;
+  private final Map<String, OwnLogin> nodeLogins = new ConcurrentHashMap<>();
 
   public NodeLogins(LoginSettings settings) {
     this(settings, System.getenv(), System::nanoTime);
   }
 
-  NodeLogins(LoginSettings settings, Map<String, String> environment, LongSupplier nanos) {
+  NodeLogins(LoginSettings settings, Map<String, String> environment, LongSupplier nanoClock) {
     this.settings = settings;
     this.environment = environment;
-    this.nanos = nanos;
+    this.nanoClock = nanoClock;
   }
 
   /** Whether the node's own login may be used for this image. */
@@ -49,54 +49,57 @@ public final class NodeLogins {
   /**
    * Sends a request with each login in turn, until the registry does not refuse one. Blocks.
    *
-   * @param stored the service's login; empty for none. As in Docker Swarm, it is tried whichever
-   *     registry it names.
+   * @param serviceLogin the service's login; empty for none. As in Docker Swarm, it is tried
+   *     whichever registry it names.
    */
-  public <T> Tried<T> trying(
-      String image, String stored, Attempt<T> attempt, Predicate<T> isRefusal)
+  public <T> Outcome<T> tryLogins(
+      String image, String serviceLogin, Attempt<T> attempt, Predicate<T> isRefusal)
       throws InterruptedException {
-    Login login = Login.of(stored);
-    Tried<T> tried =
+    Login login = Login.of(serviceLogin);
+    Outcome<T> outcome =
         covers(image)
-            ? withOwn(image, stored, attempt, isRefusal)
-            : new Tried<>(attempt.with(stored), "");
-    String foreign = login.isFor(image) ? "" : " (the stored login is for another registry)";
-    return new Tried<>(
-        tried.result(), isRefusal.test(tried.result()) ? foreign + tried.remark() : "");
+            ? tryWithNodeLogin(image, serviceLogin, attempt, isRefusal)
+            : new Outcome<>(attempt.send(serviceLogin), "");
+    String mismatchHint = login.isFor(image) ? "" : " (the stored login is for another registry)";
+    return new Outcome<>(
+        outcome.result(),
+        isRefusal.test(outcome.result()) ? mismatchHint + outcome.refusalHint() : "");
   }
 
-  private <T> Tried<T> withOwn(
-      String image, String stored, Attempt<T> attempt, Predicate<T> isRefusal)
+  private <T> Outcome<T> tryWithNodeLogin(
+      String image, String serviceLogin, Attempt<T> attempt, Predicate<T> isRefusal)
       throws InterruptedException {
-    Optional<T> withStored =
-        Login.of(stored).isEmpty() ? Optional.empty() : Optional.of(attempt.with(stored));
-    if (withStored.isPresent() && !isRefusal.test(withStored.get())) {
-      return new Tried<>(withStored.get(), "");
+    Optional<T> storedResult =
+        Login.of(serviceLogin).isEmpty()
+            ? Optional.empty()
+            : Optional.of(attempt.send(serviceLogin));
+    if (storedResult.isPresent() && !isRefusal.test(storedResult.get())) {
+      return new Outcome<>(storedResult.get(), "");
     }
     OwnLogin source =
-        own.computeIfAbsent(
+        nodeLogins.computeIfAbsent(
             DockerConfig.server(image),
-            server -> new OwnLogin(server, settings, environment, nanos));
-    OwnLogin.Answer answer = source.get("");
-    String refused = "";
+            server -> new OwnLogin(server, settings, environment, nanoClock));
+    OwnLogin.Lookup lookup = source.get("");
+    String refusedLogin = "";
     // The node's cached login may have expired, so look it up again after a refusal.
-    for (int round = 0; round < 2 && isNew(answer, refused); round++) {
-      T result = attempt.with(answer.login());
+    for (int round = 0; round < 2 && hasUntriedLogin(lookup, refusedLogin); round++) {
+      T result = attempt.send(lookup.login());
       if (!isRefusal.test(result)) {
-        return new Tried<>(result, "");
+        return new Outcome<>(result, "");
       }
-      refused = answer.login();
-      answer = round == 0 ? source.get(refused) : answer;
+      refusedLogin = lookup.login();
+      lookup = round == 0 ? source.get(refusedLogin) : lookup;
     }
     // If the service has no login, try anonymously, because a public image needs none.
-    return new Tried<>(
-        withStored.isPresent() ? withStored.get() : attempt.with(""),
-        answer.login().isEmpty()
-            ? " (the node has no login of its own: " + answer.trouble() + ")"
+    return new Outcome<>(
+        storedResult.isPresent() ? storedResult.get() : attempt.send(""),
+        lookup.login().isEmpty()
+            ? " (the node has no login of its own: " + lookup.error() + ")"
             : " (the registry refuses the node's own login)");
   }
 
-  private static boolean isNew(OwnLogin.Answer answer, String refused) {
-    return !answer.login().isEmpty() && !answer.login().equals(refused);
+  private static boolean hasUntriedLogin(OwnLogin.Lookup lookup, String refusedLogin) {
+    return !lookup.login().isEmpty() && !lookup.login().equals(refusedLogin);
   }
 }

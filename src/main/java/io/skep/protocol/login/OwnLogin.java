@@ -22,97 +22,101 @@ final class OwnLogin {
   private static final Logger LOG = LoggerFactory.getLogger(OwnLogin.class);
 
   /** Searched first, because the daemon's systemd unit hides root's home directory. */
-  private static final Path BESIDE_SETTINGS = Path.of("/etc/skep/docker");
+  private static final Path SYSTEM_CONFIG_DIR = Path.of("/etc/skep/docker");
 
-  private static final Duration KEPT = Duration.ofMinutes(5);
+  private static final Duration LOGIN_TTL = Duration.ofMinutes(5);
 
   /** Failures are cached too, so that tasks do not each wait for a broken credential helper. */
-  private static final Duration REST = Duration.ofSeconds(5);
+  private static final Duration FAILURE_TTL = Duration.ofSeconds(5);
 
   /** Either a value of {@code X-Registry-Auth} or an error message; the other field is empty. */
-  record Answer(String login, String trouble) {
+  record Lookup(String login, String error) {
     /** Omits the login. */
     @Override
     public String toString() {
-      return login.isEmpty() ? trouble : "a login";
+      return login.isEmpty() ? error : "a login";
     }
   }
 
   private final String server;
   private final LoginSettings settings;
   private final Map<String, String> environment;
-  private final LongSupplier nanos;
-  private final ReentrantLock asking = new ReentrantLock();
-  private @Nullable Answer last;
-  private long end;
+  private final LongSupplier nanoClock;
+  private final ReentrantLock lookupLock = new ReentrantLock();
+  private @Nullable Lookup cached;
+  private long expiresAtNanos;
 
   OwnLogin(
-      String server, LoginSettings settings, Map<String, String> environment, LongSupplier nanos) {
+      String server,
+      LoginSettings settings,
+      Map<String, String> environment,
+      LongSupplier nanoClock) {
     this.server = server;
     this.settings = settings;
     this.environment = environment;
-    this.nanos = nanos;
+    this.nanoClock = nanoClock;
   }
 
   /** Returns the cached result, unless it has expired or is the login that was just refused. */
-  Answer get(String refused) throws InterruptedException {
-    asking.lockInterruptibly();
+  Lookup get(String refusedLogin) throws InterruptedException {
+    lookupLock.lockInterruptibly();
     try {
-      Answer known = last;
-      if (known != null
-          && nanos.getAsLong() - end < 0
-          && (refused.isEmpty() || !refused.equals(known.login()))) {
-        return known;
+      Lookup previous = cached;
+      if (previous != null
+          && nanoClock.getAsLong() - expiresAtNanos < 0
+          && (refusedLogin.isEmpty() || !refusedLogin.equals(previous.login()))) {
+        return previous;
       }
-      Answer next = lookUp();
+      Lookup next = lookUp();
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      if (next.login().isEmpty() && !next.equals(known)) {
-        LOG.warn("this node has no login for {}: {}", DockerConfig.host(server), next.trouble());
+      if (next.login().isEmpty() && !next.equals(previous)) {
+        LOG.warn("this node has no login for {}: {}", DockerConfig.host(server), next.error());
       }
-      last = next;
-      end = nanos.getAsLong() + (next.login().isEmpty() ? REST : KEPT).toNanos();
+      cached = next;
+      expiresAtNanos =
+          nanoClock.getAsLong() + (next.login().isEmpty() ? FAILURE_TTL : LOGIN_TTL).toNanos();
       return next;
     } finally {
-      asking.unlock();
+      lookupLock.unlock();
     }
   }
 
-  private Answer lookUp() {
-    List<Path> places = places();
+  private Lookup lookUp() {
+    List<Path> candidates = configDirectories();
     Path directory =
-        places.stream()
+        candidates.stream()
             .filter(each -> Files.isRegularFile(each.resolve("config.json")))
             .findFirst()
             .orElse(null);
     if (directory == null) {
       // systemd sets INVOCATION_ID for its services.
       boolean isHidden =
-          environment.containsKey("INVOCATION_ID") && places.getLast().startsWith(home());
-      return new Answer(
+          environment.containsKey("INVOCATION_ID") && candidates.getLast().startsWith(home());
+      return new Lookup(
           "",
           "the daemon sees no config.json in "
-              + places
+              + candidates
               + (isHidden ? ", as systemd hides home directories" : ""));
     }
     Path file = directory.resolve("config.json");
     try {
       return new DockerConfig(TextFile.read(file), file.toString())
-          .login(server, new HelperProcesses(forHelpers(directory), settings.timeout()))
-          .map(login -> new Answer(login, ""))
-          .orElseGet(() -> new Answer("", file + " gives none for this registry"));
+          .login(server, new HelperProcesses(helperEnvironment(directory), settings.timeout()))
+          .map(login -> new Lookup(login, ""))
+          .orElseGet(() -> new Lookup("", file + " gives none for this registry"));
     } catch (IOException e) {
-      return new Answer("", String.valueOf(e.getMessage()));
+      return new Lookup("", String.valueOf(e.getMessage()));
     }
   }
 
-  private List<Path> places() {
-    String named =
+  private List<Path> configDirectories() {
+    String configured =
         settings.directory().map(Path::toString).orElse(environment.get("DOCKER_CONFIG"));
-    return named == null || named.isEmpty()
-        ? List.of(BESIDE_SETTINGS, home().resolve(".docker"))
-        : List.of(Path.of(named));
+    return configured == null || configured.isEmpty()
+        ? List.of(SYSTEM_CONFIG_DIR, home().resolve(".docker"))
+        : List.of(Path.of(configured));
   }
 
   private Path home() {
@@ -120,7 +124,7 @@ final class OwnLogin {
   }
 
   /** Returns the environment for credential helpers: with a HOME, without Skep's variables. */
-  private Map<String, String> forHelpers(Path directory) {
+  private Map<String, String> helperEnvironment(Path directory) {
     Map<String, String> variables = new HashMap<>(environment);
     variables.keySet().removeIf(name -> name.startsWith("SKEP_") || name.equals("NOTIFY_SOCKET"));
     variables.put("DOCKER_CONFIG", directory.toString());

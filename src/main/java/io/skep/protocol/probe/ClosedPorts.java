@@ -27,21 +27,21 @@ final class ClosedPorts implements AutoCloseable {
   private static final ValueLayout LONG = ValueLayout.JAVA_LONG;
   private static final ValueLayout POINTER = ValueLayout.ADDRESS;
   private static final MethodHandle SOCKET = function("socket", INT, INT, INT, INT);
-  private static final MethodHandle RECEIVE =
+  private static final MethodHandle RECVFROM =
       function("recvfrom", LONG, INT, POINTER, LONG, INT, POINTER, POINTER);
   private static final MethodHandle CLOSE = function("close", INT, INT);
 
-  private static final int IPV4 = 2;
-  private static final int IPV6 = 10;
-  private static final int RAW_AND_CLOSE_ON_EXEC = 3 | 0x80000;
-  private static final int ICMP = 1;
-  private static final int ICMP6 = 58;
-  private static final int UDP = 17;
-  private static final int NO_WAIT = 0x40;
-  private static final int MOST_READ = 1024;
+  private static final int AF_INET = 2;
+  private static final int AF_INET6 = 10;
+  private static final int SOCK_RAW_CLOEXEC = 3 | 0x80000;
+  private static final int IPPROTO_ICMP = 1;
+  private static final int IPPROTO_ICMPV6 = 58;
+  private static final int IPPROTO_UDP = 17;
+  private static final int MSG_DONTWAIT = 0x40;
+  private static final int MAX_MESSAGES_PER_POLL = 1024;
 
   /** Enough for the headers of an ICMP message and of the packet that it quotes. */
-  private static final int ROOM = 160;
+  private static final int BUFFER_BYTES = 160;
 
   private final int ipv4;
   private final int ipv6;
@@ -54,30 +54,34 @@ final class ClosedPorts implements AutoCloseable {
   static ClosedPorts open() {
     try {
       return new ClosedPorts(
-          (int) SOCKET.invokeExact(IPV4, RAW_AND_CLOSE_ON_EXEC, ICMP),
-          (int) SOCKET.invokeExact(IPV6, RAW_AND_CLOSE_ON_EXEC, ICMP6));
+          (int) SOCKET.invokeExact(AF_INET, SOCK_RAW_CLOEXEC, IPPROTO_ICMP),
+          (int) SOCKET.invokeExact(AF_INET6, SOCK_RAW_CLOEXEC, IPPROTO_ICMPV6));
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
   }
 
   /** Returns the ports that were reported as closed since the last call. Does not block. */
-  Set<InetSocketAddress> take() {
+  Set<InetSocketAddress> poll() {
     Set<InetSocketAddress> closed = new HashSet<>();
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment room = arena.allocate(ROOM);
-      MemorySegment from = arena.allocate(ROOM);
-      MemorySegment size = arena.allocate(ValueLayout.JAVA_INT);
+      MemorySegment buffer = arena.allocate(BUFFER_BYTES);
+      MemorySegment from = arena.allocate(BUFFER_BYTES);
+      MemorySegment fromLength = arena.allocate(ValueLayout.JAVA_INT);
       for (int socket : new int[] {ipv4, ipv6}) {
-        for (int i = 0; socket >= 0 && i < MOST_READ; i++) {
-          size.set(ValueLayout.JAVA_INT, 0, ROOM);
-          long length = (long) RECEIVE.invokeExact(socket, room, (long) ROOM, NO_WAIT, from, size);
+        for (int i = 0; socket >= 0 && i < MAX_MESSAGES_PER_POLL; i++) {
+          fromLength.set(ValueLayout.JAVA_INT, 0, BUFFER_BYTES);
+          long length =
+              (long)
+                  RECVFROM.invokeExact(
+                      socket, buffer, (long) BUFFER_BYTES, MSG_DONTWAIT, from, fromLength);
           if (length < 0) {
             break;
           }
-          byte[] message = room.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
+          byte[] message = buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
           byte[] sender = from.asSlice(8, 16).toArray(ValueLayout.JAVA_BYTE);
-          (socket == ipv4 ? ofIpv4(message) : ofIpv6(sender, message)).ifPresent(closed::add);
+          (socket == ipv4 ? parseIcmp(message) : parseIcmpv6(sender, message))
+              .ifPresent(closed::add);
         }
       }
     } catch (Throwable e) {
@@ -87,38 +91,38 @@ final class ClosedPorts implements AutoCloseable {
   }
 
   /** Parses an ICMP message with its IP header. Ignores packets with IP options. */
-  static Optional<InetSocketAddress> ofIpv4(byte[] packet) throws UnknownHostException {
+  static Optional<InetSocketAddress> parseIcmp(byte[] packet) throws UnknownHostException {
     boolean isPortUnreachable =
         packet.length >= 52
             && packet[0] == 0x45
             && packet[20] == 3
             && packet[21] == 3
             && packet[28] == 0x45
-            && packet[37] == UDP;
+            && packet[37] == IPPROTO_UDP;
     return isPortUnreachable
-        ? port(Arrays.copyOfRange(packet, 12, 16), packet, 44)
+        ? quotedDestination(Arrays.copyOfRange(packet, 12, 16), packet, 44)
         : Optional.empty();
   }
 
   /** Parses an ICMPv6 message, which arrives without its IP header. */
-  static Optional<InetSocketAddress> ofIpv6(byte[] sender, byte[] message)
+  static Optional<InetSocketAddress> parseIcmpv6(byte[] sender, byte[] message)
       throws UnknownHostException {
     boolean isPortUnreachable =
-        message.length >= 52 && message[0] == 1 && message[1] == 4 && message[14] == UDP;
-    return isPortUnreachable ? port(sender, message, 32) : Optional.empty();
+        message.length >= 52 && message[0] == 1 && message[1] == 4 && message[14] == IPPROTO_UDP;
+    return isPortUnreachable ? quotedDestination(sender, message, 32) : Optional.empty();
   }
 
   /**
    * Returns the destination of the quoted packet; empty unless that host itself sent the message,
    * because a firewall on the way may send one too.
    *
-   * @param at the offset of the quoted destination address, which the UDP header follows
+   * @param offset the offset of the quoted destination address, which the UDP header follows
    */
-  private static Optional<InetSocketAddress> port(byte[] sender, byte[] message, int at)
-      throws UnknownHostException {
-    int end = at + sender.length;
+  private static Optional<InetSocketAddress> quotedDestination(
+      byte[] sender, byte[] message, int offset) throws UnknownHostException {
+    int end = offset + sender.length;
     int port = ByteBuffer.wrap(message).getChar(end + 2);
-    return Arrays.equals(sender, Arrays.copyOfRange(message, at, end))
+    return Arrays.equals(sender, Arrays.copyOfRange(message, offset, end))
         ? Optional.of(new InetSocketAddress(InetAddress.getByAddress(sender), port))
         : Optional.empty();
   }

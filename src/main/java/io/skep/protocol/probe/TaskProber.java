@@ -1,6 +1,6 @@
 package io.skep.protocol.probe;
 
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -33,12 +33,12 @@ public interface TaskProber extends AutoCloseable {
   /** How a host has recently reacted to probes. */
   enum Reply {
     /** The first probe is too recent to tell, or has not been sent yet. */
-    AWAITED,
+    PENDING,
     /** No response: the host is connected to a leader, runs an older release, or is unreachable. */
     NONE,
-    ANSWER,
+    RESPONDED,
     /** The host's kernel reports the port as closed, so the host has no overlay network. */
-    CLOSED
+    PORT_CLOSED
   }
 
   /**
@@ -48,10 +48,10 @@ public interface TaskProber extends AutoCloseable {
    *     call
    * @return the states that have arrived since the last call, by task ID
    */
-  Map<String, Finding> ask(Set<String> nodes, Function<String, Optional<Target>> targets);
+  Map<String, Liveness> poll(Set<String> nodes, Function<String, Optional<Target>> targets);
 
-  /** Returns the recent reaction of a node that was passed to the last {@link #ask}. */
-  Reply reply(String node);
+  /** Returns the recent reaction of a node that was passed to the last {@link #poll}. */
+  Reply lastReply(String node);
 
   @Override
   void close();

@@ -1,6 +1,6 @@
 package io.skep.protocol.probe;
 
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -28,51 +28,51 @@ public final class UdpTaskProber implements TaskProber {
   private static final Logger LOG = LoggerFactory.getLogger(UdpTaskProber.class);
 
   /** A poll starts on no further node once it has sent this many datagrams. */
-  static final int MOST_SENT = 64;
+  static final int MAX_SENT_PER_POLL = 64;
 
-  private static final int MOST_READ = 1024;
+  private static final int MAX_READ_PER_POLL = 1024;
 
-  private static final long INTERVAL = Duration.ofMillis(450).toNanos();
+  private static final long INTERVAL_NANOS = Duration.ofMillis(450).toNanos();
 
   /** How long a reply stays valid. A kernel reports a closed port only once a second. */
-  private static final long FRESH = Duration.ofSeconds(3).toNanos();
+  private static final long REPLY_TTL_NANOS = Duration.ofSeconds(3).toNanos();
 
-  private static final long PATIENCE = Duration.ofSeconds(1).toNanos();
+  private static final long REPLY_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final class Host {
     @Nullable InetSocketAddress address;
-    @Nullable Long firstAsked;
-    long asked;
-    long replied;
+    @Nullable Long firstProbedAt;
+    long probedAt;
+    long repliedAt;
     Reply reply = Reply.NONE;
 
     Host(long now) {
-      asked = now - INTERVAL;
+      probedAt = now - INTERVAL_NANOS;
     }
   }
 
-  private record Sent(Host host, List<String> tasks, long at) {}
+  private record PendingProbe(Host host, List<String> tasks, long sentAt) {}
 
-  private final LongSupplier nanos;
+  private final LongSupplier nanoClock;
   private final Map<String, Host> hosts = new HashMap<>();
-  private final Map<Long, Sent> sent = new HashMap<>();
+  private final Map<Long, PendingProbe> pending = new HashMap<>();
   private final SecureRandom random = new SecureRandom();
   private @Nullable DatagramChannel channel;
   private @Nullable ClosedPorts closedPorts;
 
-  public UdpTaskProber(LongSupplier nanos) {
-    this.nanos = nanos;
+  public UdpTaskProber(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
   }
 
   @Override
-  public Map<String, Finding> ask(Set<String> nodes, Function<String, Optional<Target>> targets) {
-    long now = nanos.getAsLong();
+  public Map<String, Liveness> poll(Set<String> nodes, Function<String, Optional<Target>> targets) {
+    long now = nanoClock.getAsLong();
     hosts.keySet().retainAll(nodes);
     nodes.forEach(node -> hosts.computeIfAbsent(node, _ -> new Host(now)));
-    Map<String, Finding> findings = new HashMap<>();
+    Map<String, Liveness> states = new HashMap<>();
     try {
-      receive(findings, now);
-      sent.values().removeIf(each -> now - each.at() > FRESH);
+      receive(states, now);
+      pending.values().removeIf(each -> now - each.sentAt() > REPLY_TTL_NANOS);
       sendDue(targets, now);
     } catch (IOException e) {
       LOG.debug("cannot probe the tasks of other nodes", e);
@@ -80,33 +80,34 @@ public final class UdpTaskProber implements TaskProber {
     if (nodes.isEmpty()) {
       close();
     }
-    return findings;
+    return states;
   }
 
-  private void receive(Map<String, Finding> findings, long now) throws IOException {
+  private void receive(Map<String, Liveness> states, long now) throws IOException {
     if (channel == null || closedPorts == null) {
       return;
     }
-    Set<InetSocketAddress> closed = closedPorts.take();
+    Set<InetSocketAddress> closed = closedPorts.poll();
     for (Host host : hosts.values()) {
       if (host.address != null && closed.contains(host.address)) {
-        host.reply = Reply.CLOSED;
-        host.replied = now;
+        host.reply = Reply.PORT_CLOSED;
+        host.repliedAt = now;
       }
     }
-    ByteBuffer datagram = ByteBuffer.allocate(TaskProbe.MOST_BYTES);
-    for (int i = 0; i < MOST_READ && channel.receive(datagram.clear()) != null; i++) {
-      TaskProbe.Answer.read(datagram.flip()).ifPresent(answer -> take(answer, findings, now));
+    ByteBuffer datagram = ByteBuffer.allocate(TaskProbe.MAX_DATAGRAM_BYTES);
+    for (int i = 0; i < MAX_READ_PER_POLL && channel.receive(datagram.clear()) != null; i++) {
+      TaskProbe.Response.read(datagram.flip())
+          .ifPresent(response -> handleResponse(response, states, now));
     }
   }
 
-  private void take(TaskProbe.Answer answer, Map<String, Finding> findings, long now) {
-    Sent question = sent.remove(answer.number());
-    if (question != null && question.tasks().size() == answer.findings().size()) {
-      question.host().reply = Reply.ANSWER;
-      question.host().replied = now;
-      for (int i = 0; i < question.tasks().size(); i++) {
-        findings.put(question.tasks().get(i), answer.findings().get(i));
+  private void handleResponse(TaskProbe.Response response, Map<String, Liveness> states, long now) {
+    PendingProbe probe = pending.remove(response.nonce());
+    if (probe != null && probe.tasks().size() == response.states().size()) {
+      probe.host().reply = Reply.RESPONDED;
+      probe.host().repliedAt = now;
+      for (int i = 0; i < probe.tasks().size(); i++) {
+        states.put(probe.tasks().get(i), response.states().get(i));
       }
     }
   }
@@ -114,15 +115,15 @@ public final class UdpTaskProber implements TaskProber {
   private void sendDue(Function<String, Optional<Target>> targets, long now) throws IOException {
     List<Map.Entry<String, Host>> due =
         hosts.entrySet().stream()
-            .filter(each -> now - each.getValue().asked >= INTERVAL)
-            .sorted(Comparator.comparingLong(each -> each.getValue().asked - now))
-            .limit(MOST_SENT)
+            .filter(each -> now - each.getValue().probedAt >= INTERVAL_NANOS)
+            .sorted(Comparator.comparingLong(each -> each.getValue().probedAt - now))
+            .limit(MAX_SENT_PER_POLL)
             .toList();
     int count = 0;
-    for (int i = 0; i < due.size() && count < MOST_SENT; i++) {
+    for (int i = 0; i < due.size() && count < MAX_SENT_PER_POLL; i++) {
       Host host = due.get(i).getValue();
-      host.asked = now;
-      host.firstAsked = host.firstAsked == null ? Long.valueOf(now) : host.firstAsked;
+      host.probedAt = now;
+      host.firstProbedAt = host.firstProbedAt == null ? Long.valueOf(now) : host.firstProbedAt;
       Target target = targets.apply(due.get(i).getKey()).orElse(null);
       count += target == null ? 0 : send(host, target, now);
     }
@@ -134,13 +135,13 @@ public final class UdpTaskProber implements TaskProber {
     host.address = target.address();
     List<String> tasks = target.tasks();
     int count = 0;
-    for (int first = 0; first < tasks.size(); first += TaskProbe.MOST_TASKS) {
-      int end = Math.min(tasks.size(), first + TaskProbe.MOST_TASKS);
+    for (int first = 0; first < tasks.size(); first += TaskProbe.MAX_TASKS) {
+      int end = Math.min(tasks.size(), first + TaskProbe.MAX_TASKS);
       TaskProbe probe = new TaskProbe(random.nextLong(), tasks.subList(first, end));
-      sent.put(probe.number(), new Sent(host, probe.tasks(), now));
+      pending.put(probe.nonce(), new PendingProbe(host, probe.tasks(), now));
       count++;
       try {
-        socket.send(probe.question(), target.address());
+        socket.send(probe.encodeRequest(), target.address());
       } catch (IOException | UnsupportedAddressTypeException e) {
         LOG.debug("cannot probe {}: {}", target.address(), e.toString());
       }
@@ -158,20 +159,22 @@ public final class UdpTaskProber implements TaskProber {
   }
 
   @Override
-  public Reply reply(String node) {
+  public Reply lastReply(String node) {
     Host host = hosts.get(node);
-    long now = nanos.getAsLong();
-    if (host != null && host.reply != Reply.NONE && now - host.replied < FRESH) {
+    long now = nanoClock.getAsLong();
+    if (host != null && host.reply != Reply.NONE && now - host.repliedAt < REPLY_TTL_NANOS) {
       return host.reply;
     }
-    return host == null || host.firstAsked == null || now - host.firstAsked < PATIENCE
-        ? Reply.AWAITED
+    return host == null
+            || host.firstProbedAt == null
+            || now - host.firstProbedAt < REPLY_TIMEOUT_NANOS
+        ? Reply.PENDING
         : Reply.NONE;
   }
 
   @Override
   public void close() {
-    sent.clear();
+    pending.clear();
     if (closedPorts != null) {
       closedPorts.close();
       closedPorts = null;

@@ -17,21 +17,21 @@ public sealed interface SecretAnswer {
   /**
    * The driver returned no value.
    *
-   * @param words the rest of a sentence whose subject is the driver, such as {@code is disabled};
+   * @param reason the rest of a sentence whose subject is the driver, such as {@code is disabled};
    *     it is stored in the event log, so it must never quote a secret
    */
-  record Failure(String words) implements SecretAnswer {
+  record Failure(String reason) implements SecretAnswer {
     public static final Failure MISSING = new Failure("is not installed on the leader");
 
     public static final Failure DISABLED = new Failure("is disabled on the leader");
 
     /** Returns the error for creating a secret with this driver, worded as in Docker Swarm. */
-    public SpecFault refusal(String driver) {
+    public SpecFault toSpecFault(String driver) {
       String quoted = "plugin " + SpecFaults.quoted(driver);
       return SpecFault.unknown(
           equals(DISABLED)
               ? "plugin " + driver + " found but disabled"
-              : quoted + " " + (equals(MISSING) ? "not found" : words));
+              : quoted + " " + (equals(MISSING) ? "not found" : reason));
     }
   }
 }

@@ -10,19 +10,19 @@ public interface SecretDrivers {
   SecretDrivers NONE =
       new SecretDrivers() {
         @Override
-        public CompletableFuture<Optional<Failure>> lookUp(String driver) {
+        public CompletableFuture<Optional<Failure>> checkEnabled(String driver) {
           return CompletableFuture.completedFuture(Optional.of(Failure.MISSING));
         }
 
         @Override
-        public CompletableFuture<SecretAnswer> ask(String driver, SecretRequest request) {
+        public CompletableFuture<SecretAnswer> getSecret(String driver, SecretRequest request) {
           return CompletableFuture.completedFuture(Failure.MISSING);
         }
       };
 
   /** Checks that a driver is installed and enabled, without calling it; empty if it is. */
-  CompletableFuture<Optional<Failure>> lookUp(String driver);
+  CompletableFuture<Optional<Failure>> checkEnabled(String driver);
 
   /** Requests a secret's value from a driver. Cancelling the future aborts the call. */
-  CompletableFuture<SecretAnswer> ask(String driver, SecretRequest request);
+  CompletableFuture<SecretAnswer> getSecret(String driver, SecretRequest request);
 }

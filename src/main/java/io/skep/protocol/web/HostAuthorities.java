@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** The host's CA bundle: a PEM file with the certificates of the CAs that the host trusts. */
 public record HostAuthorities(Path file) {
   /** Where Debian, Red Hat, SUSE and Alpine keep the file. */
-  private static final List<String> USUAL =
+  private static final List<String> DEFAULT_PATHS =
       List.of(
           "/etc/ssl/certs/ca-certificates.crt",
           "/etc/pki/tls/certs/ca-bundle.crt",
@@ -32,25 +32,25 @@ public record HostAuthorities(Path file) {
 
   /** Returns the file in {@code SSL_CERT_FILE}, as OpenSSL and Go do, or else a default file. */
   public static Optional<HostAuthorities> find(Map<String, String> environment) {
-    String named = environment.getOrDefault("SSL_CERT_FILE", "");
-    return (named.isBlank()
-            ? USUAL.stream().map(Path::of).filter(Files::isReadable)
-            : Stream.of(Path.of(named)))
+    String configured = environment.getOrDefault("SSL_CERT_FILE", "");
+    return (configured.isBlank()
+            ? DEFAULT_PATHS.stream().map(Path::of).filter(Files::isReadable)
+            : Stream.of(Path.of(configured)))
         .findFirst()
         .map(HostAuthorities::new);
   }
 
   /** Reads the certificates, skipping those that Java cannot parse. Throws if there is none. */
   public List<X509Certificate> read() throws IOException {
-    List<X509Certificate> all = new ArrayList<>();
-    Matcher found = CERTIFICATE.matcher(TextFile.readAscii(file));
-    while (found.find()) {
-      parse(found.group()).ifPresent(all::add);
+    List<X509Certificate> certificates = new ArrayList<>();
+    Matcher matcher = CERTIFICATE.matcher(TextFile.readAscii(file));
+    while (matcher.find()) {
+      parse(matcher.group()).ifPresent(certificates::add);
     }
-    if (all.isEmpty()) {
+    if (certificates.isEmpty()) {
       throw new IOException(file + " has no certificate (expected: those of CAs, in PEM format)");
     }
-    return all;
+    return certificates;
   }
 
   private static Optional<X509Certificate> parse(String pem) {

@@ -35,18 +35,18 @@ public final class HostTrust extends X509ExtendedTrustManager {
   }
 
   private interface Check {
-    void with(X509ExtendedTrustManager trust) throws CertificateException;
+    void run(X509ExtendedTrustManager trust) throws CertificateException;
   }
 
-  private record Loaded(String version, X509ExtendedTrustManager trust) {}
+  private record Loaded(String fileVersion, X509ExtendedTrustManager trust) {}
 
   private final Map<String, String> environment;
-  private final boolean runtimeAlone;
+  private final boolean ignoreHostCas;
   private volatile @Nullable Loaded loaded;
 
-  HostTrust(Map<String, String> environment, boolean runtimeAlone) {
+  HostTrust(Map<String, String> environment, boolean ignoreHostCas) {
     this.environment = environment;
-    this.runtimeAlone = runtimeAlone;
+    this.ignoreHostCas = ignoreHostCas;
   }
 
   public static HostTrust shared() {
@@ -57,7 +57,7 @@ public final class HostTrust extends X509ExtendedTrustManager {
   public SSLContext context() {
     try {
       // Only the default context presents the client certificate in javax.net.ssl.keyStore.
-      if (runtimeAlone || System.getProperty("javax.net.ssl.keyStore") != null) {
+      if (ignoreHostCas || System.getProperty("javax.net.ssl.keyStore") != null) {
         return SSLContext.getDefault();
       }
       SSLContext context = SSLContext.getInstance("TLS");
@@ -68,32 +68,37 @@ public final class HostTrust extends X509ExtendedTrustManager {
     }
   }
 
-  private Optional<HostAuthorities> host() {
-    return runtimeAlone ? Optional.empty() : HostAuthorities.find(environment);
+  private Optional<HostAuthorities> hostBundle() {
+    return ignoreHostCas ? Optional.empty() : HostAuthorities.find(environment);
   }
 
-  private X509ExtendedTrustManager current() throws CertificateException {
-    HostAuthorities host = host().orElse(null);
+  private X509ExtendedTrustManager currentTrustManager() throws CertificateException {
+    HostAuthorities bundle = hostBundle().orElse(null);
     try {
-      String version =
-          host == null
+      String fileVersion =
+          bundle == null
               ? ""
-              : host + " " + Files.getLastModifiedTime(host.file()) + " " + Files.size(host.file());
-      Loaded known = loaded;
-      if (known == null || !known.version().equals(version)) {
-        List<X509Certificate> roots = new ArrayList<>(List.of(trusting(null).getAcceptedIssuers()));
-        roots.addAll(host == null ? List.of() : host.read());
-        known = new Loaded(version, trusting(store(roots)));
-        loaded = known;
+              : bundle
+                  + " "
+                  + Files.getLastModifiedTime(bundle.file())
+                  + " "
+                  + Files.size(bundle.file());
+      Loaded cached = loaded;
+      if (cached == null || !cached.fileVersion().equals(fileVersion)) {
+        List<X509Certificate> roots =
+            new ArrayList<>(List.of(trustManagerFor(null).getAcceptedIssuers()));
+        roots.addAll(bundle == null ? List.of() : bundle.read());
+        cached = new Loaded(fileVersion, trustManagerFor(trustStore(roots)));
+        loaded = cached;
       }
-      return known.trust();
+      return cached.trust();
     } catch (IOException | GeneralSecurityException e) {
       throw new CertificateException("the host's CAs cannot be read: " + e.getMessage(), e);
     }
   }
 
   /** Returns an in-memory trust store with exactly these certificates. */
-  public static KeyStore store(List<? extends Certificate> roots)
+  public static KeyStore trustStore(List<? extends Certificate> roots)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
@@ -103,7 +108,7 @@ public final class HostTrust extends X509ExtendedTrustManager {
     return store;
   }
 
-  private static X509ExtendedTrustManager trusting(@Nullable KeyStore store)
+  private static X509ExtendedTrustManager trustManagerFor(@Nullable KeyStore store)
       throws GeneralSecurityException {
     TrustManagerFactory factory =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -113,7 +118,7 @@ public final class HostTrust extends X509ExtendedTrustManager {
 
   private void check(X509Certificate[] chain, Check check) throws CertificateException {
     try {
-      check.with(current());
+      check.run(currentTrustManager());
     } catch (CertificateException e) {
       if (e.getCause() instanceof CertPathBuilderException
           || (e.getCause() instanceof CertPathValidatorException path
@@ -122,7 +127,9 @@ public final class HostTrust extends X509ExtendedTrustManager {
             "the server's certificate is signed by %s, which is not trusted (expected: that CA in %s)"
                 .formatted(
                     chain[chain.length - 1].getIssuerX500Principal(),
-                    host().map(host -> host.file().toString()).orElse("Java's trust store")),
+                    hostBundle()
+                        .map(bundle -> bundle.file().toString())
+                        .orElse("Java's trust store")),
             e);
       }
       throw e;
@@ -130,36 +137,38 @@ public final class HostTrust extends X509ExtendedTrustManager {
   }
 
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
+  public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    check(chain, trust -> trust.checkServerTrusted(chain, kind, engine));
+    check(chain, trust -> trust.checkServerTrusted(chain, authType, engine));
   }
 
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket)
+  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    check(chain, trust -> trust.checkServerTrusted(chain, kind, socket));
+    check(chain, trust -> trust.checkServerTrusted(chain, authType, socket));
   }
 
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-    check(chain, trust -> trust.checkServerTrusted(chain, kind));
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
+  public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    checkClientTrusted(chain, kind);
+    check(chain, trust -> trust.checkServerTrusted(chain, authType));
   }
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String kind, Socket socket)
+  public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    checkClientTrusted(chain, kind);
+    checkClientTrusted(chain, authType);
   }
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
+  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    checkClientTrusted(chain, authType);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
     throw new CertificateException("the host's CAs vouch only for servers");
   }
 

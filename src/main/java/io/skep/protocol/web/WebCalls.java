@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * {@link IOException} can be shown to users.
  */
 public final class WebCalls {
-  private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final long LARGEST_BYTES = 1 << 20;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final long MAX_RESPONSE_BYTES = 1 << 20;
 
   private WebCalls() {}
 
@@ -31,7 +31,7 @@ public final class WebCalls {
   public static HttpClient.Builder builder() {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(CONNECT)
+        .connectTimeout(CONNECT_TIMEOUT)
         .sslContext(HostTrust.shared().context());
   }
 
@@ -40,11 +40,11 @@ public final class WebCalls {
    *
    * @throws InterruptedIOException if the thread is interrupted; its interrupt flag stays set
    */
-  public static HttpResponse<byte[]> once(
-      HttpClient.Builder builder, HttpRequest request, Duration limit) throws IOException {
+  public static HttpResponse<byte[]> sendOnce(
+      HttpClient.Builder builder, HttpRequest request, Duration timeout) throws IOException {
     HttpClient client = builder.build();
     try {
-      return send(client, request, limit);
+      return send(client, request, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("stopped");
@@ -54,28 +54,31 @@ public final class WebCalls {
   }
 
   /** Sends a request, and reads a response of up to 1 MiB. */
-  public static HttpResponse<byte[]> send(HttpClient client, HttpRequest request, Duration limit)
+  public static HttpResponse<byte[]> send(HttpClient client, HttpRequest request, Duration timeout)
       throws IOException, InterruptedException {
     return send(
-        client, request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), LARGEST_BYTES), limit);
+        client,
+        request,
+        BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_RESPONSE_BYTES),
+        timeout);
   }
 
   public static <T> HttpResponse<T> send(
-      HttpClient client, HttpRequest request, BodyHandler<T> body, Duration limit)
+      HttpClient client, HttpRequest request, BodyHandler<T> body, Duration timeout)
       throws IOException, InterruptedException {
-    CompletableFuture<HttpResponse<T>> answer = client.sendAsync(request, body);
+    CompletableFuture<HttpResponse<T>> response = client.sendAsync(request, body);
     try {
-      return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException late) {
-      throw new HttpTimeoutException("no answer within " + limit.toSeconds() + " s");
-    } catch (ExecutionException failed) {
-      throw new IOException(words(failed.getCause()), failed.getCause());
+      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new HttpTimeoutException("no answer within " + timeout.toSeconds() + " s");
+    } catch (ExecutionException e) {
+      throw new IOException(errorMessage(e.getCause()), e.getCause());
     } finally {
-      answer.cancel(true);
+      response.cancel(true);
     }
   }
 
-  private static String words(@Nullable Throwable failure) {
+  private static String errorMessage(@Nullable Throwable failure) {
     if (failure instanceof ConnectException) {
       return "cannot connect";
     }

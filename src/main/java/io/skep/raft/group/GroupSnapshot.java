@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 record GroupSnapshot(Optional<String> leader, List<Manager> members, boolean hasQuorum) {
   @Override
   public String toString() {
-    var each =
+    var memberList =
         members.stream()
             .map(one -> one.id() + " " + one.reachability())
             .collect(Collectors.joining(", "));
-    return each + "; leader " + leader.orElse("none") + (hasQuorum ? "" : ", no majority");
+    return memberList + "; leader " + leader.orElse("none") + (hasQuorum ? "" : ", no majority");
   }
 }

@@ -20,11 +20,11 @@ public final class GroupStorage {
   private static final Logger LOG = LoggerFactory.getLogger(GroupStorage.class);
 
   private final Path groupDir;
-  private final boolean known;
+  private final boolean initialized;
 
-  private GroupStorage(Path groupDir, boolean known) {
+  private GroupStorage(Path groupDir, boolean initialized) {
     this.groupDir = groupDir;
-    this.known = known;
+    this.initialized = initialized;
   }
 
   /**
@@ -33,32 +33,32 @@ public final class GroupStorage {
    *
    * @throws LogCorruptException if the log is damaged; nothing is changed then
    */
-  public static GroupStorage prepare(GroupConfig config, ManagerGroup.Held held)
+  public static GroupStorage prepare(GroupConfig config, ManagerGroup.StateMachineProgress progress)
       throws IOException {
     Files.createDirectories(config.dir());
-    var current = config.groupDir().resolve("current");
-    boolean known = Files.exists(RaftMetadataFiles.meta(current));
-    new RaftMetadataFiles(current).mend(held.term(), config.self());
-    var log = LogInspection.inspect(current);
-    requireNoGap(current, log, held);
-    if (!known) {
+    var currentDir = config.groupDir().resolve("current");
+    boolean initialized = Files.exists(RaftMetadataFiles.metaFile(currentDir));
+    new RaftMetadataFiles(currentDir).repair(progress.term(), config.self());
+    var log = LogInspection.inspect(currentDir);
+    requireNoGap(currentDir, log, progress);
+    if (!initialized) {
       removeUnfinished(config.groupDir(), log);
     }
     if (config.start() == GroupConfig.Start.FORCE_NEW_GROUP) {
-      if (!known) {
+      if (!initialized) {
         throw new IOException(
             config.groupDir() + " has no group (expected: the one to force anew)");
       }
       ForcedConfiguration.write(
-          RaftPeer.newBuilder().setId(config.self()).setAddress(config.advertised()).build(),
-          current,
+          RaftPeer.newBuilder().setId(config.self()).setAddress(config.advertisedAddress()).build(),
+          currentDir,
           log,
-          held.checkpoint());
+          progress.checkpoint());
       LOG.warn(
           "{} is the only manager from now on; the other old managers must never start again",
           config.self());
     }
-    return new GroupStorage(config.groupDir(), known);
+    return new GroupStorage(config.groupDir(), initialized);
   }
 
   /**
@@ -72,52 +72,57 @@ public final class GroupStorage {
    */
   public static void create(Path groupDir, String self, String address, long term, long checkpoint)
       throws IOException {
-    var current = Files.createDirectories(groupDir.resolve("current"));
-    RaftMetadataFiles.replace(RaftMetadataFiles.meta(current), RaftMetadataFiles.text(term, ""));
+    var currentDir = Files.createDirectories(groupDir.resolve("current"));
+    RaftMetadataFiles.replace(
+        RaftMetadataFiles.metaFile(currentDir), RaftMetadataFiles.encodeMeta(term, ""));
     ForcedConfiguration.write(
         RaftPeer.newBuilder().setId(self).setAddress(address).build(),
-        current,
-        LogInspection.inspect(current),
+        currentDir,
+        LogInspection.inspect(currentDir),
         checkpoint);
   }
 
   /** Whether the directory already belonged to a group before this start. */
-  public boolean isKnown() {
-    return known;
+  public boolean isInitialized() {
+    return initialized;
   }
 
   /** Whether this is certainly the only member, so that elections need not wait for others. */
-  public boolean isSole(GroupConfig config) throws IOException {
+  public boolean isSoleMember(GroupConfig config) throws IOException {
     return switch (config.start()) {
       case FORCE_NEW_GROUP -> true;
       case JOIN -> false;
-      case FOUND -> config.listen().isEmpty() || members(groupDir) <= 1;
+      case FOUND -> config.listen().isEmpty() || memberCount(groupDir) <= 1;
     };
   }
 
   /** The number of members in the configuration that Ratis stored last; 0 if there is none. */
-  public static int members(Path groupDir) throws IOException {
-    var noted = groupDir.resolve("current/raft-meta.conf");
-    if (!Files.exists(noted)) {
+  public static int memberCount(Path groupDir) throws IOException {
+    var configurationFile = groupDir.resolve("current/raft-meta.conf");
+    if (!Files.exists(configurationFile)) {
       return 0;
     }
-    try (var in = new FileInputStream(noted.toFile())) {
+    try (var in = new FileInputStream(configurationFile.toFile())) {
       return LogEntryProto.parseFrom(in).getConfigurationEntry().getPeersCount();
     }
   }
 
-  private static void requireNoGap(Path current, LogInspection.Extent log, ManagerGroup.Held held) {
-    if (log.first() > Math.max(held.applied(), held.checkpoint()) + 1) {
+  private static void requireNoGap(
+      Path currentDir, LogInspection.Extent log, ManagerGroup.StateMachineProgress progress) {
+    if (log.first() > Math.max(progress.applied(), progress.checkpoint()) + 1) {
       throw new LogCorruptException(
-          current,
+          currentDir,
           0,
-          "the log begins at entry " + log.first() + " but the store ends at " + held.applied());
+          "the log begins at entry "
+              + log.first()
+              + " but the store ends at "
+              + progress.applied());
     }
-    if (Math.max(log.next() - 1, held.checkpoint()) < held.applied()) {
+    if (Math.max(log.next() - 1, progress.checkpoint()) < progress.applied()) {
       throw new LogCorruptException(
-          current,
+          currentDir,
           0,
-          "the log ends before entry " + log.next() + " but the store holds " + held.applied());
+          "the log ends before entry " + log.next() + " but the store holds " + progress.applied());
     }
   }
 

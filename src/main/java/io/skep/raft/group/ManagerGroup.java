@@ -46,34 +46,34 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagerGroup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerGroup.class);
-  private static final long PURGE_MILLIS = 10_000;
+  private static final long PURGE_TIMEOUT_MILLIS = 10_000;
 
   private final RaftServer server;
   private final RaftGroupId group;
   private final RemoteChange remote;
   private final ClientId client = ClientId.randomId();
-  private final AtomicLong calls = new AtomicLong();
-  private final PeerConnections acquaintance;
+  private final AtomicLong lastCallId = new AtomicLong();
+  private final PeerConnections peerConnections;
   private final PeerAddresses addresses;
-  private final RaftMetadataFiles notes;
-  private final PeerRpc.Senders senders;
+  private final RaftMetadataFiles metadataFiles;
+  private final PeerRpc.Appenders appenders;
   private final QuorumCheck quorumCheck;
 
   private ManagerGroup(
       RaftServer server,
       RaftGroupId group,
       RemoteChange remote,
-      RaftMetadataFiles notes,
-      PeerConnections acquaintance,
-      PeerRpc.Senders senders,
+      RaftMetadataFiles metadataFiles,
+      PeerConnections peerConnections,
+      PeerRpc.Appenders appenders,
       QuorumCheck quorumCheck) {
     this.server = server;
     this.group = group;
     this.remote = remote;
-    this.acquaintance = acquaintance;
+    this.peerConnections = peerConnections;
     this.addresses = new PeerAddresses(server);
-    this.notes = notes;
-    this.senders = senders;
+    this.metadataFiles = metadataFiles;
+    this.appenders = appenders;
     this.quorumCheck = quorumCheck;
   }
 
@@ -84,45 +84,52 @@ public final class ManagerGroup implements AutoCloseable {
    * @throws IOException if the disk cannot be read or written
    */
   public static ManagerGroup start(
-      GroupConfig config, StateMachine machine, Held held, RequestGuard guard) throws IOException {
-    var storage = GroupStorage.prepare(config, held);
+      GroupConfig config, StateMachine machine, StateMachineProgress progress, RequestGuard guard)
+      throws IOException {
+    var storage = GroupStorage.prepare(config, progress);
     var id = RaftGroupId.valueOf(config.group());
-    var properties = RaftSettings.of(config, storage.isSole(config));
-    var lines = new LeaderConnections();
+    var properties = RaftSettings.of(config, storage.isSoleMember(config));
+    var leaderConnections = new LeaderConnections();
     var joining = new JoiningMember();
-    var parameters = RaftSettings.parameters(config, lines, guard, joining);
-    var senders = PeerRpc.Senders.of(parameters);
-    var founders =
+    var parameters = RaftSettings.parameters(config, leaderConnections, guard, joining);
+    var appenders = PeerRpc.Appenders.of(parameters);
+    var initialPeers =
         config.start() == GroupConfig.Start.JOIN
             ? List.<RaftPeer>of()
-            : List.of(peer(config.self(), config.advertised()));
+            : List.of(peer(config.self(), config.advertisedAddress()));
     var server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(config.self()))
             .setStateMachine(machine)
-            .setGroup(RaftGroup.valueOf(id, founders))
+            .setGroup(RaftGroup.valueOf(id, initialPeers))
             .setProperties(properties)
             .setParameters(parameters)
             .setOption(
-                storage.isKnown()
+                storage.isInitialized()
                     ? RaftStorage.StartupOption.RECOVER
                     : RaftStorage.StartupOption.FORMAT)
             .build();
     try {
-      joining.watch(server.getDivision(id));
+      joining.setMember(server.getDivision(id));
       start(server);
-      joining.resume();
+      joining.startIfAdded();
     } catch (IOException | RuntimeException e) {
       server.close();
       throw e;
     }
-    lines.tell(new LeaderFailureDetector(server, id, lines));
-    var notes = new RaftMetadataFiles(config.groupDir().resolve("current"));
-    var quorumCheck = new QuorumCheck(server.getDivision(id), senders.all());
-    senders.tell(quorumCheck);
+    leaderConnections.setHandler(new LeaderFailureDetector(server, id, leaderConnections));
+    var metadataFiles = new RaftMetadataFiles(config.groupDir().resolve("current"));
+    var quorumCheck = new QuorumCheck(server.getDivision(id), appenders.byFollower());
+    appenders.setQuorumCheck(quorumCheck);
     var remote = new RemoteChange(properties, parameters, id);
     return new ManagerGroup(
-        server, id, remote, notes, new PeerConnections(server, lines), senders, quorumCheck);
+        server,
+        id,
+        remote,
+        metadataFiles,
+        new PeerConnections(server, leaderConnections),
+        appenders,
+        quorumCheck);
   }
 
   /** Starts the server. Throws if the port cannot be opened, where Ratis would exit the JVM. */
@@ -144,7 +151,7 @@ public final class ManagerGroup implements AutoCloseable {
    * @param checkpoint the index up to which the log may have been purged, -1 for none
    * @param term the latest term that this process has seen, -1 if it has just started
    */
-  public record Held(long applied, long checkpoint, long term) {}
+  public record StateMachineProgress(long applied, long checkpoint, long term) {}
 
   /**
    * Submits an entry to the group.
@@ -158,7 +165,7 @@ public final class ManagerGroup implements AutoCloseable {
             .setClientId(client)
             .setServerId(server.getId())
             .setGroupId(group)
-            .setCallId(calls.incrementAndGet())
+            .setCallId(lastCallId.incrementAndGet())
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
             .setType(RaftClientRequest.writeRequestType())
             .build();
@@ -172,10 +179,10 @@ public final class ManagerGroup implements AutoCloseable {
   }
 
   /** Makes Ratis purge the log up to the index of the latest checkpoint (Raft snapshot). */
-  public CompletableFuture<RaftClientReply> purgeBehindCheckpoint() {
+  public CompletableFuture<RaftClientReply> purgeLog() {
     var request =
         SnapshotManagementRequest.newCreate(
-            client, server.getId(), group, calls.incrementAndGet(), PURGE_MILLIS, 1);
+            client, server.getId(), group, lastCallId.incrementAndGet(), PURGE_TIMEOUT_MILLIS, 1);
     return server.snapshotManagementAsync(request);
   }
 
@@ -190,7 +197,7 @@ public final class ManagerGroup implements AutoCloseable {
   }
 
   /** Returns the term if a majority confirms this member as the leader, otherwise 0. */
-  CompletableFuture<Long> confirm() {
+  CompletableFuture<Long> confirmLeadership() {
     return quorumCheck.confirm();
   }
 
@@ -200,7 +207,7 @@ public final class ManagerGroup implements AutoCloseable {
   }
 
   /** Like {@link #term}, but returns -1 if the member has stopped. */
-  public long newestTerm() {
+  public long termIfRunning() {
     try {
       return term();
     } catch (IOException e) {
@@ -236,45 +243,45 @@ public final class ManagerGroup implements AutoCloseable {
   }
 
   /** Connects to the other members in the background, so that an election need not wait. */
-  public void keepAcquainted() {
+  public void keepConnected() {
     try {
-      acquaintance.keep(peers());
+      peerConnections.pingIfDue(peers());
     } catch (IOException notStarted) {
       LOG.trace("no members yet", notStarted);
     }
   }
 
   /** Whether this member has led any followers, which may need the commit index. */
-  public boolean hasListeners() {
-    return !senders.isEmpty();
+  public boolean hasFollowers() {
+    return !appenders.isEmpty();
   }
 
   /** As leader, sends the commit index to followers that lack it; false if there are none. */
-  public boolean tellCommitted() {
-    return senders.tell();
+  public boolean sendCommitIndex() {
+    return appenders.sendCommitIndex();
   }
 
   /** Sends one follower everything that is committed, without the batching delay. */
-  public void hurry(String follower) {
-    senders.hurry(follower);
+  public void sendCommittedNow(String follower) {
+    appenders.sendCommittedNow(follower);
   }
 
   /** As leader, stops sending to removed members, and aborts adding unresponsive ones. */
-  public void checkSenders() {
-    senders.dropFormerMembers();
-    senders.pressNewcomers();
+  public void checkAppenders() {
+    appenders.stopRemovedMembers();
+    appenders.checkJoiningMembers();
   }
 
   /** Applies the members' addresses from the latest configuration. Can be called often. */
-  public void followAddresses() {
+  public void updateAddresses() {
     try {
-      addresses.follow(peers());
+      addresses.update(peers());
     } catch (IOException notStarted) {
       LOG.trace("no members yet", notStarted);
     }
   }
 
-  /** Overrides a member's address locally. Takes effect in {@link #followAddresses}. */
+  /** Overrides a member's address locally. Takes effect in {@link #updateAddresses}. */
   void redirect(String id, String address) {
     try {
       peers().stream()
@@ -286,8 +293,8 @@ public final class ManagerGroup implements AutoCloseable {
   }
 
   /** Backs up Ratis's metadata files, which a full disk can corrupt. Can be called often. */
-  public void keepNotes() {
-    notes.keep();
+  public void backUpMetadata() {
+    metadataFiles.backUp();
   }
 
   /** Whether the latest configuration in this member's log is committed. */
@@ -303,11 +310,12 @@ public final class ManagerGroup implements AutoCloseable {
   }
 
   /** Changes the members if they are still those in {@code from}. The reply may hold an error. */
-  CompletableFuture<RaftClientReply> change(Collection<RaftPeer> from, Collection<RaftPeer> to) {
+  CompletableFuture<RaftClientReply> changeMembers(
+      Collection<RaftPeer> from, Collection<RaftPeer> to) {
     var arguments = RemoteChange.arguments(from, to);
     var request =
         new SetConfigurationRequest(
-            client, server.getId(), group, calls.incrementAndGet(), arguments);
+            client, server.getId(), group, lastCallId.incrementAndGet(), arguments);
     try {
       return server.setConfigurationAsync(request);
     } catch (IOException | RuntimeException e) {
@@ -315,18 +323,18 @@ public final class ManagerGroup implements AutoCloseable {
     }
   }
 
-  /** Like {@link #change}, but sends the request to the leader and waits for the reply. */
-  RaftClientReply changeThrough(RaftPeer leader, Collection<RaftPeer> from, Collection<RaftPeer> to)
-      throws IOException {
+  /** Like {@link #changeMembers}, but sends the request to the leader and waits for the reply. */
+  RaftClientReply changeMembersVia(
+      RaftPeer leader, Collection<RaftPeer> from, Collection<RaftPeer> to) throws IOException {
     return remote.change(leader, from, to);
   }
 
   /** Transfers leadership. With a null target, steps down so that any member can be elected. */
-  CompletableFuture<RaftClientReply> transfer(@Nullable String to, long millis) {
+  CompletableFuture<RaftClientReply> transferLeadership(@Nullable String to, long timeoutMillis) {
     var next = to == null ? null : RaftPeerId.valueOf(to);
     var request =
         new TransferLeadershipRequest(
-            client, server.getId(), group, calls.incrementAndGet(), next, millis);
+            client, server.getId(), group, lastCallId.incrementAndGet(), next, timeoutMillis);
     try {
       return server.transferLeadershipAsync(request);
     } catch (IOException | RuntimeException e) {

@@ -33,28 +33,28 @@ import org.slf4j.LoggerFactory;
  */
 final class MembershipChanger {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipChanger.class);
-  private static final Duration LIMIT = Duration.ofSeconds(110);
-  private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(10);
-  private static final long STEP_SECONDS = 35;
-  private static final long TRANSFER_MILLIS = 3_000;
-  private static final long PAUSE_MILLIS = 100;
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(110);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
+  private static final long STEP_TIMEOUT_SECONDS = 35;
+  private static final long TRANSFER_ATTEMPT_MILLIS = 3_000;
+  private static final long RETRY_DELAY_MILLIS = 100;
 
   private final String self;
-  private final Supplier<@Nullable ManagerGroup> running;
+  private final Supplier<@Nullable ManagerGroup> currentMember;
 
   /** Returns the candidates for the next leader, the best first. */
   private final Supplier<List<Managers.Manager>> successors;
 
-  private final long began = System.nanoTime();
-  private String lastTrouble = "no answer";
-  private boolean silent;
+  private final long startNanos = System.nanoTime();
+  private String lastError = "no answer";
+  private boolean newMemberUnresponsive;
 
   MembershipChanger(
       String self,
-      Supplier<@Nullable ManagerGroup> running,
+      Supplier<@Nullable ManagerGroup> currentMember,
       Supplier<List<Managers.Manager>> successors) {
     this.self = self;
-    this.running = running;
+    this.currentMember = currentMember;
     this.successors = successors;
   }
 
@@ -65,29 +65,29 @@ final class MembershipChanger {
    *     it tries again
    * @throws MembershipException if the change is refused or times out
    */
-  boolean make(MembershipChange change) throws InterruptedException {
-    silent = false;
+  boolean apply(MembershipChange change) throws InterruptedException {
+    newMemberUnresponsive = false;
     // The leader accepts no writes during a transfer, so a transfer that hangs must end soon.
-    var limit = change instanceof MembershipChange.Transfer ? TRANSFER_LIMIT : LIMIT;
-    while (!isMadeAfterStep(change)) {
-      if (System.nanoTime() - began > limit.toNanos()) {
+    var timeout = change instanceof MembershipChange.Transfer ? TRANSFER_TIMEOUT : CHANGE_TIMEOUT;
+    while (!advance(change)) {
+      if (System.nanoTime() - startNanos > timeout.toNanos()) {
         throw new MembershipException(
             Reason.TIMED_OUT,
-            change + " was not agreed on within " + limit.toSeconds() + " s: " + lastTrouble);
+            change + " was not agreed on within " + timeout.toSeconds() + " s: " + lastError);
       }
-      if (silent) {
+      if (newMemberUnresponsive) {
         return false;
       }
-      Thread.sleep(PAUSE_MILLIS);
+      Thread.sleep(RETRY_DELAY_MILLIS);
     }
     return true;
   }
 
   /** Returns true if the change is complete; otherwise attempts the next step. */
-  private boolean isMadeAfterStep(MembershipChange change) throws InterruptedException {
-    var group = running.get();
+  private boolean advance(MembershipChange change) throws InterruptedException {
+    var group = currentMember.get();
     if (group == null) {
-      lastTrouble = "the Raft member is not running";
+      lastError = "the Raft member is not running";
       return false;
     }
     try {
@@ -97,30 +97,33 @@ final class MembershipChanger {
         case MembershipChange.Transfer transfer -> transfer(group, transfer.id());
       };
     } catch (IOException e) {
-      lastTrouble = String.valueOf(e.getMessage());
+      lastError = String.valueOf(e.getMessage());
       return false;
     }
   }
 
   private boolean add(ManagerGroup group, MembershipChange.Add add)
       throws IOException, InterruptedException {
-    var now = group.peers();
+    var current = group.peers();
     var added = ManagerGroup.peer(add.id(), add.address());
-    boolean marked = now.stream().anyMatch(one -> one.getPriority() != 0);
-    if (now.stream().anyMatch(one -> isSame(one, added)) && isSettled(group) && !marked) {
+    boolean priorityRaised = current.stream().anyMatch(one -> one.getPriority() != 0);
+    if (current.stream().anyMatch(one -> isSame(one, added))
+        && isCommitted(group)
+        && !priorityRaised) {
       return true;
     }
     requireLeading(group);
-    if (now.stream().anyMatch(one -> one.getId().equals(added.getId()))) {
-      step(group.change(now, moved(now, added, marked)));
+    if (current.stream().anyMatch(one -> one.getId().equals(added.getId()))) {
+      awaitStep(group.changeMembers(current, withNewAddress(current, added, priorityRaised)));
       return false;
     }
-    var next = without(now, add.id());
+    var next = without(current, add.id());
     // An existing member with this address must be dead, as the new one uses its port. If it stayed
     // in the group, it would still count for the majority.
     next.removeIf(one -> Objects.equals(one.getAddress(), added.getAddress()));
     next.add(added);
-    silent = step(group.change(now, next)) instanceof ReconfigurationTimeoutException;
+    newMemberUnresponsive =
+        awaitStep(group.changeMembers(current, next)) instanceof ReconfigurationTimeoutException;
     return false;
   }
 
@@ -129,13 +132,14 @@ final class MembershipChanger {
    * addresses, so the leader's priority is raised too, and reset in the next step. Raising another
    * member's priority would make that member the leader.
    */
-  private List<RaftPeer> moved(Collection<RaftPeer> now, RaftPeer to, boolean marked) {
-    return now.stream()
-        .map(one -> one.getId().equals(to.getId()) ? to : one)
+  private List<RaftPeer> withNewAddress(
+      Collection<RaftPeer> current, RaftPeer updated, boolean priorityRaised) {
+    return current.stream()
+        .map(one -> one.getId().equals(updated.getId()) ? updated : one)
         .map(
             one ->
                 RaftPeer.newBuilder(one)
-                    .setPriority(!marked && one.getId().toString().equals(self) ? 1 : 0)
+                    .setPriority(!priorityRaised && one.getId().toString().equals(self) ? 1 : 0)
                     .build())
         .toList();
   }
@@ -147,9 +151,9 @@ final class MembershipChanger {
 
   private boolean remove(ManagerGroup group, MembershipChange.Remove remove)
       throws IOException, InterruptedException {
-    var now = group.peers();
-    var next = without(now, remove.id());
-    if (next.size() == now.size() && isSettled(group)) {
+    var current = group.peers();
+    var next = without(current, remove.id());
+    if (next.size() == current.size() && isCommitted(group)) {
       return true;
     }
     if (next.isEmpty()) {
@@ -158,40 +162,41 @@ final class MembershipChanger {
     }
     if (!remove.id().equals(self)) {
       requireLeading(group);
-      step(group.change(now, next));
+      awaitStep(group.changeMembers(current, next));
       return false;
     }
     if (isLeading(group)) {
       transferToAny(group);
       return false;
     }
-    return leaveThrough(group, now, next);
+    return leaveViaLeader(group, current, next);
   }
 
   /** Asks the leader to remove this member. */
-  private boolean leaveThrough(
-      ManagerGroup group, Collection<RaftPeer> now, Collection<RaftPeer> next) throws IOException {
+  private boolean leaveViaLeader(
+      ManagerGroup group, Collection<RaftPeer> current, Collection<RaftPeer> next)
+      throws IOException {
     var leaderId = group.info().getLeaderId();
     var leader = next.stream().filter(one -> one.getId().equals(leaderId)).findFirst();
     if (leader.isEmpty()) {
-      lastTrouble = "nobody leads";
+      lastError = "nobody leads";
       return false;
     }
-    var reply = group.changeThrough(leader.get(), now, next);
-    note(reply);
+    var reply = group.changeMembersVia(leader.get(), current, next);
+    recordFailure(reply);
     return reply.isSuccess();
   }
 
   private void transferToAny(ManagerGroup group) throws InterruptedException {
     var others = successors.get();
     if (others.isEmpty()) {
-      lastTrouble = "no other manager responds, so none can become the leader";
+      lastError = "no other manager responds, so none can become the leader";
     }
     for (var other : others) {
       if (!isLeading(group)) {
         return;
       }
-      step(group.transfer(other.id(), TRANSFER_MILLIS));
+      awaitStep(group.transferLeadership(other.id(), TRANSFER_ATTEMPT_MILLIS));
     }
   }
 
@@ -205,36 +210,36 @@ final class MembershipChanger {
     }
     if (leader != null) {
       requireLeading(group);
-      step(group.transfer(to, TRANSFER_MILLIS));
+      awaitStep(group.transferLeadership(to, TRANSFER_ATTEMPT_MILLIS));
     }
     return false;
   }
 
   /** Waits for a step. Returns its exception, or null after a success or a timeout. */
-  private @Nullable Throwable step(CompletableFuture<RaftClientReply> asked)
+  private @Nullable Throwable awaitStep(CompletableFuture<RaftClientReply> pendingReply)
       throws InterruptedException {
     try {
-      var reply = asked.get(STEP_SECONDS, TimeUnit.SECONDS);
-      note(reply);
+      var reply = pendingReply.get(STEP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      recordFailure(reply);
       return reply.getException();
     } catch (ExecutionException e) {
-      lastTrouble = String.valueOf(e.getCause());
+      lastError = String.valueOf(e.getCause());
       return e.getCause();
     } catch (TimeoutException e) {
-      lastTrouble = "no answer within " + STEP_SECONDS + " s";
+      lastError = "no answer within " + STEP_TIMEOUT_SECONDS + " s";
     }
     return null;
   }
 
-  private void note(RaftClientReply reply) {
+  private void recordFailure(RaftClientReply reply) {
     if (!reply.isSuccess()) {
-      lastTrouble = String.valueOf(reply.getException());
-      LOG.debug("the group refused a step of a change: {}", lastTrouble);
+      lastError = String.valueOf(reply.getException());
+      LOG.debug("the group refused a step of a change: {}", lastError);
     }
   }
 
   /** Whether the latest configuration is committed, and not only known to this member. */
-  private static boolean isSettled(ManagerGroup group) throws IOException {
+  private static boolean isCommitted(ManagerGroup group) throws IOException {
     return group.isConfigurationCommitted();
   }
 

@@ -14,16 +14,16 @@ import org.apache.ratis.protocol.RaftPeer;
  * Determines which Raft members are reachable, from the time of their last response to Ratis.
  *
  * @param self this member's id
- * @param silentMillis the time without a response after which a member counts as unreachable
+ * @param timeoutMillis the time without a response after which a member counts as unreachable
  */
-public record PeerActivity(String self, long silentMillis) {
+public record PeerActivity(String self, long timeoutMillis) {
   /** A member is responsive if it has responded within a quarter of the timeout. */
-  private static final int RECENT = 4;
+  private static final int RESPONSIVE_DIVISOR = 4;
 
   /** All members, including this one. */
   public List<Manager> members(ManagerGroup group) throws IOException {
     var leader = group.info().getLeaderId();
-    var heard = heard(group);
+    var silenceMillis = millisSinceResponse(group);
     return group.peers().stream()
         .map(
             peer ->
@@ -31,7 +31,7 @@ public record PeerActivity(String self, long silentMillis) {
                     peer.getId().toString(),
                     peer.getAddress(),
                     peer.getId().equals(leader),
-                    reachability(peer, heard)))
+                    reachability(peer, silenceMillis)))
         .sorted((one, other) -> one.id().compareTo(other.id()))
         .toList();
   }
@@ -41,42 +41,47 @@ public record PeerActivity(String self, long silentMillis) {
    * is stricter than reachability, which a member retains for a while after it has died:
    * transferring leadership to a dead member would block all writes.
    */
-  public List<Manager> answering(ManagerGroup group) throws IOException {
-    var heard = heard(group);
+  public List<Manager> responsiveMembers(ManagerGroup group) throws IOException {
+    var silenceMillis = millisSinceResponse(group);
     var others =
         members(group).stream()
             .filter(one -> !one.id().equals(self) && one.reachability() == Reachability.REACHABLE)
-            .sorted(Comparator.comparingLong(one -> heard.getOrDefault(one.id(), Long.MAX_VALUE)))
+            .sorted(
+                Comparator.comparingLong(
+                    one -> silenceMillis.getOrDefault(one.id(), Long.MAX_VALUE)))
             .toList();
-    var now =
+    var responsive =
         others.stream()
-            .filter(one -> heard.getOrDefault(one.id(), Long.MAX_VALUE) <= silentMillis / RECENT)
+            .filter(
+                one ->
+                    silenceMillis.getOrDefault(one.id(), Long.MAX_VALUE)
+                        <= timeoutMillis / RESPONSIVE_DIVISOR)
             .toList();
-    return now.isEmpty() ? others.stream().limit(1).toList() : now;
+    return responsive.isEmpty() ? others.stream().limit(1).toList() : responsive;
   }
 
-  private Reachability reachability(RaftPeer peer, Map<String, Long> heard) {
-    var silent = heard.get(peer.getId().toString());
-    if (silent == null) {
+  private Reachability reachability(RaftPeer peer, Map<String, Long> silenceMillis) {
+    var elapsedMillis = silenceMillis.get(peer.getId().toString());
+    if (elapsedMillis == null) {
       return peer.getId().toString().equals(self) ? Reachability.REACHABLE : Reachability.UNKNOWN;
     }
-    return silent <= silentMillis ? Reachability.REACHABLE : Reachability.UNREACHABLE;
+    return elapsedMillis <= timeoutMillis ? Reachability.REACHABLE : Reachability.UNREACHABLE;
   }
 
   /** For each member, the milliseconds since its last response. */
-  private static Map<String, Long> heard(ManagerGroup group) throws IOException {
+  private static Map<String, Long> millisSinceResponse(ManagerGroup group) throws IOException {
     var role = group.info().getRoleInfoProto();
-    var heard = new HashMap<String, Long>();
+    var silenceMillis = new HashMap<String, Long>();
     if (role.hasLeaderInfo()) {
-      role.getLeaderInfo().getFollowerInfoList().forEach(one -> note(one, heard));
+      role.getLeaderInfo().getFollowerInfoList().forEach(one -> putSilence(one, silenceMillis));
     } else if (role.hasFollowerInfo()) {
-      note(role.getFollowerInfo().getLeaderInfo(), heard);
+      putSilence(role.getFollowerInfo().getLeaderInfo(), silenceMillis);
     }
-    return heard;
+    return silenceMillis;
   }
 
-  private static void note(ServerRpcProto peer, Map<String, Long> heard) {
-    heard.put(peer.getId().getId().toStringUtf8(), peer.getLastRpcElapsedTimeMs());
+  private static void putSilence(ServerRpcProto peer, Map<String, Long> silenceMillis) {
+    silenceMillis.put(peer.getId().getId().toStringUtf8(), peer.getLastRpcElapsedTimeMs());
   }
 
   /** Whether this member is a leader with a majority, or has recently heard from such a leader. */
@@ -89,8 +94,8 @@ public record PeerActivity(String self, long silentMillis) {
     if (!leader.get().id().equals(self)) {
       return leader.get().reachability() == Reachability.REACHABLE;
     }
-    long reached =
+    long reachable =
         members.stream().filter(one -> one.reachability() == Reachability.REACHABLE).count();
-    return reached > members.size() / 2;
+    return reachable > members.size() / 2;
   }
 }

@@ -12,24 +12,26 @@ import java.util.concurrent.ConcurrentHashMap;
  * the longest is the best next leader, because it is stable and most likely up to date.
  */
 final class PeerReachability {
-  private final Map<String, Long> since = new ConcurrentHashMap<>();
+  private final Map<String, Long> reachableSince = new ConcurrentHashMap<>();
 
   /** Records which members are reachable at the given {@link System#nanoTime}. */
-  void note(List<Manager> members, long time) {
-    var reachable = members.stream().filter(PeerReachability::answers).map(Manager::id).toList();
-    since.keySet().retainAll(reachable);
-    reachable.forEach(id -> since.putIfAbsent(id, time));
+  void update(List<Manager> members, long nowNanos) {
+    var reachable =
+        members.stream().filter(PeerReachability::isReachable).map(Manager::id).toList();
+    reachableSince.keySet().retainAll(reachable);
+    reachable.forEach(id -> reachableSince.putIfAbsent(id, nowNanos));
   }
 
   /** The reachable members except the leader, starting with the one reachable the longest. */
-  List<Manager> longestFirst(List<Manager> members) {
+  List<Manager> mostStableFirst(List<Manager> members) {
     return members.stream()
-        .filter(one -> !one.leads() && answers(one))
-        .sorted(Comparator.comparingLong(one -> since.getOrDefault(one.id(), Long.MAX_VALUE)))
+        .filter(one -> !one.leads() && isReachable(one))
+        .sorted(
+            Comparator.comparingLong(one -> reachableSince.getOrDefault(one.id(), Long.MAX_VALUE)))
         .toList();
   }
 
-  private static boolean answers(Manager one) {
+  private static boolean isReachable(Manager one) {
     return one.reachability() == Reachability.REACHABLE;
   }
 }

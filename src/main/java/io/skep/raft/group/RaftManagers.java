@@ -29,51 +29,51 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftManagers.class);
 
   /** A manager counts as unreachable after this many election timeouts without a response. */
-  private static final int SILENT_TIMEOUTS = 3;
+  private static final int UNREACHABLE_TIMEOUTS = 3;
 
-  private static final long LEAST_SILENT_MILLIS = 1_800;
+  private static final long MIN_UNREACHABLE_MILLIS = 1_800;
 
   /** If a poll is this late, the process was suspended and may have missed an election. */
-  private static final long STOOD_STILL = TimeUnit.MILLISECONDS.toNanos(750);
+  private static final long SUSPENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-  private static final long STEP_DOWN_MILLIS = 1_000;
-  private static final long OFFER_MILLIS = 1_500;
+  private static final long STEP_DOWN_TIMEOUT_MILLIS = 1_000;
+  private static final long OFFER_TIMEOUT_MILLIS = 1_500;
 
   private final String self;
 
   /** Returns the local Raft member, which may be restarted; null while it is stopped. */
-  private final Supplier<@Nullable ManagerGroup> running;
+  private final Supplier<@Nullable ManagerGroup> currentMember;
 
   private final PeerActivity peerActivity;
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
   private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
   private final PeerReachability peerReachability = new PeerReachability();
-  private final ExecutorService signals = one("skep-managers");
-  private final ExecutorService changes = one("skep-managers-change");
-  private @Nullable GroupSnapshot last;
-  private long lookedAt = System.nanoTime();
+  private final ExecutorService notifyExecutor = singleThread("skep-managers");
+  private final ExecutorService changeExecutor = singleThread("skep-managers-change");
+  private @Nullable GroupSnapshot lastSnapshot;
+  private long lastPollNanos = System.nanoTime();
 
   /**
    * The term in which this manager is the leader and the only member, else 0. It stays valid when a
    * full disk stops the Raft member, because no other leader can exist.
    */
-  private volatile long ledAlone;
+  private volatile long soleLeaderTerm;
 
-  private final Duration lookInterval;
+  private final Duration pollInterval;
 
   public RaftManagers(
-      String self, Duration electionTimeout, Supplier<@Nullable ManagerGroup> running) {
+      String self, Duration electionTimeout, Supplier<@Nullable ManagerGroup> currentMember) {
     this.self = self;
-    this.running = running;
+    this.currentMember = currentMember;
     long timeout = electionTimeout.toMillis();
     this.peerActivity =
-        new PeerActivity(self, Math.max(LEAST_SILENT_MILLIS, timeout * SILENT_TIMEOUTS));
-    this.lookInterval = Duration.ofMillis(Math.clamp(timeout, 250, 1_500));
+        new PeerActivity(self, Math.max(MIN_UNREACHABLE_MILLIS, timeout * UNREACHABLE_TIMEOUTS));
+    this.pollInterval = Duration.ofMillis(Math.clamp(timeout, 250, 1_500));
   }
 
-  /** How often {@link #look} should be called: about once per election timeout. */
-  public Duration lookInterval() {
-    return lookInterval;
+  /** How often {@link #poll} should be called: about once per election timeout. */
+  public Duration pollInterval() {
+    return pollInterval;
   }
 
   @Override
@@ -83,27 +83,27 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   @Override
   public List<Manager> members() {
-    return reading(List.of(), peerActivity::members);
+    return queryOrDefault(List.of(), peerActivity::members);
   }
 
   @Override
   public Optional<String> leader() {
-    return reading(
+    return queryOrDefault(
         Optional.empty(),
         group -> Optional.ofNullable(group.info().getLeaderId()).map(Object::toString));
   }
 
   @Override
   public boolean hasQuorum() {
-    return reading(false, peerActivity::hasQuorum);
+    return queryOrDefault(false, peerActivity::hasQuorum);
   }
 
   @Override
-  public CompletionStage<Long> confirm() {
-    var group = running.get();
+  public CompletionStage<Long> confirmLeadership() {
+    var group = currentMember.get();
     return group == null || !group.isAlive()
-        ? CompletableFuture.completedStage(ledAlone)
-        : group.confirm();
+        ? CompletableFuture.completedStage(soleLeaderTerm)
+        : group.confirmLeadership();
   }
 
   @Override
@@ -114,15 +114,15 @@ public final class RaftManagers implements Managers, AutoCloseable {
     }
     // Check before queueing: changes run one at a time, so a new manager behind a firewall would
     // block all others.
-    return ReachabilityCheck.ring(address).thenCompose(opened -> change(add));
+    return ReachabilityCheck.probe(address).thenCompose(opened -> change(add));
   }
 
   @Override
   public void redirect(String id, String address) {
-    var group = running.get();
+    var group = currentMember.get();
     if (group != null) {
       group.redirect(id, address);
-      look();
+      poll();
     }
   }
 
@@ -138,35 +138,36 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   private CompletionStage<Void> change(MembershipChange change) {
     var done = new CompletableFuture<Void>();
-    inTurn(new MembershipChanger(self, running, this::successors), change, done);
+    enqueue(new MembershipChanger(self, currentMember, this::successors), change, done);
     return done;
   }
 
-  private void inTurn(
-      MembershipChanger work, MembershipChange change, CompletableFuture<Void> done) {
+  private void enqueue(
+      MembershipChanger changer, MembershipChange change, CompletableFuture<Void> done) {
     try {
-      changes.execute(() -> make(work, change, done));
+      changeExecutor.execute(() -> runChange(changer, change, done));
     } catch (RejectedExecutionException closed) {
-      done.completeExceptionally(closed());
+      done.completeExceptionally(closedError());
     }
   }
 
-  private void make(MembershipChanger work, MembershipChange change, CompletableFuture<Void> done) {
+  private void runChange(
+      MembershipChanger changer, MembershipChange change, CompletableFuture<Void> done) {
     try {
-      if (work.make(change)) {
+      if (changer.apply(change)) {
         done.complete(null);
       } else {
-        inTurn(work, change, done);
+        enqueue(changer, change, done);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      done.completeExceptionally(closed());
+      done.completeExceptionally(closedError());
     } catch (RuntimeException e) {
       done.completeExceptionally(e);
     }
   }
 
-  private MembershipException closed() {
+  private MembershipException closedError() {
     return new MembershipException(Reason.CLOSED, "the journal of " + self + " is closed");
   }
 
@@ -188,7 +189,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   /** Offers the leadership to each other manager once, until one takes it. Does not block. */
   public void offerLeadership() {
-    var group = running.get();
+    var group = currentMember.get();
     if (group == null) {
       return;
     }
@@ -200,14 +201,15 @@ public final class RaftManagers implements Managers, AutoCloseable {
               .thenComposeAsync(
                   leads ->
                       leads
-                          ? group.transfer(other.id(), OFFER_MILLIS)
+                          ? group.transferLeadership(other.id(), OFFER_TIMEOUT_MILLIS)
                           : CompletableFuture.completedFuture(null));
     }
   }
 
   @Override
   public List<Manager> successors() {
-    return peerReachability.longestFirst(reading(List.of(), peerActivity::answering));
+    return peerReachability.mostStableFirst(
+        queryOrDefault(List.of(), peerActivity::responsiveMembers));
   }
 
   private CompletionStage<Void> handOver(Manager other) {
@@ -221,14 +223,14 @@ public final class RaftManagers implements Managers, AutoCloseable {
   }
 
   /** Called when the group has removed this member. */
-  public void toldRemoved() {
+  public void onRemoved() {
     removed.complete(null);
   }
 
   @Override
   public Leadership.Subscription subscribe(Runnable changed) {
     subscribers.add(changed);
-    signal(() -> tell(changed));
+    runOnNotifier(() -> notifySubscriber(changed));
     return () -> subscribers.remove(changed);
   }
 
@@ -237,34 +239,34 @@ public final class RaftManagers implements Managers, AutoCloseable {
    * if so. Also notifies them after a long gap between two calls: the process was suspended, and
    * changes may have been made and reverted in between. Can be called often.
    */
-  public void look() {
-    signal(
+  public void poll() {
+    runOnNotifier(
         () -> {
-          followMembers();
+          maintainPeers();
           long time = System.nanoTime();
-          boolean stoodStill = time - lookedAt > lookInterval.toNanos() + STOOD_STILL;
-          lookedAt = time;
-          var now = new GroupSnapshot(leader(), members(), hasQuorum());
-          peerReachability.note(now.members(), time);
-          noteAlone(now);
-          if (!now.hasQuorum()) {
-            giveUp(now);
+          boolean wasSuspended = time - lastPollNanos > pollInterval.toNanos() + SUSPENSION_NANOS;
+          lastPollNanos = time;
+          var snapshot = new GroupSnapshot(leader(), members(), hasQuorum());
+          peerReachability.update(snapshot.members(), time);
+          updateSoleLeaderTerm(snapshot);
+          if (!snapshot.hasQuorum()) {
+            stepDown(snapshot);
           }
-          if (!now.equals(last)) {
-            last = now;
-            LOG.info("managers: {}", now);
-          } else if (!stoodStill) {
+          if (!snapshot.equals(lastSnapshot)) {
+            lastSnapshot = snapshot;
+            LOG.info("managers: {}", snapshot);
+          } else if (!wasSuspended) {
             return;
           }
-          subscribers.forEach(RaftManagers::tell);
+          subscribers.forEach(RaftManagers::notifySubscriber);
         });
   }
 
-  private void noteAlone(GroupSnapshot seen) {
-    var group = running.get();
+  private void updateSoleLeaderTerm(GroupSnapshot snapshot) {
+    var group = currentMember.get();
     if (group != null && group.isAlive()) {
-      boolean alone = seen.members().size() == 1 && group.isLeaderReady();
-      ledAlone = alone ? group.newestTerm() : 0;
+      boolean alone = snapshot.members().size() == 1 && group.isLeaderReady();
+      soleLeaderTerm = alone ? group.termIfRunning() : 0;
     }
   }
 
@@ -272,24 +274,26 @@ public final class RaftManagers implements Managers, AutoCloseable {
    * Makes a leader without a majority step down. Ratis checks for a majority only when it is idle:
    * with continuous writes such a leader would never step down.
    */
-  private void giveUp(GroupSnapshot seen) {
-    var group = running.get();
-    if (group != null && seen.leader().filter(self::equals).isPresent() && group.isLeaderReady()) {
+  private void stepDown(GroupSnapshot snapshot) {
+    var group = currentMember.get();
+    if (group != null
+        && snapshot.leader().filter(self::equals).isPresent()
+        && group.isLeaderReady()) {
       LOG.info("{} has lost its majority and steps down", self);
-      var _ = group.transfer(null, STEP_DOWN_MILLIS);
+      var _ = group.transferLeadership(null, STEP_DOWN_TIMEOUT_MILLIS);
     }
   }
 
-  private void followMembers() {
-    var group = running.get();
+  private void maintainPeers() {
+    var group = currentMember.get();
     if (group != null) {
-      group.keepAcquainted();
-      group.checkSenders();
-      group.followAddresses();
+      group.keepConnected();
+      group.checkAppenders();
+      group.updateAddresses();
     }
   }
 
-  private static void tell(Runnable subscriber) {
+  private static void notifySubscriber(Runnable subscriber) {
     try {
       subscriber.run();
     } catch (RuntimeException e) {
@@ -297,9 +301,9 @@ public final class RaftManagers implements Managers, AutoCloseable {
     }
   }
 
-  private void signal(Runnable signal) {
+  private void runOnNotifier(Runnable task) {
     try {
-      signals.execute(signal);
+      notifyExecutor.execute(task);
     } catch (RejectedExecutionException closed) {
       LOG.debug("a change of the managers was not reported: closed", closed);
     }
@@ -307,27 +311,27 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   @Override
   public void close() {
-    changes.shutdownNow();
-    signals.shutdown();
+    changeExecutor.shutdownNow();
+    notifyExecutor.shutdown();
   }
 
-  private <T> T reading(T otherwise, Reading<T> reading) {
-    var group = running.get();
+  private <T> T queryOrDefault(T fallback, GroupQuery<T> query) {
+    var group = currentMember.get();
     if (group == null) {
-      return otherwise;
+      return fallback;
     }
     try {
-      return reading.of(group);
+      return query.of(group);
     } catch (IOException notStarted) {
-      return otherwise;
+      return fallback;
     }
   }
 
-  private interface Reading<T> {
+  private interface GroupQuery<T> {
     T of(ManagerGroup group) throws IOException;
   }
 
-  private static ExecutorService one(String name) {
+  private static ExecutorService singleThread(String name) {
     return Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name(name).factory());
   }
 }

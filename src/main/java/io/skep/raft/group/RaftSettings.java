@@ -20,10 +20,10 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Translates a {@link GroupConfig} to Ratis's properties. Log entries are always fsynced. */
 final class RaftSettings {
-  private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("40MB");
+  private static final SizeInBytes MAX_MESSAGE_SIZE = SizeInBytes.valueOf("40MB");
   private static final long PURGE_PRESERVED_ENTRIES = 0;
-  private static final long LONGEST_PAUSE_DAYS = 365;
-  private static final long STAGING_SECONDS = 10;
+  private static final long MAX_JVM_PAUSE_DAYS = 365;
+  private static final long STAGING_TIMEOUT_SECONDS = 10;
   private static final int WORKER_THREADS = 2;
 
   /**
@@ -34,7 +34,7 @@ final class RaftSettings {
    */
   private static final int STEP_DOWN_TIMEOUTS = 2;
 
-  private static final long STEP_DOWN_MILLIS = 900;
+  private static final long MIN_STEP_DOWN_MILLIS = 900;
 
   /**
    * Like {@link #STEP_DOWN_TIMEOUTS}, for a group that has a single member when it starts. The wait
@@ -42,7 +42,7 @@ final class RaftSettings {
    */
   private static final int SOLE_STEP_DOWN_TIMEOUTS = 4;
 
-  private static final long SOLE_STEP_DOWN_MILLIS = 3_000;
+  private static final long MIN_SOLE_STEP_DOWN_MILLIS = 3_000;
 
   /**
    * Caps a starting member's first election timeout. A short timeout is safe, because the others
@@ -55,21 +55,21 @@ final class RaftSettings {
    * after ten attempts and five after thirty, so a restarted member would hear from its leader too
    * late and start an election.
    */
-  private static final String RETRIES = "1ms,10, 100ms,600, 250ms,2000000000";
+  private static final String RETRY_POLICY = "1ms,10, 100ms,600, 250ms,2000000000";
 
   private RaftSettings() {}
 
-  static RaftProperties of(GroupConfig config, boolean sole) {
+  static RaftProperties of(GroupConfig config, boolean isSoleMember) {
     var properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
     RaftServerConfigKeys.setStorageFreeSpaceMin(properties, SizeInBytes.valueOf(0));
-    log(properties, config);
-    elections(properties, config, sole);
-    transport(properties, config);
+    configureLog(properties, config);
+    configureElections(properties, config, isSoleMember);
+    configureTransport(properties, config);
     return properties;
   }
 
-  private static void log(RaftProperties properties, GroupConfig config) {
+  private static void configureLog(RaftProperties properties, GroupConfig config) {
     var entry = SizeInBytes.valueOf(config.entryBytes());
     RaftServerConfigKeys.Log.setSegmentSizeMax(
         properties, SizeInBytes.valueOf(config.segmentBytes()));
@@ -79,7 +79,7 @@ final class RaftSettings {
     // By default Ratis waits for a millisecond between two messages to a follower, which would
     // delay each write.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-    RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRIES);
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRY_POLICY);
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(config.entryBytes() + (1 << 20)));
     // A follower appends on the thread that has received the entries.
@@ -102,37 +102,39 @@ final class RaftSettings {
         properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
   }
 
-  private static void elections(RaftProperties properties, GroupConfig config, boolean sole) {
-    var shortest = TimeDuration.valueOf(config.electionTimeout().toMillis(), TimeUnit.MILLISECONDS);
-    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, shortest);
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, shortest.multiply(2));
+  private static void configureElections(
+      RaftProperties properties, GroupConfig config, boolean isSoleMember) {
+    var minTimeout =
+        TimeDuration.valueOf(config.electionTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, minTimeout);
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, minTimeout.multiply(2));
     // Ratis would stop a member that was suspended for too long; it should continue as a follower.
     RaftServerConfigKeys.setCloseThreshold(
-        properties, TimeDuration.valueOf(LONGEST_PAUSE_DAYS, TimeUnit.DAYS));
+        properties, TimeDuration.valueOf(MAX_JVM_PAUSE_DAYS, TimeUnit.DAYS));
     // This threshold is also the interval at which Ratis wakes up to measure JVM pauses.
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(500));
     // Add the maximum election timeout, because Ratis counts a new member as silent for that long
     // already when it is added.
     RaftServerConfigKeys.setStagingTimeout(
-        properties, shortest.multiply(2).add(STAGING_SECONDS, TimeUnit.SECONDS));
+        properties, minTimeout.multiply(2).add(STAGING_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     long timeout = config.electionTimeout().toMillis();
     // A sole member need not wait to hear from another leader.
-    var first = millis(sole ? 10 : Math.min(timeout, FIRST_ELECTION_MILLIS));
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, first);
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, first.multiply(2));
+    var firstTimeout = millis(isSoleMember ? 10 : Math.min(timeout, FIRST_ELECTION_MILLIS));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, firstTimeout);
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, firstTimeout.multiply(2));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties,
         millis(
-            sole
-                ? Math.max(SOLE_STEP_DOWN_MILLIS, timeout * SOLE_STEP_DOWN_TIMEOUTS)
-                : Math.max(STEP_DOWN_MILLIS, timeout * STEP_DOWN_TIMEOUTS)));
+            isSoleMember
+                ? Math.max(MIN_SOLE_STEP_DOWN_MILLIS, timeout * SOLE_STEP_DOWN_TIMEOUTS)
+                : Math.max(MIN_STEP_DOWN_MILLIS, timeout * STEP_DOWN_TIMEOUTS)));
   }
 
   private static TimeDuration millis(long millis) {
     return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
   }
 
-  private static void transport(RaftProperties properties, GroupConfig config) {
+  private static void configureTransport(RaftProperties properties, GroupConfig config) {
     if (config.listen().isEmpty()) {
       RaftConfigKeys.Rpc.setType(properties, SingleMemberRpc.TYPE);
       return;
@@ -145,19 +147,27 @@ final class RaftSettings {
     GrpcConfigKeys.Server.setWorkerGroupSize(properties, WORKER_THREADS);
     GrpcConfigKeys.Client.setWorkerGroupSize(properties, WORKER_THREADS);
     GrpcConfigKeys.Server.setStubPoolSize(properties, 1);
-    GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
+    GrpcConfigKeys.setMessageSizeMax(properties, MAX_MESSAGE_SIZE);
   }
 
   /** Returns the settings that are objects: the TLS configuration and the gRPC interceptors. */
   static Parameters parameters(
-      GroupConfig config, LeaderConnections lines, RequestGuard guard, JoiningMember joining) {
+      GroupConfig config,
+      LeaderConnections leaderConnections,
+      RequestGuard guard,
+      JoiningMember joining) {
     var parameters = new Parameters();
     config
         .listen()
         .ifPresent(
             listen ->
-                PeerTls.secure(
-                    parameters, config.self(), listen.security(), lines, guard, joining));
+                PeerTls.configure(
+                    parameters,
+                    config.self(),
+                    listen.security(),
+                    leaderConnections,
+                    guard,
+                    joining));
     return parameters;
   }
 }

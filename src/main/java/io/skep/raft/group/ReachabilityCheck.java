@@ -14,7 +14,7 @@ import org.apache.ratis.util.NetUtils;
  * membership change at a time, so it must not wait for a manager that can never join.
  */
 final class ReachabilityCheck {
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
   private ReachabilityCheck() {}
 
@@ -25,17 +25,17 @@ final class ReachabilityCheck {
    * @return completes within six seconds; fails with {@link MembershipException} if the connection
    *     cannot be made
    */
-  static CompletionStage<Void> ring(String address) {
-    var opened = new CompletableFuture<Void>();
+  static CompletionStage<Void> probe(String address) {
+    var connected = new CompletableFuture<Void>();
     Thread.ofVirtual()
         .name("doorbell")
         .start(
             () -> {
               try (var socket = new Socket()) {
-                socket.connect(resolved(address), PATIENCE_MILLIS);
-                opened.complete(null);
+                socket.connect(resolve(address), CONNECT_TIMEOUT_MILLIS);
+                connected.complete(null);
               } catch (IOException | RuntimeException e) {
-                opened.completeExceptionally(
+                connected.completeExceptionally(
                     new MembershipException(
                         Reason.NOT_REACHED,
                         "could not connect to prospective new cluster member using its advertised"
@@ -45,10 +45,10 @@ final class ReachabilityCheck {
                             + e.getMessage()));
               }
             });
-    return opened;
+    return connected;
   }
 
-  private static InetSocketAddress resolved(String address) {
+  private static InetSocketAddress resolve(String address) {
     return NetUtils.createSocketAddr(address);
   }
 }

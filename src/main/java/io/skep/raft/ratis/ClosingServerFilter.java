@@ -12,7 +12,7 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
  * gone. Used in {@code logback.xml}, so the constructor must be public. Thread-safe.
  */
 public final class ClosingServerFilter extends Filter<ILoggingEvent> {
-  private static final String CAUSE = ServerNotReadyException.class.getName();
+  private static final String IGNORED_EXCEPTION = ServerNotReadyException.class.getName();
 
   /** Called by Logback. */
   public ClosingServerFilter() {}
@@ -20,7 +20,7 @@ public final class ClosingServerFilter extends Filter<ILoggingEvent> {
   @Override
   public FilterReply decide(ILoggingEvent event) {
     IThrowableProxy thrown = event.getThrowableProxy();
-    return thrown != null && thrown.getClassName().equals(CAUSE)
+    return thrown != null && thrown.getClassName().equals(IGNORED_EXCEPTION)
         ? FilterReply.DENY
         : FilterReply.NEUTRAL;
   }

@@ -29,25 +29,26 @@ public final class ForcedConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(ForcedConfiguration.class);
 
   /** How far to raise the term if the clock is behind a term that was forced earlier. */
-  private static final long UNHEARD_TERMS = 1_000_000;
+  private static final long TERM_INCREMENT = 1_000_000;
 
   private ForcedConfiguration() {}
 
   /**
    * Raises the term and appends the configuration entry.
    *
-   * @param current Ratis's directory with the log and the metadata files
+   * @param currentDir Ratis's directory with the log and the metadata files
    * @param checkpoint the index up to which the log may have been purged, -1 for none
    */
-  public static void write(RaftPeer self, Path current, LogInspection.Extent log, long checkpoint)
+  public static void write(
+      RaftPeer self, Path currentDir, LogInspection.Extent log, long checkpoint)
       throws IOException {
-    var meta = RaftMetadataFiles.meta(current);
+    var meta = RaftMetadataFiles.metaFile(currentDir);
     long term = raiseTerm(meta);
-    boolean behind = log.next() <= checkpoint;
+    boolean endsBeforeCheckpoint = log.next() <= checkpoint;
     long index = Math.max(log.next(), checkpoint + 1);
-    if (behind) {
+    if (endsBeforeCheckpoint) {
       // The log ends before the checkpoint, so the checkpoint includes all of its entries.
-      LogInspection.removeAll(current);
+      LogInspection.removeAll(currentDir);
     }
     var entry =
         LogEntryProto.newBuilder()
@@ -56,7 +57,7 @@ public final class ForcedConfiguration {
             .setConfigurationEntry(
                 RaftConfigurationProto.newBuilder().addPeers(self.getRaftPeerProto()))
             .build();
-    append(LogInspection.openSegment(current, index), record(entry));
+    append(LogInspection.appendPosition(currentDir, index), encodeRecord(entry));
     LOG.info("{} is the only member from entry {} and term {} on", self.getId(), index, term);
   }
 
@@ -72,14 +73,14 @@ public final class ForcedConfiguration {
   private static long raiseTerm(Path meta) throws IOException {
     var properties = new Properties();
     properties.load(new StringReader(Files.readString(meta)));
-    long held = Long.parseLong(properties.getProperty("term"));
+    long storedTerm = Long.parseLong(properties.getProperty("term"));
     long now = System.currentTimeMillis();
-    long term = now > held ? now : held + UNHEARD_TERMS;
-    RaftMetadataFiles.replace(meta, RaftMetadataFiles.text(term, ""));
+    long term = now > storedTerm ? now : storedTerm + TERM_INCREMENT;
+    RaftMetadataFiles.replace(meta, RaftMetadataFiles.encodeMeta(term, ""));
     return term;
   }
 
-  private static void append(LogInspection.End end, byte[] record) throws IOException {
+  private static void append(LogInspection.AppendPosition end, byte[] record) throws IOException {
     try (var channel =
         FileChannel.open(end.file(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       channel.truncate(end.offset());
@@ -94,17 +95,17 @@ public final class ForcedConfiguration {
   }
 
   /** Encodes an entry as {@link SegmentFile} reads it: size, entry, and the CRC-32C of both. */
-  private static byte[] record(LogEntryProto entry) throws IOException {
+  private static byte[] encodeRecord(LogEntryProto entry) throws IOException {
     int length = entry.getSerializedSize();
-    int sized = CodedOutputStream.computeUInt32SizeNoTag(length) + length;
-    var bytes = new byte[sized + Integer.BYTES];
-    var out = CodedOutputStream.newInstance(bytes, 0, sized);
+    int checksumOffset = CodedOutputStream.computeUInt32SizeNoTag(length) + length;
+    var bytes = new byte[checksumOffset + Integer.BYTES];
+    var out = CodedOutputStream.newInstance(bytes, 0, checksumOffset);
     out.writeUInt32NoTag(length);
     entry.writeTo(out);
     out.flush();
     var crc = new CRC32C();
-    crc.update(bytes, 0, sized);
-    ByteBuffer.wrap(bytes).putInt(sized, (int) crc.getValue());
+    crc.update(bytes, 0, checksumOffset);
+    ByteBuffer.wrap(bytes).putInt(checksumOffset, (int) crc.getValue());
     return bytes;
   }
 

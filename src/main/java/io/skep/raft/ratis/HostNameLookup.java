@@ -9,7 +9,7 @@ public final class HostNameLookup {
   private HostNameLookup() {}
 
   /** Starts the lookup in the background, by initializing the Ratis class that performs it. */
-  public static void begin() {
+  public static void start() {
     Thread.ofPlatform().daemon().name("skep-host-name").start(HostNameLookup::run);
   }
 

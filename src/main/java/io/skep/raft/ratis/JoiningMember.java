@@ -20,24 +20,24 @@ import org.jspecify.annotations.Nullable;
  * Unmodified Ratis would either refuse to vote, or shut down at the election timeout.
  */
 public final class JoiningMember implements ServerInterceptor {
-  private final AtomicLong committed = new AtomicLong(-1);
+  private final AtomicLong commitIndex = new AtomicLong(-1);
   private volatile @Nullable MemberLifeCycle joining;
 
   /** Sets the local member. Must be called before its port opens. */
-  public void watch(RaftServer.Division member) {
+  public void setMember(RaftServer.Division member) {
     joining = new MemberLifeCycle(member);
   }
 
   /** Starts a waiting member as a follower if its log already includes it, as after a restart. */
-  public void resume() {
-    var member = waiting();
+  public void startIfAdded() {
+    var member = waitingMember();
     if (member != null) {
-      member.runIfAdded();
+      member.startIfAdded();
     }
   }
 
   /** Returns the member while it waits to be added, and null afterwards. */
-  private @Nullable MemberLifeCycle waiting() {
+  private @Nullable MemberLifeCycle waitingMember() {
     var member = joining;
     if (member != null && !member.isWaiting()) {
       joining = null;
@@ -46,26 +46,26 @@ public final class JoiningMember implements ServerInterceptor {
   }
 
   /** Tracks the commit index, and flags requests as initializing until the member is included. */
-  private AppendEntriesRequestProto received(AppendEntriesRequestProto request) {
-    var member = waiting();
+  private AppendEntriesRequestProto onAppendEntries(AppendEntriesRequestProto request) {
+    var member = waitingMember();
     if (member == null) {
       return request;
     }
     for (var info : request.getCommitInfosList()) {
-      committed.accumulateAndGet(info.getCommitIndex(), Math::max);
+      commitIndex.accumulateAndGet(info.getCommitIndex(), Math::max);
     }
-    return member.isNamed() ? request : request.toBuilder().setInitializing(true).build();
+    return member.isInConfiguration() ? request : request.toBuilder().setInitializing(true).build();
   }
 
-  private void vote(RequestVoteRequestProto request, Runnable answer) {
-    var member = waiting();
+  private void onRequestVote(RequestVoteRequestProto request, Runnable handler) {
+    var member = waitingMember();
     // No vote for a candidate that lacks committed entries: it may be counting on an earlier
     // membership of this node.
-    if (member == null || request.getCandidateLastEntry().getIndex() < committed.get()) {
-      answer.run();
+    if (member == null || request.getCandidateLastEntry().getIndex() < commitIndex.get()) {
+      handler.run();
     } else {
-      member.runIfAdded();
-      member.asVoter(answer);
+      member.startIfAdded();
+      member.runAsVoter(handler);
     }
   }
 
@@ -73,27 +73,29 @@ public final class JoiningMember implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-      private @Nullable RequestVoteRequestProto asked;
+      private @Nullable RequestVoteRequestProto voteRequest;
 
       @Override
       @SuppressWarnings("unchecked") // the message keeps its type
       public void onMessage(Q message) {
         if (message instanceof RequestVoteRequestProto request) {
-          asked = request;
+          voteRequest = request;
         } else if (message instanceof StartLeaderElectionRequestProto) {
-          resume();
+          startIfAdded();
         }
         super.onMessage(
-            message instanceof AppendEntriesRequestProto entries ? (Q) received(entries) : message);
+            message instanceof AppendEntriesRequestProto entries
+                ? (Q) onAppendEntries(entries)
+                : message);
       }
 
       // gRPC runs the handler of a unary call here, not in onMessage.
       @Override
       public void onHalfClose() {
-        if (asked == null) {
+        if (voteRequest == null) {
           super.onHalfClose();
         } else {
-          vote(asked, super::onHalfClose);
+          onRequestVote(voteRequest, super::onHalfClose);
         }
       }
     };

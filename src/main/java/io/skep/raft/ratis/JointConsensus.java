@@ -19,10 +19,10 @@ import org.apache.ratis.util.ProtoUtils;
  * overlaps any of the new. A majority of the others is therefore enough, as in Raft's single-server
  * change.
  *
- * @param before the old members; empty unless a change is in progress
- * @param after the new members
+ * @param oldMembers the old members; empty unless a change is in progress
+ * @param newMembers the new members
  */
-record JointConsensus(Set<RaftPeerId> before, Set<RaftPeerId> after) {
+record JointConsensus(Set<RaftPeerId> oldMembers, Set<RaftPeerId> newMembers) {
   static JointConsensus of(RaftConfiguration members) {
     return new JointConsensus(ids(members.getPreviousPeers()), ids(members.getCurrentPeers()));
   }
@@ -39,10 +39,10 @@ record JointConsensus(Set<RaftPeerId> before, Set<RaftPeerId> after) {
 
   /** Whether the member is the only one that joins or leaves, so that its vote is not needed. */
   boolean changesOnly(RaftPeerId member) {
-    var changed = new HashSet<>(before);
-    changed.addAll(after);
-    changed.removeIf(one -> before.contains(one) && after.contains(one));
-    return !before.isEmpty() && changed.equals(Set.of(member));
+    var changed = new HashSet<>(oldMembers);
+    changed.addAll(newMembers);
+    changed.removeIf(one -> oldMembers.contains(one) && newMembers.contains(one));
+    return !oldMembers.isEmpty() && changed.equals(Set.of(member));
   }
 
   /**
@@ -52,7 +52,7 @@ record JointConsensus(Set<RaftPeerId> before, Set<RaftPeerId> after) {
    */
   boolean isTooEarlyFor(RaftPeerId member, Predicate<RaftPeerId> hasStored) {
     return changesOnly(member)
-        && before.contains(member)
-        && after.stream().filter(hasStored).count() <= after.size() / 2;
+        && oldMembers.contains(member)
+        && newMembers.stream().filter(hasStored).count() <= newMembers.size() / 2;
   }
 }

@@ -49,8 +49,8 @@ public final class JointElections implements InvocationHandler {
       throws Throwable {
     if (arguments != null
         && arguments[0] instanceof RequestVoteRequestProto request
-        && isNeedless(request)) {
-      return vote(request, true);
+        && isVoteUnnecessary(request)) {
+      return voteReply(request, true);
     }
     try {
       return method.invoke(transport, arguments);
@@ -59,7 +59,7 @@ public final class JointElections implements InvocationHandler {
     }
   }
 
-  private boolean isNeedless(RequestVoteRequestProto request) throws IOException {
+  private boolean isVoteUnnecessary(RequestVoteRequestProto request) throws IOException {
     var header = request.getServerRequest();
     for (var group : server.getGroupIds()) {
       if (group.toByteString().equals(header.getRaftGroupId().getId())) {
@@ -70,15 +70,15 @@ public final class JointElections implements InvocationHandler {
     return false;
   }
 
-  static RequestVoteReplyProto vote(RequestVoteRequestProto request, boolean granted) {
-    var asking = request.getServerRequest();
+  static RequestVoteReplyProto voteReply(RequestVoteRequestProto request, boolean granted) {
+    var header = request.getServerRequest();
     return RequestVoteReplyProto.newBuilder()
         .setServerReply(
             RaftRpcReplyProto.newBuilder()
-                .setRequestorId(asking.getRequestorId())
-                .setReplyId(asking.getReplyId())
-                .setRaftGroupId(asking.getRaftGroupId())
-                .setCallId(asking.getCallId())
+                .setRequestorId(header.getRequestorId())
+                .setReplyId(header.getReplyId())
+                .setRaftGroupId(header.getRaftGroupId())
+                .setCallId(header.getCallId())
                 .setSuccess(granted))
         .setTerm(request.getCandidateTerm())
         .build();

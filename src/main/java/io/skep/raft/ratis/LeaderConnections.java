@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderConnections extends ServerTransportFilter implements ServerInterceptor {
   private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("skep-line");
 
-  private final Set<Connection> open = ConcurrentHashMap.newKeySet();
-  private final AtomicLong changes = new AtomicLong();
-  private volatile @Nullable Follower follower;
+  private final Set<Connection> openConnections = ConcurrentHashMap.newKeySet();
+  private final AtomicLong changeCount = new AtomicLong();
+  private volatile @Nullable Handler handler;
 
   /** Handles closed connections and probes. May be called on gRPC threads. */
-  interface Follower {
+  interface Handler {
     /** Called when a connection from the leader was closed. */
-    void ended();
+    void onLeaderDisconnected();
 
     /** Returns the reply to a probe; null if the leader's state cannot be checked. */
-    @Nullable RequestVoteReplyProto answer(RequestVoteRequestProto request);
+    @Nullable RequestVoteReplyProto answerProbe(RequestVoteRequestProto request);
 
     /** Whether the request is a probe, and not a real vote request from Ratis. */
-    boolean isAsked(RequestVoteRequestProto request);
+    boolean isProbe(RequestVoteRequestProto request);
   }
 
   /** An incoming connection. Its leader is set when entries or a heartbeat arrive on it. */
@@ -46,34 +46,37 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
     volatile @Nullable RaftPeerId leader;
   }
 
-  public void tell(Follower whom) {
-    follower = whom;
+  public void setHandler(Handler currentHandler) {
+    handler = currentHandler;
   }
 
   /** How many connections from other members were opened or closed so far. */
-  long changes() {
-    return changes.get();
+  long changeCount() {
+    return changeCount.get();
   }
 
   /** Whether a connection is open on which the given leader has sent entries or heartbeats. */
   boolean isOpenFrom(RaftPeerId leader) {
-    return open.stream().anyMatch(line -> leader.equals(line.leader));
+    return openConnections.stream().anyMatch(connection -> leader.equals(connection.leader));
   }
 
   @Override
-  public Attributes transportReady(Attributes connection) {
-    var line = new Connection();
-    open.add(line);
-    changes.incrementAndGet();
-    return connection.toBuilder().set(CONNECTION, line).build();
+  public Attributes transportReady(Attributes attributes) {
+    var connection = new Connection();
+    openConnections.add(connection);
+    changeCount.incrementAndGet();
+    return attributes.toBuilder().set(CONNECTION, connection).build();
   }
 
   @Override
-  public void transportTerminated(@Nullable Attributes connection) {
-    changes.incrementAndGet();
-    var line = connection == null ? null : connection.get(CONNECTION);
-    if (line != null && open.remove(line) && line.leader != null && follower != null) {
-      follower.ended();
+  public void transportTerminated(@Nullable Attributes attributes) {
+    changeCount.incrementAndGet();
+    var connection = attributes == null ? null : attributes.get(CONNECTION);
+    if (connection != null
+        && openConnections.remove(connection)
+        && connection.leader != null
+        && handler != null) {
+      handler.onLeaderDisconnected();
     }
   }
 
@@ -85,37 +88,39 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
 
   private final class LeaderListener<Q, R> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, R> call;
-    private boolean asked;
+    private boolean isProbe;
 
-    LeaderListener(ServerCall<Q, R> call, ServerCall.Listener<Q> rest) {
-      super(rest);
+    LeaderListener(ServerCall<Q, R> call, ServerCall.Listener<Q> delegate) {
+      super(delegate);
       this.call = call;
     }
 
     @Override
     public void onMessage(Q message) {
       if (message instanceof AppendEntriesRequestProto entries) {
-        led(entries);
+        recordLeader(entries);
       }
-      var whom = follower;
-      if (whom != null && message instanceof RequestVoteRequestProto vote && whom.isAsked(vote)) {
-        asked = true;
-        Thread.startVirtualThread(() -> answer(whom, vote));
+      var currentHandler = handler;
+      if (currentHandler != null
+          && message instanceof RequestVoteRequestProto vote
+          && currentHandler.isProbe(vote)) {
+        isProbe = true;
+        Thread.startVirtualThread(() -> answerProbe(currentHandler, vote));
       } else {
         super.onMessage(message);
       }
     }
 
-    private void led(AppendEntriesRequestProto entries) {
-      var line = call.getAttributes().get(CONNECTION);
-      if (line != null && line.leader == null) {
-        line.leader = RaftPeerId.valueOf(entries.getServerRequest().getRequestorId());
+    private void recordLeader(AppendEntriesRequestProto entries) {
+      var connection = call.getAttributes().get(CONNECTION);
+      if (connection != null && connection.leader == null) {
+        connection.leader = RaftPeerId.valueOf(entries.getServerRequest().getRequestorId());
       }
     }
 
     @SuppressWarnings("unchecked") // the reply's type follows from the request's
-    private void answer(Follower whom, RequestVoteRequestProto vote) {
-      var reply = whom.answer(vote);
+    private void answerProbe(Handler currentHandler, RequestVoteRequestProto vote) {
+      var reply = currentHandler.answerProbe(vote);
       call.sendHeaders(new Metadata());
       if (reply == null) {
         call.close(Status.UNAVAILABLE, new Metadata());
@@ -127,7 +132,7 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
 
     @Override
     public void onHalfClose() {
-      if (!asked) {
+      if (!isProbe) {
         super.onHalfClose();
       }
     }

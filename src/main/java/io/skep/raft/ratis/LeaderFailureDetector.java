@@ -37,48 +37,49 @@ import org.slf4j.LoggerFactory;
  * because connection attempts are not refused then. In these cases the normal election timeout
  * applies.
  */
-public final class LeaderFailureDetector implements LeaderConnections.Follower {
+public final class LeaderFailureDetector implements LeaderConnections.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFailureDetector.class);
 
   /** A group id that does not exist, which distinguishes a probe from Ratis's own pre-votes. */
-  private static final ByteString QUESTION =
+  private static final ByteString PROBE_GROUP_ID =
       ByteString.copyFrom(new byte[] {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1});
 
   /** The delay between the candidacies of two members, so that they do not split the votes. */
-  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+  private static final long STAGGER_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
   /**
    * Polling is needed because a dying process closes its connections and its port one by one, and
    * other members may notice that later.
    */
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** A count, not a deadline, because a busy host can stall for longer than all attempts take. */
-  private static final int ATTEMPTS = 10;
+  private static final int MAX_ATTEMPTS = 10;
 
-  private static final long ANSWERS_MILLIS = 200;
-  private static final int CONNECT_MILLIS = 100;
+  private static final long PROBE_TIMEOUT_MILLIS = 200;
+  private static final int CONNECT_TIMEOUT_MILLIS = 100;
 
   private final RaftServer server;
   private final RaftGroupId group;
-  private final LeaderConnections lines;
+  private final LeaderConnections connections;
 
-  public LeaderFailureDetector(RaftServer server, RaftGroupId group, LeaderConnections lines) {
+  public LeaderFailureDetector(
+      RaftServer server, RaftGroupId group, LeaderConnections connections) {
     this.server = server;
     this.group = group;
-    this.lines = lines;
+    this.connections = connections;
   }
 
   @Override
-  public void ended() {
-    Thread.startVirtualThread(this::look);
+  public void onLeaderDisconnected() {
+    Thread.startVirtualThread(this::checkLeader);
   }
 
   /** The leader that this member follows, with its term and the members. */
-  private record Led(long term, RaftPeer leader, Collection<RaftPeer> members) {}
+  private record LeaderView(long term, RaftPeer leader, Collection<RaftPeer> members) {}
 
   /** Returns null unless this member follows a known leader in a stable configuration. */
-  private @Nullable Led led() throws IOException {
+  private @Nullable LeaderView currentView() throws IOException {
     var division = server.getDivision(group);
     var info = division.getInfo();
     var leader = info.getLeaderId();
@@ -86,36 +87,37 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
     var peer = leader == null ? null : members.getPeer(leader);
     // During a membership change two majorities are needed; this is left to the election timeout.
     return peer != null && info.isFollower() && members.getPreviousPeers().isEmpty()
-        ? new Led(info.getCurrentTerm(), peer, members.getCurrentPeers())
+        ? new LeaderView(info.getCurrentTerm(), peer, members.getCurrentPeers())
         : null;
   }
 
-  private void look() {
+  private void checkLeader() {
     try {
-      var led = led();
-      if (led == null) {
+      var view = currentView();
+      if (view == null) {
         return;
       }
-      TimeUnit.NANOSECONDS.sleep(TURN_NANOS * turn(ids(led), id(led.leader()), id(server.getId())));
-      for (int attempt = 0; attempt < ATTEMPTS && led.equals(led()); attempt++) {
-        if (isGone(led.leader()) && isAgreed(led)) {
-          if (stand(led)) {
+      TimeUnit.NANOSECONDS.sleep(
+          STAGGER_NANOS * candidacyRank(ids(view), id(view.leader()), id(server.getId())));
+      for (int attempt = 0; attempt < MAX_ATTEMPTS && view.equals(currentView()); attempt++) {
+        if (isGone(view.leader()) && isConfirmedByMajority(view)) {
+          if (startElection(view)) {
             LOG.info(
                 "the leader {} has failed: {} becomes a candidate",
-                led.leader().getId(),
+                view.leader().getId(),
                 server.getId());
           }
           return;
         }
-        LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
       LOG.debug("could not check the leader; waiting for the election timeout", e);
     }
   }
 
-  private static List<String> ids(Led led) {
-    return led.members().stream().map(peer -> id(peer.getId())).toList();
+  private static List<String> ids(LeaderView view) {
+    return view.members().stream().map(peer -> id(peer.getId())).toList();
   }
 
   private static String id(RaftPeer peer) {
@@ -127,18 +129,18 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
   }
 
   /** This member's position, from 0, among the non-leaders by id: the order of candidacies. */
-  static int turn(Collection<String> members, String leader, String self) {
+  static int candidacyRank(Collection<String> members, String leader, String self) {
     return (int)
         members.stream().filter(each -> !each.equals(leader) && each.compareTo(self) < 0).count();
   }
 
   /** Whether the leader's port refuses connections and no connection from it is open. */
   private boolean isGone(RaftPeer leader) {
-    if (lines.isOpenFrom(leader.getId())) {
+    if (connections.isOpenFrom(leader.getId())) {
       return false;
     }
     try (var socket = new Socket()) {
-      socket.connect(NetUtils.createSocketAddr(leader.getAddress()), CONNECT_MILLIS);
+      socket.connect(NetUtils.createSocketAddr(leader.getAddress()), CONNECT_TIMEOUT_MILLIS);
       return false;
     } catch (ConnectException refused) {
       return true;
@@ -147,41 +149,43 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
     }
   }
 
-  private boolean isAgreed(Led led) {
-    int needed = led.members().size() / 2; // a majority together with this member
+  private boolean isConfirmedByMajority(LeaderView view) {
+    int needed = view.members().size() / 2; // a majority together with this member
     var others =
-        led.members().stream()
-            .filter(peer -> !peer.getId().equals(server.getId()) && !peer.equals(led.leader()))
+        view.members().stream()
+            .filter(peer -> !peer.getId().equals(server.getId()) && !peer.equals(view.leader()))
             .toList();
-    var last = last();
-    if (last == null || others.size() < needed) {
+    var lastEntry = lastLogEntry();
+    if (lastEntry == null || others.size() < needed) {
       return false;
     }
-    var yes = new CountDownLatch(needed);
-    others.forEach(other -> Thread.startVirtualThread(() -> ask(led, last, other, yes)));
+    var confirmations = new CountDownLatch(needed);
+    others.forEach(
+        other -> Thread.startVirtualThread(() -> sendProbe(view, lastEntry, other, confirmations)));
     try {
-      return yes.await(ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
+      return confirmations.await(PROBE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  private void ask(Led led, TermIndex last, RaftPeer other, CountDownLatch yes) {
-    var question =
+  private void sendProbe(
+      LeaderView view, TermIndex lastEntry, RaftPeer other, CountDownLatch confirmations) {
+    var probe =
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
                     .setRequestorId(server.getId().toByteString())
                     .setReplyId(other.getId().toByteString())
-                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(QUESTION)))
-            .setCandidateTerm(led.term())
-            .setCandidateLastEntry(last.toProto())
+                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(PROBE_GROUP_ID)))
+            .setCandidateTerm(view.term())
+            .setCandidateLastEntry(lastEntry.toProto())
             .setPreVote(true)
             .build();
     try {
-      if (server.getServerRpc().requestVote(question).getServerReply().getSuccess()) {
-        yes.countDown();
+      if (server.getServerRpc().requestVote(probe).getServerReply().getSuccess()) {
+        confirmations.countDown();
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("{} did not tell whether the leader has failed", other.getId(), e);
@@ -189,29 +193,29 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
   }
 
   @Override
-  public boolean isAsked(RequestVoteRequestProto request) {
-    return request.getServerRequest().getRaftGroupId().getId().equals(QUESTION);
+  public boolean isProbe(RequestVoteRequestProto request) {
+    return request.getServerRequest().getRaftGroupId().getId().equals(PROBE_GROUP_ID);
   }
 
   @Override
-  public @Nullable RequestVoteReplyProto answer(RequestVoteRequestProto request) {
+  public @Nullable RequestVoteReplyProto answerProbe(RequestVoteRequestProto request) {
     try {
-      var led = led();
-      var last = last();
+      var view = currentView();
+      var lastEntry = lastLogEntry();
       boolean agrees =
-          led != null
-              && last != null
-              && led.term() == request.getCandidateTerm()
-              && last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) <= 0
-              && isGone(led.leader());
-      return JointElections.vote(request, agrees);
+          view != null
+              && lastEntry != null
+              && view.term() == request.getCandidateTerm()
+              && lastEntry.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) <= 0
+              && isGone(view.leader());
+      return JointElections.voteReply(request, agrees);
     } catch (IOException | RuntimeException e) {
       LOG.debug("could not check whether the leader has failed", e);
       return null;
     }
   }
 
-  private @Nullable TermIndex last() {
+  private @Nullable TermIndex lastLogEntry() {
     try {
       return server.getDivision(group).getRaftLog().getLastEntryTermIndex();
     } catch (IOException notStarted) {
@@ -220,19 +224,19 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
   }
 
   /** Starts an election by faking a leadership transfer from the failed leader to this member. */
-  private boolean stand(Led led) throws IOException {
-    var last = last();
-    if (last == null) {
+  private boolean startElection(LeaderView view) throws IOException {
+    var lastEntry = lastLogEntry();
+    if (lastEntry == null) {
       return false;
     }
     var request =
         StartLeaderElectionRequestProto.newBuilder()
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(led.leader().getId().toByteString())
+                    .setRequestorId(view.leader().getId().toByteString())
                     .setReplyId(server.getId().toByteString())
                     .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString())))
-            .setLeaderLastEntry(last.toProto())
+            .setLeaderLastEntry(lastEntry.toProto())
             .build();
     return server.startLeaderElection(request).getServerReply().getSuccess();
   }

@@ -9,8 +9,8 @@ public final class LogCorruptException extends RuntimeException {
   private final transient Path file;
   private final long offset;
 
-  public LogCorruptException(Path file, long offset, String what) {
-    super(file + " is corrupt at offset " + offset + ": " + what);
+  public LogCorruptException(Path file, long offset, String problem) {
+    super(file + " is corrupt at offset " + offset + ": " + problem);
     this.file = file;
     this.offset = offset;
   }

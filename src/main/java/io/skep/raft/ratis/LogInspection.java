@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogInspection {
   private static final Logger LOG = LoggerFactory.getLogger(LogInspection.class);
-  private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
+  private static final Pattern SEGMENT_NAME =
+      Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
 
   private LogInspection() {}
 
@@ -58,25 +59,25 @@ public final class LogInspection {
   }
 
   /** Where to append entry {@code next} to a checked log: in the open segment or a new one. */
-  static End openSegment(Path directory, long next) throws IOException {
+  static AppendPosition appendPosition(Path directory, long next) throws IOException {
     var segments = segments(directory);
     if (segments.isEmpty() || !segments.getLast().isOpen()) {
-      return new End(directory.resolve("log_inprogress_" + next), 0);
+      return new AppendPosition(directory.resolve("log_inprogress_" + next), 0);
     }
     var file = segments.getLast().file();
     var content = SegmentFile.read(file);
     if (content.isBlank()) {
-      return new End(file, 0);
+      return new AppendPosition(file, 0);
     }
     int offset = SegmentFile.HEADER.length;
     while (!content.endsAt(offset)) {
       offset = content.endOfRecord(offset);
     }
-    return new End(file, offset);
+    return new AppendPosition(file, offset);
   }
 
   /** A byte offset in a segment file. */
-  record End(Path file, long offset) {}
+  record AppendPosition(Path file, long offset) {}
 
   /** Deletes all segments. Only safe if a checkpoint (Raft snapshot) includes all entries. */
   static void removeAll(Path directory) throws IOException {
@@ -99,7 +100,7 @@ public final class LogInspection {
     while (!content.endsAt(offset)) {
       int end = content.endOfRecord(offset);
       if (end < 0) {
-        cutTornTail(segment, content, offset, index);
+        truncateTornTail(segment, content, offset, index);
         break;
       }
       long found = content.indexAt(offset);
@@ -117,7 +118,7 @@ public final class LogInspection {
     return index;
   }
 
-  private static void cutTornTail(Segment segment, SegmentFile content, int offset, long index)
+  private static void truncateTornTail(Segment segment, SegmentFile content, int offset, long index)
       throws IOException {
     if (!segment.isOpen() || !content.isTornAt(offset, index)) {
       throw new LogCorruptException(
@@ -143,7 +144,7 @@ public final class LogInspection {
     var found = new ArrayList<Segment>();
     try (var files = Files.newDirectoryStream(directory, "log_*")) {
       for (var file : files) {
-        var name = NAME.matcher(file.getFileName().toString());
+        var name = SEGMENT_NAME.matcher(file.getFileName().toString());
         if (name.matches()) {
           found.add(
               name.group(1) != null

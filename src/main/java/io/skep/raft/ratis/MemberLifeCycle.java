@@ -19,16 +19,17 @@ record MemberLifeCycle(RaftServer.Division member) {
   }
 
   /** Whether the configuration in the member's log includes it, as an old or a new member. */
-  boolean isNamed() {
+  boolean isInConfiguration() {
     return member.getRaftConf().getPeer(member.getId()) != null;
   }
 
   /** Starts a waiting member as a follower if its log lists it among the new members. */
-  void runIfAdded() {
+  void startIfAdded() {
     synchronized (member) {
-      if (isWaiting() && JointConsensus.of(member.getRaftConf()).after().contains(member.getId())) {
+      if (isWaiting()
+          && JointConsensus.of(member.getRaftConf()).newMembers().contains(member.getId())) {
         try {
-          opened(member.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class))
+          accessible(member.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class))
               .invoke(member, RaftPeerRole.FOLLOWER);
         } catch (ReflectiveOperationException e) {
           throw unsupported(e);
@@ -38,28 +39,28 @@ record MemberLifeCycle(RaftServer.Division member) {
   }
 
   /** Runs Ratis's handler for a vote request, even on a waiting member, which keeps waiting. */
-  void asVoter(Runnable answer) {
+  void runAsVoter(Runnable voteHandler) {
     synchronized (member) {
       if (isWaiting()) {
         try {
-          runBriefly(answer);
+          runWhileRunning(voteHandler);
         } catch (ReflectiveOperationException e) {
           throw unsupported(e);
         }
         return;
       }
     }
-    answer.run(); // Unlocked: may wait for the election timer, which takes the lock.
+    voteHandler.run(); // Unlocked: may wait for the election timer, which takes the lock.
   }
 
   /** Ratis votes only in the state {@code RUNNING}, so this enters that state temporarily. */
-  private void runBriefly(Runnable answer) throws ReflectiveOperationException {
-    var state = (LifeCycle) opened(member.getClass().getDeclaredField("lifeCycle")).get(member);
-    var role = opened(member.getClass().getDeclaredField("role")).get(member);
-    var stopTimer = opened(role.getClass().getDeclaredMethod("shutdownFollowerState"));
+  private void runWhileRunning(Runnable voteHandler) throws ReflectiveOperationException {
+    var state = (LifeCycle) accessible(member.getClass().getDeclaredField("lifeCycle")).get(member);
+    var role = accessible(member.getClass().getDeclaredField("role")).get(member);
+    var stopTimer = accessible(role.getClass().getDeclaredMethod("shutdownFollowerState"));
     state.compareAndTransition(State.STARTING, State.RUNNING);
     try {
-      answer.run();
+      voteHandler.run();
     } finally {
       stopTimer.invoke(role);
       state.compareAndTransition(State.RUNNING, State.PAUSING);
@@ -68,9 +69,9 @@ record MemberLifeCycle(RaftServer.Division member) {
     }
   }
 
-  private static <T extends AccessibleObject> T opened(T part) {
-    part.setAccessible(true);
-    return part;
+  private static <T extends AccessibleObject> T accessible(T fieldOrMethod) {
+    fieldOrMethod.setAccessible(true);
+    return fieldOrMethod;
   }
 
   private static IllegalStateException unsupported(ReflectiveOperationException cause) {

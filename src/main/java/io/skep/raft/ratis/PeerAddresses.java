@@ -26,7 +26,7 @@ public final class PeerAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAddresses.class);
 
   private final RaftServer server;
-  private final Map<RaftPeerId, String> used = new HashMap<>();
+  private final Map<RaftPeerId, String> addressesInUse = new HashMap<>();
   private final Map<RaftPeerId, Redirect> redirects = new ConcurrentHashMap<>();
 
   /** Connect to a member at {@code actual} as long as its address is {@code configured}. */
@@ -36,35 +36,37 @@ public final class PeerAddresses {
     this.server = server;
   }
 
-  /** Makes {@link #follow} use another address for a member, until a new one is committed. */
+  /** Makes {@link #update} use another address for a member, until a new one is committed. */
   public void redirect(RaftPeer member, String address) {
     redirects.put(member.getId(), new Redirect(member.getAddress(), address));
   }
 
   /** Applies the addresses of the latest configuration. Can be called often. */
-  public synchronized void follow(Collection<RaftPeer> members) {
+  public synchronized void update(Collection<RaftPeer> members) {
     for (var member : members) {
       var redirect =
           redirects.computeIfPresent(
               member.getId(), (id, it) -> it.configured().equals(member.getAddress()) ? it : null);
       var address = redirect == null ? member.getAddress() : redirect.actual();
-      var before =
-          Objects.requireNonNullElse(used.put(member.getId(), address), member.getAddress());
-      if (!before.equals(address)) {
-        LOG.info("the address of manager {} is now {} (was {})", member.getId(), address, before);
-        send(RaftPeer.newBuilder(member).setAddress(address).build());
+      var previous =
+          Objects.requireNonNullElse(
+              addressesInUse.put(member.getId(), address), member.getAddress());
+      if (!previous.equals(address)) {
+        LOG.info("the address of manager {} is now {} (was {})", member.getId(), address, previous);
+        replaceAddress(RaftPeer.newBuilder(member).setAddress(address).build());
       }
     }
   }
 
-  private void send(RaftPeer member) {
+  private void replaceAddress(RaftPeer member) {
     if (JointElections.unwrap(server) instanceof RaftServerRpcWithProxy<?, ?> rpc) {
       PeerProxyMap<?> proxies = rpc.getProxies();
       try {
         Object old;
-        synchronized (Objects.requireNonNull(hidden("resetLock", proxies))) {
+        synchronized (Objects.requireNonNull(readPrivateField("resetLock", proxies))) {
           old =
-              ((Map<?, ?>) Objects.requireNonNull(hidden("peers", proxies))).remove(member.getId());
+              ((Map<?, ?>) Objects.requireNonNull(readPrivateField("peers", proxies)))
+                  .remove(member.getId());
           proxies.addRaftPeers(List.of(member));
         }
         if (old != null) {
@@ -78,9 +80,9 @@ public final class PeerAddresses {
 
   /** Closes the connection of a replaced proxy entry. If closed earlier, Ratis would reopen it. */
   private static void disconnect(Object entry) throws ReflectiveOperationException {
-    var take = entry.getClass().getDeclaredMethod("setNullProxyAndClose");
-    take.setAccessible(true);
-    if (((Optional<?>) take.invoke(entry)).orElse(null) instanceof Closeable connection) {
+    var closeMethod = entry.getClass().getDeclaredMethod("setNullProxyAndClose");
+    closeMethod.setAccessible(true);
+    if (((Optional<?>) closeMethod.invoke(entry)).orElse(null) instanceof Closeable connection) {
       try {
         connection.close();
       } catch (IOException e) {
@@ -90,7 +92,7 @@ public final class PeerAddresses {
   }
 
   /** Reads a private field, because Ratis has no API to replace an address. */
-  private static Object hidden(String field, PeerProxyMap<?> proxies)
+  private static Object readPrivateField(String field, PeerProxyMap<?> proxies)
       throws ReflectiveOperationException {
     var found = PeerProxyMap.class.getDeclaredField(field);
     found.setAccessible(true);

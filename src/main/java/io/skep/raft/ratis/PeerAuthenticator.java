@@ -43,29 +43,29 @@ final class PeerAuthenticator implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    String member = member(call);
-    if (member == null || !isOpen(call.getMethodDescriptor()) || !peers.maySpeak(member)) {
+    String member = authenticatedMember(call);
+    if (member == null || !isAllowed(call.getMethodDescriptor()) || !peers.isAuthorized(member)) {
       call.close(Status.PERMISSION_DENIED, new Metadata());
       return new ServerCall.Listener<>() {};
     }
     return new AuthenticatingListener<>(call, member, next.startCall(call, headers));
   }
 
-  private static boolean isOpen(MethodDescriptor<?, ?> method) {
+  private static boolean isAllowed(MethodDescriptor<?, ?> method) {
     return RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
         || AdminProtocolServiceGrpc.getSetConfigurationMethod()
             .getFullMethodName()
             .equals(method.getFullMethodName());
   }
 
-  private @Nullable String member(ServerCall<?, ?> call) {
+  private @Nullable String authenticatedMember(ServerCall<?, ?> call) {
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     try {
       return session != null
               && session.getPeerCertificates()[0] instanceof X509Certificate certificate
-          ? peers.member(certificate)
+          ? peers.memberId(certificate)
           : null;
-    } catch (SSLPeerUnverifiedException nobody) {
+    } catch (SSLPeerUnverifiedException unverified) {
       return null;
     }
   }
@@ -75,8 +75,8 @@ final class PeerAuthenticator implements ServerInterceptor {
     private final String member;
     private boolean refused;
 
-    AuthenticatingListener(ServerCall<Q, ?> call, String member, ServerCall.Listener<Q> rest) {
-      super(rest);
+    AuthenticatingListener(ServerCall<Q, ?> call, String member, ServerCall.Listener<Q> delegate) {
+      super(delegate);
       this.call = call;
       this.member = member;
     }
@@ -84,9 +84,9 @@ final class PeerAuthenticator implements ServerInterceptor {
     @Override
     public void onMessage(Q message) {
       if (!refused
-          && peers.maySpeak(member)
-          && isInNameOf(member, message)
-          && isFor(self, message)) {
+          && peers.isAuthorized(member)
+          && isSentBy(member, message)
+          && isAddressedTo(self, message)) {
         super.onMessage(message);
       } else if (!refused) {
         refused = true;
@@ -103,7 +103,7 @@ final class PeerAuthenticator implements ServerInterceptor {
   }
 
   /** Whether a message's sender id is the authenticated member. Ratis does not check that. */
-  static boolean isInNameOf(String member, Object message) {
+  static boolean isSentBy(String member, Object message) {
     RaftRpcRequestProto request = header(message);
     return request == null || request.getRequestorId().toStringUtf8().equals(member);
   }
@@ -112,10 +112,10 @@ final class PeerAuthenticator implements ServerInterceptor {
    * Whether a message is addressed to this member, or to nobody. A member that has taken over
    * another's IP address must not respond in its place, or it would count twice for a majority.
    */
-  static boolean isFor(String self, Object message) {
+  static boolean isAddressedTo(String self, Object message) {
     RaftRpcRequestProto request = header(message);
-    String to = request == null ? "" : request.getReplyId().toStringUtf8();
-    return to.isEmpty() || to.equals(self);
+    String recipient = request == null ? "" : request.getReplyId().toStringUtf8();
+    return recipient.isEmpty() || recipient.equals(self);
   }
 
   private static @Nullable RaftRpcRequestProto header(Object message) {

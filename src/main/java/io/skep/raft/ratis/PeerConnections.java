@@ -29,18 +29,18 @@ import org.slf4j.LoggerFactory;
 public final class PeerConnections {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
   private static final ByteString NO_GROUP = ByteString.copyFrom(new byte[16]);
-  private static final long OFTEN = TimeUnit.SECONDS.toNanos(3);
-  private static final long RARELY = TimeUnit.MINUTES.toNanos(1);
-  private static final long UNSETTLED = TimeUnit.SECONDS.toNanos(15);
-  private static final Executor EACH = Thread::startVirtualThread;
+  private static final long FAST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long SLOW_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long FAST_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final Executor VIRTUAL_THREADS = Thread::startVirtualThread;
 
   private final RaftServer server;
-  private final Set<RaftPeerId> asked = ConcurrentHashMap.newKeySet();
+  private final Set<RaftPeerId> pendingPings = ConcurrentHashMap.newKeySet();
 
   private final LeaderConnections incoming;
-  private Object seen = "";
+  private Object lastState = "";
   private long changedAt;
-  private long greetedAt = System.nanoTime() - OFTEN;
+  private long pingedAt = System.nanoTime() - FAST_INTERVAL_NANOS;
 
   public PeerConnections(RaftServer server, LeaderConnections incoming) {
     this.server = server;
@@ -48,39 +48,40 @@ public final class PeerConnections {
   }
 
   /** Sends the pings if they are due, without blocking. Can be called often, by one thread. */
-  public void keep(Collection<RaftPeer> members) {
+  public void pingIfDue(Collection<RaftPeer> members) {
     long now = System.nanoTime();
-    var state = List.of(Set.copyOf(members), incoming.changes());
-    if (!state.equals(seen)) {
-      seen = state;
+    var state = List.of(Set.copyOf(members), incoming.changeCount());
+    if (!state.equals(lastState)) {
+      lastState = state;
       changedAt = now;
     }
-    if (now - greetedAt >= (now - changedAt < UNSETTLED ? OFTEN : RARELY)) {
-      greetedAt = now;
-      greet(members);
+    if (now - pingedAt
+        >= (now - changedAt < FAST_PERIOD_NANOS ? FAST_INTERVAL_NANOS : SLOW_INTERVAL_NANOS)) {
+      pingedAt = now;
+      ping(members);
     }
   }
 
   /** Pings all other members, except those whose previous ping is still pending. */
-  private void greet(Iterable<RaftPeer> members) {
+  private void ping(Iterable<RaftPeer> members) {
     for (var peer : members) {
-      if (!peer.getId().equals(server.getId()) && asked.add(peer.getId())) {
-        EACH.execute(() -> greet(peer.getId()));
+      if (!peer.getId().equals(server.getId()) && pendingPings.add(peer.getId())) {
+        VIRTUAL_THREADS.execute(() -> ping(peer.getId()));
       }
     }
   }
 
-  private void greet(RaftPeerId peer) {
+  private void ping(RaftPeerId peer) {
     try {
-      var _ = server.getServerRpc().requestVote(nothing(peer));
+      var _ = server.getServerRpc().requestVote(pingRequest(peer));
     } catch (IOException | RuntimeException refused) {
       LOG.trace("{} is connected to {}", server.getId(), peer, refused);
     } finally {
-      asked.remove(peer);
+      pendingPings.remove(peer);
     }
   }
 
-  private RequestVoteRequestProto nothing(RaftPeerId peer) {
+  private RequestVoteRequestProto pingRequest(RaftPeerId peer) {
     return RequestVoteRequestProto.newBuilder()
         .setServerRequest(
             RaftRpcRequestProto.newBuilder()

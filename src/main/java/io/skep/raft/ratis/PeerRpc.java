@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A follower learns the commit index with the next entry or heartbeat. To make this faster,
  * Ratis can write each commit index to the log, but then every member has to write and sync another
- * entry. Instead, the leader sends an extra heartbeat, see {@link Senders#tell}.
+ * entry. Instead, the leader sends an extra heartbeat, see {@link Appenders#setQuorumCheck}.
  *
  * <p>Ratis creates this class by its name, so the constructor must be public.
  */
 public final class PeerRpc implements RpcType {
   public static final RpcType TYPE = new PeerRpc();
-  private static final String SENDERS = "skep.senders";
+  private static final String APPENDERS_KEY = "skep.senders";
 
   /** Called by Ratis. */
   public PeerRpc() {}
@@ -42,47 +42,47 @@ public final class PeerRpc implements RpcType {
   }
 
   /** The log appenders of a leader; empty for a member without a port. */
-  public static final class Senders {
-    private final Map<RaftPeerId, LogAppender> all = new ConcurrentHashMap<>();
+  public static final class Appenders {
+    private final Map<RaftPeerId, LogAppender> byFollower = new ConcurrentHashMap<>();
     private volatile @Nullable QuorumCheck quorumCheck;
 
     /** Creates an instance and puts it into the parameters, where the transport finds it. */
-    public static Senders of(Parameters parameters) {
-      var senders = new Senders();
-      parameters.put(SENDERS, senders, Senders.class);
-      return senders;
+    public static Appenders of(Parameters parameters) {
+      var appenders = new Appenders();
+      parameters.put(APPENDERS_KEY, appenders, Appenders.class);
+      return appenders;
     }
 
     /** The latest appender for each follower, including those of earlier terms. */
-    public Map<RaftPeerId, LogAppender> all() {
-      return all;
+    public Map<RaftPeerId, LogAppender> byFollower() {
+      return byFollower;
     }
 
     /** Sets the check that gets the replies of the followers. */
-    public void tell(QuorumCheck check) {
+    public void setQuorumCheck(QuorumCheck check) {
       quorumCheck = check;
     }
 
-    private void heard(LogAppender by, AppendEntriesReplyProto reply) {
-      if (by instanceof ThriftyAppender thrifty) {
-        thrifty.heard(reply);
+    private void onReply(LogAppender source, AppendEntriesReplyProto reply) {
+      if (source instanceof BatchingAppender batching) {
+        batching.onReply(reply);
       }
       var check = quorumCheck;
       if (check != null) {
-        check.heard(by, reply);
+        check.onReply(source, reply);
       }
     }
 
     /** Sends one follower everything that is committed, without the batching delay. */
-    public void hurry(String follower) {
-      if (all.get(RaftPeerId.valueOf(follower)) instanceof ThriftyAppender sender
-          && sender.isRunning()) {
-        sender.hurry();
+    public void sendCommittedNow(String follower) {
+      if (byFollower.get(RaftPeerId.valueOf(follower)) instanceof BatchingAppender appender
+          && appender.isRunning()) {
+        appender.sendCommittedNow();
       }
     }
 
     public boolean isEmpty() {
-      return all.isEmpty();
+      return byFollower.isEmpty();
     }
 
     /**
@@ -90,11 +90,11 @@ public final class PeerRpc implements RpcType {
      * only when it is idle: with continuous writes it would wait for a dead member forever, and
      * could make no other membership change.
      */
-    public void pressNewcomers() {
-      for (var sender : all.values()) {
-        var leader = sender.getLeaderState();
-        if (sender.isRunning() && leader.isFollowerBootstrapping(sender.getFollower())) {
-          leader.onFollowerSuccessAppendEntries(sender.getFollower());
+    public void checkJoiningMembers() {
+      for (var appender : byFollower.values()) {
+        var leader = appender.getLeaderState();
+        if (appender.isRunning() && leader.isFollowerBootstrapping(appender.getFollower())) {
+          leader.onFollowerSuccessAppendEntries(appender.getFollower());
         }
       }
     }
@@ -103,42 +103,42 @@ public final class PeerRpc implements RpcType {
      * Stops the appenders of removed members. A leader that was elected during a removal retains
      * the member's appender, which would conflict with a new one if the member were added again.
      */
-    public void dropFormerMembers() {
-      for (var sender : all.values()) {
-        var leader = sender.getLeaderState();
-        if (sender.isRunning()
-            && !leader.isFollowerBootstrapping(sender.getFollower())
-            && sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) == null) {
-          leader.restart(sender); // Only stops the appender of a non-member.
+    public void stopRemovedMembers() {
+      for (var appender : byFollower.values()) {
+        var leader = appender.getLeaderState();
+        if (appender.isRunning()
+            && !leader.isFollowerBootstrapping(appender.getFollower())
+            && appender.getServer().getRaftConf().getPeer(appender.getFollowerId()) == null) {
+          leader.restart(appender); // Only stops the appender of a non-member.
         }
       }
     }
 
     /** Triggers a heartbeat to each follower that lacks the commit index; false if none does. */
-    public boolean tell() {
-      boolean told = false;
-      for (var sender : all.values()) {
-        if (sender.isRunning()
-            && sender.getFollower().getCommitIndex()
-                < sender.getRaftLog().getLastCommittedIndex()) {
-          sender.triggerHeartbeat();
-          told = true;
+    public boolean sendCommitIndex() {
+      boolean sent = false;
+      for (var appender : byFollower.values()) {
+        if (appender.isRunning()
+            && appender.getFollower().getCommitIndex()
+                < appender.getRaftLog().getLastCommittedIndex()) {
+          appender.triggerHeartbeat();
+          sent = true;
         }
       }
-      return told;
+      return sent;
     }
   }
 
   private static final class Factory extends GrpcFactory {
-    private final Senders senders;
+    private final Appenders appenders;
 
     /** Null for a member without a port. */
     private final @Nullable PeerTls tls;
 
     Factory(Parameters parameters) {
       super(parameters);
-      this.senders = parameters.getNonNull(SENDERS, Senders.class);
-      this.tls = parameters.get(PeerTls.KEY, PeerTls.class);
+      this.appenders = parameters.getNonNull(APPENDERS_KEY, Appenders.class);
+      this.tls = parameters.get(PeerTls.PARAMETER_KEY, PeerTls.class);
     }
 
     @Override
@@ -150,10 +150,10 @@ public final class PeerRpc implements RpcType {
     @Override
     public LogAppender newLogAppender(
         RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-      var overheard = new ObservedLeader(state, senders::heard);
-      var sender = new ThriftyAppender(server, overheard, follower, senders.all);
-      senders.all.put(follower.getId(), sender);
-      return sender;
+      var observed = new ObservedLeader(state, appenders::onReply);
+      var appender = new BatchingAppender(server, observed, follower, appenders.byFollower);
+      appenders.byFollower.put(follower.getId(), appender);
+      return appender;
     }
   }
 }

@@ -35,7 +35,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilt
  * @param guards adds the interceptors that authorize and observe requests
  */
 public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards) {
-  static final String KEY = "skep.tls";
+  static final String PARAMETER_KEY = "skep.tls";
 
   private static final String PROTOCOL = "TLSv1.3";
 
@@ -46,12 +46,11 @@ public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards
   private static final int NO_TICKETS_SECONDS = 7 * 24 * 3_600 + 1;
 
   /** Silenced, because gRPC logs a stack trace per broken connection; Ratis logs one line. */
-  private static final Logger BROKEN_CONNECTIONS =
-      Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
+  private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
   /** Initializes the transport's classes. Synchronized, because two threads could deadlock. */
   public static synchronized void loadLibraries() {
-    BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
+    GRPC_LOGGER.setLevel(Level.SEVERE);
     for (Class<?> type : List.of(NettyServerBuilder.class, JdkSslContext.class)) {
       try {
         MethodHandles.lookup().ensureInitialized(type);
@@ -62,11 +61,11 @@ public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards
   }
 
   /** Puts the TLS settings into the parameters, where {@link PeerRpc} finds them. */
-  public static void secure(
+  public static void configure(
       Parameters parameters,
       String self,
       TransportSecurity security,
-      LeaderConnections lines,
+      LeaderConnections leaderConnections,
       RequestGuard guard,
       JoiningMember joining) {
     loadLibraries();
@@ -82,23 +81,23 @@ public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards
     GrpcServices.Customizer guards =
         (server, _) ->
             server
-                .addTransportFilter(lines)
+                .addTransportFilter(leaderConnections)
                 .intercept(joining)
-                .intercept(lines)
+                .intercept(leaderConnections)
                 .intercept(guard)
                 .intercept(new PeerAuthenticator(self, security.peers()));
-    parameters.put(KEY, new PeerTls(security, guards), PeerTls.class);
+    parameters.put(PARAMETER_KEY, new PeerTls(security, guards), PeerTls.class);
   }
 
   GrpcServices services(RaftServer server) {
-    SslContext accepting = context(false);
-    accepting.sessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+    SslContext serverContext = context(false);
+    serverContext.sessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
     return GrpcServicesImpl.newBuilder()
         .setServer(server)
         .setCustomizer(guards)
-        .setAdminSslContext(accepting)
-        .setClientSslContext(accepting)
-        .setServerSslContextForServer(accepting)
+        .setAdminSslContext(serverContext)
+        .setClientSslContext(serverContext)
+        .setServerSslContextForServer(serverContext)
         .setServerSslContextForClient(context(true))
         .build();
   }

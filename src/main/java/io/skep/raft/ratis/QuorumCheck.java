@@ -32,28 +32,31 @@ import org.jspecify.annotations.Nullable;
  * serve reads.
  */
 public final class QuorumCheck {
-  private static final long LIMIT_MILLIS = 2_000;
+  private static final long TIMEOUT_MILLIS = 2_000;
 
   private final RaftServer.Division division;
 
   /** The latest log appender for each follower. */
-  private final Map<RaftPeerId, LogAppender> senders;
+  private final Map<RaftPeerId, LogAppender> appenders;
 
-  private final List<PendingCheck> open = new ArrayList<>();
+  private final List<PendingCheck> pendingChecks = new ArrayList<>();
 
-  public QuorumCheck(RaftServer.Division division, Map<RaftPeerId, LogAppender> senders) {
+  public QuorumCheck(RaftServer.Division division, Map<RaftPeerId, LogAppender> appenders) {
     this.division = division;
-    this.senders = senders;
+    this.appenders = appenders;
   }
 
   /** A follower's appender when a check began, and the call id of its next message. */
-  private record Sent(LogAppender by, long next) {}
+  private record AppenderPosition(LogAppender appender, long nextCallId) {}
 
   private record PendingCheck(
-      long term, Map<RaftPeerId, Sent> before, Set<RaftPeerId> yes, CompletableFuture<Long> told) {
+      long term,
+      Map<RaftPeerId, AppenderPosition> positionsAtStart,
+      Set<RaftPeerId> confirmedBy,
+      CompletableFuture<Long> result) {
     /** Whether no message was sent since this check began, so that a new check can share it. */
-    boolean isTheSameAs(long otherTerm, Map<RaftPeerId, Sent> now) {
-      return term == otherTerm && before.equals(now);
+    boolean canBeShared(long otherTerm, Map<RaftPeerId, AppenderPosition> positions) {
+      return term == otherTerm && positionsAtStart.equals(positions);
     }
   }
 
@@ -68,106 +71,112 @@ public final class QuorumCheck {
     var info = division.getInfo();
     long term = info.getCurrentTerm();
     return info.isAlive() && info.isLeaderReady()
-        ? ask(term)
+        ? startCheck(term)
         : CompletableFuture.completedFuture(0L);
   }
 
-  private CompletableFuture<Long> ask(long term) {
+  private CompletableFuture<Long> startCheck(long term) {
     if (isMajority(Set.of())) {
       return CompletableFuture.completedFuture(term); // there are no other voters
     }
-    PendingCheck question;
+    PendingCheck check;
     synchronized (this) {
-      var before = new HashMap<RaftPeerId, Sent>();
-      senders.forEach((id, by) -> before.put(id, new Sent(by, by.getCallId())));
-      if (!open.isEmpty() && open.getLast().isTheSameAs(term, before)) {
-        return open.getLast().told();
+      var positionsAtStart = new HashMap<RaftPeerId, AppenderPosition>();
+      appenders.forEach(
+          (id, appender) ->
+              positionsAtStart.put(id, new AppenderPosition(appender, appender.getCallId())));
+      if (!pendingChecks.isEmpty() && pendingChecks.getLast().canBeShared(term, positionsAtStart)) {
+        return pendingChecks.getLast().result();
       }
-      question = new PendingCheck(term, before, new HashSet<>(), new CompletableFuture<>());
-      open.add(question);
+      check = new PendingCheck(term, positionsAtStart, new HashSet<>(), new CompletableFuture<>());
+      pendingChecks.add(check);
     }
     var _ =
-        question
-            .told()
-            .completeOnTimeout(0L, LIMIT_MILLIS, TimeUnit.MILLISECONDS)
-            .whenComplete((told, failure) -> forget(question));
-    for (var sender : senders.values()) {
-      if (sender instanceof ThriftyAppender thrifty && thrifty.isSpare()) {
-        askLater(sender, question);
+        check
+            .result()
+            .completeOnTimeout(0L, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+            .whenComplete((result, failure) -> forget(check));
+    for (var appender : appenders.values()) {
+      if (appender instanceof BatchingAppender batching && batching.canBeDelayed()) {
+        heartbeatIfLate(appender, check);
       } else {
-        sender.triggerHeartbeat();
+        appender.triggerHeartbeat();
       }
     }
-    return question.told();
+    return check.result();
   }
 
   /** Sends a slow follower a heartbeat only if the faster ones have not confirmed in time. */
-  private static void askLater(LogAppender spare, PendingCheck question) {
+  private static void heartbeatIfLate(LogAppender slowAppender, PendingCheck check) {
     var _ =
-        question
-            .told()
+        check
+            .result()
             .copy()
-            .orTimeout(ThriftyAppender.BATCH_NANOS, TimeUnit.NANOSECONDS)
+            .orTimeout(BatchingAppender.BATCH_INTERVAL_NANOS, TimeUnit.NANOSECONDS)
             .whenComplete(
-                (term, late) -> {
-                  if (late != null) {
-                    spare.triggerHeartbeat();
+                (term, timeout) -> {
+                  if (timeout != null) {
+                    slowAppender.triggerHeartbeat();
                   }
                 });
   }
 
-  private synchronized void forget(PendingCheck question) {
-    open.remove(question);
+  private synchronized void forget(PendingCheck check) {
+    pendingChecks.remove(check);
   }
 
   /** Handles a follower's reply to this member as the leader. */
-  void heard(LogAppender by, AppendEntriesReplyProto reply) {
+  void onReply(LogAppender appender, AppendEntriesReplyProto reply) {
     if (reply.getResult() == AppendResult.NOT_LEADER) {
       return;
     }
-    var id = by.getFollowerId();
-    var agreed = new ArrayList<PendingCheck>();
-    boolean askAgain = false;
+    var id = appender.getFollowerId();
+    var confirmed = new ArrayList<PendingCheck>();
+    boolean needsHeartbeat = false;
     synchronized (this) {
-      for (var question : open) {
-        if (question.term() != reply.getTerm() || question.yes().contains(id)) {
+      for (var check : pendingChecks) {
+        if (check.term() != reply.getTerm() || check.confirmedBy().contains(id)) {
           continue;
         }
-        if (!isLater(by, reply.getServerReply().getCallId(), question.before().get(id))) {
-          askAgain = true;
-        } else if (question.yes().add(id) && isMajority(question.yes())) {
-          agreed.add(question);
+        if (!isSentAfterStart(
+            appender, reply.getServerReply().getCallId(), check.positionsAtStart().get(id))) {
+          needsHeartbeat = true;
+        } else if (check.confirmedBy().add(id) && isMajority(check.confirmedBy())) {
+          confirmed.add(check);
         }
       }
     }
-    agreed.forEach(
-        question -> question.told().completeAsync(question::term, Thread::startVirtualThread));
-    if (askAgain) {
+    confirmed.forEach(
+        check -> check.result().completeAsync(check::term, Thread::startVirtualThread));
+    if (needsHeartbeat) {
       // This reply belongs to an earlier message. Triggering a heartbeat while that one was being
       // sent may have had no effect, so it is triggered again.
-      by.triggerHeartbeat();
+      appender.triggerHeartbeat();
     }
   }
 
-  private boolean isLater(LogAppender by, long number, @Nullable Sent before) {
-    if (before == null || !before.by().equals(by)) {
-      return by.equals(senders.get(by.getFollowerId())); // the appender is newer than the check
+  private boolean isSentAfterStart(
+      LogAppender appender, long callId, @Nullable AppenderPosition positionsAtStart) {
+    if (positionsAtStart == null || !positionsAtStart.appender().equals(appender)) {
+      return appender.equals(
+          appenders.get(appender.getFollowerId())); // the appender is newer than the check
     }
-    return by.getCallIdComparator().compare(number, before.next()) >= 0;
+    return appender.getCallIdComparator().compare(callId, positionsAtStart.nextCallId()) >= 0;
   }
 
-  private boolean isMajority(Set<RaftPeerId> yes) {
-    var now = division.getRaftConf();
-    return isMajority(now.getCurrentPeers(), yes)
-        && (now.getPreviousPeers().isEmpty() || isMajority(now.getPreviousPeers(), yes));
+  private boolean isMajority(Set<RaftPeerId> confirmedBy) {
+    var configuration = division.getRaftConf();
+    return isMajority(configuration.getCurrentPeers(), confirmedBy)
+        && (configuration.getPreviousPeers().isEmpty()
+            || isMajority(configuration.getPreviousPeers(), confirmedBy));
   }
 
-  private boolean isMajority(Collection<RaftPeer> peers, Set<RaftPeerId> yes) {
-    long agree =
+  private boolean isMajority(Collection<RaftPeer> peers, Set<RaftPeerId> confirmedBy) {
+    long votes =
         peers.stream()
             .map(RaftPeer::getId)
-            .filter(id -> id.equals(division.getId()) || yes.contains(id))
+            .filter(id -> id.equals(division.getId()) || confirmedBy.contains(id))
             .count();
-    return agree > peers.size() / 2;
+    return votes > peers.size() / 2;
   }
 }

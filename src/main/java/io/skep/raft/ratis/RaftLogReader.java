@@ -8,9 +8,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 public final class RaftLogReader {
   private RaftLogReader() {}
 
-  public interface Entries {
+  public interface EntryConsumer {
     /** Receives one log entry. The data is empty for entries that Raft uses internally. */
-    void entry(long term, long index, byte[] data);
+    void accept(long term, long index, byte[] data);
   }
 
   /**
@@ -20,26 +20,27 @@ public final class RaftLogReader {
    * @param directory Ratis's directory {@code current}; without a log there are no entries
    * @throws LogCorruptException if an entry is damaged or missing
    */
-  public static void read(Path directory, long from, Entries entries) throws IOException {
-    long next = from;
+  public static void read(Path directory, long fromIndex, EntryConsumer consumer)
+      throws IOException {
+    long nextIndex = fromIndex;
     for (var segment : LogInspection.segments(directory)) {
-      if (segment.last() < next) {
+      if (segment.last() < nextIndex) {
         continue;
       }
-      if (segment.first() > next) {
+      if (segment.first() > nextIndex) {
         throw new LogCorruptException(
             segment.file(),
             0,
-            "begins with entry " + segment.first() + " (expected: " + next + ")");
+            "begins with entry " + segment.first() + " (expected: " + nextIndex + ")");
       }
-      next = read(segment, next, entries);
+      nextIndex = read(segment, nextIndex, consumer);
     }
   }
 
-  private static long read(LogInspection.Segment segment, long from, Entries entries)
+  private static long read(LogInspection.Segment segment, long fromIndex, EntryConsumer consumer)
       throws IOException {
     var content = SegmentFile.read(segment.file());
-    long next = from;
+    long nextIndex = fromIndex;
     int offset = SegmentFile.HEADER.length;
     while (!content.isBlank() && !content.endsAt(offset)) {
       int end = content.endOfRecord(offset);
@@ -51,13 +52,13 @@ public final class RaftLogReader {
             segment.file(), offset, "the record does not match its checksum");
       }
       var entry = content.entryAt(offset);
-      if (entry.getIndex() >= next) {
-        entries.entry(entry.getTerm(), entry.getIndex(), data(entry));
-        next = entry.getIndex() + 1;
+      if (entry.getIndex() >= nextIndex) {
+        consumer.accept(entry.getTerm(), entry.getIndex(), data(entry));
+        nextIndex = entry.getIndex() + 1;
       }
       offset = end;
     }
-    return next;
+    return nextIndex;
   }
 
   private static byte[] data(LogEntryProto entry) {

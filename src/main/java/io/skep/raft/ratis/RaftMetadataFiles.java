@@ -34,34 +34,34 @@ public final class RaftMetadataFiles {
   private static final String VOTE = "votedFor";
 
   /** More terms than can have passed since the last copy, which is at most a second late. */
-  private static final long UNKNOWN_TERMS = 1_000;
+  private static final long TERM_MARGIN = 1_000;
 
-  private final Path folder;
-  private final Map<String, FileTime> copied = new HashMap<>();
+  private final Path directory;
+  private final Map<String, FileTime> copiedVersions = new HashMap<>();
 
   /** Manages the files in Ratis's directory {@code current}. */
-  public RaftMetadataFiles(Path folder) {
-    this.folder = folder;
+  public RaftMetadataFiles(Path directory) {
+    this.directory = directory;
   }
 
   /** The file with the member's term and vote. */
-  public static Path meta(Path folder) {
-    return folder.resolve(META);
+  public static Path metaFile(Path directory) {
+    return directory.resolve(META);
   }
 
   /** Copies the files that have changed since the last call. Can be called often. */
-  public void keep() {
-    keep(META);
-    keep(CONFIGURATION);
+  public void backUp() {
+    backUp(META);
+    backUp(CONFIGURATION);
   }
 
-  private void keep(String name) {
-    var file = folder.resolve(name);
+  private void backUp(String name) {
+    var file = directory.resolve(name);
     try {
-      var changed = Files.getLastModifiedTime(file);
-      if (!changed.equals(copied.get(name)) && isWhole(file)) {
-        replace(folder.resolve(name + ".kept"), Files.readAllBytes(file));
-        copied.put(name, changed);
+      var modifiedTime = Files.getLastModifiedTime(file);
+      if (!modifiedTime.equals(copiedVersions.get(name)) && isComplete(file)) {
+        replace(directory.resolve(name + ".kept"), Files.readAllBytes(file));
+        copiedVersions.put(name, modifiedTime);
       }
     } catch (IOException e) {
       // The file does not exist yet or the disk is full. The old copy stays until the next call.
@@ -77,22 +77,22 @@ public final class RaftMetadataFiles {
    * @param self the member's id
    * @throws LogCorruptException if there is no copy
    */
-  public void mend(long newestTerm, String self) throws IOException {
-    var configuration = folder.resolve(CONFIGURATION);
-    if (Files.exists(configuration) && !isWhole(configuration)) {
-      replace(configuration, copyOf(configuration));
+  public void repair(long newestTerm, String self) throws IOException {
+    var configuration = directory.resolve(CONFIGURATION);
+    if (Files.exists(configuration) && !isComplete(configuration)) {
+      replace(configuration, readCopy(configuration));
       LOG.warn("{} was incomplete, as after a full disk; restored from its copy", configuration);
     }
-    var meta = meta(folder);
-    if (Files.exists(meta) && !isWhole(meta)) {
-      long copied = term(new String(copyOf(meta), StandardCharsets.UTF_8)).getAsLong();
-      long term = newestTerm >= copied ? newestTerm : copied + UNKNOWN_TERMS;
-      replace(meta, text(term, self));
+    var meta = metaFile(directory);
+    if (Files.exists(meta) && !isComplete(meta)) {
+      long copiedTerm = parseTerm(new String(readCopy(meta), StandardCharsets.UTF_8)).getAsLong();
+      long term = newestTerm >= copiedTerm ? newestTerm : copiedTerm + TERM_MARGIN;
+      replace(meta, encodeMeta(term, self));
       LOG.warn("{} was incomplete, as after a full disk; continuing in term {}", meta, term);
     }
   }
 
-  private byte[] copyOf(Path file) throws IOException {
+  private byte[] readCopy(Path file) throws IOException {
     var copy = file.resolveSibling(file.getFileName() + ".kept");
     if (!Files.exists(copy)) {
       throw new LogCorruptException(file, 0, "it is incomplete and there is no copy of it");
@@ -100,35 +100,35 @@ public final class RaftMetadataFiles {
     return Files.readAllBytes(copy);
   }
 
-  private static boolean isWhole(Path file) throws IOException {
+  private static boolean isComplete(Path file) throws IOException {
     if (file.endsWith(META)) {
-      return term(Files.readString(file)).isPresent();
+      return parseTerm(Files.readString(file)).isPresent();
     }
     try (var in = new FileInputStream(file.toFile())) {
       return LogEntryProto.parseFrom(in).getConfigurationEntry().getPeersCount() > 0;
-    } catch (InvalidProtocolBufferException cutOff) {
-      LOG.debug("{} is not whole", file, cutOff);
+    } catch (InvalidProtocolBufferException truncated) {
+      LOG.debug("{} is not whole", file, truncated);
       return false;
     }
   }
 
   /** The term; empty if the text is incomplete. */
-  private static OptionalLong term(String text) throws IOException {
-    var noted = new Properties();
-    noted.load(new StringReader(text));
-    var term = noted.getProperty(TERM, "");
-    return text.endsWith("\n") && noted.containsKey(VOTE) && term.matches("\\d{1,18}")
+  private static OptionalLong parseTerm(String text) throws IOException {
+    var properties = new Properties();
+    properties.load(new StringReader(text));
+    var term = properties.getProperty(TERM, "");
+    return text.endsWith("\n") && properties.containsKey(VOTE) && term.matches("\\d{1,18}")
         ? OptionalLong.of(Long.parseLong(term))
         : OptionalLong.empty();
   }
 
   /** Encodes a term and the vote cast in it, in the format of {@code raft-meta}. */
-  public static byte[] text(long term, String vote) throws IOException {
-    var noted = new Properties();
-    noted.setProperty(TERM, Long.toString(term));
-    noted.setProperty(VOTE, vote);
+  public static byte[] encodeMeta(long term, String vote) throws IOException {
+    var properties = new Properties();
+    properties.setProperty(TERM, Long.toString(term));
+    properties.setProperty(VOTE, vote);
     var text = new StringWriter();
-    noted.store(text, null);
+    properties.store(text, null);
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 

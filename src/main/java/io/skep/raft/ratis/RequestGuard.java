@@ -20,13 +20,13 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 public record RequestGuard(BooleanSupplier mayLead, Predicate<AppendEntriesRequestProto> mayAppend)
     implements ServerInterceptor {
-  private static final String TRANSFER =
+  private static final String TRANSFER_METHOD =
       RaftServerProtocolServiceGrpc.getStartLeaderElectionMethod().getFullMethodName();
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    if (TRANSFER.equals(call.getMethodDescriptor().getFullMethodName())
+    if (TRANSFER_METHOD.equals(call.getMethodDescriptor().getFullMethodName())
         && !mayLead.getAsBoolean()) {
       call.close(Status.RESOURCE_EXHAUSTED.withDescription("its disk is full"), new Metadata());
       return new ServerCall.Listener<>() {};

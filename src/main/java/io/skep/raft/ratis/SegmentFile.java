@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentFile {
   static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
   private static final int CRC_BYTES = 4;
-  private static final int SECTOR = 512;
+  private static final int SECTOR_BYTES = 512;
   private static final int NONE = -1;
   private static final int TERM_TAG = 0x08;
   private static final int INDEX_TAG = 0x10;
@@ -81,7 +81,7 @@ final class SegmentFile {
     if (size == null) {
       throw new IllegalArgumentException("offset: " + offset + " (expected: a whole record)");
     }
-    return LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, size.body(), size.length()));
+    return LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, size.bodyOffset(), size.length()));
   }
 
   /**
@@ -91,14 +91,14 @@ final class SegmentFile {
    * @param expectedIndex the Raft index that the incomplete entry should have
    */
   boolean isTornAt(int offset, long expectedIndex) {
-    if (wholeRecordAfter(offset)
-        || onlyItsSizeIsWrong(offset)
+    if (hasValidRecordAfter(offset)
+        || isOnlySizeDamaged(offset)
         || !beginsAsEntry(offset, expectedIndex)) {
       return false;
     }
     var size = sizeAt(offset);
     if (size == null) {
-      return bytes[offset] == 0 ? zeroToSectorEnd(offset) : cutWithinSize(offset);
+      return bytes[offset] == 0 ? isZeroToSectorEnd(offset) : isTruncatedInSizeField(offset);
     }
     return size.end() > bytes.length
         || dataEnd <= size.end() - CRC_BYTES
@@ -108,13 +108,13 @@ final class SegmentFile {
   /** Whether the written part of the entry has the expected index, or is too short to tell. */
   private boolean beginsAsEntry(int offset, long expectedIndex) {
     var size = sizeAt(offset);
-    if (size == null || dataEnd - size.body() < FIRST_FIELDS_BYTES) {
+    if (size == null || dataEnd - size.bodyOffset() < FIRST_FIELDS_BYTES) {
       return true;
     }
-    var input = CodedInputStream.newInstance(bytes, size.body(), dataEnd - size.body());
+    var input = CodedInputStream.newInstance(bytes, size.bodyOffset(), dataEnd - size.bodyOffset());
     try {
       if (input.readTag() != TERM_TAG) {
-        return isZero(size.body(), sectorEnd(size.body()));
+        return isZero(size.bodyOffset(), sectorEnd(size.bodyOffset()));
       }
       input.readUInt64();
       return input.readTag() == INDEX_TAG && input.readUInt64() == expectedIndex;
@@ -123,17 +123,17 @@ final class SegmentFile {
     }
   }
 
-  private boolean cutWithinSize(int offset) {
+  private boolean isTruncatedInSizeField(int offset) {
     return dataEnd - offset < 5 && bytes[dataEnd - 1] < 0;
   }
 
-  private boolean wholeRecordAfter(int offset) {
+  private boolean hasValidRecordAfter(int offset) {
     for (int at = offset + 1; at < dataEnd; at++) {
       var size = sizeAt(at);
       // Every entry starts with its term.
       if (size != null
           && size.end() <= bytes.length
-          && bytes[size.body()] == TERM_TAG
+          && bytes[size.bodyOffset()] == TERM_TAG
           && endOfRecord(at) != NONE) {
         return true;
       }
@@ -142,25 +142,25 @@ final class SegmentFile {
   }
 
   /** Whether the entry matches its checksum despite a wrong size; no torn write causes that. */
-  private boolean onlyItsSizeIsWrong(int offset) {
+  private boolean isOnlySizeDamaged(int offset) {
     for (int prefix = 1; prefix <= 5 && offset + prefix < dataEnd; prefix++) {
-      int body = offset + prefix;
-      if (bytes[body] == TERM_TAG && bodyFitsCrc(body)) {
+      int bodyOffset = offset + prefix;
+      if (bytes[bodyOffset] == TERM_TAG && bodyMatchesCrc(bodyOffset)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean bodyFitsCrc(int body) {
-    var input = CodedInputStream.newInstance(bytes, body, bytes.length - body);
+  private boolean bodyMatchesCrc(int bodyOffset) {
+    var input = CodedInputStream.newInstance(bytes, bodyOffset, bytes.length - bodyOffset);
     try {
       for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
         input.skipField(tag);
-        int end = body + input.getTotalBytesRead();
+        int end = bodyOffset + input.getTotalBytesRead();
         if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
             && end + CRC_BYTES <= bytes.length
-            && crcOfEntry(body, end) == intAt(end)) {
+            && crcOfEntry(bodyOffset, end) == intAt(end)) {
           return true;
         }
       }
@@ -170,35 +170,35 @@ final class SegmentFile {
     }
   }
 
-  private int crcOfEntry(int body, int end) {
+  private int crcOfEntry(int bodyOffset, int end) {
     var crc = new CRC32C();
-    for (int rest = end - body; ; rest >>>= 7) {
+    for (int rest = end - bodyOffset; ; rest >>>= 7) {
       if (rest < 0x80) {
         crc.update(rest);
         break;
       }
       crc.update((rest & 0x7f) | 0x80);
     }
-    crc.update(bytes, body, end - body);
+    crc.update(bytes, bodyOffset, end - bodyOffset);
     return (int) crc.getValue();
   }
 
   private boolean hasZeroSector(int from, int to) {
-    int first = (from + SECTOR - 1) / SECTOR * SECTOR;
-    for (int sector = first; sector + SECTOR <= to; sector += SECTOR) {
-      if (isZero(sector, sector + SECTOR)) {
+    int first = (from + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
+    for (int sector = first; sector + SECTOR_BYTES <= to; sector += SECTOR_BYTES) {
+      if (isZero(sector, sector + SECTOR_BYTES)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean zeroToSectorEnd(int offset) {
+  private boolean isZeroToSectorEnd(int offset) {
     return isZero(offset, sectorEnd(offset));
   }
 
   private int sectorEnd(int offset) {
-    return Math.min(bytes.length, (offset / SECTOR + 1) * SECTOR);
+    return Math.min(bytes.length, (offset / SECTOR_BYTES + 1) * SECTOR_BYTES);
   }
 
   private boolean isZero(int from, int to) {
@@ -227,12 +227,12 @@ final class SegmentFile {
   }
 
   /** Parses a record's varint size field; null if the field is not valid. */
-  private @Nullable Size sizeAt(int offset) {
+  private @Nullable SizeField sizeAt(int offset) {
     int length = 0;
     for (int at = offset, shift = 0; at < dataEnd && shift < 35; at++, shift += 7) {
       length |= (bytes[at] & 0x7f) << shift;
       if (bytes[at] >= 0) {
-        return length > 0 ? new Size(at + 1, length) : null;
+        return length > 0 ? new SizeField(at + 1, length) : null;
       }
     }
     return null;
@@ -247,9 +247,9 @@ final class SegmentFile {
   }
 
   /** The offset of an entry and its length according to the size field, in bytes. */
-  private record Size(int body, int length) {
+  private record SizeField(int bodyOffset, int length) {
     long end() {
-      return (long) body + length + CRC_BYTES;
+      return (long) bodyOffset + length + CRC_BYTES;
     }
   }
 }

@@ -80,28 +80,28 @@ public final class SingleMemberRpc implements RpcType {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-      throw alone();
+      throw noPeersError();
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
         throws IOException {
-      throw alone();
+      throw noPeersError();
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
         throws IOException {
-      throw alone();
+      throw noPeersError();
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(
         StartLeaderElectionRequestProto request) throws IOException {
-      throw alone();
+      throw noPeersError();
     }
 
-    private static IOException alone() {
+    private static IOException noPeersError() {
       return new IOException("this group has one member and no port (expected: a listen address)");
     }
   }

@@ -10,19 +10,19 @@ import java.util.regex.Pattern;
  * A file that stores a checkpoint of the swarm's state, named {@code INDEX-MILLIS.view}.
  *
  * @param index the log index of the last event in the checkpoint
- * @param latest the latest time of its events, rounded up to milliseconds
+ * @param latestEventTime the latest time of its events, rounded up to milliseconds
  */
-record CheckpointFile(long index, Instant latest, Path path) {
+record CheckpointFile(long index, Instant latestEventTime, Path path) {
   private static final Pattern NAME = Pattern.compile("([0-9]{1,18})-([0-9]{1,15})\\.view");
 
-  static CheckpointFile in(Path folder, long index, Instant latest) {
-    long millis = latest.toEpochMilli() + 1;
+  static CheckpointFile inDirectory(Path directory, long index, Instant latestEventTime) {
+    long millis = latestEventTime.toEpochMilli() + 1;
     return new CheckpointFile(
-        index, Instant.ofEpochMilli(millis), folder.resolve(index + "-" + millis + ".view"));
+        index, Instant.ofEpochMilli(millis), directory.resolve(index + "-" + millis + ".view"));
   }
 
   /** Parses a file name; empty if it is not the name of a complete checkpoint. */
-  static Optional<CheckpointFile> of(Path file) {
+  static Optional<CheckpointFile> parse(Path file) {
     Matcher name = NAME.matcher(file.getFileName().toString());
     return name.matches()
         ? Optional.of(

@@ -20,7 +20,7 @@ import java.util.zip.CRC32;
  * checksum may compute a different state from the same events, or store it in a different form.
  */
 final class FoldVersion {
-  private static final String CODE = "io/skep/(model|entity|state)/.*\\.class";
+  private static final String CLASS_FILE_PATTERN = "io/skep/(model|entity|state)/.*\\.class";
 
   private static final String CURRENT = compute();
 
@@ -35,13 +35,18 @@ final class FoldVersion {
     try {
       // Locates the jar by a resource URL, because classes from the JVM's start-up cache have no
       // code source if their jar was moved, as it is when installed from a package.
-      String own = "io/skep/state/SwarmView.class";
-      String url = String.valueOf(SwarmView.class.getResource("/" + own));
-      Path code = Path.of(new URI(url.replace(own, "").replaceAll("^jar:|!/$", "")));
-      CRC32 all = new CRC32();
-      all.update(
-          (Files.isDirectory(code) ? inFolder(code) : inJar(code)).toString().getBytes(UTF_8));
-      return String.format("%08x", all.getValue());
+      String anchorClass = "io/skep/state/SwarmView.class";
+      String url = String.valueOf(SwarmView.class.getResource("/" + anchorClass));
+      Path codeLocation =
+          Path.of(new URI(url.replace(anchorClass, "").replaceAll("^jar:|!/$", "")));
+      CRC32 combined = new CRC32();
+      combined.update(
+          (Files.isDirectory(codeLocation)
+                  ? directoryChecksums(codeLocation)
+                  : jarChecksums(codeLocation))
+              .toString()
+              .getBytes(UTF_8));
+      return String.format("%08x", combined.getValue());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (URISyntaxException e) {
@@ -49,22 +54,22 @@ final class FoldVersion {
     }
   }
 
-  private static Map<String, Long> inJar(Path jar) throws IOException {
+  private static Map<String, Long> jarChecksums(Path jar) throws IOException {
     Map<String, Long> checksums = new TreeMap<>();
     try (JarFile file = new JarFile(jar.toFile())) {
       file.stream()
-          .filter(entry -> entry.getName().matches(CODE))
+          .filter(entry -> entry.getName().matches(CLASS_FILE_PATTERN))
           .forEach(entry -> checksums.put(entry.getName(), entry.getCrc()));
     }
     return checksums;
   }
 
-  private static Map<String, Long> inFolder(Path folder) throws IOException {
+  private static Map<String, Long> directoryChecksums(Path directory) throws IOException {
     Map<String, Long> checksums = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(folder.resolve("io/skep"))) {
+    try (Stream<Path> files = Files.walk(directory.resolve("io/skep"))) {
       for (Path file : files.toList()) {
-        String name = folder.relativize(file).toString();
-        if (name.matches(CODE)) {
+        String name = directory.relativize(file).toString();
+        if (name.matches(CLASS_FILE_PATTERN)) {
           CRC32 checksum = new CRC32();
           checksum.update(Files.readAllBytes(file));
           checksums.put(name, checksum.getValue());

@@ -33,10 +33,10 @@ final class SealedBlocks {
    * {@link io.skep.journal.EventUnreadableException} if it was changed.
    */
   static InputStream reader(InputStream file, String name, PayloadCipher cipher) {
-    return new SequenceInputStream(new Blocks(new DataInputStream(file), name, cipher));
+    return new SequenceInputStream(new DecryptedBlocks(new DataInputStream(file), name, cipher));
   }
 
-  private static String place(String name, long block, boolean last) {
+  private static String associatedData(String name, long block, boolean last) {
     return name + '#' + block + (last ? "#last" : "");
   }
 
@@ -44,7 +44,7 @@ final class SealedBlocks {
     private final DataOutputStream out;
     private final String name;
     private final PayloadCipher cipher;
-    private long blocks;
+    private long blockNumber;
 
     Writer(DataOutputStream out, String name, PayloadCipher cipher) {
       this.out = out;
@@ -53,8 +53,8 @@ final class SealedBlocks {
     }
 
     @Override
-    public void write(int one) throws IOException {
-      seal(new byte[] {(byte) one}, false);
+    public void write(int value) throws IOException {
+      seal(new byte[] {(byte) value}, false);
     }
 
     @Override
@@ -63,7 +63,7 @@ final class SealedBlocks {
     }
 
     private void seal(byte[] block, boolean last) throws IOException {
-      byte[] sealed = cipher.seal(block, place(name, blocks++, last));
+      byte[] sealed = cipher.seal(block, associatedData(name, blockNumber++, last));
       out.writeBoolean(last);
       out.writeInt(sealed.length);
       out.write(sealed);
@@ -77,14 +77,14 @@ final class SealedBlocks {
   }
 
   @SuppressWarnings("JdkObsolete") // SequenceInputStream takes no Iterator
-  private static final class Blocks implements Enumeration<InputStream> {
+  private static final class DecryptedBlocks implements Enumeration<InputStream> {
     private final DataInputStream in;
     private final String name;
     private final PayloadCipher cipher;
-    private long blocks;
+    private long blockNumber;
     private boolean ended;
 
-    Blocks(DataInputStream in, String name, PayloadCipher cipher) {
+    DecryptedBlocks(DataInputStream in, String name, PayloadCipher cipher) {
       this.in = in;
       this.name = name;
       this.cipher = cipher;
@@ -100,7 +100,8 @@ final class SealedBlocks {
       try {
         ended = in.readBoolean();
         byte[] sealed = in.readNBytes(in.readInt());
-        return new ByteArrayInputStream(cipher.open(sealed, place(name, blocks++, ended)));
+        return new ByteArrayInputStream(
+            cipher.open(sealed, associatedData(name, blockNumber++, ended)));
       } catch (IOException e) {
         throw new UncheckedIOException(name + " is incomplete", e);
       }

@@ -49,38 +49,38 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   static final String FOLD = "fold-3";
 
   /** How long startup waits for a journal database that has not responded yet. */
-  private static final Duration LOG_WAIT = Duration.ofSeconds(10);
+  private static final Duration JOURNAL_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final int TASKS_PER_DISTANCE = 10_000;
-  private static final Duration POLL = Duration.ofMillis(10);
+  private static final int TASKS_PER_INTERVAL = 10_000;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  private final Path folder;
+  private final Path directory;
   private final EventLog log;
   private final PayloadCipher cipher;
   private final Limits limits;
-  private final BooleanSupplier settled;
+  private final BooleanSupplier sideEffectsDone;
   private final ConcurrentSkipListMap<Long, CheckpointFile> files = new ConcurrentSkipListMap<>();
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("skep-checkpoints").factory());
   private final AtomicBoolean writing = new AtomicBoolean();
-  private volatile long notBefore = System.nanoTime();
-  private volatile Listener listener = (before, view) -> {};
+  private volatile long nextWriteNanos = System.nanoTime();
+  private volatile Listener listener = (previousIndex, view) -> {};
 
   @FunctionalInterface
   public interface Listener {
     /** Called after each write, with the previous checkpoint's index or 0. Must return quickly. */
-    void written(long before, SwarmView view);
+    void written(long previousIndex, SwarmView view);
   }
 
   /**
    * Limits on the number and cost of checkpoints, from {@code skep.checkpoints}.
    *
-   * @param distance the number of events between two checkpoints, per 10,000 tasks
-   * @param bytes the maximum size of all files; if it is exceeded, every other file is deleted
-   * @param rest a checkpoint is followed by a pause of this many times its duration
+   * @param intervalEvents the number of events between two checkpoints, per 10,000 tasks
+   * @param maxBytes the maximum size of all files; if it is exceeded, every other file is deleted
+   * @param pauseFactor a checkpoint is followed by a pause of this many times its duration
    */
-  public record Limits(long distance, long bytes, int rest) {
+  public record Limits(long intervalEvents, long maxBytes, int pauseFactor) {
     public static Limits of(Config checkpoints) {
       return new Limits(
           checkpoints.getLong("distance"),
@@ -90,36 +90,46 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   }
 
   private ViewCheckpoints(
-      Path folder, EventLog log, PayloadCipher cipher, Limits limits, BooleanSupplier settled) {
-    this.folder = folder;
+      Path directory,
+      EventLog log,
+      PayloadCipher cipher,
+      Limits limits,
+      BooleanSupplier sideEffectsDone) {
+    this.directory = directory;
     this.log = log;
     this.cipher = cipher;
     this.limits = limits;
-    this.settled = settled;
+    this.sideEffectsDone = sideEffectsDone;
   }
 
   /**
    * Opens the directory, creating it if necessary.
    *
-   * @param settled whether this manager has finished the side effects of all events so far. No
-   *     checkpoint is written until then, because a start from it does not replay earlier events.
+   * @param sideEffectsDone whether this manager has finished the side effects of all events so far.
+   *     No checkpoint is written until then, because a start from it does not replay earlier
+   *     events.
    */
   public static ViewCheckpoints open(
-      Path folder, EventLog log, PayloadCipher cipher, Limits limits, BooleanSupplier settled)
+      Path directory,
+      EventLog log,
+      PayloadCipher cipher,
+      Limits limits,
+      BooleanSupplier sideEffectsDone)
       throws IOException {
-    Path own = folder.resolve(FOLD);
-    Files.createDirectories(own);
-    ViewCheckpoints checkpoints = new ViewCheckpoints(own, log, cipher, limits, settled);
-    for (Path other : list(folder)) {
-      if (!other.equals(own)) {
+    Path versionDirectory = directory.resolve(FOLD);
+    Files.createDirectories(versionDirectory);
+    ViewCheckpoints checkpoints =
+        new ViewCheckpoints(versionDirectory, log, cipher, limits, sideEffectsDone);
+    for (Path other : list(directory)) {
+      if (!other.equals(versionDirectory)) {
         for (Path file : list(other)) {
           delete(file);
         }
         delete(other);
       }
     }
-    for (Path file : list(own)) {
-      CheckpointFile.of(file)
+    for (Path file : list(versionDirectory)) {
+      CheckpointFile.parse(file)
           .ifPresentOrElse(
               found -> checkpoints.files.put(found.index(), found),
               () -> delete(file)); // incomplete when the process ended
@@ -127,61 +137,61 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     return checkpoints;
   }
 
-  public void listen(Listener next) {
+  public void setListener(Listener next) {
     listener = next;
   }
 
   /** Returns the newest view that matches the log, and deletes checkpoints that never will. */
   @Override
   public SwarmView newest() {
-    long patience = System.nanoTime() + LOG_WAIT.toNanos();
-    while (!files.isEmpty() && isStillRead() && System.nanoTime() - patience < 0) {
-      LockSupport.parkNanos(POLL.toNanos());
+    long deadlineNanos = System.nanoTime() + JOURNAL_TIMEOUT.toNanos();
+    while (!files.isEmpty() && isLogLoading() && System.nanoTime() - deadlineNanos < 0) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     for (CheckpointFile file : files.descendingMap().values()) {
-      if (file.index() > log.lastIndex() && file.index() <= log.highestSeen()) {
+      if (file.index() > log.lastIndex() && file.index() <= log.highestSeenIndex()) {
         continue;
       }
       SwarmView view = file.index() <= log.lastIndex() ? read(file.index()) : SwarmView.empty();
       if (view.index() > 0) {
         return view;
       }
-      forget(file);
+      discard(file);
     }
     return SwarmView.empty();
   }
 
   /** Whether the journal database has yet to deliver the last event of the newest checkpoint. */
-  private boolean isStillRead() {
+  private boolean isLogLoading() {
     long last = log.lastIndex();
-    return last == 0 || last < Math.min(files.lastKey(), log.highestSeen());
+    return last == 0 || last < Math.min(files.lastKey(), log.highestSeenIndex());
   }
 
   @Override
-  public long before(long index, Instant time) {
+  public long indexBefore(long index, Instant time) {
     return files.headMap(index, true).descendingMap().values().stream()
-        .filter(file -> !file.latest().isAfter(time))
+        .filter(file -> !file.latestEventTime().isAfter(time))
         .mapToLong(CheckpointFile::index)
         .findFirst()
         .orElse(0);
   }
 
   @Override
-  public Instant latest() {
-    return files.isEmpty() ? Instant.MIN : files.lastEntry().getValue().latest();
+  public Instant latestEventTime() {
+    return files.isEmpty() ? Instant.MIN : files.lastEntry().getValue().latestEventTime();
   }
 
   @Override
   public SwarmView read(long index) {
     CheckpointFile file = files.get(index);
-    if (file == null || index <= log.archived()) {
+    if (file == null || index <= log.lastArchivedIndex()) {
       return SwarmView.empty();
     }
     try (InputStream disk = new BufferedInputStream(Files.newInputStream(file.path()));
         InputStream sealed = SealedBlocks.reader(disk, file.name(), cipher);
         DataInputStream in = new DataInputStream(new InflaterInputStream(sealed))) {
       String event = in.readUTF();
-      if (event.equals(lastEvent(index))) {
+      if (event.equals(eventFingerprint(index))) {
         return ViewFormat.read(in);
       }
       LOG.info("checkpoint {} belongs to another log; deleted", file.path());
@@ -191,89 +201,89 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     } catch (IOException | RuntimeException e) {
       LOG.warn("checkpoint {} cannot be read; deleted: {}", file.path(), e.toString());
     }
-    forget(file);
+    discard(file);
     return SwarmView.empty();
   }
 
   /** Returns a text that identifies the event at this index, and differs for any other log. */
-  private String lastEvent(long index) {
+  private String eventFingerprint(long index) {
     StoredEvent event =
         log.get(index).orElseThrow(() -> new IllegalStateException("no event " + index));
     return event.term() + " " + event + " " + event.writtenAt();
   }
 
   @Override
-  public void passed(SwarmView view, Instant latest) {
+  public void offer(SwarmView view, Instant latestEventTime) {
     // Deletes old checkpoints, because they contain data that retention has removed from the log.
-    files.headMap(view.horizon().index()).values().forEach(this::forget);
+    files.headMap(view.horizon().index()).values().forEach(this::discard);
     long newest = files.isEmpty() ? 0 : files.lastKey();
-    if (view.index() - newest >= distance(view)
-        && view.index() > log.archived()
-        && System.nanoTime() - notBefore >= 0
-        && settled.getAsBoolean()
+    if (view.index() - newest >= intervalFor(view)
+        && view.index() > log.lastArchivedIndex()
+        && System.nanoTime() - nextWriteNanos >= 0
+        && sideEffectsDone.getAsBoolean()
         && !writer.isShutdown()
         && writing.compareAndSet(false, true)) {
-      writer.execute(() -> write(view, latest));
+      writer.execute(() -> write(view, latestEventTime));
     }
   }
 
   /** The interval grows with the view, so that the checkpoint cost per event stays constant. */
-  private long distance(SwarmView view) {
-    return limits.distance() * Math.max(1, view.tasks().size() / TASKS_PER_DISTANCE);
+  private long intervalFor(SwarmView view) {
+    return limits.intervalEvents() * Math.max(1, view.tasks().size() / TASKS_PER_INTERVAL);
   }
 
-  private void write(SwarmView view, Instant latest) {
-    long begun = System.nanoTime();
-    CheckpointFile file = CheckpointFile.in(folder, view.index(), latest);
-    Deflater fast = new Deflater(Deflater.BEST_SPEED);
+  private void write(SwarmView view, Instant latestEventTime) {
+    long startNanos = System.nanoTime();
+    CheckpointFile file = CheckpointFile.inDirectory(directory, view.index(), latestEventTime);
+    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     try (AtomicFile next = AtomicFile.open(file.path(), AtomicFile.PUBLIC)) {
       try (OutputStream sealed = SealedBlocks.writer(next.out(), file.name(), cipher);
-          DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(sealed, fast))) {
-        out.writeUTF(lastEvent(view.index()));
+          DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(sealed, deflater))) {
+        out.writeUTF(eventFingerprint(view.index()));
         ViewFormat.write(view, out);
       }
       next.rename();
-      Long before = files.lowerKey(file.index());
+      Long previousIndex = files.lowerKey(file.index());
       files.put(file.index(), file);
-      thin();
-      listener.written(before == null ? 0 : before, view);
+      thinOut();
+      listener.written(previousIndex == null ? 0 : previousIndex, view);
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "checkpoint {} could not be written; starts take longer: {}", file.path(), e.toString());
     } finally {
-      fast.end();
-      notBefore = System.nanoTime() + limits.rest() * (System.nanoTime() - begun);
+      deflater.end();
+      nextWriteNanos = System.nanoTime() + limits.pauseFactor() * (System.nanoTime() - startNanos);
       writing.set(false);
     }
   }
 
   /** Deletes every other file, except the newest, until the total size is within the limit. */
-  private void thin() {
-    while (files.size() > 2 && size() > limits.bytes()) {
+  private void thinOut() {
+    while (files.size() > 2 && totalBytes() > limits.maxBytes()) {
       List<CheckpointFile> older = List.copyOf(files.headMap(files.lastKey()).values());
       for (int i = older.size() - 1; i >= 0; i -= 2) {
-        forget(older.get(i));
+        discard(older.get(i));
       }
     }
   }
 
-  private long size() {
+  private long totalBytes() {
     // A file that was deleted externally counts as 0 bytes.
     return files.values().stream().mapToLong(file -> file.path().toFile().length()).sum();
   }
 
   /** Deletes the checkpoints after this index, which are known to be wrong. */
-  public void forgetAfter(long index) {
-    files.tailMap(index, false).values().forEach(this::forget);
+  public void discardAfter(long index) {
+    files.tailMap(index, false).values().forEach(this::discard);
   }
 
-  private void forget(CheckpointFile file) {
+  private void discard(CheckpointFile file) {
     files.remove(file.index());
     delete(file.path());
   }
 
-  private static List<Path> list(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
       return files.toList();
     }
   }

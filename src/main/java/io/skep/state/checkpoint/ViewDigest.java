@@ -27,21 +27,21 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
   /** Computes the digest, which takes about a second for 100,000 tasks. */
   public static ViewDigest of(SwarmView view) {
     SortedMap<String, String> parts = new TreeMap<>();
-    parts.put("swarm", single(view.cluster()));
-    parts.put("policy", single(view.policy()));
-    parts.put("nodes", entries(view.nodes()));
-    parts.put("services", entries(view.services()));
-    parts.put("tasks", entries(view.tasks()));
-    parts.put("restarts", entries(view.restarts()));
-    parts.put("removals", entries(view.removals()));
-    parts.put("secrets", entries(view.shared().secrets()));
-    parts.put("configs", entries(view.shared().configs()));
-    parts.put("networks", entries(view.shared().networks()));
-    parts.put("cluster volumes", entries(view.shared().volumes().all()));
-    parts.put("addresses", single(view.shared().addresses()));
-    parts.put("homes of volumes", entries(view.shared().homes().services()));
-    parts.put("local volumes", entries(view.shared().localVolumes().byName()));
-    parts.put("node numbers", single(view.shared().nodeNumbers()));
+    parts.put("swarm", hashValue(view.cluster()));
+    parts.put("policy", hashValue(view.policy()));
+    parts.put("nodes", hashEntries(view.nodes()));
+    parts.put("services", hashEntries(view.services()));
+    parts.put("tasks", hashEntries(view.tasks()));
+    parts.put("restarts", hashEntries(view.restarts()));
+    parts.put("removals", hashEntries(view.removals()));
+    parts.put("secrets", hashEntries(view.shared().secrets()));
+    parts.put("configs", hashEntries(view.shared().configs()));
+    parts.put("networks", hashEntries(view.shared().networks()));
+    parts.put("cluster volumes", hashEntries(view.shared().volumes().all()));
+    parts.put("addresses", hashValue(view.shared().addresses()));
+    parts.put("homes of volumes", hashEntries(view.shared().homes().services()));
+    parts.put("local volumes", hashEntries(view.shared().localVolumes().byName()));
+    parts.put("node numbers", hashValue(view.shared().nodeNumbers()));
     return new ViewDigest(FoldVersion.current(), parts);
   }
 
@@ -54,17 +54,17 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
         : List.of();
   }
 
-  private static String single(@Nullable Object value) {
-    return entries(value == null ? Map.of() : Map.of("", value));
+  private static String hashValue(@Nullable Object value) {
+    return hashEntries(value == null ? Map.of() : Map.of("", value));
   }
 
-  private static String entries(Map<?, ?> entries) {
+  private static String hashEntries(Map<?, ?> entries) {
     SortedMap<String, Object> sorted = new TreeMap<>();
     entries.forEach((key, value) -> sorted.put(key.toString(), value));
     MessageDigest sha = Sha256.newDigest();
     try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), sha)) {
       for (Map.Entry<String, Object> entry : sorted.entrySet()) {
-        out.write(ViewFormat.sorted(Map.of(entry.getKey(), entry.getValue())));
+        out.write(ViewFormat.canonicalBytes(Map.of(entry.getKey(), entry.getValue())));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

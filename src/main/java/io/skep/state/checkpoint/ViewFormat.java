@@ -48,7 +48,7 @@ public final class ViewFormat {
       CBORMapper.builder()
           .addModule(new JavaTimeModule())
           .addModule(new PCollectionsModule())
-          .addModule(keys())
+          .addModule(mapSupport())
           .visibility(PropertyAccessor.GETTER, Visibility.NONE)
           .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
           .visibility(PropertyAccessor.FIELD, Visibility.ANY)
@@ -68,7 +68,7 @@ public final class ViewFormat {
   }
 
   /** Serializes part of a view in a form that does not depend on the order of its maps. */
-  static byte[] sorted(Object part) throws IOException {
+  static byte[] canonicalBytes(Object part) throws IOException {
     return SORTED.writeValueAsBytes(CBOR.<JsonNode>valueToTree(part));
   }
 
@@ -76,28 +76,29 @@ public final class ViewFormat {
     return CBOR.readValue(in, SwarmView.class);
   }
 
-  public static byte[] packed(ArchivedState state) throws IOException {
+  public static byte[] toGzip(ArchivedState state) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     CBOR.writeValue(new GZIPOutputStream(bytes), state);
     return bytes.toByteArray();
   }
 
-  public static ArchivedState unpacked(InputStream in) throws IOException {
+  public static ArchivedState fromGzip(InputStream in) throws IOException {
     return CBOR.readValue(new GZIPInputStream(in), ArchivedState.class);
   }
 
   /** Adds what Jackson lacks: composite map keys, and persistent sorted maps. */
-  private static SimpleModule keys() {
+  private static SimpleModule mapSupport() {
     return new SimpleModule()
-        .addKeySerializer(ObjectName.class, key(ObjectName.class, ViewFormat::text))
-        .addKeyDeserializer(ObjectName.class, key(ViewFormat::objectName))
-        .addKeySerializer(Slot.class, key(Slot.class, ViewFormat::text))
-        .addKeyDeserializer(Slot.class, key(ViewFormat::slot))
-        .addDeserializer(PSortedMap.class, new StdDelegatingDeserializer<>(new Sorting()));
+        .addKeySerializer(ObjectName.class, keySerializer(ObjectName.class, ViewFormat::keyText))
+        .addKeyDeserializer(ObjectName.class, keyDeserializer(ViewFormat::parseObjectName))
+        .addKeySerializer(Slot.class, keySerializer(Slot.class, ViewFormat::keyText))
+        .addKeyDeserializer(Slot.class, keyDeserializer(ViewFormat::parseSlot))
+        .addDeserializer(
+            PSortedMap.class, new StdDelegatingDeserializer<>(new SortedMapConverter()));
   }
 
   /** Converts the view's only sorted map, from log indexes to removed nodes. */
-  private static final class Sorting
+  private static final class SortedMapConverter
       extends StdConverter<Map<Long, NodeId>, PSortedMap<Long, NodeId>> {
     @Override
     public PSortedMap<Long, NodeId> convert(Map<Long, NodeId> read) {
@@ -105,21 +106,21 @@ public final class ViewFormat {
     }
   }
 
-  private static String text(ObjectName name) {
+  private static String keyText(ObjectName name) {
     return name.kind().persistenceId(name.name());
   }
 
-  private static ObjectName objectName(String text) {
+  private static ObjectName parseObjectName(String text) {
     String[] parts = text.split("\\|", 2);
     return new ObjectName(EntityKind.of(text), parts[1]);
   }
 
-  private static String text(Slot slot) {
+  private static String keyText(Slot slot) {
     NodeId node = slot.node();
     return slot.number() + SEPARATOR + slot.service() + SEPARATOR + (node == null ? "" : node);
   }
 
-  private static Slot slot(String text) {
+  private static Slot parseSlot(String text) {
     String[] parts = text.split("\\|", -1);
     return new Slot(
         new ServiceId(parts[1]),
@@ -127,16 +128,17 @@ public final class ViewFormat {
         parts[2].isEmpty() ? null : new NodeId(parts[2]));
   }
 
-  private static <T> StdSerializer<T> key(Class<T> type, Function<T, String> text) {
+  private static <T> StdSerializer<T> keySerializer(Class<T> type, Function<T, String> text) {
     return new StdSerializer<>(type) {
       @Override
-      public void serialize(T value, JsonGenerator out, SerializerProvider all) throws IOException {
+      public void serialize(T value, JsonGenerator out, SerializerProvider provider)
+          throws IOException {
         out.writeFieldName(text.apply(value));
       }
     };
   }
 
-  private static KeyDeserializer key(Function<String, Object> value) {
+  private static KeyDeserializer keyDeserializer(Function<String, Object> value) {
     return new KeyDeserializer() {
       @Override
       public Object deserializeKey(String text, DeserializationContext context) {

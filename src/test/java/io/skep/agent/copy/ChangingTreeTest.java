@@ -57,7 +57,8 @@ class ChangingTreeTest {
   @Test
   void aDirectoryCanHaveMoreNamesAndLinksThanTheMemoryHolds() throws IOException {
     try (Copy copy = new Copy(folder)) {
-      copy.change("mkdir a; cd a; seq " + (Names.Sorted.MOST_HELD + 3000) + " | xargs touch");
+      copy.change(
+          "mkdir a; cd a; seq " + (NameIterator.Sorted.MAX_IN_MEMORY + 3000) + " | xargs touch");
       copy.change("mkdir b; ln a/1???? b");
       copy.live();
       copy.change("rm a/10* b/11*; echo new >a/12345");

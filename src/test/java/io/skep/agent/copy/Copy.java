@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
 final class Copy implements AutoCloseable {
   final Path from;
   final Path to;
-  Owners owners = Owners.SAME;
+  IdMapping owners = IdMapping.IDENTITY;
   LongConsumer progress = _ -> {};
   TreeSender sender;
   TreeReceiver receiver;

@@ -88,7 +88,7 @@ class FileSystemPairsTest {
           .isEqualTo(Listing.run(copy.from, ATTRIBUTES))
           .contains("posix_acl_access", "posix_acl_default", "security.capability", "trusted.a");
       assertThat(Trees.measure(copy.to).files()).isEqualTo(Trees.measure(copy.from).files());
-      assertThat(Trees.room(copy.to).files()).isGreaterThan(1000);
+      assertThat(Trees.freeSpace(copy.to).files()).isGreaterThan(1000);
       copy.assertEqual();
     }
   }
@@ -111,7 +111,7 @@ class FileSystemPairsTest {
   @MethodSource("pairs")
   void theIdsInAclsAreShifted(String from, String to) throws IOException {
     try (Copy copy = copy(from, to)) {
-      copy.owners = new Owners(id -> id + 1000, id -> id + 2000);
+      copy.owners = new IdMapping(id -> id + 1000, id -> id + 2000);
       copy.change("mkdir d; setfacl -m u:7:r -m d:g:8:r d");
       copy.last();
       assertThat(Listing.run(copy.to, "getfacl -n d"))

@@ -63,7 +63,7 @@ class PrivilegedCopyTest {
   @Test
   void idsAreShiftedInOwnersAclsAndCapabilities() throws IOException {
     try (Copy copy = new Copy(folder)) {
-      copy.owners = new Owners(id -> id < 1000 ? -1 : id - 1000, id -> id + 5);
+      copy.owners = new IdMapping(id -> id < 1000 ? -1 : id - 1000, id -> id + 5);
       copy.change(
           ": >f; chown 1001:1 . f; setfacl -m u:1007:r,g:2:r f; setcap -n 1000 cap_kill+p f");
       copy.last();
@@ -90,7 +90,7 @@ class PrivilegedCopyTest {
   void theReceiversDiskKeepsAReserve() throws IOException {
     Listing.run(folder, "mount -t tmpfs -o size=16m tmpfs disk");
     try (Copy copy = new Copy(folder, disk)) {
-      assertThat(Trees.room(disk).bytes()).isEqualTo(12 << 20);
+      assertThat(Trees.freeSpace(disk).bytes()).isEqualTo(12 << 20);
       copy.change("head -c 15M /dev/urandom >f");
       assertThatThrownBy(copy::live)
           .hasMessageContaining("/f: the disk of the volumes has no room");

@@ -18,9 +18,9 @@ final class CryptoTest {
 
   @Test
   void bothHashAlike() {
-    try (Sha256 fast = new Sha256.Native();
-        Sha256 plain = new Sha256.OfJdk()) {
-      for (int length : new int[] {0, 1, 4096, 3 * Libcrypto.LARGEST + 5}) {
+    try (Sha256 fast = new Sha256.OpenSslDigest();
+        Sha256 plain = new Sha256.JdkDigest()) {
+      for (int length : new int[] {0, 1, 4096, 3 * Libcrypto.MAX_BYTES_PER_CALL + 5}) {
         byte[] input = bytes(length + 3);
         fast.update(input, 3, length);
         plain.update(input, 3, length);
@@ -31,12 +31,13 @@ final class CryptoTest {
 
   @Test
   void eachOpensWhatTheOtherHasSealed() {
-    byte[] key = bytes(AesGcm.KEY);
-    try (AesGcm fast = new AesGcm.Native(key);
-        AesGcm plain = new AesGcm.OfJdk(key)) {
+    byte[] key = bytes(AesGcm.KEY_BYTES);
+    try (AesGcm fast = new AesGcm.OpenSslCipher(key);
+        AesGcm plain = new AesGcm.JdkCipher(key)) {
       boolean fastSeals = true;
-      for (int length : new int[] {1, 1, 1000, 1000, AesGcm.LARGEST, AesGcm.LARGEST}) {
-        byte[] text = bytes(2 + length + AesGcm.TAG);
+      for (int length :
+          new int[] {1, 1, 1000, 1000, AesGcm.MAX_MESSAGE_BYTES, AesGcm.MAX_MESSAGE_BYTES}) {
+        byte[] text = bytes(2 + length + AesGcm.TAG_BYTES);
         byte[] message = text.clone();
         (fastSeals ? fast : plain).seal(message, 2, length);
         assertThat(message).isNotEqualTo(text);
@@ -49,9 +50,9 @@ final class CryptoTest {
 
   @Test
   void aChangedOrRepeatedMessageIsNoticed() {
-    byte[] key = bytes(AesGcm.KEY);
-    byte[] message = bytes(100 + AesGcm.TAG);
-    new AesGcm.OfJdk(key).seal(message, 0, 100);
+    byte[] key = bytes(AesGcm.KEY_BYTES);
+    byte[] message = bytes(100 + AesGcm.TAG_BYTES);
+    new AesGcm.JdkCipher(key).seal(message, 0, 100);
     byte[] changed = message.clone();
     changed[7] ^= 1;
     try (AesGcm first = AesGcm.create(key);

@@ -23,7 +23,7 @@ final class VolumeFilesTest {
   @TempDir Path root;
   private Path folder;
   private InMemoryEngine engine;
-  private NodeData node;
+  private ExpectedVolumeStore node;
   private String id;
 
   @BeforeEach
@@ -39,7 +39,7 @@ final class VolumeFilesTest {
   private void boot(String disk) throws IOException {
     folder = Files.createDirectories(root.resolve(disk));
     engine = new InMemoryEngine(InstantSource.system()).withVolumes(folder);
-    node = new NodeData(engine, root);
+    node = new ExpectedVolumeStore(engine, root);
   }
 
   private VolumeFinding check(boolean keepsFiles) throws IOException {

@@ -190,7 +190,7 @@ final class ContainerOptionsTest {
     assertThat(running.containerStatus().pid()).isEqualTo(made.path("State").path("Pid").asLong());
     host.docker().ok("volume", "inspect", "vol1");
 
-    TaskStatus stopped = testDispatcher.assign(task.desiring(SHUTDOWN)).until(task, SHUTDOWN);
+    TaskStatus stopped = testDispatcher.assign(task.withDesired(SHUTDOWN)).until(task, SHUTDOWN);
     assertThat(stopped.containerStatus().pid()).isZero();
     testDispatcher.drop(task.id());
   }
@@ -355,7 +355,7 @@ final class ContainerOptionsTest {
   @Test
   void aTaskWaitsAtReadyWithItsContainerMade() throws IOException {
     AssignedTask task =
-        Tasks.of("ready", json("{'Image': 'alpine', 'Args': ['sleep', '1d']}")).desiring(READY);
+        Tasks.of("ready", json("{'Image': 'alpine', 'Args': ['sleep', '1d']}")).withDesired(READY);
     testDispatcher.assign(task).until(task, READY);
     assertThat(inspect(task).path("State").path("Status").asText()).isEqualTo("created");
   }

@@ -52,11 +52,11 @@ final class EndingClocksTest {
               + Stream.of(actions.split(" "))
                   .map(action -> action.isEmpty() ? " " : event("c", action))
                   .collect(Collectors.joining()));
-      Endings endings =
-          new Endings(api, InstantSource.fixed(Instant.parse("2026-01-01T12:00:00Z")));
+      EndingDetector endings =
+          new EndingDetector(api, InstantSource.fixed(Instant.parse("2026-01-01T12:00:00Z")));
       assertThat(
               endings
-                  .of(EngineApi.JSON.readTree(CONTAINER))
+                  .detect(EngineApi.JSON.readTree(CONTAINER))
                   .map(Ending::kind)
                   .map(Enum::name)
                   .orElse("ITSELF"))

@@ -17,8 +17,8 @@ class EngineFilesTest {
     Files.createSymbolicLink(root.resolve("disk/docker/volumes"), Path.of("../../../big"));
     Files.createSymbolicLink(root.resolve("loop"), Path.of("/loop"));
 
-    assertThat(EngineFiles.below(root, Path.of("/var/lib/docker/volumes")))
+    assertThat(EngineFiles.resolveInRoot(root, Path.of("/var/lib/docker/volumes")))
         .contains(root.resolve("big"));
-    assertThat(EngineFiles.below(root, Path.of("/loop/volumes"))).isEmpty();
+    assertThat(EngineFiles.resolveInRoot(root, Path.of("/loop/volumes"))).isEmpty();
   }
 }

@@ -42,9 +42,9 @@ public final class EngineLogTarget implements FuzzTarget {
 
   @Override
   public boolean accepts(byte[] input) throws IOException {
-    new LogReader(EngineLogTarget::pass).raw(new ByteArrayInputStream(input));
+    new LogReader(EngineLogTarget::pass).readRaw(new ByteArrayInputStream(input));
     try {
-      new LogReader(EngineLogTarget::pass).frames(new ByteArrayInputStream(input));
+      new LogReader(EngineLogTarget::pass).readFrames(new ByteArrayInputStream(input));
       return true;
     } catch (IOException | EngineException refused) {
       return false;

@@ -130,14 +130,14 @@ final class EngineOverlaysTest {
     assertThat(inside("published", "ip -o -4 addr show eth0")).contains("10.0.1.5/24");
     String gateway = network("docker_gwbridge").at("/IPAM/Config/0/Gateway").asText();
     assertThat(inside("published", "ip route")).contains("default via " + gateway + " ");
-    NetworkedContainer seen = engine.networked().getFirst();
+    NetworkedContainer seen = engine.networkedContainers().getFirst();
     assertThat(seen.addresses()).containsOnlyKeys("webid", NetworkEngine.MESH);
     assertThat(seen.resolver()).isEqualTo("10.0.1.1");
     assertThat(seen.nameservers()).containsExactly("192.0.2.53");
 
-    assertThat(engine.keepNetworks(Set.of())).isFalse();
+    assertThat(engine.retainNetworks(Set.of())).isFalse();
     host.removeContainers();
-    assertThat(engine.keepNetworks(Set.of())).isTrue();
+    assertThat(engine.retainNetworks(Set.of())).isTrue();
     assertThat(docker("network ls -f type=custom --format {{.Name}}")).isEqualTo("docker_gwbridge");
     assertThat(engine.leaveNetworks()).isTrue();
     assertThat(docker("network ls -q -f type=custom")).isEmpty();
@@ -152,7 +152,7 @@ final class EngineOverlaysTest {
     JsonNode first = network(bridge);
 
     try (DockerEngine restarted = new DockerEngine(host.engineUri())) {
-      assertThat(restarted.keepNetworks(Set.of())).isTrue();
+      assertThat(restarted.retainNetworks(Set.of())).isTrue();
     }
     assertThat(network(bridge).path("Id")).isEqualTo(first.path("Id"));
 
@@ -167,9 +167,9 @@ final class EngineOverlaysTest {
     task("early", web, 5, true);
     engine.start(task("peer", web, 6, false));
     OverlayNetwork other = overlay("other", 2, false);
-    engine.ensure(other);
+    engine.ensureOverlay(other);
     docker("create --name plain --hostname Broker --network other --ip 10.0.2.7 busybox sleep 1d");
-    engine.alignGateway("plain");
+    engine.reconcileGateway("plain");
     engine.start("plain");
 
     engine.beforeStart("early", () -> List.of("later"));
@@ -181,7 +181,7 @@ final class EngineOverlaysTest {
     assertThat(inside("early", ask.formatted("peer plain broker Broker BROKER later")))
         .doesNotContain("Address: 172.");
     assertThat(inside("early", "ip route")).contains("default via 172.");
-    assertThat(engine.networked()).allSatisfy(each -> assertThat(each.links()).isEmpty());
+    assertThat(engine.networkedContainers()).allSatisfy(each -> assertThat(each.links()).isEmpty());
   }
 
   @Test
@@ -242,7 +242,7 @@ final class EngineOverlaysTest {
     String local = docker("network create --subnet 10.0.2.128/25 web");
 
     assertThat(networksOf(task("twin", web, 5, false))).isEqualTo("docker_gwbridge web-webid");
-    assertThatThrownBy(() -> engine.ensure(overlay("db", 2, false)))
+    assertThatThrownBy(() -> engine.ensureOverlay(overlay("db", 2, false)))
         .hasMessageContaining(
             "10.0.2.0/24 of network db overlaps 10.0.2.128/25 of the network web");
     assertThat(network("web").path("Id").asText()).isEqualTo(local);
@@ -250,24 +250,24 @@ final class EngineOverlaysTest {
 
   @Test
   void aRemovedOverlayGivesWayDespiteItsStoppedContainers() throws IOException {
-    engine.ensure(web);
+    engine.ensureOverlay(web);
     docker("create --name stopped --network web --ip 10.0.1.5 busybox");
 
-    assertThat(engine.ensure(overlay("next", 1, false)).name()).isEqualTo("next");
+    assertThat(engine.ensureOverlay(overlay("next", 1, false)).name()).isEqualTo("next");
     assertThat(networksOf("stopped")).isEmpty();
   }
 
   @Test
   void aPlainContainerHasTheGatewayOnlyWhileItNeedsIt() {
-    engine.ensure(web);
-    assertThat(engine.keepNetworks(Set.of())).as("reserved for the container").isFalse();
+    engine.ensureOverlay(web);
+    assertThat(engine.retainNetworks(Set.of())).as("reserved for the container").isFalse();
     docker("run -d --name plain busybox sleep 1d");
     docker("network connect --ip 10.0.1.5 web plain");
-    engine.alignGateway("plain");
+    engine.reconcileGateway("plain");
     assertThat(networksOf("plain")).isEqualTo("bridge web");
 
     docker("network disconnect bridge plain");
-    engine.alignGateway("plain");
+    engine.reconcileGateway("plain");
     assertThat(networksOf("plain")).isEqualTo("docker_gwbridge web");
 
     assertThat(engine.leaveNetworks()).isTrue();

@@ -28,7 +28,7 @@ final class LogReaderTest {
                     time.toString().substring(17)
                         + " "
                         + new String(data, StandardCharsets.UTF_8).strip()))
-        .raw(new ByteArrayInputStream(log.getBytes(StandardCharsets.UTF_8)));
+        .readRaw(new ByteArrayInputStream(log.getBytes(StandardCharsets.UTF_8)));
 
     assertThat(read)
         .containsExactly(

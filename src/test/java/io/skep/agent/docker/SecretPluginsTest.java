@@ -67,11 +67,11 @@ final class SecretPluginsTest {
   }
 
   private SecretAnswer ask(String driver) {
-    return plugins(Duration.ofMinutes(1)).ask(driver, request("pw")).join();
+    return plugins(Duration.ofMinutes(1)).getSecret(driver, request("pw")).join();
   }
 
   private String failure(String driver) {
-    return ((Failure) ask(driver)).words();
+    return ((Failure) ask(driver)).reason();
   }
 
   private static String http(int status, String body) {
@@ -183,8 +183,8 @@ final class SecretPluginsTest {
     assertThat(failure("vault")).startsWith("cannot be reached at unix://").contains(MANAGED);
 
     SecretPlugins plugins = plugins(Duration.ofMinutes(1));
-    assertThat(plugins.lookUp("vault").join()).isEmpty();
-    assertThat(plugins.lookUp("none").join()).contains(Failure.MISSING);
+    assertThat(plugins.checkEnabled("vault").join()).isEmpty();
+    assertThat(plugins.checkEnabled("none").join()).contains(Failure.MISSING);
   }
 
   @Test
@@ -206,7 +206,7 @@ final class SecretPluginsTest {
   @Test
   void aCallThatHangsEndsAtItsDeadline() throws IOException {
     listen(MANAGED);
-    assertThat(plugins(Duration.ofSeconds(1)).ask("vault", request("hangs")).join())
+    assertThat(plugins(Duration.ofSeconds(1)).getSecret("vault", request("hangs")).join())
         .isEqualTo(new Failure("did not answer in 1 s"));
     await().until(() -> hanging.get() == 0);
   }
@@ -216,11 +216,11 @@ final class SecretPluginsTest {
     listen(MANAGED);
     SecretPlugins plugins = plugins(Duration.ofHours(1));
     List<CompletableFuture<SecretAnswer>> stuck =
-        Stream.generate(() -> plugins.ask("vault", request("hangs"))).limit(40).toList();
-    await().until(() -> hanging.get() >= SecretPlugins.CALLS_AT_ONCE);
+        Stream.generate(() -> plugins.getSecret("vault", request("hangs"))).limit(40).toList();
+    await().until(() -> hanging.get() >= SecretPlugins.MAX_CALLS_PER_SECRET);
 
-    assertThat(plugins.ask("vault", request("pw")).join()).isEqualTo(HUSH);
-    assertThat(hanging).hasValue(SecretPlugins.CALLS_AT_ONCE);
+    assertThat(plugins.getSecret("vault", request("pw")).join()).isEqualTo(HUSH);
+    assertThat(hanging).hasValue(SecretPlugins.MAX_CALLS_PER_SECRET);
 
     stuck.forEach(call -> call.cancel(true));
     await().until(() -> hanging.get() == 0);

@@ -88,7 +88,7 @@ final class TaskLogsTest {
   @BeforeEach
   void start() {
     engine = new DockerEngine(host.engineUri());
-    calls = new EngineCalls(TestDispatcher.QUICK.calls(), TestDispatcher.QUICK.longCalls());
+    calls = new EngineCalls(TestDispatcher.QUICK.maxCalls(), TestDispatcher.QUICK.maxLongCalls());
     logs = new ContainerLogs(engine, calls);
     testDispatcher = new TestDispatcher(KIT, engine, folder, InstantSource.system()).open();
   }
@@ -117,7 +117,7 @@ final class TaskLogsTest {
                     + "}")
                 .replace('\'', '"'),
             List.of());
-    testDispatcher.assign(task.desiring(COMPLETE));
+    testDispatcher.assign(task.withDesired(COMPLETE));
     return task;
   }
 

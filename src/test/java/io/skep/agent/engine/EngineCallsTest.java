@@ -21,7 +21,7 @@ final class EngineCallsTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
   private final EngineCalls calls =
-      new EngineCalls(TestDispatcher.QUICK.calls(), TestDispatcher.QUICK.longCalls());
+      new EngineCalls(TestDispatcher.QUICK.maxCalls(), TestDispatcher.QUICK.maxLongCalls());
 
   @AfterEach
   void close() {
@@ -64,7 +64,7 @@ final class EngineCallsTest {
     for (CompletableFuture<Integer> each : all) {
       await(each);
     }
-    assertThat(most.get()).isLessThanOrEqualTo(TestDispatcher.QUICK.calls());
+    assertThat(most.get()).isLessThanOrEqualTo(TestDispatcher.QUICK.maxCalls());
   }
 
   @Test
@@ -72,7 +72,7 @@ final class EngineCallsTest {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
     CompletableFuture<String> call =
-        calls.free(
+        calls.runUnbounded(
             () -> {
               begun.countDown();
               try {
@@ -89,9 +89,9 @@ final class EngineCallsTest {
 
   @Test
   void closingEndsWhatRunsAndRefusesMore() {
-    CompletableFuture<String> call = calls.free(EngineCallsTest::hang);
+    CompletableFuture<String> call = calls.runUnbounded(EngineCallsTest::hang);
     calls.close();
     assertThatThrownBy(() -> await(call)).isNotNull();
-    assertThat(calls.free(() -> "more").isCancelled()).isTrue();
+    assertThat(calls.runUnbounded(() -> "more").isCancelled()).isTrue();
   }
 }

@@ -22,12 +22,12 @@ final class IdMapTest {
     "700000, 5, 700005"
   })
   void idsFillTheRangesThatBeginWithRoot(long root, int id, int onHost) {
-    assertThat(IdMap.of(root, LINES).onHost(id)).isEqualTo(onHost);
+    assertThat(IdMap.of(root, LINES).toHostId(id)).isEqualTo(onHost);
   }
 
   @Test
   void anIdBeyondTheRangesIsRefused() {
-    assertThatThrownBy(() -> IdMap.of(500000, LINES).onHost(3000))
+    assertThatThrownBy(() -> IdMap.of(500000, LINES).toHostId(3000))
         .hasMessageContaining("3000 (expected: < 3000");
   }
 }

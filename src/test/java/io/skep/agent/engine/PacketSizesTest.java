@@ -59,8 +59,8 @@ final class PacketSizesTest {
       String kind, String option, int created, int hosts, boolean ipv6, int inside, int needed) {
     PacketSizes sizes = new PacketSizes(hosts, ipv6);
 
-    assertThat(sizes.inside(network(kind, option, created))).isEqualTo(inside);
-    assertThat(sizes.needed(network(kind, option, created))).isEqualTo(needed);
+    assertThat(sizes.containerMtu(network(kind, option, created))).isEqualTo(inside);
+    assertThat(sizes.requiredPathMtu(network(kind, option, created))).isEqualTo(needed);
   }
 
   @Test
@@ -68,7 +68,7 @@ final class PacketSizesTest {
     Peer small = new Peer("a", "a", "192.0.2.1", 1, false, "", false, 1400);
     Peer usual = new Peer("b", "b", "192.0.2.2", 2, false, "", false, 1500);
 
-    assertThat(PacketSizes.of(List.of(usual, small)).between()).isEqualTo(1400);
+    assertThat(PacketSizes.of(List.of(usual, small)).underlayMtu()).isEqualTo(1400);
   }
 
   @Test

@@ -82,7 +82,7 @@ final class FakeNode implements ImageStore, CleanupSwarm {
   }
 
   void enableCleanup() {
-    images.onLackOfRoom(bytes -> newRound().makeRoom(bytes, clock.instant()));
+    images.setReclaimer(bytes -> newRound().freeSpace(bytes, clock.instant()));
   }
 
   private CleanupRound newRound() {
@@ -139,7 +139,7 @@ final class FakeNode implements ImageStore, CleanupSwarm {
   }
 
   @Override
-  public Set<String> needed(List<LocalImage> asked, int keep) throws IOException {
+  public Set<String> neededImageIds(List<LocalImage> asked, int keep) throws IOException {
     if (!led) {
       throw new IOException("no leader");
     }
@@ -150,7 +150,7 @@ final class FakeNode implements ImageStore, CleanupSwarm {
   }
 
   @Override
-  public void record(PulledImage image, DiskUse disk, Runnable removal) {
+  public void removeAndRecord(PulledImage image, DiskUse disk, Runnable removal) {
     removal.run();
     recorded.add(image.id());
   }

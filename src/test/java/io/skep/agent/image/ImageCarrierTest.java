@@ -62,9 +62,9 @@ final class ImageCarrierTest {
     }
 
     PinnedImage pin(String name) {
-      ImageExchange images = engine.exchange().orElseThrow();
+      ImageExchange images = engine.imageExchange().orElseThrow();
       PinnedImage image = new PinnedImage(name, images.find(name).orElseThrow().id());
-      assertThat(images.keep(image)).isTrue();
+      assertThat(images.pin(image)).isTrue();
       return image;
     }
 
@@ -74,7 +74,7 @@ final class ImageCarrierTest {
               "run",
               "--rm",
               "--network=none",
-              engine.runnable(image.reference()),
+              engine.runnableImage(image.reference()),
               "sh",
               "-c",
               "md5sum /soft /hard /v; ls /bin/vi /n* 2>&1; true");
@@ -170,7 +170,8 @@ final class ImageCarrierTest {
     ImageStore store = to.engine().images().orElseThrow();
     List<LocalImage> received =
         store.pinned().stream()
-            .filter(it -> it.answersTo(one.reference()) || it.answersTo(two.reference()))
+            .filter(
+                it -> it.matchesReference(one.reference()) || it.matchesReference(two.reference()))
             .toList();
     assertThat(received).hasSize(2).allMatch(LocalImage::isOnlyPinned);
     received.forEach(store::remove);
@@ -184,11 +185,15 @@ final class ImageCarrierTest {
 
   private static void isOnlyForItsName(Side side, PinnedImage image) {
     assertThat(
-            side.engine().exchange().orElseThrow().keep(new PinnedImage("mine:latest", image.id())))
+            side.engine()
+                .imageExchange()
+                .orElseThrow()
+                .pin(new PinnedImage("mine:latest", image.id())))
         .isFalse();
     String id = side.host().docker().ok("inspect", "-f", "{{.Id}}", image.tag());
     for (String other : List.of(id, id.substring(7, 19), image.tag())) {
-      assertThatThrownBy(() -> side.engine().runnable(other)).hasMessage("No such image: " + other);
+      assertThatThrownBy(() -> side.engine().runnableImage(other))
+          .hasMessage("No such image: " + other);
     }
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.ImageExchange;
-import io.skep.agent.engine.NoRoomException;
+import io.skep.agent.engine.InsufficientSpaceException;
 import io.skep.agent.transfer.Link;
 import io.skep.model.image.FoundImage;
 import io.skep.model.image.PinnedImage;
@@ -143,7 +143,7 @@ final class LackOfRoomTest {
     @Override
     public Load load(PinnedImage image, byte[] config, List<Layer> layers) throws IOException {
       if (node.disk().available() < bytes) {
-        throw new NoRoomException("no space left for the image", bytes);
+        throw new InsufficientSpaceException("no space left for the image", bytes);
       }
       return this;
     }
@@ -174,7 +174,7 @@ final class LackOfRoomTest {
     }
 
     @Override
-    public boolean keep(PinnedImage image) {
+    public boolean pin(PinnedImage image) {
       return false;
     }
 

@@ -34,7 +34,7 @@ final class MovingNode implements AutoCloseable {
   }
 
   Path data(String volume) {
-    return engine.volumes().folder().resolve(volume).resolve("_data");
+    return engine.volumes().directory().resolve(volume).resolve("_data");
   }
 
   Ends.Traffic pass(MovingNode to, String move, long version, boolean last, String... volumes)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.Tasks;
-import io.skep.agent.copy.Owners;
+import io.skep.agent.copy.IdMapping;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.Engine;
@@ -64,7 +64,7 @@ class VolumeMovesTest {
 
   private InMemoryEngine engine(String name) throws IOException {
     return new InMemoryEngine(InstantSource.fixed(Instant.EPOCH))
-        .withImage("db", Program.forever())
+        .withImage("db", Program.runsUntilStopped())
         .withVolumes(Files.createDirectory(folder.resolve(name)));
   }
 
@@ -264,9 +264,9 @@ class VolumeMovesTest {
       Inventory found =
           new Inventory(
               List.of(new Inventory.Volume("db", false, "")), List.of(), List.of(), List.of());
-      assertThat(later.files().movedAway().without(found).volumes()).isEmpty();
+      assertThat(later.files().movedVolumes().withoutMoved(found).volumes()).isEmpty();
       write(a, "db", "copied back by hand");
-      assertThat(later.files().movedAway().without(found)).isEqualTo(found);
+      assertThat(later.files().movedVolumes().withoutMoved(found)).isEqualTo(found);
     }
   }
 
@@ -336,9 +336,9 @@ class VolumeMovesTest {
   @Test
   void containersSeeTheSameOwnersUnderAnotherRemap() {
     IdMap split = IdMap.of(1000, List.of("d:1000:10", "d:5000:10"));
-    Confinement remapped = new Confinement(split, IdMap.SAME, false);
-    Owners in = OwnerShift.between(Confinement.NONE, remapped);
-    Owners out = OwnerShift.between(remapped, Confinement.NONE);
+    Confinement remapped = new Confinement(split, IdMap.IDENTITY, false);
+    IdMapping in = OwnerShift.between(Confinement.NONE, remapped);
+    IdMapping out = OwnerShift.between(remapped, Confinement.NONE);
     assertThat(List.of(0L, 12L, 20L).stream().map(in.users()::applyAsLong))
         .containsExactly(1000L, 5002L, -1L);
     assertThat(List.of(1000L, 5002L, 0L).stream().map(out.users()::applyAsLong))

@@ -21,7 +21,7 @@ final class BareHost implements AutoCloseable {
     Path own = Files.readSymbolicLink(Path.of("/proc/self/ns/net"));
     process = new ProcessBuilder("unshare", "--net", "cat").start();
     await().until(() -> !Files.readSymbolicLink(file()).equals(own));
-    record = call(HostParameters::record);
+    record = call(HostParameters::savedValuesFile);
     Files.deleteIfExists(record); // An earlier namespace may have had the same number.
     run(
         """

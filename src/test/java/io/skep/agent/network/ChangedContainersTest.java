@@ -2,7 +2,7 @@ package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.engine.NetworkEngine.Listed;
+import io.skep.agent.engine.NetworkEngine.ListedContainer;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Managers learn the names of plain containers, and whether they run, from their nodes. */
 final class ChangedContainersTest {
   private static final String ID = "0123456789abcdef";
-  private static final long LATER = ChangedContainers.AGAIN.toNanos();
+  private static final long LATER = ChangedContainers.REPORT_INTERVAL.toNanos();
   private static final TaskEndpoint NEW = told(true);
   private static final TaskEndpoint RUNNING = told(true, "0123456789ab");
   private static final TaskEndpoint STOPPED = told(false, "0123456789ab");
@@ -20,12 +20,18 @@ final class ChangedContainersTest {
 
   private static TaskEndpoint told(boolean ready, String... aliases) {
     return new TaskEndpoint(
-        TaskEndpoint.plain("back", "n1.key"), "one", List.of(aliases), "", "n1", Map.of(), ready);
+        TaskEndpoint.standaloneId("back", "n1.key"),
+        "one",
+        List.of(aliases),
+        "",
+        "n1",
+        Map.of(),
+        ready);
   }
 
   private boolean isReported(TaskEndpoint told, String name, boolean running, long nanos) {
     return changed
-        .among(List.of(told), Map.of("key", new Listed(ID, name, running)), nanos)
+        .findChanged(List.of(told), Map.of("key", new ListedContainer(ID, name, running)), nanos)
         .containsKey(told);
   }
 
@@ -48,8 +54,8 @@ final class ChangedContainersTest {
   @Test
   void aNewContainerHasTimeToStart() {
     assertThat(isReported(NEW, "one", false, 0)).isFalse();
-    assertThat(changed.holdsBack()).isTrue();
+    assertThat(changed.hasDelayedReport()).isTrue();
     assertThat(isReported(NEW, "one", false, LATER)).isTrue();
-    assertThat(changed.holdsBack()).isFalse();
+    assertThat(changed.hasDelayedReport()).isFalse();
   }
 }

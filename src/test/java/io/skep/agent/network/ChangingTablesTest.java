@@ -2,8 +2,8 @@ package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.agent.network.MeshDnatRules.Destinations;
 import io.skep.agent.network.MeshPorts.PortGroup;
-import io.skep.agent.network.MeshTranslation.Destinations;
 import io.skep.testbed.EngineTest;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.ServerSocket;
@@ -45,8 +45,8 @@ final class ChangingTablesTest {
           List<String> none = List.of();
           var to = new Destinations(false, here ? tasks : none, here ? none : tasks, none);
           Ruleset.Builder table = new Ruleset.Builder();
-          new MeshTranslation(table, _ -> true).publish(port, List.of(to), false);
-          return table.build(Mesh.TABLE, MeshHooks.DECLARED, hook);
+          new MeshDnatRules(table, _ -> true).publish(port, List.of(to), false);
+          return table.build(Mesh.TABLE, MeshBaseChains.SETS_AND_MAPS, hook);
         });
   }
 
@@ -57,7 +57,7 @@ final class ChangingTablesTest {
           ToldSwarm swarm = new ToldSwarm().service("db", FRONT);
           tasks.forEach(task -> swarm.ready("db." + tasks.indexOf(task), 2, task));
           return new VirtualIps(new Endpoints(swarm.state()))
-              .ofContainer(Set.of("back"), List.of());
+              .containerTable(Set.of("back"), List.of());
         });
   }
 
@@ -66,9 +66,9 @@ final class ChangingTablesTest {
     Ruleset two = table.apply(TASKS.subList(0, 2));
     // Each line is a transaction.
     String downAndUp =
-        two.changesFrom(three).replace('\n', ';')
+        two.updateScript(three).replace('\n', ';')
             + "\n"
-            + three.changesFrom(two).replace('\n', ';')
+            + three.updateScript(two).replace('\n', ';')
             + "\n";
     Path changes = Files.writeString(directory.resolve("changes"), downAndUp.repeat(CHANGES / 2));
     ProcessBuilder nft =
@@ -77,12 +77,14 @@ final class ChangingTablesTest {
             .redirectOutput(Redirect.DISCARD);
     nft.environment().put("HOME", directory.toString()); // For its history of commands.
     try (BareHost host = new BareHost()) {
-      host.run("ip addr add 10.0.1.1/24 dev lo; nft -f - <<'END'\n" + three.whole() + "END");
+      host.run(
+          "ip addr add 10.0.1.1/24 dev lo; nft -f - <<'END'\n" + three.replaceScript() + "END");
 
       Set<String> reached = host.call(() -> connectDuring(nft.start()));
 
       assertThat(reached).isSubsetOf(TASKS);
-      assertThat(host.call(() -> RuleChanges.counts(List.of(0L))).get(0L)).isGreaterThan(CHANGES);
+      assertThat(host.call(() -> RuleChanges.generations(List.of(0L))).get(0L))
+          .isGreaterThan(CHANGES);
     }
   }
 

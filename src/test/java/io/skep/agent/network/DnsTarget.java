@@ -61,14 +61,14 @@ public final class DnsTarget implements FuzzTarget {
 
   @Override
   public boolean accepts(byte[] input) throws IOException {
-    Optional<Message> query = NameAnswers.query(input);
+    Optional<Message> query = DnsResponses.tryParse(input);
     if (query.isEmpty()) {
       return false;
     }
     Message asked = query.get();
     byte[] wire =
-        NameAnswers.of(asked, names, ToldSwarm.NETWORKS, Map.of("linked", "site"), false)
-            .orElseGet(() -> NameAnswers.error(asked, Rcode.NXDOMAIN));
+        DnsResponses.resolve(asked, names, ToldSwarm.NETWORKS, Map.of("linked", "site"), false)
+            .orElseGet(() -> DnsResponses.error(asked, Rcode.NXDOMAIN));
     int room = asked.getOPT() == null ? 0 : asked.getOPT().getPayloadSize();
     require(wire.length <= Math.max(PLAIN_UDP, room), "an answer fits the client's buffer");
     Message answer = new Message(wire);

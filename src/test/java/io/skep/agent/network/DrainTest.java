@@ -50,10 +50,11 @@ final class DrainTest {
   void anUnhealthyTaskWaitsBrieflyAndOnlyWhileAnotherServes() {
     Duration grace = Duration.ofSeconds(30);
     Duration second = Duration.ofSeconds(1);
-    assertThat(Drain.withdraws(swarm.state(), STOPPING, second, grace)).isFalse();
+    assertThat(Drain.isWithdrawing(swarm.state(), STOPPING, second, grace)).isFalse();
     swarm.ready("web.2", 2, OTHER);
-    assertThat(Drain.withdraws(swarm.state(), STOPPING, second, grace)).isTrue();
-    assertThat(Drain.withdraws(swarm.state(), STOPPING, second, second)).isFalse();
-    assertThat(Drain.withdraws(swarm.state(), STOPPING, Duration.ofSeconds(4), grace)).isFalse();
+    assertThat(Drain.isWithdrawing(swarm.state(), STOPPING, second, grace)).isTrue();
+    assertThat(Drain.isWithdrawing(swarm.state(), STOPPING, second, second)).isFalse();
+    assertThat(Drain.isWithdrawing(swarm.state(), STOPPING, Duration.ofSeconds(4), grace))
+        .isFalse();
   }
 }

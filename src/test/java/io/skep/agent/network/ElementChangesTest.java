@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class ElementChangesTest {
   private static Ruleset table(ToldSwarm swarm) {
     return new VirtualIps(new Endpoints(swarm.state()))
-        .ofContainer(Set.of("back", "front"), List.of());
+        .containerTable(Set.of("back", "front"), List.of());
   }
 
   private static List<String> words(BareHost in, String commands) throws Exception {
@@ -35,14 +35,14 @@ final class ElementChangesTest {
     try (BareHost changed = new BareHost();
         BareHost whole = new BareHost()) {
       Ruleset before = table(swarm);
-      words(changed, before.whole());
+      words(changed, before.replaceScript());
       for (Runnable step : steps) {
         step.run();
         Ruleset now = table(swarm);
 
         assertThat(ElementChanges.between(before, now).orElseThrow().write(changed.pid())).isTrue();
 
-        assertThat(words(changed, "")).isEqualTo(words(whole, now.whole()));
+        assertThat(words(changed, "")).isEqualTo(words(whole, now.replaceScript()));
         before = now;
       }
     }

@@ -35,7 +35,7 @@ final class FirewallCheckTest {
   private static FirewallResults check(String printed, Sender... unheard)
       throws IOException, InterruptedException {
     List<Firewall> firewalls = Firewall.parse(printed);
-    return FirewallCheck.of(firewalls, ProbedNode.probes(firewalls, unheard));
+    return FirewallCheck.run(firewalls, ProbedNode.probes(firewalls, unheard));
   }
 
   private static String dropping(String hook, String rules) {
@@ -48,10 +48,11 @@ final class FirewallCheckTest {
   void everyProbePassesAHostWithoutAFirewall() throws Exception {
     List<FirewallProbe> probes =
         ProbedNode.probes(List.of(), new Sender("10.9.0.2", 4789)).stream()
-            .filter(probe -> probe.way() != FirewallProbe.Way.MASQUERADED)
+            .filter(probe -> probe.kind() != FirewallProbe.TrafficKind.MASQUERADED)
             .toList();
     try (ProbeHost host = ProbeHost.of(probes)) {
-      assertThat(FirewallCheck.working(host, probes)).containsExactlyInAnyOrderElementsOf(probes);
+      assertThat(FirewallCheck.passingWithoutFirewall(host, probes))
+          .containsExactlyInAnyOrderElementsOf(probes);
     }
     assertThat(check(MASQUERADES).findings(COMMANDS)).isEmpty();
   }

@@ -3,7 +3,7 @@ package io.skep.agent.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.network.Firewall.Kind;
-import io.skep.agent.network.FirewallProbe.Way;
+import io.skep.agent.network.FirewallProbe.TrafficKind;
 import io.skep.agent.network.HostDevices.Device;
 import io.skep.protocol.AgentQuestion.Sender;
 import io.skep.protocol.HostReport.Blocked;
@@ -46,13 +46,13 @@ final class FirewallRulesTest {
       @ ip6tables-nft
       """;
 
-  private static List<FirewallProbe> of(Way... ways) {
-    return PROBES.stream().filter(probe -> List.of(ways).contains(probe.way())).toList();
+  private static List<FirewallProbe> of(TrafficKind... ways) {
+    return PROBES.stream().filter(probe -> List.of(ways).contains(probe.kind())).toList();
   }
 
   private static Firewall named(String place) {
     return Firewall.parse(TABLES).stream()
-        .filter(each -> each.place().equals(place))
+        .filter(each -> each.source().equals(place))
         .findFirst()
         .orElseThrow();
   }
@@ -60,19 +60,19 @@ final class FirewallRulesTest {
   @Test
   void eachFirewallIsReadOnceAndWithoutWhatACopyCannotHold() {
     assertThat(Firewall.parse(TABLES))
-        .extracting(Firewall::place)
+        .extracting(Firewall::source)
         .containsExactly("inet wall", "iptables-nft");
     assertThat(named("inet wall").rules()).contains("iifname \"eth1\"").doesNotContain("owner");
     assertThat(named("iptables-nft").rules())
         .isEqualTo("*filter\n:FORWARD DROP [0:0]\n-A FORWARD -j DOCKER-USER\nCOMMIT\n");
-    assertThat(named("iptables-nft").withoutRules())
+    assertThat(named("iptables-nft").unloadScript())
         .isEqualTo("*filter\n:FORWARD ACCEPT [0:0]\nCOMMIT\n");
   }
 
   @Test
   void aTableOfIptablesWithAnOperatorsOwnChainIsReadWithNft() {
     assertThat(Firewall.parse(TABLES.replace("chain FORWARD", "chain forward")))
-        .extracting(Firewall::place)
+        .extracting(Firewall::source)
         .containsExactly("ip filter", "inet wall");
   }
 
@@ -87,7 +87,7 @@ final class FirewallRulesTest {
 
   @Test
   void onlyWhatTheNodeCarriesIsProbed() {
-    assertThat(PROBES).extracting(FirewallProbe::way).contains(Way.values());
+    assertThat(PROBES).extracting(FirewallProbe::kind).contains(TrafficKind.values());
     assertThat(PROBES).noneMatch(probe -> probe.target().device().equals("skepmesh"));
     HostDevices bare = new HostDevices(ProbedNode.DEVICES.all().subList(0, 1), "eth0");
     assertThat(
@@ -97,12 +97,13 @@ final class FirewallRulesTest {
 
   @Test
   void clientsThatAFirewallNamesAreTriedButNotItsBlocksForContainers() {
-    assertThat(NamedClients.of(Firewall.parse(TABLES), false, List.of("172.18.0.1")))
+    assertThat(
+            FirewallSources.sampleAddresses(Firewall.parse(TABLES), false, List.of("172.18.0.1")))
         .containsExactly("198.51.100.2");
   }
 
   private static List<FirewallProbe> blockedIfOnly(Predicate<FirewallProbe> passes) {
-    List<FirewallProbe> mesh = of(Way.MESH, Way.MESH_ARRIVING);
+    List<FirewallProbe> mesh = of(TrafficKind.MESH, TrafficKind.MESH_ARRIVING);
     return FirewallProbePlan.blocked(
         mesh, mesh.stream().filter(passes).collect(Collectors.toSet()));
   }
@@ -110,7 +111,8 @@ final class FirewallRulesTest {
   @Test
   void aPortThatSomeClientsReachIsNotBlocked() {
     assertThat(blockedIfOnly(probe -> probe.from().address().equals("10.9.0.2"))).isEmpty();
-    assertThat(blockedIfOnly(probe -> probe.way() == Way.MESH)).isEqualTo(of(Way.MESH_ARRIVING));
+    assertThat(blockedIfOnly(probe -> probe.kind() == TrafficKind.MESH))
+        .isEqualTo(of(TrafficKind.MESH_ARRIVING));
     assertThat(blockedIfOnly(probe -> !probe.to().isIpv6()))
         .isNotEmpty()
         .allMatch(probe -> probe.to().isIpv6());
@@ -118,14 +120,16 @@ final class FirewallRulesTest {
 
   @Test
   void commandsAreInTheSyntaxOfTheirFirewall() {
-    assertThat(COMMANDS.opening(named("inet wall"), of(Way.OVERLAY)))
+    assertThat(COMMANDS.suggested(named("inet wall"), of(TrafficKind.OVERLAY)))
         .containsExactly(
             "nft 'insert rule inet wall through iifname \"ov*\" oifname \"ov*\" accept'");
-    assertThat(COMMANDS.opening(named("iptables-nft"), of(Way.OVERLAY, Way.UNDERLAY)))
+    assertThat(
+            COMMANDS.suggested(
+                named("iptables-nft"), of(TrafficKind.OVERLAY, TrafficKind.UNDERLAY)))
         .containsExactly(
             "iptables-nft -I INPUT -s 10.9.0.2 -p udp --dport 4789 -j ACCEPT",
             "iptables-nft -I DOCKER-USER -i ov+ -o ov+ -j ACCEPT");
-    assertThat(COMMANDS.opening(new Firewall(Kind.UFW, "iptables-nft", ""), of(Way.MESH)))
+    assertThat(COMMANDS.suggested(new Firewall(Kind.UFW, "iptables-nft", ""), of(TrafficKind.MESH)))
         .containsExactly(
             "ufw route prepend allow out on docker_gwbridge to any port 80 proto tcp",
             "ufw route prepend allow out on vxm",
@@ -134,13 +138,13 @@ final class FirewallRulesTest {
         new Firewall(Kind.FIREWALLD, "inet firewalld", "iifname \"eth0\" goto filter_IN_work");
     String rule =
         "--zone=work --add-rich-rule='rule family=ipv4 source address=10.9.0.2 port port=4789 protocol=udp accept'";
-    assertThat(COMMANDS.opening(firewalld, of(Way.UNDERLAY)))
+    assertThat(COMMANDS.suggested(firewalld, of(TrafficKind.UNDERLAY)))
         .containsExactly("firewall-cmd " + rule, "firewall-cmd --permanent " + rule);
   }
 
   @Test
   void oneFindingHasTheCommandsForAllFirewallsThatStopTheTraffic() {
-    List<FirewallProbe> lost = of(Way.OVERLAY);
+    List<FirewallProbe> lost = of(TrafficKind.OVERLAY);
     List<Firewall> both = Firewall.parse(TABLES);
     Map<Firewall, List<FirewallProbe>> stoppers =
         Map.of(both.getFirst(), lost, both.getLast(), lost);
@@ -161,11 +165,11 @@ final class FirewallRulesTest {
 
   @Test
   void aBridgeWithAnAddressHasTheOldLayout() {
-    assertThat(HostReading.oldNetworks(ProbedNode.DEVICES, List.of(ProbedNode.BACK), List.of()))
+    assertThat(HostDiagnosis.oldNetworks(ProbedNode.DEVICES, List.of(ProbedNode.BACK), List.of()))
         .isEmpty();
     HostDevices old =
         new HostDevices(List.of(new Device("ov4097", true, List.of("10.0.1.1/24"))), "");
-    assertThat(HostReading.oldNetworks(old, List.of(ProbedNode.BACK), List.of()))
+    assertThat(HostDiagnosis.oldNetworks(old, List.of(ProbedNode.BACK), List.of()))
         .extracting(each -> each.name())
         .containsExactly("back");
   }

@@ -99,12 +99,12 @@ final class GatewaysTest {
     host.call(
         () -> {
           NodeLayout layout = new NodeLayout(List.of(BACK), gateways, Links.read(0));
-          GatewayAlignment.align(gateways, state.sizes(), layout.host());
-          WantedNetworks wanted =
-              WantedNetworks.of(
+          GatewayReconciler.reconcile(gateways, state.packetSizes(), layout.host());
+          DesiredNetworks wanted =
+              DesiredNetworks.of(
                   new Endpoints(state), SELF, "", layout, containers, Map.of(), port -> true);
-          return new KernelSettings()
-              .align(wanted, null, new TunnelKeys("", "", "none"), 4789, true);
+          return new KernelReconciler()
+              .reconcile(wanted, null, new TunnelKeys("", "", "none"), 4789, true);
         });
   }
 

@@ -68,7 +68,7 @@ public final class ManyServicesBench {
               List.of()));
     }
     networks = NodeNetworks.start(new NodeId("n0"), engine());
-    networks.listen(done -> inLine.release());
+    networks.setListener(done -> inLine.release());
   }
 
   /** Measures with one container on the node, and with ten. */
@@ -160,7 +160,7 @@ public final class ManyServicesBench {
                 switch (method.getName()) {
                   case "isLocal" -> true;
                   case "forwardsForSwarm" -> false;
-                  case "networked" -> containers;
+                  case "networkedContainers" -> containers;
                   case "containers" -> Set.of();
                   case "watchNetworks" -> {
                     LockSupport.parkNanos(Long.MAX_VALUE);

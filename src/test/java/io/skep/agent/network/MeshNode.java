@@ -1,7 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.KernelReading.TablePlace;
+import io.skep.agent.network.RulesSnapshot.TableRef;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.io.IOException;
 import java.util.HashMap;
@@ -17,8 +17,8 @@ final class MeshNode implements AutoCloseable {
   final Map<String, NetworkedContainer> containers = new HashMap<>();
 
   private final String id;
-  private KernelSettings settings = new KernelSettings();
-  private @Nullable WantedNetworks before;
+  private KernelReconciler settings = new KernelReconciler();
+  private @Nullable DesiredNetworks before;
 
   MeshNode(String id) throws Exception {
     this.id = id;
@@ -37,14 +37,14 @@ final class MeshNode implements AutoCloseable {
   List<String> align(NetworkState state) throws Exception {
     return host.call(
         () -> {
-          ports.hold(Mesh.ports(state));
+          ports.reserve(Mesh.publishedPorts(state));
           Peer self = state.nodes().get(id);
-          Mesh mesh = new Mesh(new Endpoints(state), self, containers, ports::has);
+          Mesh mesh = new Mesh(new Endpoints(state), self, containers, ports::owns);
           return write(
-              new WantedNetworks(
+              new DesiredNetworks(
                   Tunnel.NONE,
                   List.of(mesh.device(self.address())),
-                  Map.of(new TablePlace(0, Mesh.TABLE), mesh.table(NodeLayout.NONE, 4789)),
+                  Map.of(new TableRef(0, Mesh.TABLE), mesh.table(NodeLayout.NONE, 4789)),
                   Map.of(),
                   true,
                   Set.of(),
@@ -54,22 +54,22 @@ final class MeshNode implements AutoCloseable {
         });
   }
 
-  private List<String> write(WantedNetworks wanted) throws Exception {
+  private List<String> write(DesiredNetworks wanted) throws Exception {
     List<String> differences =
-        settings.align(wanted, before, new TunnelKeys("", "", "none"), 4789, true);
+        settings.reconcile(wanted, before, new TunnelKeys("", "", "none"), 4789, true);
     before = wanted;
     return differences;
   }
 
   /** Forgets what was written, as a new daemon does not know it. */
   void restart() {
-    settings = new KernelSettings();
+    settings = new KernelReconciler();
     before = null;
   }
 
   void leave() throws Exception {
     ports.close();
-    host.call(() -> write(WantedNetworks.NONE));
+    host.call(() -> write(DesiredNetworks.NONE));
   }
 
   @Override

@@ -424,7 +424,7 @@ final class MeshPacketsTest {
     DatagramSocket other = udp(a.host, A, 10_500);
     NetworkState state = MeshSwarm.publishing(ports, Map.of());
     align(state);
-    assertThat(a.ports.heldByOthers()).containsExactly("10500/udp");
+    assertThat(a.ports.describeOccupied()).containsExactly("10500/udp");
     assertThatThrownBy(() -> udp(a.host, A, 10_501)).isInstanceOf(BindException.class);
     for (int port : List.of(10_001, 10_499, 10_501, 11_000)) {
       assertThat(heard(client, A, port, udp(task, "0.0.0.0", port + 10_000))).isEqualTo(CLIENT);
@@ -433,15 +433,15 @@ final class MeshPacketsTest {
         .isEqualTo("2001:db8::9");
     assertThat(seen(client, A, 5099, task, 5099)).isEqualTo(CLIENT);
     assertThat(heard(client, A, 10_500, other)).isEqualTo(CLIENT);
-    assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_777, List.of()))))
+    assertThat(a.host.call(() -> new RouteInspector().read(new ReadPort("udp", 10_777, List.of()))))
         .isEqualTo(new PortRoutes(List.of(), List.of(2), false));
     ReadPort elsewhere = new ReadPort("udp", 10_777, List.of("198.18.0.0/24"));
-    assertThat(a.host.call(() -> new KernelRoutes().read(elsewhere)).withoutAddress()).isTrue();
-    assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_500, List.of()))))
+    assertThat(a.host.call(() -> new RouteInspector().read(elsewhere)).withoutAddress()).isTrue();
+    assertThat(a.host.call(() -> new RouteInspector().read(new ReadPort("udp", 10_500, List.of()))))
         .isEqualTo(new PortRoutes(List.of(), List.of(), false));
 
     a.align(state); // The other program has ended.
-    assertThat(a.ports.heldByOthers()).isEmpty();
+    assertThat(a.ports.describeOccupied()).isEmpty();
     assertThat(a.host.run("nft list chain inet skep ranges_published")).contains("10001-11000");
 
     align(
@@ -471,7 +471,7 @@ final class MeshPacketsTest {
     assertThatThrownBy(() -> a.host.call(() -> new ServerSocket(8080)))
         .isInstanceOf(BindException.class);
     a.host.call(() -> new ServerSocket(8080, 1, InetAddress.ofLiteral(A))).close();
-    assertThat(b.host.call(() -> new KernelRoutes().read(new ReadPort("tcp", 8443, List.of()))))
+    assertThat(b.host.call(() -> new RouteInspector().read(new ReadPort("tcp", 8443, List.of()))))
         .isEqualTo(new PortRoutes(List.of("172.18.0.2"), List.of(), false));
 
     publish(ports, Map.of());
@@ -490,7 +490,7 @@ final class MeshPacketsTest {
     assertThat(heard(task, B, 53, udp(task, "0.0.0.0", 53))).isEqualTo("172.18.0.1");
     assertThat(heard(b.host, "127.0.0.1", 53, udp(task, "0.0.0.0", 53))).isEqualTo("172.18.0.1");
     assertThatThrownBy(() -> udp(b.host, "0.0.0.0", 53)).isInstanceOf(BindException.class);
-    assertThat(a.ports.heldByOthers()).isEmpty();
+    assertThat(a.ports.describeOccupied()).isEmpty();
   }
 
   /** Release 0.2.0 gives replies their hardware address in a table of the device. */

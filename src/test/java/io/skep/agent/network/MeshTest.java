@@ -21,7 +21,8 @@ final class MeshTest {
   /** With two chains for each port, listing the table of 1,000 ports took seconds. */
   @Test
   void theRulesDoNotGrowWithARange() {
-    assertThat(table(10_000, 10_001).whole()).hasSameSizeAs(table(100, 10_001).whole());
+    assertThat(table(10_000, 10_001).replaceScript())
+        .hasSameSizeAs(table(100, 10_001).replaceScript());
     assertThat(table(10_000, 30_001).chains().toString())
         .hasSameSizeAs(table(100, 30_001).chains().toString());
   }
@@ -35,8 +36,8 @@ final class MeshTest {
             "-A DOCKER-USER -i ov7 -o ov7 -j ACCEPT",
             "-A DOCKER-USER -i ov4096 -o ov4096" + comment,
             "-A DOCKER-USER -j RETURN");
-    assertThat(MeshPassages.corrections(false, chain, List.of("ov4097")))
-        .map(Correction::command)
+    assertThat(IptablesRules.dockerUserCommands(false, chain, List.of("ov4097")))
+        .map(RepairCommand::command)
         .filteredOn(command -> command.contains(" ov"))
         .containsExactly(
             "iptables -w -I DOCKER-USER 3 -i ov4097 -o ov4097" + comment,
@@ -45,7 +46,7 @@ final class MeshTest {
 
   @Test
   void noNodeHasAnAddressOfACloudsServicesOrOfAnotherNode() {
-    assertThat(IntStream.range(1, MeshAddresses.NODES).mapToObj(MeshAddresses::tunnel))
+    assertThat(IntStream.range(1, MeshAddresses.MAX_NODES).mapToObj(MeshAddresses::tunnel))
         .doesNotHaveDuplicates()
         .noneMatch(address -> address.matches("169\\.254\\.(169|170)\\..*"))
         .startsWith("169.254.128.1");
@@ -55,13 +56,13 @@ final class MeshTest {
   void theTunnelHasAPassageWhileItExists() {
     String rule =
         "INPUT -i skepwg -p udp -m udp --dport 4789 -m comment --comment skep-tunnel -j ACCEPT";
-    assertThat(MeshPassages.tunnel(List.of("-P INPUT DROP"), true, 4789))
-        .map(Correction::command)
+    assertThat(IptablesRules.tunnelCommands(List.of("-P INPUT DROP"), true, 4789))
+        .map(RepairCommand::command)
         .containsExactly("iptables -w -I " + rule);
     List<String> open = List.of("-P INPUT DROP", "-A " + rule);
-    assertThat(MeshPassages.tunnel(open, true, 4789)).isEmpty();
-    assertThat(MeshPassages.tunnel(open, false, 4789))
-        .map(Correction::command)
+    assertThat(IptablesRules.tunnelCommands(open, true, 4789)).isEmpty();
+    assertThat(IptablesRules.tunnelCommands(open, false, 4789))
+        .map(RepairCommand::command)
         .containsExactly("iptables -w -D " + rule);
   }
 }

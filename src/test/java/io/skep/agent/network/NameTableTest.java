@@ -3,7 +3,7 @@ package io.skep.agent.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.NameServer.Knowledge;
+import io.skep.agent.network.NameServer.DnsData;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -107,7 +107,7 @@ final class NameTableTest {
     assertThat(NameRecords.read(file)).isEqualTo(records);
     // The stand-in of 0.2.0 reads it after a way back, and refuses fields that it does not know.
     assertThat(file).content().doesNotContain("links", "resolver", "gatewayNames", "localNetworks");
-    Knowledge read = NameRecords.read(file).knowledge();
+    DnsData read = NameRecords.read(file).toDnsData();
     assertThat(read.clients()).containsOnlyKeys("10.0.1.3", "172.17.0.2");
     assertThat(read.names().find(List.of("back"), "tasks.db").getFirst().addresses())
         .containsExactly("10.0.1.3");

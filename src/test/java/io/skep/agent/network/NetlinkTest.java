@@ -68,7 +68,7 @@ final class NetlinkTest {
       served.write(ByteBuffer.allocate(70));
       soon.until(() -> OpenRequests.count(TcpSocket.read(host.pid())) == 0);
       assertThat(TcpSocket.read(host.pid()))
-          .filteredOn(each -> each.port() == at.getPort() && !each.listens())
+          .filteredOn(each -> each.port() == at.getPort() && !each.listening())
           .map(each -> List.of(each.received().bytes(), each.sent().bytes()))
           .containsExactly(List.of(80L, 70L));
     }
@@ -92,7 +92,7 @@ final class NetlinkTest {
             new HostRoute("10.4.0.0/14", "eth0", false),
             new HostRoute("2001:db8:1::/64", "eth0", false));
     HostDevices devices = host.call(HostDevices::read);
-    assertThat(devices.outer()).isEqualTo("eth0");
+    assertThat(devices.uplink()).isEqualTo("eth0");
     assertThat(devices.named("eth0"))
         .contains(new HostDevices.Device("eth0", true, List.of("192.0.2.1/24")));
   }
@@ -100,7 +100,7 @@ final class NetlinkTest {
   @Test
   void aRefusalHasTheKernelsReason() throws Exception {
     host.run("ip link add theirs type vxlan id 4097 dstport 4789 nolearning");
-    try (Netlink kernel = Netlink.open(host.pid(), Netlink.ROUTE)) {
+    try (Netlink kernel = Netlink.open(host.pid(), Netlink.NETLINK_ROUTE)) {
       NetlinkRequest same =
           LinkChanges.addVxlan(new NewLink("vx4097"), new Links.Vxlan(4097, 4789, ""), false);
 

@@ -2,9 +2,9 @@ package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.protocol.probe.ScriptedProber;
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import io.skep.protocol.probe.TaskProber.Reply;
 import java.util.HashSet;
 import java.util.List;
@@ -30,8 +30,8 @@ final class PeerProbesTest {
   private final Set<String> dead = new HashSet<>();
   private final PeerProbes probes = new PeerProbes("n1", prober, node -> dead.contains(node.id()));
 
-  private List<String> serving(Map<String, Seen> own) {
-    return new Endpoints(probes.look(state, own).applyTo(state)).of("web", "back");
+  private List<String> serving(Map<String, ContainerProcess> own) {
+    return new Endpoints(probes.poll(state, own).applyTo(state)).readyAddresses("web", "back");
   }
 
   @Test
@@ -42,19 +42,19 @@ final class PeerProbesTest {
 
   @Test
   void anEndedTaskStaysOutUntilItRunsAgain() {
-    prober.find(SECOND, Finding.ENDED);
+    prober.find(SECOND, Liveness.ENDED);
     assertThat(serving(Map.of())).containsExactly(OWN, THIRD);
-    assertThat(serving(Map.of(OWN, new Seen("c", 0, 0)))).containsExactly(THIRD);
-    prober.find(SECOND, Finding.RUNS);
+    assertThat(serving(Map.of(OWN, new ContainerProcess("c", 0, 0)))).containsExactly(THIRD);
+    prober.find(SECOND, Liveness.RUNNING);
     assertThat(serving(Map.of())).containsExactly(SECOND, THIRD);
   }
 
   @Test
   void rebootedAndDeadHostsAreAvoided() {
-    prober.replies("n2", Reply.CLOSED);
+    prober.replies("n2", Reply.PORT_CLOSED);
     dead.add("n3");
     assertThat(serving(Map.of())).containsExactly(OWN);
-    prober.replies("n3", Reply.ANSWER);
+    prober.replies("n3", Reply.RESPONDED);
     assertThat(serving(Map.of())).containsExactly(OWN, THIRD);
   }
 }

@@ -19,7 +19,7 @@ final class ProbeConnectionsTest {
         DatagramChannel server = DatagramChannel.open()) {
       SocketAddress held = earlier.getLocalAddress();
 
-      ProbeConnections.whenFree(
+      ProbeConnections.retryBind(
           () -> {
             try (earlier) {
               return server.bind(held);

@@ -35,12 +35,12 @@ final class RouterSolicitationsTest {
 
       host.call(
           () -> {
-            RouterSolicitations.regain();
+            RouterSolicitations.restoreRoutes();
             return true;
           });
 
       assertThat(host.run("cat /proc/sys/net/ipv6/conf/eth0/accept_ra")).isEqualTo("2");
-      assertThat(host.call(HostIpv6::wasNoRouter)).isTrue();
+      assertThat(host.call(HostIpv6::wasForwardingOff)).isTrue();
       await().until(() -> !router.run("nft list ruleset").contains("packets 0 "));
     }
   }

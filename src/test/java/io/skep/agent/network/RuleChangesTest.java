@@ -30,11 +30,11 @@ final class RuleChangesTest {
   void aProcessThatHasEndedIsLeftOut() throws Exception {
     Process ended = new ProcessBuilder("true").start();
     ended.waitFor();
-    assertThat(RuleChanges.counts(List.of(0L, ended.pid()))).containsOnlyKeys(0L);
+    assertThat(RuleChanges.generations(List.of(0L, ended.pid()))).containsOnlyKeys(0L);
   }
 
   private static long count(Process process) throws InterruptedException {
-    Map<Long, Long> counts = RuleChanges.counts(List.of(process.pid()));
+    Map<Long, Long> counts = RuleChanges.generations(List.of(process.pid()));
     return counts.get(process.pid());
   }
 }

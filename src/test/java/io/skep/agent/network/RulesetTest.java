@@ -21,7 +21,7 @@ final class RulesetTest {
 
   @Test
   void aWholeTableReplacesWhatWasThere() {
-    assertThat(of("10.0.1.2 to 10.0.1.3").whole())
+    assertThat(of("10.0.1.2 to 10.0.1.3").replaceScript())
         .isEqualTo(
             """
             table inet skep
@@ -39,7 +39,7 @@ final class RulesetTest {
 
   @Test
   void anotherTaskChangesOneChainAlone() {
-    assertThat(of("a to 1", "b to 3").changesFrom(of("a to 1", "b to 2")))
+    assertThat(of("a to 1", "b to 3").updateScript(of("a to 1", "b to 2")))
         .isEqualTo(
             """
             add chain inet skep to_b
@@ -51,7 +51,7 @@ final class RulesetTest {
   /** The kernel refuses to delete a chain that an element still refers to. */
   @Test
   void anElementGoesBeforeItsChainAndComesAfterIt() {
-    assertThat(of("b to 2").changesFrom(of("a to 1")))
+    assertThat(of("b to 2").updateScript(of("a to 1")))
         .isEqualTo(
             """
             add chain inet skep to_b
@@ -65,6 +65,6 @@ final class RulesetTest {
 
   @Test
   void equalTablesNeedNoCommand() {
-    assertThat(of("a to 1").changesFrom(of("a to 1"))).isEmpty();
+    assertThat(of("a to 1").updateScript(of("a to 1"))).isEmpty();
   }
 }

@@ -59,7 +59,7 @@ final class ShortcutsTest {
 
   private boolean align() throws Exception {
     Gateways gateways = new Gateways(0, List.of(BACK));
-    return host.call(() -> shortcuts.align(gateways, Map.of("back", Set.of("10.0.1.5")), true));
+    return host.call(() -> shortcuts.reconcile(gateways, Map.of("back", Set.of("10.0.1.5")), true));
   }
 
   private static void ping(BareHost from, String address, int times) throws Exception {
@@ -81,11 +81,11 @@ final class ShortcutsTest {
   @Test
   void whatTheKernelHasLearntIsNoChangeOfOthers() throws Exception {
     ping(near, "10.0.1.6", 5);
-    shortcuts.suspect();
+    shortcuts.markPossiblyChanged();
     assertThat(align()).isFalse();
 
     host.run("nft flush table netdev skep_overlays");
-    shortcuts.suspect();
+    shortcuts.markPossiblyChanged();
     assertThat(align()).isTrue();
   }
 
@@ -93,7 +93,7 @@ final class ShortcutsTest {
   void aChangeIsFoundAndUndoneBeforeTheTableWasEverListed() throws Exception {
     String table = host.run("nft --terse list table netdev skep_overlays");
     host.run("nft flush table netdev skep_overlays");
-    shortcuts.suspect();
+    shortcuts.markPossiblyChanged();
 
     assertThat(align()).isTrue();
     assertThat(host.run("nft --terse list table netdev skep_overlays")).isEqualTo(table);

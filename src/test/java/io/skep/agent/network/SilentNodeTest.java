@@ -30,7 +30,7 @@ final class SilentNodeTest {
 
   private Collection<String> behindVirtualIps() {
     VirtualIps rules = new VirtualIps(new Endpoints(swarm.state()));
-    return rules.ofContainer(Set.of("back"), List.of()).elements().get("tasks").values();
+    return rules.containerTable(Set.of("back"), List.of()).elements().get("tasks").values();
   }
 
   private String behindPort() {
@@ -73,12 +73,12 @@ final class SilentNodeTest {
 
   @Test
   void establishedConnectionsOutlastTheSilence() {
-    Connections silent = Connections.NONE.next(new Endpoints(swarm.state()), List.of());
-    Connections heard = silent.next(new Endpoints(swarm.heard(3).state()), List.of());
+    ConnectionTargets silent = ConnectionTargets.NONE.next(new Endpoints(swarm.state()), List.of());
+    ConnectionTargets heard = silent.next(new Endpoints(swarm.heard(3).state()), List.of());
 
-    assertThat(silent.endingSince(heard, Set.of(NetworkEngine.MESH)).values())
+    assertThat(silent.staleSince(heard, Set.of(NetworkEngine.MESH)).values())
         .hasSize(2)
-        .containsOnly(Connections.Ending.DATAGRAMS_AND_ATTEMPTS);
-    assertThat(heard.endingSince(silent, Set.of(NetworkEngine.MESH))).isEmpty();
+        .containsOnly(ConnectionTargets.FlushScope.UDP_AND_UNANSWERED);
+    assertThat(heard.staleSince(silent, Set.of(NetworkEngine.MESH))).isEmpty();
   }
 }

@@ -2,7 +2,7 @@ package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.network.Connections.Ending;
+import io.skep.agent.network.ConnectionTargets.FlushScope;
 import io.skep.testbed.EngineTest;
 import java.net.InetAddress;
 import java.util.List;
@@ -30,9 +30,9 @@ final class TrackedConnectionsTest {
       Set<InetAddress> silent =
           Set.of(InetAddress.ofLiteral("10.0.1.7"), InetAddress.ofLiteral("fd00::7"));
 
-      TrackedConnections.forget(
+      TrackedConnections.flush(
           other.pid(),
-          each -> silent.contains(each.server()) && Ending.DATAGRAMS_AND_ATTEMPTS.covers(each));
+          each -> silent.contains(each.server()) && FlushScope.UDP_AND_UNANSWERED.covers(each));
 
       assertThat(other.run("conntrack -L 2>/dev/null"))
           .hasLineCount(2)

@@ -13,8 +13,8 @@ final class TunnelKeysTest {
     assumeTrue(Requirements.isInstalled("wg"), "needs wireguard-tools");
     for (int pair = 0; pair < 20; pair++) {
       TunnelKeys keys = TunnelKeys.generate();
-      assertThat(Shell.run("echo " + keys.secret() + " | wg pubkey").text())
-          .isEqualTo(keys.open() + "\n");
+      assertThat(Shell.run("echo " + keys.privateKey() + " | wg pubkey").text())
+          .isEqualTo(keys.publicKey() + "\n");
     }
   }
 }

@@ -23,12 +23,12 @@ final class BridgeSubnetTest {
       if (line.contains(" dev ")) {
         Route.Kind kind = line.contains("kernel") ? Route.Kind.CONNECTED : Route.Kind.ORDINARY;
         Address to = Address.of(line.split(" ")[0].replace("default", "0.0.0.0/0"));
-        routes.add(new Route(kind, Route.MAIN, to, 1, "", 0, 0));
+        routes.add(new Route(kind, Route.RT_TABLE_MAIN, to, 1, "", 0, 0));
       }
     }
     List<HostRoute> used = new ArrayList<>(RouteTable.ofHost(routes, Map.of(1, "eth0")));
-    used.addAll(HostPeers.of(List.of(host)));
-    used.add(HostRoute.inEngine("172.17.0.0/16"));
+    used.addAll(HostPeers.parse(List.of(host)));
+    used.add(HostRoute.forEngineNetwork("172.17.0.0/16"));
     return BridgeSubnet.choose(new ObjectMapper().readTree(pools), used, earlier);
   }
 

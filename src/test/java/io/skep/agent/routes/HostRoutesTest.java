@@ -22,15 +22,15 @@ import org.junit.jupiter.api.Test;
 /** Which subnets a node reports, and how often. */
 final class HostRoutesTest {
   private static final HostRoute LAN = new HostRoute("10.0.1.0/24", "eth0", true);
-  private static final HostRoute BRIDGE = HostRoute.inEngine("172.18.0.0/16");
+  private static final HostRoute BRIDGE = HostRoute.forEngineNetwork("172.18.0.0/16");
 
   private static final List<String> DEVICES =
       List.of("lo", "eth0", "wg0", "tun0", "ov4097", "vxm", "docker_gwbridge");
 
-  private final SteadyRoutes steady = new SteadyRoutes();
+  private final RouteDamper steady = new RouteDamper();
 
   private static Route route(Route.Kind kind, String to, String device) {
-    return new Route(kind, Route.MAIN, Address.of(to), DEVICES.indexOf(device), "", 0, 0);
+    return new Route(kind, Route.RT_TABLE_MAIN, Address.of(to), DEVICES.indexOf(device), "", 0, 0);
   }
 
   @Test
@@ -86,8 +86,8 @@ final class HostRoutesTest {
     HostRoute itsRoute = new HostRoute(BRIDGE.subnet(), "br-0123", true);
     assertThat(steady.report(List.of(LAN, itsRoute, BRIDGE), Duration.ZERO))
         .containsExactly(BRIDGE, LAN);
-    assertThat(steady.report(List.of(LAN), SteadyRoutes.LINGER)).containsExactly(BRIDGE, LAN);
-    assertThat(steady.report(List.of(), SteadyRoutes.LINGER.plusSeconds(1))).isEmpty();
+    assertThat(steady.report(List.of(LAN), RouteDamper.LINGER)).containsExactly(BRIDGE, LAN);
+    assertThat(steady.report(List.of(), RouteDamper.LINGER.plusSeconds(1))).isEmpty();
   }
 
   @Test
@@ -102,8 +102,8 @@ final class HostRoutesTest {
       last = now;
     }
     assertThat(changes)
-        .isLessThanOrEqualTo(SteadyRoutes.BURST + (int) day.dividedBy(SteadyRoutes.INTERVAL));
-    assertThat(steady.report(List.of(BRIDGE), day.plus(SteadyRoutes.INTERVAL)))
+        .isLessThanOrEqualTo(RouteDamper.BURST + (int) day.dividedBy(RouteDamper.INTERVAL));
+    assertThat(steady.report(List.of(BRIDGE), day.plus(RouteDamper.INTERVAL)))
         .containsExactly(BRIDGE);
   }
 
@@ -114,7 +114,7 @@ final class HostRoutesTest {
         .forEach(i -> all.add(new HostRoute("9." + i / 256 + "." + i % 256 + ".0/24", "a", false)));
     all.addAll(List.of(LAN, BRIDGE));
     assertThat(steady.report(all, Duration.ZERO))
-        .hasSize(SteadyRoutes.MOST)
+        .hasSize(RouteDamper.MAX_ROUTES)
         .startsWith(BRIDGE, LAN);
   }
 }

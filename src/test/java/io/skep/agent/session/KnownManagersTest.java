@@ -42,10 +42,10 @@ final class KnownManagersTest {
   @Test
   void theManagerThatHasNamedADeadAddressIsAskedAgainFirst() {
     known.learn(led(1, "b:1"));
-    known.referredBy("new:1");
+    known.setReferrer("new:1");
     assertThat(known.next()).contains("b:1");
 
-    known.fail("b:1");
+    known.markUnreachable("b:1");
 
     assertThat(known.next()).contains("new:1");
     assertThat(calls(4)).containsExactly("a:1");
@@ -66,7 +66,7 @@ final class KnownManagersTest {
   @Test
   void whoDidNotAnswerIsCalledLast() {
     known.learn(led(1, "b:1"));
-    known.fail("b:1");
+    known.markUnreachable("b:1");
     assertThat(calls(4)).containsExactly("a:1");
   }
 
@@ -81,36 +81,36 @@ final class KnownManagersTest {
   @Test
   void aLeaderOfALaterTermIsCalledThoughItFailedBefore() {
     known.learn(led(1, "b:1"));
-    known.fail("b:1");
+    known.markUnreachable("b:1");
     known.learn(led(2, "b:1"));
     assertThat(known.leader()).contains("b:1");
   }
 
   @Test
   void theSameIsNewsAfterALostSession() {
-    assertThat(known.hear(led(1, "b:1"))).isTrue();
-    assertThat(known.hear(led(1, "b:1"))).isFalse();
-    known.lose();
-    assertThat(known.hear(led(1, "b:1"))).isTrue();
+    assertThat(known.learnFromSession(led(1, "b:1"))).isTrue();
+    assertThat(known.learnFromSession(led(1, "b:1"))).isFalse();
+    known.markSessionLost();
+    assertThat(known.learnFromSession(led(1, "b:1"))).isTrue();
   }
 
   /** An isolated manager increments its term on its own; other managers never reach that term. */
   @Test
   void aTermThatNobodyElseKnowsIsGivenUpInTheEnd() {
     known.learn(led(50, null));
-    assertThat(known.doubts(led(7, "a:1"))).isTrue();
-    assertThat(known.hear(led(7, "a:1"))).isFalse();
-    known.forgive();
+    assertThat(known.checkDoubtful(led(7, "a:1"))).isTrue();
+    assertThat(known.learnFromSession(led(7, "a:1"))).isFalse();
+    known.acceptDoubtful();
     assertThat(known.leader()).contains("a:1");
-    assertThat(known.hear(led(8, "b:1"))).isTrue();
+    assertThat(known.learnFromSession(led(8, "b:1"))).isTrue();
   }
 
   @Test
   void whatWasDoubtedIsForgottenOnceSomebodyLeads() {
     known.learn(led(50, null));
-    known.doubts(led(7, "a:1"));
-    known.trust();
-    known.forgive();
+    known.checkDoubtful(led(7, "a:1"));
+    known.discardDoubtful();
+    known.acceptDoubtful();
     assertThat(known.leader()).isEmpty();
   }
 }

@@ -47,7 +47,7 @@ final class UsageSamplerTest {
 
   private void start(String task, String service, long slot, boolean fresh) {
     TaskStatus status = status(TaskState.RUNNING, task);
-    sampler.assigned(
+    sampler.onAssigned(
         new AssignedTask(
             new TaskId(task),
             new ServiceId(service),
@@ -63,7 +63,7 @@ final class UsageSamplerTest {
             1,
             null,
             null));
-    sampler.reported(new TaskId(task), status, fresh);
+    sampler.onStatus(new TaskId(task), status, fresh);
   }
 
   private void tick(String task, long cpuSeconds, long bytes, boolean costly) {
@@ -83,7 +83,7 @@ final class UsageSamplerTest {
     start("a", "web", 1, true);
     tick("a", 5, 100, false);
     tick("a", 15, 300, false);
-    sampler.reported(new TaskId("a"), status(TaskState.FAILED, "a"), true);
+    sampler.onStatus(new TaskId("a"), status(TaskState.FAILED, "a"), true);
     tick("a", 15, 300, false);
     start("b", "web", 1, true);
     tick("b", 1, 50, false);

@@ -28,7 +28,8 @@ final class VolumeUsersTest {
   private static final NodeId FORMER = new NodeId("former");
 
   private final InMemoryEngine engine =
-      new InMemoryEngine(InstantSource.fixed(Instant.EPOCH)).withImage("db", Program.forever());
+      new InMemoryEngine(InstantSource.fixed(Instant.EPOCH))
+          .withImage("db", Program.runsUntilStopped());
 
   private String create(String task, String node, String volumes) {
     return engine.create(
@@ -42,7 +43,7 @@ final class VolumeUsersTest {
     VolumeHandle data =
         new VolumeHandle(new VolumeId("data"), "store", null, null, Map.of(), Map.of());
     return new VolumeUsers(engine)
-        .obstacle(
+        .checkRelease(
             new AgentQuestion.UnmountVolume(data, 1, List.of(), false, holder), SELF, concerned);
   }
 

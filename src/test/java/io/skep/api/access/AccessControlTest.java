@@ -91,7 +91,7 @@ final class AccessControlTest {
             route -> {
               String[] words = route.split(" ");
               RouteRule rule = RouteRule.of(words[0], RequestTarget.parse(words[1]));
-              assertThat(rule).as("the rule for " + route).isNotSameAs(RouteRule.OTHERWISE);
+              assertThat(rule).as("the rule for " + route).isNotSameAs(RouteRule.FALLBACK);
               if (!route.contains("/proof/")) {
                 assertThat(name(rule).replaceAll("\\{.*?}", ""))
                     .isEqualTo(route.replaceAll("\\{.*?}", ""));
@@ -106,7 +106,7 @@ final class AccessControlTest {
     String task =
         root.get("/tasks?filters=%7B%22service%22:%5B%22other%22%5D%7D").at("/0/ID").asText();
     for (RouteRule rule :
-        Stream.concat(RouteRule.ALL.stream(), Stream.of(RouteRule.OTHERWISE)).toList()) {
+        Stream.concat(RouteRule.ALL.stream(), Stream.of(RouteRule.FALLBACK)).toList()) {
       String method = rule.method().replace("*", "POST");
       // Changes name no object and have no body, so that they fail after they are let in.
       String object = method.equals("GET") ? "other" : "none";

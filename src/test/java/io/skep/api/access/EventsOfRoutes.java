@@ -2,7 +2,7 @@ package io.skep.api.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.RequestTarget;
-import io.skep.api.record.Recording;
+import io.skep.api.record.RecordingMode;
 import io.skep.model.Principal;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +31,8 @@ public final class EventsOfRoutes {
                         RouteRule.ofClusterVolumes(cause[1], RequestTarget.parse(cause[2]))))
             .collect(Collectors.toSet());
     return RouteRule.ALL.stream()
-        .filter(rule -> Set.of(Recording.EVENTS, Recording.EITHER).contains(rule.recording()))
+        .filter(
+            rule -> Set.of(RecordingMode.EVENTS, RecordingMode.EITHER).contains(rule.recording()))
         .filter(rule -> !seen.contains(rule))
         .map(rule -> rule.method() + " /" + String.join("/", rule.path().segments()))
         .toList();

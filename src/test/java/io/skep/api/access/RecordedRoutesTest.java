@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.skep.access.Kind;
 import io.skep.api.http.ListenAddress;
-import io.skep.api.record.Recording;
+import io.skep.api.record.RecordingMode;
 import io.skep.ca.Pem;
 import io.skep.ca.PemContext;
 import io.skep.testbed.FreePorts;
@@ -131,7 +131,9 @@ final class RecordedRoutesTest {
     assertThat(
             RouteRule.ALL.stream()
                 .filter(rule -> !Set.of("GET", "HEAD").contains(rule.method()))
-                .filter(rule -> Set.of(Recording.READ, Recording.STEP).contains(rule.recording()))
+                .filter(
+                    rule ->
+                        Set.of(RecordingMode.READ, RecordingMode.STEP).contains(rule.recording()))
                 .map(RouteRule::operation))
         .containsOnly(
             "auth",
@@ -163,7 +165,8 @@ final class RecordedRoutesTest {
             .asText();
     List<String> causes = new ArrayList<>();
     for (RouteRule rule : RouteRule.ALL) {
-      if (Set.of(Recording.EVENTS, Recording.READ, Recording.STEP).contains(rule.recording())
+      if (Set.of(RecordingMode.EVENTS, RecordingMode.READ, RecordingMode.STEP)
+              .contains(rule.recording())
           || OWN_TESTS.contains(path(rule))) {
         continue;
       }

@@ -293,11 +293,11 @@ final class RequestActionsTest {
       read.actions().stream()
           .distinct()
           .forEach(each -> lines.add("needs " + text(each) + " " + read.nameOf(each, rule)));
-      if (ApprovalFilter.concerns(rule)) {
-        String identity = read.identity(request, request.target().rawQuery());
-        String key = ClientCaKey.of(active, active.view().current().policy().ca());
+      if (ApprovalFilter.appliesTo(rule)) {
+        String identity = read.approvalIdentity(request, request.target().rawQuery());
+        String key = ClientCaKey.decrypt(active, active.view().current().policy().ca());
         approvalId = Tokens.fingerprint(key + identity).substring(0, 32);
-        String words = read.words(request);
+        String words = read.summary(request);
         lines.add("words " + words);
         assertThat(words).endsWith(String.join(", ", read.changes()).strip());
         String plan =
@@ -310,9 +310,9 @@ final class RequestActionsTest {
             "sends " + request.target() + (body.equals(sent.body()) ? "" : " " + digest(body)));
       }
     } catch (ApiException refused) {
-      lines.add("fails " + refused.status() + " " + refused.words());
+      lines.add("fails " + refused.status() + " " + refused.message());
     }
-    if (ApprovalFilter.concerns(rule) || rule.scope() == Scope.OBJECT) {
+    if (ApprovalFilter.appliesTo(rule) || rule.scope() == Scope.OBJECT) {
       lines.add("alice " + answer(sent, "alice", null));
       lines.add("adam  " + answer(Request.of(line), "adam", approvalId));
     }
@@ -323,8 +323,8 @@ final class RequestActionsTest {
     return ", changes: "
         + read.changes().size()
         + (read.effect() == Effect.HARMLESS ? ", harmless" : "")
-        + (read.unchanged() != null ? ", unchanged" : "")
-        + (read.effect() == Effect.OF_ENGINE ? ", of the engine" : "");
+        + (read.noOpResponse() != null ? ", unchanged" : "")
+        + (read.effect() == Effect.BY_ENGINE ? ", of the engine" : "");
   }
 
   /** Withdraws a request that is held, as only a limited number may wait. */

@@ -38,15 +38,15 @@ final class RouteRuleTest {
               assertForAdminsOnly(RouteRule.parse(row.replaceFirst(" +\\S+$", "")));
               assertForAdminsOnly(RouteRule.parse(row + "-misspelt"));
             });
-    assertForAdminsOnly(RouteRule.OTHERWISE);
+    assertForAdminsOnly(RouteRule.FALLBACK);
   }
 
   private static void assertForAdminsOnly(RouteRule rule) {
     Action onHost = new Action(Verb.PRIVILEGED, Kind.HOST);
     assertThat(rule.scope()).isEqualTo(RouteRule.Scope.ALL);
     assertThat(rule.actions(rule.kind(), null)).containsExactly(onHost);
-    assertThat(Policy.BUILT_IN.keySet())
-        .filteredOn(role -> new Rights(Policy.BUILT_IN.get(role)).allowSome(onHost))
+    assertThat(Policy.BUILT_IN_ROLES.keySet())
+        .filteredOn(role -> new Rights(Policy.BUILT_IN_ROLES.get(role)).allowsSome(onHost))
         .containsExactly("admin");
   }
 }

@@ -3,11 +3,11 @@ package io.skep.api.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.EventFilter;
 import io.skep.audit.history.EventHistory;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.model.Cause;
 import io.skep.testdata.MemoryLog;
@@ -52,23 +52,24 @@ final class EventStreamTest {
   void withoutFollowingItEndsWhereTheLogEnds() {
     write(600, "web");
 
-    assertThat(ids(stream("web").from(0, 0, false))).containsExactlyElementsOf(range(1, 600));
-    assertThat(ids(stream("web").from(600, 600, false))).isEmpty();
-    assertThat(ids(stream("web").from(9_999, 9_999, false))).isEmpty();
+    assertThat(ids(stream("web").stream(0, 0, false))).containsExactlyElementsOf(range(1, 600));
+    assertThat(ids(stream("web").stream(600, 600, false))).isEmpty();
+    assertThat(ids(stream("web").stream(9_999, 9_999, false))).isEmpty();
   }
 
   @Test
   void itGoesOnWhereItWasLeft() {
     write(600, "web");
 
-    assertThat(ids(stream("web").from(123, 123, false))).containsExactlyElementsOf(range(124, 600));
+    assertThat(ids(stream("web").stream(123, 123, false)))
+        .containsExactlyElementsOf(range(124, 600));
   }
 
   @Test
   void eachEventIsOneMessageThatCanBeResumedFrom() {
     write(1, "web");
 
-    assertThat(text(stream("web").from(0, 0, false)))
+    assertThat(text(stream("web").stream(0, 0, false)))
         .startsWith("id: 1\ndata: {\"index\":1,")
         .endsWith("}\n\n");
   }
@@ -76,7 +77,7 @@ final class EventStreamTest {
   @Test
   void followingItHearsWhatIsWrittenLater() {
     write(3, "web");
-    SinkQueueWithCancel<ByteString> events = pull(stream("web").from(2, 2, true));
+    SinkQueueWithCancel<ByteString> events = pull(stream("web").stream(2, 2, true));
     assertThat(next(events)).contains("id: 3\n");
 
     write(1, "web");
@@ -87,7 +88,7 @@ final class EventStreamTest {
   @Test
   void whatIsFilteredOutIsNotEvenAnEmptyMessage() {
     write(300, "shop");
-    SinkQueueWithCancel<ByteString> events = pull(stream("web").from(0, 0, true));
+    SinkQueueWithCancel<ByteString> events = pull(stream("web").stream(0, 0, true));
     write(300, "shop");
     write(1, "web");
 
@@ -98,7 +99,7 @@ final class EventStreamTest {
   @Test
   void aSlowReaderIsNotReadAheadFor() {
     write(256 * 40, "web");
-    SinkQueueWithCancel<ByteString> events = pull(stream("web").from(0, 0, true));
+    SinkQueueWithCancel<ByteString> events = pull(stream("web").stream(0, 0, true));
 
     assertThat(next(events)).contains("id: 1\n");
     assertThat(next(events)).contains("id: 257\n");
@@ -127,12 +128,12 @@ final class EventStreamTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                EventFilter.Part.ALL),
+                EventFilter.Category.ALL),
             eventHistory);
     return new EventStream(
         new Audit(eventHistory, log.view(), log::lastIndex),
         filter,
-        new EventSight(Sight.ALL, id -> EntityEvents.of(List.of())),
+        new EventVisibility(HistoryVisibility.ALL, id -> EntityEvents.of(List.of())),
         ForkJoinPool.commonPool());
   }
 

@@ -52,9 +52,9 @@ final class HeldRequestsTest {
   void whoWasHeardLetsOthersGoOnAndTheyOthers() {
     var others =
         times(50).stream()
-            .map(each -> held.hold(in(60)).thenRun(held::heard).toCompletableFuture())
+            .map(each -> held.hold(in(60)).thenRun(held::onLeaderResponse).toCompletableFuture())
             .toList();
-    held.heard();
+    held.onLeaderResponse();
     assertThat(others).allSatisfy(each -> assertThat(each).succeedsWithin(Wait.TIMEOUT));
   }
 

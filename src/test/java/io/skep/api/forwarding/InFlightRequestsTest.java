@@ -25,29 +25,29 @@ final class InFlightRequestsTest {
     assertThat(answer.toCompletableFuture()).isCompletedExceptionally();
     assertThatThrownBy(asking(answer))
         .hasCauseInstanceOf(ApiException.class)
-        .hasMessageContaining(InFlightRequests.ENDED);
+        .hasMessageContaining(InFlightRequests.CLOSED_MESSAGE);
   }
 
   @Test
   void whatWaitsWhenTheManagerEndsIsAnswered() {
-    CompletionStage<String> waiting = open.answered(new CompletableFuture<>());
+    CompletionStage<String> waiting = open.track(new CompletableFuture<>());
     open.close();
     isRefused(waiting);
-    isRefused(open.answered(new CompletableFuture<>()));
+    isRefused(open.track(new CompletableFuture<>()));
   }
 
   /** Otherwise a write would hang for half a minute if its leader has lost the quorum. */
   @Test
   void whatIsOpenCanBeRefusedAndWhatComesLaterGoesOn() {
-    CompletionStage<String> waiting = open.answered(new CompletableFuture<>());
-    open.refuse(new ApiException(503, "no leader"));
+    CompletionStage<String> waiting = open.track(new CompletableFuture<>());
+    open.failAll(new ApiException(503, "no leader"));
     assertThatThrownBy(asking(waiting)).hasMessageContaining("no leader");
-    assertThat(open.answered(new CompletableFuture<>()).toCompletableFuture()).isNotDone();
+    assertThat(open.track(new CompletableFuture<>()).toCompletableFuture()).isNotDone();
   }
 
   @Test
   void whatWasAnsweredStaysAsItIs() {
-    CompletionStage<String> answer = open.answered(CompletableFuture.completedStage("yes"));
+    CompletionStage<String> answer = open.track(CompletableFuture.completedStage("yes"));
     open.close();
     assertThat(answer.toCompletableFuture()).isCompletedWithValue("yes");
   }
@@ -55,8 +55,8 @@ final class InFlightRequestsTest {
   @Test
   void whoWaitsForAViewThatEndsIsToldInWords() {
     LiveView view = new LiveView();
-    CompletionStage<?> waiting = open.answered(view.reached(7));
-    view.end();
+    CompletionStage<?> waiting = open.track(view.whenReached(7));
+    view.close();
     isRefused(waiting);
   }
 }

@@ -16,43 +16,43 @@ final class LeaderWaitBudgetTest {
 
   private void pass(int seconds) {
     clock.addAndGet(Duration.ofSeconds(seconds).toNanos());
-    leaderWait.look();
+    leaderWait.refresh();
   }
 
   private void see(boolean leader) {
     led.set(leader);
-    leaderWait.look();
+    leaderWait.refresh();
   }
 
   @Test
   void aStartIsWaitedForAndNotForEver() {
     pass(5);
-    assertThat(leaderWait.isOver()).isFalse();
+    assertThat(leaderWait.isExhausted()).isFalse();
     pass(1);
-    assertThat(leaderWait.isOver()).isTrue();
+    assertThat(leaderWait.isExhausted()).isTrue();
   }
 
   @Test
   void itRunsFromWhenTheLeaderWasLostHoweverOftenOneLooks() {
     see(true);
     pass(60);
-    assertThat(leaderWait.isOver()).isFalse();
+    assertThat(leaderWait.isExhausted()).isFalse();
     see(false);
     pass(4);
     pass(1);
-    assertThat(leaderWait.isOver()).isFalse();
+    assertThat(leaderWait.isExhausted()).isFalse();
     pass(1);
-    assertThat(leaderWait.isOver()).isTrue();
+    assertThat(leaderWait.isExhausted()).isTrue();
   }
 
   @Test
   void aLeaderThatComesEndsItAndTheNextLossBeginsAnew() {
     pass(60);
     see(true);
-    assertThat(leaderWait.isOver()).isFalse();
+    assertThat(leaderWait.isExhausted()).isFalse();
     see(false);
-    assertThat(leaderWait.isOver()).isFalse();
+    assertThat(leaderWait.isExhausted()).isFalse();
     pass(6);
-    assertThat(leaderWait.isOver()).isTrue();
+    assertThat(leaderWait.isExhausted()).isTrue();
   }
 }

@@ -60,19 +60,19 @@ final class LinearizableReadsTest {
   }
 
   /** Waits for a leader without limit, unless the test ends it. */
-  private final class Leaderless implements LinearizableReads.Leaderless {
+  private final class Leaderless implements LinearizableReads.WaitPolicy {
     @Override
     public long deadline() {
       return System.nanoTime() + TimeUnit.DAYS.toNanos(1);
     }
 
     @Override
-    public boolean isHopeless() {
+    public boolean shouldFailEarly() {
       return hopeless;
     }
 
     @Override
-    public ApiException refusal() {
+    public ApiException noLeaderError() {
       return new ApiException(503, LeaderRoute.NO_LEADER);
     }
   }
@@ -179,7 +179,7 @@ final class LinearizableReadsTest {
   @Test
   void whoWasTakenForTheLeaderSaysSoAtOnce() {
     leaderSays = OptionalLong.of(0);
-    var passedOn = request(Map.of(ForwardedApi.PRINCIPAL, "user:root(0)"));
+    var passedOn = request(Map.of(ForwardedApi.PRINCIPAL_HEADER, "user:root(0)"));
     assertThatThrownBy(
             () -> reads(Duration.ofDays(1)).answer(passedOn, here).toCompletableFuture().join())
         .hasCauseInstanceOf(ApiException.class)

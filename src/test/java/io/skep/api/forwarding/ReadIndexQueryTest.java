@@ -36,9 +36,9 @@ final class ReadIndexQueryTest {
 
   @Test
   void whoComesWhileOneIsAskedSharesTheNextQuestion() throws InterruptedException {
-    var first = readIndexQuery.ask().toCompletableFuture();
-    var second = readIndexQuery.ask().toCompletableFuture();
-    var third = readIndexQuery.ask().toCompletableFuture();
+    var first = readIndexQuery.query().toCompletableFuture();
+    var second = readIndexQuery.query().toCompletableFuture();
+    var third = readIndexQuery.query().toCompletableFuture();
     sent().complete(OptionalLong.of(7));
     assertThat(first.join()).hasValue(7);
     assertThat(second).as("an answer to an earlier question may be too old").isNotDone();
@@ -50,10 +50,10 @@ final class ReadIndexQueryTest {
 
   @Test
   void aLeaderThatStandsStillIsNotWaitedForOnceAnotherMayLead() throws InterruptedException {
-    var first = readIndexQuery.ask().toCompletableFuture();
-    var second = readIndexQuery.ask().toCompletableFuture();
+    var first = readIndexQuery.query().toCompletableFuture();
+    var second = readIndexQuery.query().toCompletableFuture();
     var late = sent();
-    readIndexQuery.giveUp();
+    readIndexQuery.abortInFlight();
     assertThat(first.join()).isEmpty();
     sent().complete(OptionalLong.of(3));
     late.complete(OptionalLong.of(1));
@@ -62,7 +62,7 @@ final class ReadIndexQueryTest {
 
   @Test
   void aLeaderThatFailsSaysNothing() throws InterruptedException {
-    var told = readIndexQuery.ask().toCompletableFuture();
+    var told = readIndexQuery.query().toCompletableFuture();
     sent().completeExceptionally(new IllegalStateException("connection reset"));
     assertThat(told.join()).isEmpty();
   }

@@ -38,14 +38,14 @@ final class ReadIndexWaitTest {
 
   @Test
   void whatTheViewHasIsToldAtOnceAndNothingIsOwed() {
-    assertThat(readIndexWait.reach(view.current().index())).isCompletedWithValue(true);
+    assertThat(readIndexWait.awaitIndex(view.current().index())).isCompletedWithValue(true);
     assertThat(readIndexWait.isBehind()).isFalse();
   }
 
   @Test
   void whoFollowsIsWaitedFor() {
     ReadIndexWait patient = new ReadIndexWait(view, Duration.ofMinutes(1));
-    var told = patient.reach(next()).toCompletableFuture();
+    var told = patient.awaitIndex(next()).toCompletableFuture();
     assertThat(told).isNotDone();
     join("n1");
     assertThat(told.join()).isTrue();
@@ -54,9 +54,9 @@ final class ReadIndexWaitTest {
 
   @Test
   void whoStandsStillIsNotWaitedForButOwesWhatWasTold() {
-    assertThat(readIndexWait.reach(next()).toCompletableFuture().join()).isFalse();
+    assertThat(readIndexWait.awaitIndex(next()).toCompletableFuture().join()).isFalse();
     assertThat(readIndexWait.isBehind()).isTrue();
-    assertThat(readIndexWait.reach(next() + 1))
+    assertThat(readIndexWait.awaitIndex(next() + 1))
         .as("the next does not wait")
         .isCompletedWithValue(false);
     join("n1");
@@ -68,8 +68,8 @@ final class ReadIndexWaitTest {
   @Test
   void whoEndsFailsThoseWhoWait() {
     ReadIndexWait patient = new ReadIndexWait(view, Duration.ofMinutes(1));
-    var told = patient.reach(next()).toCompletableFuture();
-    view.end();
+    var told = patient.awaitIndex(next()).toCompletableFuture();
+    view.close();
     assertThatThrownBy(told::join).hasMessageContaining("no longer follows");
   }
 }

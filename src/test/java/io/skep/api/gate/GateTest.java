@@ -68,7 +68,7 @@ final class GateTest {
   @Test
   void aReadThatWaitedIsRefusedAsAWorkerRefusesIt() {
     Handler services = request -> CompletableFuture.completedFuture(services());
-    var answer = gate.reading(services).handle(request()).toCompletableFuture();
+    var answer = gate.consistentRead(services).handle(request()).toCompletableFuture();
     assertThat(answer).isNotDone();
     demote();
     assertThatThrownBy(answer::join).hasMessageContaining(Gate.WORKER);
@@ -81,7 +81,7 @@ final class GateTest {
     node.started = new CompletableFuture<>();
     waiting.complete(null);
     Handler services = request -> CompletableFuture.completedFuture(services());
-    var answer = gate.reading(services).handle(request()).toCompletableFuture();
+    var answer = gate.consistentRead(services).handle(request()).toCompletableFuture();
     assertThat(answer).isNotDone();
     node.manages = true;
     node.started.complete(true);
@@ -91,7 +91,7 @@ final class GateTest {
   /** The leader knows nothing of the client's limits. */
   @Test
   void aLimitedListIsNeverPassedToTheLeader() {
-    ApiRequest limited = request().showingOnly(new Rights(List.of()));
+    ApiRequest limited = request().withReadRights(new Rights(List.of()));
     waiting.complete(null);
     Handler list =
         LimitedReads.reading(gate, request -> CompletableFuture.completedFuture(services()));
@@ -104,7 +104,7 @@ final class GateTest {
   @Test
   void infoSpeaksOfTheWorkerThatTheNodeIsNow() {
     CompletableFuture<JsonNode> info =
-        new SwarmInfoSection(node, List::of).block(ApiVersion.MAXIMUM).toCompletableFuture();
+        new SwarmInfoSection(node, List::of).infoSection(ApiVersion.MAXIMUM).toCompletableFuture();
     assertThat(info).isNotDone();
     demote();
     assertThat(info.join().path("ControlAvailable").asBoolean()).isFalse();
@@ -113,7 +113,8 @@ final class GateTest {
 
   @Test
   void whileItManagesItSaysWhatIsWrong() {
-    var info = new SwarmInfoSection(node, List::of).block(ApiVersion.MAXIMUM).toCompletableFuture();
+    var info =
+        new SwarmInfoSection(node, List::of).infoSection(ApiVersion.MAXIMUM).toCompletableFuture();
     waiting.completeExceptionally(new ApiException(503, "ceased"));
     assertThat(info.join().path("Error").asText()).isEqualTo("ceased");
   }
@@ -142,7 +143,7 @@ final class GateTest {
     }
 
     @Override
-    public CompletionStage<?> settled() {
+    public CompletionStage<?> membershipKnown() {
       return started;
     }
 
@@ -157,10 +158,10 @@ final class GateTest {
     }
 
     @Override
-    public void listen(Consumer<ActiveSwarm> newcomers) {}
+    public void addListener(Consumer<ActiveSwarm> newcomers) {}
 
     @Override
-    public void unlisten(Consumer<ActiveSwarm> newcomers) {}
+    public void removeListener(Consumer<ActiveSwarm> newcomers) {}
 
     @Override
     public LocalNodeStatus localStatus() {
@@ -196,18 +197,18 @@ final class GateTest {
   private record Waiting(CompletionStage<Void> upToDate, List<ApiRequest> reads)
       implements LeaderClient {
     @Override
-    public CompletionStage<ApiResponse> lead(ApiRequest request, Handler here) {
+    public CompletionStage<ApiResponse> runOnLeader(ApiRequest request, Handler here) {
       return upToDate.thenCompose(there -> here.handle(request));
     }
 
     @Override
     public CompletionStage<ApiResponse> read(ApiRequest request, Handler here) {
       reads.add(request);
-      return lead(request, here);
+      return runOnLeader(request, here);
     }
 
     @Override
-    public Optional<String> stale() {
+    public Optional<String> staleReason() {
       return Optional.empty();
     }
   }

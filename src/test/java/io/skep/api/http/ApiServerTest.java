@@ -182,7 +182,7 @@ final class ApiServerTest {
 
   @Test
   void aBodyWithinTheBoundIsHandedOverWhole() throws IOException {
-    int length = (int) Limits.DEFAULT.most(Limit.REQUEST_BYTES);
+    int length = (int) Limits.DEFAULT.max(Limit.REQUEST_BYTES);
     client.send("POST /length HTTP/1.1\r\nHost: d\r\nContent-Length: " + length + "\r\n\r\n");
     client.write(new byte[length]);
     assertThat(client.answer("POST").body()).isEqualTo("" + length);
@@ -190,7 +190,7 @@ final class ApiServerTest {
 
   @Test
   void aBodyBeyondTheBoundIsRefused() throws IOException {
-    int length = (int) Limits.DEFAULT.most(Limit.REQUEST_BYTES) + 1;
+    int length = (int) Limits.DEFAULT.max(Limit.REQUEST_BYTES) + 1;
     client.send("POST /length HTTP/1.1\r\nHost: d\r\nContent-Length: " + length + "\r\n\r\n");
     client.write(new byte[length]);
     RawClient.Answer answer = client.answer("POST");

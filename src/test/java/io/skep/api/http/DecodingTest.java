@@ -39,7 +39,7 @@ final class DecodingTest {
             ApiException.class,
             refusal -> {
               assertThat(refusal.status()).isEqualTo(500);
-              assertThat(refusal.words()).isEqualTo(words);
+              assertThat(refusal.message()).isEqualTo(words);
             });
   }
 
@@ -58,7 +58,7 @@ final class DecodingTest {
             ApiException.class,
             refusal -> {
               assertThat(refusal.status()).isEqualTo(400);
-              assertThat(refusal.words()).isEqualTo(words);
+              assertThat(refusal.message()).isEqualTo(words);
             });
   }
 

@@ -141,7 +141,7 @@ public final class FakeEngine implements AutoCloseable {
   private void serve(SocketChannel accepted) {
     try (SocketDuplex socket = SocketDuplex.of(accepted)) {
       MessageInput input = new MessageInput(socket);
-      RequestHead head = input.readRequest();
+      RequestHead head = input.readRequestHead();
       Conversation conversation = new Conversation(socket, input, head, newest);
       if (head.target().endsWith("/_ping")) {
         conversation.head(

@@ -16,8 +16,8 @@ public final class IncomingRequests {
   public static IncomingRequest of(
       Principal client, String method, String target, Headers headers, String body) {
     Duplex connection = Bytes.of(body, body.length());
-    Allowances.Use memory =
-        new Allowances(Limits.DEFAULT, () -> 0).connect(client, false).request();
+    ClientQuotas.Reservation memory =
+        new ClientQuotas(Limits.DEFAULT, () -> 0).connect(client, false).openRequest();
     return new IncomingRequest(
         new ApiPeer(client, false, null),
         new RequestHead(

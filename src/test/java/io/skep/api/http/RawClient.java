@@ -58,11 +58,11 @@ public final class RawClient implements AutoCloseable {
   }
 
   public ResponseHead head() throws IOException {
-    return input.readResponse();
+    return input.readResponseHead();
   }
 
   public Answer answer(String method) throws IOException {
-    ResponseHead head = input.readResponse();
+    ResponseHead head = input.readResponseHead();
     Bytes.Collected body = new Bytes.Collected();
     input.decodeBody(BodyFraming.of(method, head), body);
     return new Answer(head, body.text());

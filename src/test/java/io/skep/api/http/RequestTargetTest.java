@@ -34,7 +34,7 @@ final class RequestTargetTest {
   @Test
   void loweringChangesNothingButTheVersion() {
     String rest = "/images/a%2Fb:c/json?filters=%7B%22a%22%7D&x=1+2";
-    assertThat(RequestTarget.parse("/v1.47" + rest).at(new ApiVersion(1, 41)))
+    assertThat(RequestTarget.parse("/v1.47" + rest).withVersion(new ApiVersion(1, 41)))
         .hasToString("/v1.41" + rest);
   }
 

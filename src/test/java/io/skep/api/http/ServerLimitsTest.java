@@ -57,7 +57,7 @@ final class ServerLimitsTest {
             .get(
                 "/long",
                 request -> {
-                  request.requireClient();
+                  request.requireConnected();
                   asked.complete(request);
                   return answer;
                 })

@@ -85,11 +85,11 @@ public final class SpecTarget implements FuzzTarget {
 
   private static boolean acceptsService(JsonNode body) {
     ServiceSpec sent = DockerMapper.serviceSpec(body, ApiVersion.MAXIMUM);
-    if (ServiceSpecs.unreadable(sent).isPresent()) {
+    if (ServiceSpecs.validateSyntax(sent).isPresent()) {
       return false;
     }
-    ServiceSpec spec = ServiceSpecs.stored(sent, "unnamed");
-    if (ServiceSpecs.invalid(null, spec).isPresent()) {
+    ServiceSpec spec = ServiceSpecs.normalize(sent, "unnamed");
+    if (ServiceSpecs.validate(null, spec).isPresent()) {
       return false;
     }
     requireSameAgain(spec, ServiceSpec.class);
@@ -99,10 +99,10 @@ public final class SpecTarget implements FuzzTarget {
 
   private static boolean acceptsNetwork(JsonNode body) {
     NetworkSpec spec = DockerMapper.read(body, NetworkRequest.class).spec();
-    if (NetworkSpecs.invalid(spec).isPresent()) {
+    if (NetworkSpecs.validate(spec).isPresent()) {
       return false;
     }
-    require(spec.askedVxlans().stream().allMatch(number -> number > 0), "a VXLAN has a number");
+    require(spec.requestedVxlans().stream().allMatch(number -> number > 0), "a VXLAN has a number");
     for (IpamPool pool : spec.pools() == null ? List.<IpamPool>of() : spec.pools()) {
       requireEqual(
           InetAddress.ofLiteral(pool.withGateway().gateway()).getAddress().length,

@@ -71,7 +71,7 @@ public final class UrlTarget implements FuzzTarget {
           Filters.parse(Json.line(filters).utf8String(), 400),
           filters,
           "written filters read the same");
-      return QueryValidation.fault(target.rawQuery()).isEmpty();
+      return QueryValidation.parseError(target.rawQuery()).isEmpty();
     } catch (ApiException refused) {
       requireEqual(refused.status(), 400, "the client is at fault");
       return false;

@@ -171,7 +171,7 @@ final class AnswersTest {
         .filteredOn(route -> route.contains(" /skep/") && !described.contains(route))
         .as("not described")
         .isEmpty();
-    assertThat(api.get(SKEP + "/openapi.json")).isEqualTo(OpenApi.tree());
+    assertThat(api.get(SKEP + "/openapi.json")).isEqualTo(OpenApi.build());
   }
 
   private void everyChangeIsAnEventOfItsClient() {
@@ -433,7 +433,7 @@ final class AnswersTest {
   private void restore(LocalDaemon worker) throws IOException {
     String data = SKEP + "/services/db/data/";
     List<InMemoryEngine> engines = List.of(containers, worker.engine());
-    engines.forEach(it -> it.withImage("backup:1", Program.ends(Duration.ZERO, 0)));
+    engines.forEach(it -> it.withImage("backup:1", Program.exitsAfter(Duration.ZERO, 0)));
     api.refused(409, "GET", data + "restore", "");
     api.post(
         "/services/create",

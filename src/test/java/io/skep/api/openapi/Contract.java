@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Holds requests and answers against the OpenAPI document, and remembers what it has seen. */
 public final class Contract {
-  private final JsonNode document = OpenApi.tree();
+  private final JsonNode document = OpenApi.build();
   private final StrictSchemas schemas = new StrictSchemas(document);
   private final Set<String> seen = new TreeSet<>();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The document has what a generator needs, and the check of answers can fail. */
 final class DocumentTest {
-  private static final JsonNode DOCUMENT = OpenApi.tree();
+  private static final JsonNode DOCUMENT = OpenApi.build();
   private static final JsonNode SCHEMAS = DOCUMENT.at("/components/schemas");
 
   @Test

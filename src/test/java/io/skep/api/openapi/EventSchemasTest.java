@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Events of every type, with random content, are written as the document says. */
 final class EventSchemasTest {
   private static final int SAMPLES = 12;
-  private static final JsonNode DOCUMENT = OpenApi.tree();
+  private static final JsonNode DOCUMENT = OpenApi.build();
   private static final StrictSchemas SCHEMAS = new StrictSchemas(DOCUMENT);
 
   private final RandomRecords random = new RandomRecords(Seeds.generator(1));

@@ -20,7 +20,7 @@ public final class NoSwarm {
   public static SwarmInfo info() {
     return new SwarmInfo() {
       @Override
-      public CompletionStage<?> settled() {
+      public CompletionStage<?> whenStateKnown() {
         return CompletableFuture.completedFuture(state());
       }
 
@@ -35,7 +35,7 @@ public final class NoSwarm {
       }
 
       @Override
-      public CompletionStage<JsonNode> block(ApiVersion version) {
+      public CompletionStage<JsonNode> infoSection(ApiVersion version) {
         return CompletableFuture.completedFuture(SwarmInfo.inactive());
       }
     };
@@ -45,7 +45,7 @@ public final class NoSwarm {
   public static SwarmEvents events() {
     return new SwarmEvents() {
       @Override
-      public Source<SwarmEvent, NotUsed> past(Instant since, Instant until) {
+      public Source<SwarmEvent, NotUsed> pastEvents(Instant since, Instant until) {
         return Source.empty();
       }
 

@@ -58,7 +58,7 @@ final class SystemRoutesTest {
   private final SwarmInfo info =
       new SwarmInfo() {
         @Override
-        public CompletionStage<?> settled() {
+        public CompletionStage<?> whenStateKnown() {
           return settling;
         }
 
@@ -73,7 +73,7 @@ final class SystemRoutesTest {
         }
 
         @Override
-        public CompletionStage<JsonNode> block(ApiVersion version) {
+        public CompletionStage<JsonNode> infoSection(ApiVersion version) {
           return CompletableFuture.completedFuture(
               JsonNodeFactory.instance.objectNode().put("NodeID", "n1"));
         }
@@ -85,7 +85,7 @@ final class SystemRoutesTest {
   private static final SwarmEvents EVENTS =
       new SwarmEvents() {
         @Override
-        public Source<SwarmEvent, NotUsed> past(Instant since, Instant until) {
+        public Source<SwarmEvent, NotUsed> pastEvents(Instant since, Instant until) {
           return Source.from(
               Stream.of(CREATED, REMOVED)
                   .filter(event -> !event.time().isBefore(since) && !event.time().isAfter(until))
@@ -98,7 +98,7 @@ final class SystemRoutesTest {
             return Source.single(CREATED).concat(Source.never());
           }
           Source<SwarmEvent, NotUsed> past =
-              since.map(from -> past(from, NOW)).orElse(Source.empty());
+              since.map(from -> pastEvents(from, NOW)).orElse(Source.empty());
           return past.concat(Source.single(event("update", 2001))).concat(Source.never());
         }
       };

@@ -8,7 +8,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Query;
 import io.skep.api.http.message.Headers;
-import io.skep.api.json.JsonType;
+import io.skep.api.json.JsonContentType;
 import io.skep.fuzz.FuzzTarget;
 import io.skep.fuzz.Inputs;
 import io.skep.model.Principal;
@@ -59,7 +59,7 @@ public final class LogQueryTarget implements FuzzTarget {
           FrameCodec.decode(FrameCodec.encode(order)),
           Optional.of(order),
           "the node gets the same options");
-      JsonType.require(request);
+      JsonContentType.require(request);
       return true;
     } catch (ApiException refused) {
       return false;

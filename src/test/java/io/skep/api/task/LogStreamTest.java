@@ -234,7 +234,7 @@ final class LogStreamTest {
     LogQuery request = new LogQuery(true, true, follow, false, false, null, tail);
     return LogStream.of(
             swarm(),
-            LogStream.Wanted.ofService(SERVICE),
+            LogStream.TaskSelector.ofService(SERVICE),
             request,
             new LogFrames(false, false, false),
             Thread::startVirtualThread)
@@ -259,7 +259,7 @@ final class LogStreamTest {
           throw new UnsupportedOperationException("external CA");
         },
         (meta, kind, id, reason) -> {},
-        LeaderClient.ALONE,
+        LeaderClient.SINGLE_MANAGER,
         new IdSource(new Random(1)));
   }
 
@@ -372,7 +372,7 @@ final class LogStreamTest {
     }
 
     @Override
-    public String open(Sealed secret) {
+    public String decrypt(Sealed secret) {
       throw new UnsupportedOperationException("open");
     }
 

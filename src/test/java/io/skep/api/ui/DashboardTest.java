@@ -342,7 +342,7 @@ final class DashboardTest {
             "docker service update --limit-memory 512M shop_web  # doubles the limit",
             "docker service scale shop_web=1  # or add a node",
             "docker service update --force shop_web",
-            DataFault.stopCountdown("shop_db"),
+            DataFault.stopCountdownCommand("shop_db"),
             "skep rollback shop_web --revision 1",
             "docker service update --image IMAGE shop_web  # <i>if</i> the tag is wrong",
             "docker service update --force no_such_service"));

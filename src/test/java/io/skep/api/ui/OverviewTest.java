@@ -145,15 +145,15 @@ final class OverviewTest {
             new ServiceCommand.CreateService(spec),
             new Meta(start, Principal.user("root", 0), Cause.command("1", "test")));
     Overview first = Overview.EMPTY.next(live.current(), start);
-    Overview same = first.next(live.current(), first.until().minusMillis(1));
-    Overview later = same.next(live.current(), first.until());
+    Overview same = first.next(live.current(), first.validUntil().minusMillis(1));
+    Overview later = same.next(live.current(), first.validUntil());
 
-    assertThat(first.after(Overview.EMPTY, Rights.ALL, null)).contains("starting");
-    assertThat(same.after(first, Rights.ALL, null)).endsWith("\"rows\":{}}");
-    JsonNode sent = LocalDaemon.json(later.after(same, Rights.ALL, null));
+    assertThat(first.changesSince(Overview.EMPTY, Rights.ALL, null)).contains("starting");
+    assertThat(same.changesSince(first, Rights.ALL, null)).endsWith("\"rows\":{}}");
+    JsonNode sent = LocalDaemon.json(later.changesSince(same, Rights.ALL, null));
     assertThat(sent.at("/rows/w/health/code").asText()).isEqualTo("stuck");
     assertThat(sent.at("/stacks/shop/health/state").asText()).isEqualTo("failing");
     Rights team = new Rights(List.of(Rule.parse("read:service:team=a")));
-    assertThat(later.after(Overview.EMPTY, team, null)).doesNotContain("web", "shop");
+    assertThat(later.changesSince(Overview.EMPTY, team, null)).doesNotContain("web", "shop");
   }
 }

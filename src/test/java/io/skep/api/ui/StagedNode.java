@@ -47,7 +47,7 @@ final class StagedNode implements AutoCloseable {
   StagedNode(Path folder, String hostname, List<String> images) throws IOException {
     this.hostname = hostname;
     this.data = folder.resolve(hostname);
-    images.forEach(image -> engine.withImage(image, Program.forever()));
+    images.forEach(image -> engine.withImage(image, Program.runsUntilStopped()));
     this.daemon = start();
   }
 
@@ -179,7 +179,7 @@ final class StagedNode implements AutoCloseable {
           if ((request.since() == null || !line.time().isBefore(request.since()))
               && (request.until() == null || !line.time().isAfter(request.until()))) {
             String text = (request.details() ? " " : "") + line.text() + "\n";
-            sink.piece(line.stderr(), line.time(), text.getBytes(UTF_8));
+            sink.accept(line.stderr(), line.time(), text.getBytes(UTF_8));
           }
         }
       } while (request.follow());

@@ -14,7 +14,7 @@ public final class FailureMarks {
   /** Returns the texts of the failures that the chart marks. */
   public static List<String> of(SwarmView view, List<LoggedEvent> log, ServiceId id) {
     return new ChartMarks(view, Instant.EPOCH)
-        .ofService(id, new FinishedLog(log).history().eventsOf("service|" + id))
+        .markService(id, new FinishedLog(log).history().eventsOf("service|" + id))
         .json()
         .valueStream()
         .filter(mark -> mark.path("kind").asText().equals("failure"))

@@ -30,7 +30,7 @@ final class ArchiveGapTest {
                     new Piece(Long.parseLong(ends[0]), Long.parseLong(ends[1]), Instant.EPOCH, ""))
             .toList();
 
-    assertThat(new Archive(Path.of("archive"), List.of(), pieces).gap(30).orElse(null))
+    assertThat(new Archive(Path.of("archive"), List.of(), pieces).firstGap(30).orElse(null))
         .isEqualTo(gap);
   }
 }

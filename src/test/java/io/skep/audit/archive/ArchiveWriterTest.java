@@ -47,8 +47,8 @@ final class ArchiveWriterTest {
     for (int number = 1; number <= 10; number++) {
       journal.writeText("a", number, "a-" + number);
     }
-    events = EventTree.of(journal.log(), folder.resolve("tree"), SignerKey.create("skep/abc"));
-    tree = events.signed(Duration.ofMinutes(1));
+    events = EventTree.open(journal.log(), folder.resolve("tree"), SignerKey.create("skep/abc"));
+    tree = events.awaitSigned(Duration.ofMinutes(1));
     piece =
         Piece.of(
             1,
@@ -79,7 +79,7 @@ final class ArchiveWriterTest {
   }
 
   private void thereIsOnlyTheWholePiece() throws IOException {
-    Archive archive = Archive.at(directory, List.of(keys.getPrivate().toString()));
+    Archive archive = Archive.open(directory, List.of(keys.getPrivate().toString()));
     assertThat(directory.toFile().list()).containsExactly(piece.name());
     assertThat(new ArchiveVerifier(archive, null, SILENT).verify(List.of()).problems()).isEmpty();
   }

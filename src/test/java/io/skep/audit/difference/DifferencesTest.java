@@ -80,15 +80,15 @@ final class DifferencesTest {
           "Image":"shop:1" | "DNSConfig":{},"Init":false,"Image":"shop:2" | image shop:1 -> shop:2
           """)
   void onlyWhatDiffersIsNamed(String old, String now, String words) throws IOException {
-    assertThat(Difference.words(MASKED.between(json(SHOP), json(SHOP.replace(old, now)))))
+    assertThat(Difference.summary(MASKED.between(json(SHOP), json(SHOP.replace(old, now)))))
         .isEqualTo(words);
   }
 
   @Test
   void credentialsAreShownIfAsked() throws IOException {
     assertThat(
-            Difference.words(
-                Differences.in(Masking.OFF)
+            Difference.summary(
+                Differences.of(Masking.OFF)
                     .between(json(SHOP), json(SHOP.replace("=old", "=new")))))
         .isEqualTo("env DB_PASSWORD old -> new");
   }
@@ -100,7 +100,7 @@ final class DifferencesTest {
         MASKED.between(
             json(SHOP.replace("V3=", "V3=" + start)),
             json(SHOP.replace("V3=3", "V3=" + start + "4")));
-    assertThat(Difference.words(found))
+    assertThat(Difference.summary(found))
         .isEqualTo("env V3 ...efghijabcdefghij3 -> ...efghijabcdefghij4");
     assertThat(Difference.json(found).at("/0/to").asText()).isEqualTo(start + "4");
   }

@@ -58,11 +58,11 @@ final class EventTreeTest {
   }
 
   private EventTree tree(String name) throws IOException {
-    return EventTree.of(journal.log(), folder.resolve(name), SIGNER);
+    return EventTree.open(journal.log(), folder.resolve(name), SIGNER);
   }
 
   private static Checkpoint checkpoint(EventTree tree) throws InterruptedException {
-    return Checkpoint.of(SignedNote.parse(tree.signed(Wait.TIMEOUT).checkpoint()));
+    return Checkpoint.of(SignedNote.parse(tree.awaitSigned(Wait.TIMEOUT).checkpoint()));
   }
 
   /** Returns the checkpoint that a tree has which is built from the first event on. */
@@ -84,12 +84,12 @@ final class EventTreeTest {
     write(250);
     try (EventTree tree = tree("tree")) {
       assertThat(checkpoint(tree)).isEqualTo(anew());
-      assertThat(tree.trouble()).isEmpty();
+      assertThat(tree.error()).isEmpty();
       assertThat(tree.tile(0, new TilePath(1, 256))).isPresent();
       assertThat(tree.tile(0, new TilePath(2, 256))).isEmpty();
-      assertThat(tree.tile(1, new TilePath(0, 2)).map(Hash::all).orElseThrow())
+      assertThat(tree.tile(1, new TilePath(0, 2)).map(Hash::split).orElseThrow())
           .element(1)
-          .isEqualTo(Hash.root(tree.tile(0, new TilePath(1, 256)).map(Hash::all).orElseThrow()));
+          .isEqualTo(Hash.root(tree.tile(0, new TilePath(1, 256)).map(Hash::split).orElseThrow()));
     }
   }
 
@@ -135,12 +135,12 @@ final class EventTreeTest {
       for (int event = 1; event <= 30; event++) {
         other.writeText("a", event, "b-" + event);
       }
-      try (EventTree tree = EventTree.of(other.log(), folder.resolve("tree"), SIGNER)) {
-        assertThatThrownBy(() -> tree.signed(Wait.TIMEOUT))
+      try (EventTree tree = EventTree.open(other.log(), folder.resolve("tree"), SIGNER)) {
+        assertThatThrownBy(() -> tree.awaitSigned(Wait.TIMEOUT))
             .isInstanceOf(TreeUnavailableException.class)
             .hasMessageContaining(
                 "event 21 is not the one that this manager had in its log before");
-        assertThat(tree.trouble()).isPresent();
+        assertThat(tree.error()).isPresent();
       }
     }
   }
@@ -152,8 +152,8 @@ final class EventTreeTest {
       checkpoint(tree);
     }
     try (TestJournal shorter = TestJournal.open(folder.resolve("shorter"));
-        EventTree tree = EventTree.of(shorter.log(), folder.resolve("tree"), SIGNER)) {
-      assertThatThrownBy(() -> tree.signed(Wait.TIMEOUT))
+        EventTree tree = EventTree.open(shorter.log(), folder.resolve("tree"), SIGNER)) {
+      assertThatThrownBy(() -> tree.awaitSigned(Wait.TIMEOUT))
           .isInstanceOf(TreeUnavailableException.class)
           .hasMessageStartingWith("the log ends at event 1, but this manager had 21 events before");
     }
@@ -163,7 +163,7 @@ final class EventTreeTest {
   void anExportIsVerified() throws Exception {
     write(600);
     try (EventTree tree = tree("tree")) {
-      Export export = tree.signed(Wait.TIMEOUT).export();
+      Export export = tree.awaitSigned(Wait.TIMEOUT).export();
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       for (var piece = export.next(); piece.isPresent(); piece = export.next()) {
         file.writeBytes(piece.get());
@@ -171,7 +171,7 @@ final class EventTreeTest {
       var verified =
           ExportVerifier.verify(
               new ByteArrayInputStream(file.toByteArray()),
-              List.of(tree.key()),
+              List.of(tree.verifierKey()),
               null,
               (events, size) -> {});
       assertThat(verified.checkpoint()).isEqualTo(checkpoint(tree));
@@ -185,16 +185,16 @@ final class EventTreeTest {
     try (EventTree tree = tree("tree")) {
       Checkpoint before = checkpoint(tree);
       write(50);
-      SignedTree signed = tree.signed(Wait.TIMEOUT);
+      SignedTree signed = tree.awaitSigned(Wait.TIMEOUT);
       Checkpoint now = checkpoint(tree);
-      List<String> lines = signed.forWitness(before.size()).lines().toList();
+      List<String> lines = signed.witnessRequest(before.size()).lines().toList();
       assertThat(lines.getFirst()).isEqualTo("old 41");
       assertThat(
               ProofVerifier.connects(
                   before.size(), before.root(), now.size(), now.root(), hashes(lines, 1)))
           .isTrue();
 
-      List<String> proof = signed.proofOf(17).lines().toList();
+      List<String> proof = signed.inclusionProof(17).lines().toList();
       byte[] leaf = Base64.getDecoder().decode(proof.get(1).substring("extra ".length()));
       assertThat(proof.get(2)).isEqualTo("index 16");
       assertThat(
@@ -215,14 +215,14 @@ final class EventTreeTest {
   void sigstoreVerifiesCheckpointsAndProofs() throws Exception {
     write(300);
     try (EventTree tree = tree("tree")) {
-      SignedTree signed = tree.signed(Wait.TIMEOUT);
+      SignedTree signed = tree.awaitSigned(Wait.TIMEOUT);
       var checkpoint = Checkpoints.from(signed.checkpoint());
       assertThat(checkpoint.getOrigin()).isEqualTo("skep/abc");
       assertThat(checkpoint.getSize()).isEqualTo(301);
       assertThat(checkpoint.getSignatures().getFirst().getIdentity()).isEqualTo("skep/abc");
       byte[] root = Base64.getDecoder().decode(checkpoint.getBase64Hash());
       for (int index : List.of(1, 128, 256, 257, 301)) {
-        List<String> proof = signed.proofOf(index).lines().toList();
+        List<String> proof = signed.inclusionProof(index).lines().toList();
         byte[] leaf = Base64.getDecoder().decode(proof.get(1).substring("extra ".length()));
         List<byte[]> path = hashes(proof, 3).stream().map(Hash::bytes).toList();
         InclusionProofVerifier.verify(

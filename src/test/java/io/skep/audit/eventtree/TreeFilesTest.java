@@ -31,7 +31,7 @@ final class TreeFilesTest {
     tree.dropUpTo(512);
 
     TreeFiles reopened = TreeFiles.open(folder);
-    assertThat(reopened.start()).isEqualTo(512);
+    assertThat(reopened.archivedLeaves()).isEqualTo(512);
     assertThat(reopened.rangeAt(700).peaks()).isEqualTo(peaks);
   }
 }

@@ -3,7 +3,7 @@ package io.skep.audit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.api.json.DockerMapper;
 import io.skep.diagnosis.why.Asking;
 import io.skep.entity.node.NodeEvent.NodeJoined;
@@ -59,7 +59,7 @@ final class CauseReportTest {
   private static final String NODE = "node|n1";
   private static final String NO_IMAGE = "No such image: alpine:nosuch";
   private static final Cause COMMAND = Cause.command("r1", "POST /services/s1/update");
-  private static final Principal ROOT = Principal.user("root", 0).at(new NodeId("n1"));
+  private static final Principal ROOT = Principal.user("root", 0).viaManager(new NodeId("n1"));
 
   private final MemoryLog log = new MemoryLog();
   private final EventHistory eventHistory = new EventHistory(log);
@@ -126,13 +126,16 @@ final class CauseReportTest {
   }
 
   private List<String> next(String name) {
-    return new Asking(log, Life.START, Sight.ALL).why(name).next();
+    return new Asking(log, Life.START, HistoryVisibility.ALL).why(name).nextCommands();
   }
 
   private CauseReport story(String kind, String name) {
     List<LoggedEvent> chain = new CauseChain(eventHistory).chain(log.view().current(), kind, name);
     return CauseReport.of(
-        log.view().current(), chain, index -> eventHistory.before(log.view(), index), Masking.ON);
+        log.view().current(),
+        chain,
+        index -> eventHistory.viewBefore(log.view(), index),
+        Masking.ON);
   }
 
   @Test
@@ -146,7 +149,7 @@ final class CauseReportTest {
     assertThat(causeReport.subject()).isEqualTo("shop_web.1 (jf7pk0q) on m1");
     assertThat(causeReport.state()).isEqualTo("rejected");
     assertThat(causeReport.reason()).isEqualTo(NO_IMAGE);
-    assertThat(causeReport.because())
+    assertThat(causeReport.causes())
         .extracting(CauseReport.Line::text)
         .containsExactly(
             "it replaced zvhzi2x, rejected for the same reason",
@@ -229,7 +232,7 @@ final class CauseReportTest {
     for (NodeState state : List.of(NodeState.UNKNOWN, NodeState.READY)) {
       log.write(NODE, new NodeStatusChanged(new NodeStatus(state, null, null)), COMMAND);
     }
-    assertThat(story("node", "m1").because())
+    assertThat(story("node", "m1").causes())
         .extracting(CauseReport.Line::text)
         .containsExactly("root updated node m1: role worker -> manager");
   }
@@ -257,8 +260,9 @@ final class CauseReportTest {
             COMMAND);
     assertThat(
             EventSummary.of(
-                    eventHistory.before(log.view(), index), eventHistory.get(index).orElseThrow())
-                .what())
+                    eventHistory.viewBefore(log.view(), index),
+                    eventHistory.get(index).orElseThrow())
+                .actionAndDetail())
         .startsWith(words);
   }
 
@@ -267,9 +271,14 @@ final class CauseReportTest {
     log.write(
         NODE,
         new NodeStatusChanged(
-            new NodeStatus(NodeState.UNKNOWN, "its daemon was stopped; " + NodeStatus.KEPT, null)),
+            new NodeStatus(
+                NodeState.UNKNOWN,
+                "its daemon was stopped; " + NodeStatus.TASKS_KEPT_SUFFIX,
+                null)),
         COMMAND);
-    assertThat(new Asking(log, Life.START, Sight.ALL).why("m1").health().isTroubled()).isTrue();
+    assertThat(
+            new Asking(log, Life.START, HistoryVisibility.ALL).why("m1").health().needsAttention())
+        .isTrue();
     assertThat(next("m1").getLast()).startsWith("systemctl start skep  # on m1");
   }
 
@@ -285,7 +294,7 @@ final class CauseReportTest {
         Principal.system("orchestrator"),
         Cause.event(failed));
 
-    assertThat(story("service", "shop_web").because())
+    assertThat(story("service", "shop_web").causes())
         .extracting(CauseReport.Line::text)
         .containsExactly(
             "orchestrator rolled back shop_web: image alpine:nosuch -> alpine:latest (revision 3)"
@@ -303,7 +312,7 @@ final class CauseReportTest {
       before = id;
     }
 
-    assertThat(story("task", "d4").because())
+    assertThat(story("task", "d4").causes())
         .extracting(CauseReport.Line::text)
         .startsWith(
             "it replaced c3, rejected for the same reason", "2 more were replaced before it")
@@ -314,7 +323,7 @@ final class CauseReportTest {
         new HistoryArchived(cause - 1, Life.START, "piece", "swarm", 1, null),
         ROOT,
         COMMAND);
-    assertThat(story("task", "d4").because())
+    assertThat(story("task", "d4").causes())
         .extracting(CauseReport.Line::text)
         .contains("at least 2 more were replaced before it");
   }
@@ -332,7 +341,7 @@ final class CauseReportTest {
     assertThat(causeReport.subject()).isEqualTo("node m1");
     assertThat(causeReport.state()).isEqualTo("down");
     assertThat(causeReport.reason()).isEqualTo("silent for 3.1 s");
-    assertThat(causeReport.because())
+    assertThat(causeReport.causes())
         .extracting(CauseReport.Line::text)
         .containsExactly("node m1  ready -> down  (silent for 3.1 s)");
   }
@@ -346,7 +355,7 @@ final class CauseReportTest {
           Cause.command("r2", "silence"));
     }
 
-    assertThat(story("node", "m1").because())
+    assertThat(story("node", "m1").causes())
         .extracting(CauseReport.Line::text)
         .containsExactly(
             "node m1  down  (went down 2 times of late)",
@@ -365,10 +374,10 @@ final class CauseReportTest {
           "node|" + node, new NodeStatusChanged(new NodeStatus(NodeState.DOWN, "", null)), silence);
     }
 
-    assertThat(story("node", "m1").because())
+    assertThat(story("node", "m1").causes())
         .extracting(CauseReport.Line::text)
         .containsExactly("node m1  ready -> down", "swarm  m2 leads (term 2)");
-    assertThat(story("node", "m2").because())
+    assertThat(story("node", "m2").causes())
         .extracting(CauseReport.Line::text)
         .containsExactly("node m2  ready -> down");
   }
@@ -382,10 +391,10 @@ final class CauseReportTest {
 
     EventSummary eventSummary =
         EventSummary.of(
-            eventHistory.before(log.view(), drained), eventHistory.get(drained).orElseThrow());
+            eventHistory.viewBefore(log.view(), drained), eventHistory.get(drained).orElseThrow());
 
     assertThat(eventSummary.sentence())
         .isEqualTo("root updated node m1 (n1): availability active -> drain");
-    assertThat(eventSummary.what()).isEqualTo("updated: availability active -> drain");
+    assertThat(eventSummary.actionAndDetail()).isEqualTo("updated: availability active -> drain");
   }
 }

@@ -130,7 +130,7 @@ final class ContainerEndTest {
   /** Its agent saw the end an hour later, and a signal from that time has not caused it. */
   @Test
   void theTimeOfTheEngineCounts() {
-    assertThat(explain(KILLED.at(END.minusSeconds(3600)), served("stop", "n1", -10, 204)))
+    assertThat(explain(KILLED.withTime(END.minusSeconds(3600)), served("stop", "n1", -10, 204)))
         .anyMatch(line -> line.contains("was killed at the engine itself"));
     assertThat(explain(KILLED, served("stop", "n1", -10, 204)))
         .containsExactly("alice stopped the container of t on n1");
@@ -161,9 +161,9 @@ final class ContainerEndTest {
     assertThat(explain(Ending.of(Ending.Kind.UNHEALTHY), kill("USR2", -5))).isEmpty();
 
     // The record of the restart is written an hour after END.
-    assertThat(explain(killed.at(END.plusSeconds(3640)), served("restart", "n1", 3599, 204)))
+    assertThat(explain(killed.withTime(END.plusSeconds(3640)), served("restart", "n1", 3599, 204)))
         .anyMatch(line -> line.contains("killed at the engine itself"));
-    assertThat(explain(killed.at(END.plusSeconds(3599)), served("restart", "n1", 3500, 204)))
+    assertThat(explain(killed.withTime(END.plusSeconds(3599)), served("restart", "n1", 3500, 204)))
         .containsExactly("alice restarted the container of t on n1");
   }
 

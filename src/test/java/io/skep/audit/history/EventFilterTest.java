@@ -2,7 +2,7 @@ package io.skep.audit.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.audit.history.EventFilter.Part;
+import io.skep.audit.history.EventFilter.Category;
 import io.skep.audit.history.EventFilter.Query;
 import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.entity.node.NodeState;
@@ -49,7 +49,7 @@ final class EventFilterTest {
     log.write("task|t1", new TaskDesired(TaskState.SHUTDOWN), Cause.event(3));
     log.write("refusal|r2", new CommandRefused("service", "web", "no"), EVE, COMMAND);
     log.write("node|n1", joined("m0"), Principal.node(new NodeId("n1")), COMMAND);
-    log.write("service|s1", new ServiceRemoved(), EVE.at(new NodeId("m2")), COMMAND);
+    log.write("service|s1", new ServiceRemoved(), EVE.viaManager(new NodeId("m2")), COMMAND);
   }
 
   @Test
@@ -84,7 +84,13 @@ final class EventFilterTest {
   private List<Long> about(String object) {
     return shown(
         new Query(
-            NONE, Optional.of(object), NONE, Optional.empty(), Optional.empty(), NONE, Part.ALL));
+            NONE,
+            Optional.of(object),
+            NONE,
+            Optional.empty(),
+            Optional.empty(),
+            NONE,
+            Category.ALL));
   }
 
   @Test
@@ -114,7 +120,7 @@ final class EventFilterTest {
   @Test
   void untilATimeIsUpToThatTime() {
     Optional<Instant> third = Optional.of(Life.START.plusSeconds(3));
-    assertThat(shown(new Query(NONE, NONE, NONE, Optional.empty(), third, NONE, Part.ALL)))
+    assertThat(shown(new Query(NONE, NONE, NONE, Optional.empty(), third, NONE, Category.ALL)))
         .containsExactly(1L, 2L, 3L);
   }
 
@@ -130,7 +136,7 @@ final class EventFilterTest {
 
   private static Query ofRequest(String id) {
     return new Query(
-        NONE, NONE, NONE, Optional.empty(), Optional.empty(), Optional.of(id), Part.ALL);
+        NONE, NONE, NONE, Optional.empty(), Optional.empty(), Optional.of(id), Category.ALL);
   }
 
   @Test
@@ -138,7 +144,7 @@ final class EventFilterTest {
     assertThat(
             shown(
                 new Query(
-                    NONE, NONE, NONE, Optional.empty(), Optional.empty(), NONE, Part.REFUSED)))
+                    NONE, NONE, NONE, Optional.empty(), Optional.empty(), NONE, Category.REFUSED)))
         .containsExactly(6L);
   }
 
@@ -147,7 +153,7 @@ final class EventFilterTest {
     assertThat(
             shown(
                 new Query(
-                    NONE, NONE, NONE, Optional.empty(), Optional.empty(), NONE, Part.COMMANDS)))
+                    NONE, NONE, NONE, Optional.empty(), Optional.empty(), NONE, Category.COMMANDS)))
         .containsExactly(1L, 2L, 8L);
   }
 
@@ -161,7 +167,7 @@ final class EventFilterTest {
             Optional.ofNullable(second).map(Life.START::plusSeconds),
             Optional.empty(),
             NONE,
-            Part.ALL));
+            Category.ALL));
   }
 
   private List<Long> shown(Query query) {

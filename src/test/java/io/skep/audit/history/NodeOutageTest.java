@@ -26,8 +26,8 @@ final class NodeOutageTest {
       log.add(new LoggedEvent(index, "node|a", new Recorded<>(meta, event)));
     }
     EntityEvents events = EntityEvents.of(log);
-    assertThat(NodeOutage.since(events, 6)).contains(Instant.ofEpochSecond(4));
-    assertThat(NodeOutage.since(events, 3)).isEmpty();
-    assertThat(NodeOutage.since(events, 1)).contains(Instant.ofEpochSecond(1));
+    assertThat(NodeOutage.downSince(events, 6)).contains(Instant.ofEpochSecond(4));
+    assertThat(NodeOutage.downSince(events, 3)).isEmpty();
+    assertThat(NodeOutage.downSince(events, 1)).contains(Instant.ofEpochSecond(1));
   }
 }

@@ -54,7 +54,9 @@ final class RevisionsTest {
             new ServiceRolledBack(ONE, THREE, BACK, null, null, 1L),
             new ServiceRolledBack(THREE, ONE, BACK));
 
-    assertThat(all).extracting(Revision::sameAs).containsExactly(null, null, null, 1L, 3L);
+    assertThat(all)
+        .extracting(Revision::restoredRevision)
+        .containsExactly(null, null, null, 1L, 3L);
     assertThat(all.getLast().spec()).isEqualTo(THREE);
   }
 

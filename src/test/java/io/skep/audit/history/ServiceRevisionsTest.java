@@ -69,7 +69,7 @@ final class ServiceRevisionsTest {
     }
 
     void retain(Left left) {
-      for (long number = 1; left != Left.WHOLE && number < last(); number++) {
+      for (long number = 1; left != Left.WHOLE && number < lastSequenceNr(); number++) {
         if (stored.get(number).payload() instanceof Recorded<?> own
             && own.event() instanceof ServiceUpdated one
             && ((Recorded<?>) stored.get(number + 1).payload()).event()
@@ -89,7 +89,7 @@ final class ServiceRevisionsTest {
     }
 
     @Override
-    public long last() {
+    public long lastSequenceNr() {
       return stored.lastKey();
     }
 
@@ -139,8 +139,8 @@ final class ServiceRevisionsTest {
     assertThat(revision.spec()).isEqualTo(state.spec());
     assertThat(revision.registryAuth()).isEqualTo(state.registryAuth());
     assertThat(revision.outcome()).isEqualTo(state.updateStatus());
-    if (revision.sameAs() != null) {
-      assertThat(states.get(revision.sameAs()).spec()).isEqualTo(revision.spec());
+    if (revision.restoredRevision() != null) {
+      assertThat(states.get(revision.restoredRevision()).spec()).isEqualTo(revision.spec());
     }
   }
 
@@ -200,7 +200,7 @@ final class ServiceRevisionsTest {
 
     Line line = page.lines().findFirst().orElseThrow();
     assertThat(line.revision().automatic()).isEqualTo(RUN);
-    assertThat(numbers(line)).hasSize(ServiceRevisions.MOST_UNMARKED + 9);
+    assertThat(numbers(line)).hasSize(ServiceRevisions.MAX_UNMARKED_PER_PAGE + 9);
     assertThat(page.next()).hasValue(line.series().first());
     assertThat(events.read).isLessThan(3_000);
     assertThat(events.revisions().get(2).orElseThrow().changesApplication()).isFalse();

@@ -67,7 +67,7 @@ final class ViewDiffTest {
 
     List<Change> changes = ViewDiff.of(before, world.view());
     assertThat(changes)
-        .extracting(change -> change.kind() + " " + change.name() + " " + change.words())
+        .extracting(change -> change.kind() + " " + change.name() + " " + change.summary())
         .containsExactly(
             "node n1 state ready -> down",
             "service new ",
@@ -77,7 +77,7 @@ final class ViewDiffTest {
     assertThat(changes)
         .extracting(Change::how)
         .containsExactly(How.CHANGED, How.ADDED, How.REMOVED, How.CHANGED, How.CHANGED);
-    assertThat(changes.getLast().concerns()).isEqualTo(Set.of("s1", "n1", "n2"));
+    assertThat(changes.getLast().relatedIds()).isEqualTo(Set.of("s1", "n1", "n2"));
   }
 
   private static NodeStatus status(NodeState state) {

@@ -49,9 +49,9 @@ final class KeptOutputTest {
     KeptOutput kept = failing(NONE, 1, 5000, 1);
     assertThat(minutes(kept))
         .containsExactly(5000, 4999, 4998, 4997, 4996, 4995, 4994, 4993, 4992, 1);
-    assertThat(kept.lacks(failure(4000, 1))).isFalse();
-    assertThat(kept.lacks(failure(5000, 1))).isFalse();
-    assertThat(kept.lacks(failure(5001, 1))).isTrue();
+    assertThat(kept.needs(failure(4000, 1))).isFalse();
+    assertThat(kept.needs(failure(5000, 1))).isFalse();
+    assertThat(kept.needs(failure(5001, 1))).isTrue();
   }
 
   @Test
@@ -64,10 +64,10 @@ final class KeptOutputTest {
   @Test
   void whatIsRemovedDoesNotComeBackFromACopyEvenIfTheClockIsBehind() {
     KeptOutput copy = failing(NONE, 1, 3, 1);
-    KeptOutput removed = copy.emptied(START);
+    KeptOutput removed = copy.cleared(START);
     assertThat(removed.merge(copy).entries()).isEmpty();
     assertThat(copy.merge(removed).entries()).isEmpty();
-    assertThat(removed.lacks(failure(2, 1))).isFalse();
+    assertThat(removed.needs(failure(2, 1))).isFalse();
     assertThat(minutes(failing(removed, 4, 4, 1).merge(copy))).containsExactly(4);
   }
 
@@ -80,7 +80,7 @@ final class KeptOutputTest {
         int from = random.nextInt(40);
         copies.add(
             failing(NONE, from, from + random.nextInt(15), 1)
-                .withoutUntil(START.plusSeconds(60L * random.nextInt(-30, 20))));
+                .withoutEntriesUntil(START.plusSeconds(60L * random.nextInt(-30, 20))));
       }
       KeptOutput all = copies.stream().reduce(NONE, KeptOutput::merge);
       Collections.shuffle(copies, random);

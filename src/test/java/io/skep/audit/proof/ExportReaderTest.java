@@ -17,7 +17,7 @@ final class ExportReaderTest {
 
   @Test
   void anEndlessLineIsRefused() throws IOException, ForgedException {
-    ExportReader reader = reader("a".repeat(LineLimit.LONGEST + 1));
+    ExportReader reader = reader("a".repeat(LineLimit.MAX_LINE_LENGTH + 1));
 
     assertThatThrownBy(reader::next)
         .isInstanceOf(ForgedException.class)

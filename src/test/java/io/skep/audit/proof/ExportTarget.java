@@ -65,9 +65,9 @@ public final class ExportTarget implements FuzzTarget {
       tile.writeBytes(leaves.getLast().bytes());
       events.writeBytes(ExportLines.event(leaf, index == 2 ? null : new byte[] {(byte) index}));
     }
-    String checkpoint = new Checkpoint("skep/fuzz", EVENTS, Hash.root(leaves)).signed(signer);
+    String checkpoint = new Checkpoint("skep/fuzz", EVENTS, Hash.root(leaves)).sign(signer);
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    lines.writeBytes(ExportLines.head(signer.verifier(), checkpoint, ExportStart.FIRST_EVENT));
+    lines.writeBytes(ExportLines.header(signer.verifier(), checkpoint, ExportStart.FIRST_EVENT));
     lines.writeBytes(ExportLines.tile(0, new TilePath(0, EVENTS), tile.toByteArray(), ""));
     events.writeTo(lines);
     return List.of(lines.toByteArray(), Inputs.gzip(lines.toByteArray()));
@@ -76,9 +76,9 @@ public final class ExportTarget implements FuzzTarget {
   @Override
   public List<String> words() {
     return List.of(
-        ExportLines.EVENT,
-        ExportLines.PAYLOAD,
-        ExportLines.EMPTIED,
+        ExportLines.EVENT_PREFIX,
+        ExportLines.PAYLOAD_PREFIX,
+        ExportLines.EMPTIED_SUFFIX,
         "\\n",
         "\r\n",
         "[",

@@ -3,7 +3,7 @@ package io.skep.audit.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.audit.proof.ExportVerifier.Earlier;
+import io.skep.audit.proof.ExportVerifier.KnownCheckpoint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,7 +82,7 @@ final class ExportVerifierTest {
               ExportLines.tile(
                   0, new TilePath(start / TilePath.WIDTH, block.size()), hashes.toByteArray(), ""));
       if (block.size() == TilePath.WIDTH) {
-        blocks.writeBytes(Hash.root(Hash.all(hashes.toByteArray())).bytes());
+        blocks.writeBytes(Hash.root(Hash.split(hashes.toByteArray())).bytes());
         body.add(tile);
       } else {
         tiles.add(tile);
@@ -93,13 +93,14 @@ final class ExportVerifierTest {
       TilePath path = new TilePath(0, blocks.size() / Hash.BYTES);
       tiles.addFirst(text(ExportLines.tile(1, path, blocks.toByteArray(), "")));
     }
-    tiles.addFirst(text(ExportLines.head(SIGNER.verifier(), checkpoint, ExportStart.FIRST_EVENT)));
+    tiles.addFirst(
+        text(ExportLines.header(SIGNER.verifier(), checkpoint, ExportStart.FIRST_EVENT)));
     tiles.addAll(body);
     return tiles;
   }
 
   private static List<String> lines() {
-    return lines(EVENTS, checkpoint(EVENTS).signed(SIGNER));
+    return lines(EVENTS, checkpoint(EVENTS).sign(SIGNER));
   }
 
   private static byte[] zip(List<String> lines) throws IOException {
@@ -110,12 +111,12 @@ final class ExportVerifierTest {
     return file.toByteArray();
   }
 
-  private static ExportVerifier.Verified verify(List<String> lines, @Nullable Earlier earlier)
-      throws IOException, ForgedException {
+  private static ExportVerifier.Verified verify(
+      List<String> lines, @Nullable KnownCheckpoint earlier) throws IOException, ForgedException {
     return verify(zip(lines), earlier);
   }
 
-  private static ExportVerifier.Verified verify(byte[] file, @Nullable Earlier earlier)
+  private static ExportVerifier.Verified verify(byte[] file, @Nullable KnownCheckpoint earlier)
       throws IOException, ForgedException {
     return ExportVerifier.verify(
         new ByteArrayInputStream(file),
@@ -137,7 +138,7 @@ final class ExportVerifierTest {
   @ValueSource(ints = {0, 1, 255, 256, 257, 512, 600})
   void whatWasSignedIsVerified(int size) throws Exception {
     List<Logged> events = EVENTS.subList(0, size);
-    List<String> lines = lines(events, checkpoint(events).signed(SIGNER));
+    List<String> lines = lines(events, checkpoint(events).sign(SIGNER));
     assertThat(verify(lines, null).checkpoint()).isEqualTo(checkpoint(events));
   }
 
@@ -162,7 +163,7 @@ final class ExportVerifierTest {
     ExportVerifier.Verified verified =
         ExportVerifier.verify(
             new ByteArrayInputStream(zip(lines)), List.of(), null, (events, size) -> {});
-    assertThat(verified.emptied()).isEqualTo(2);
+    assertThat(verified.emptiedEvents()).isEqualTo(2);
     assertThatThrownBy(verified.unsignedGaps()::requireRecorded)
         .hasMessage("event 600 was blanked: no record of the retention accounts for it");
   }
@@ -243,9 +244,9 @@ final class ExportVerifierTest {
   void aRewrittenEndIsFoundAndLimitedByAnEarlierCheckpoint() {
     List<Logged> events = new ArrayList<>(EVENTS.subList(0, 400));
     events.addAll(events(SIZE, "!").subList(400, SIZE));
-    List<String> lines = lines(events, checkpoint(EVENTS).signed(SIGNER));
+    List<String> lines = lines(events, checkpoint(EVENTS).sign(SIGNER));
     found(lines).hasMessageStartingWith("events 1 to 600 are not those that were signed");
-    Earlier earlier = new Earlier("OLD", checkpoint(EVENTS.subList(0, 300)));
+    KnownCheckpoint earlier = new KnownCheckpoint("OLD", checkpoint(EVENTS.subList(0, 300)));
     assertThatThrownBy(() -> verify(lines, earlier))
         .hasMessageStartingWith("events 301 to 600 are not those that were signed");
   }
@@ -254,9 +255,9 @@ final class ExportVerifierTest {
   void aForgedSignatureIsFound() {
     List<Logged> events = events(SIZE, "!");
     SignerKey other = SignerKey.create("skep/abc");
-    found(lines(events, checkpoint(events).signed(other)))
+    found(lines(events, checkpoint(events).sign(other)))
         .hasMessage("the checkpoint is not signed by " + SIGNER.verifier());
-    String signed = checkpoint(EVENTS).signed(SIGNER);
+    String signed = checkpoint(EVENTS).sign(SIGNER);
     String forged =
         signed.replace(checkpoint(EVENTS).root().toString(), checkpoint(events).root().toString());
     found(lines(events, forged)).hasMessage("the signature is not one of " + SIGNER.verifier());
@@ -267,9 +268,9 @@ final class ExportVerifierTest {
   void aForkedHistoryIsFoundByAnEarlierCheckpoint() throws Exception {
     List<Logged> events = new ArrayList<>(events(SIZE, "!"));
     events.set(0, EVENTS.getFirst());
-    List<String> forked = lines(events, checkpoint(events).signed(SIGNER));
+    List<String> forked = lines(events, checkpoint(events).sign(SIGNER));
     assertThat(verify(forked, null).checkpoint().size()).isEqualTo(SIZE);
-    Earlier earlier = new Earlier("OLD", checkpoint(EVENTS.subList(0, 300)));
+    KnownCheckpoint earlier = new KnownCheckpoint("OLD", checkpoint(EVENTS.subList(0, 300)));
     assertThat(verify(lines(), earlier).checkpoint().size()).isEqualTo(SIZE);
     assertThatThrownBy(() -> verify(forked, earlier))
         .hasMessage("the history was forked: events 1 to 300 are not those of OLD");
@@ -277,7 +278,8 @@ final class ExportVerifierTest {
             ExportVerifier.firstDifference(
                 new ByteArrayInputStream(zip(forked)), new ByteArrayInputStream(zip(lines()))))
         .hasValue(2);
-    assertThatThrownBy(() -> verify(lines(), new Earlier("OLD", checkpoint(events(SIZE + 1, "")))))
+    assertThatThrownBy(
+            () -> verify(lines(), new KnownCheckpoint("OLD", checkpoint(events(SIZE + 1, "")))))
         .hasMessage("the log ends at event 600, but OLD has 601");
   }
 

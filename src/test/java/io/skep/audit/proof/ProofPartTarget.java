@@ -18,7 +18,7 @@ public final class ProofPartTarget implements FuzzTarget {
     return List.of(
         ExportTarget.event(1).toBytes(),
         signer.verifier().toString().getBytes(UTF_8),
-        new Checkpoint("skep/fuzz", 3, Hash.EMPTY).signed(signer).getBytes(UTF_8));
+        new Checkpoint("skep/fuzz", 3, Hash.EMPTY).sign(signer).getBytes(UTF_8));
   }
 
   @Override

@@ -34,7 +34,7 @@ final class SignedNoteTest {
 
   @Test
   void aCheckpointIsReadAsItWasSigned() throws ForgedException {
-    SignedNote note = SignedNote.parse(CHECKPOINT.signed(SIGNER));
+    SignedNote note = SignedNote.parse(CHECKPOINT.sign(SIGNER));
     assertThat(Checkpoint.of(note)).isEqualTo(CHECKPOINT);
     assertThat(note.signedBy(List.of(SIGNER.verifier()))).containsExactly(SIGNER.verifier());
     assertThat(note.signedBy(List.of(SignerKey.create("skep/abc").verifier()))).isEmpty();
@@ -43,7 +43,7 @@ final class SignedNoteTest {
   @Test
   void aKeyIsReadAsItWasWritten() throws ForgedException {
     SignerKey read = SignerKey.parse(SIGNER.toText());
-    SignedNote note = SignedNote.parse(CHECKPOINT.signed(read));
+    SignedNote note = SignedNote.parse(CHECKPOINT.sign(read));
     assertThat(note.signedBy(List.of(SIGNER.verifier()))).hasSize(1);
     assertThat(read.toString()).doesNotContain(SIGNER.toText().lines().toList().getLast());
   }

@@ -68,14 +68,14 @@ final class RequestLogTest {
 
   @Test
   void recordsOutlastACrashInTheirOrder() throws IOException {
-    try (RequestLog crashed = log(RequestLog.MOST_BYTES)) {
+    try (RequestLog crashed = log(RequestLog.MAX_SPOOL_BYTES)) {
       var _ = crashed.begin(stop("open", 0));
       crashed.add(stop("first", 204));
       crashed.begin(stop("second", 0)).end(Optional.of(stop("second", 404)));
     }
     Path file = folder.resolve("requests-n1.jsonl");
     Files.writeString(file, "{\"begun\":{\"id", StandardOpenOption.APPEND);
-    try (RequestLog next = log(RequestLog.MOST_BYTES)) {
+    try (RequestLog next = log(RequestLog.MAX_SPOOL_BYTES)) {
       deliver(next);
       assertThat(received)
           .containsExactly(stop("first", 204), stop("second", 404), stop("open", 0));
@@ -89,49 +89,52 @@ final class RequestLogTest {
       for (int i = 0; i < 200; i++) {
         log.add(stop("c" + i, 204));
       }
-      await().until(() -> log.trouble().isPresent());
-      assertThat(log.trouble().orElseThrow()).contains("only counted", "no leader");
+      await().until(() -> log.problem().isPresent());
+      assertThat(log.problem().orElseThrow()).contains("only counted", "no leader");
       deliver(log);
       RequestServed last = received.getLast().served();
       assertThat(last.action()).isEqualTo("lose");
       assertThat(last.repeated()).isEqualTo(200L - (received.size() - 1));
-      assertThat(log.trouble()).isEmpty();
+      assertThat(log.problem()).isEmpty();
     }
   }
 
   @Test
   void waitingIsATroubleAfterAMinuteButNotDuringAnUpgrade() {
-    away = RecordIntake.held();
-    try (RequestLog log = log(RequestLog.MOST_BYTES)) {
+    away = RecordIntake.awaitingUpgrade();
+    try (RequestLog log = log(RequestLog.MAX_SPOOL_BYTES)) {
       log.add(stop("a", 204));
       log.awaitDelivery(Wait.TIMEOUT);
       now = now.plusSeconds(3600);
-      assertThat(log.trouble()).isEmpty();
+      assertThat(log.problem()).isEmpty();
       away = new Undelivered("no leader", false);
       log.awaitDelivery(Wait.TIMEOUT);
-      assertThat(log.trouble()).isEmpty();
+      assertThat(log.problem()).isEmpty();
       now = now.plusSeconds(60);
-      assertThat(log.trouble().orElseThrow()).contains("1 records", "no leader");
+      assertThat(log.problem().orElseThrow()).contains("1 records", "no leader");
     }
   }
 
   @Test
   void aPollerGetsOneRecordForEachPeriod() {
-    try (RequestLog log = log(RequestLog.MOST_BYTES)) {
+    try (RequestLog log = log(RequestLog.MAX_SPOOL_BYTES)) {
       for (int i = 0; i <= 200; i++) {
-        log.addFolded("root", stop("poll" + i, 200));
-        now = now.plus(Repeats.PERIOD.dividedBy(100));
+        log.addAggregated("root", stop("poll" + i, 200));
+        now = now.plus(RepeatAggregator.PERIOD.dividedBy(100));
       }
-      log.addFolded("alice", stop("other", 200));
+      log.addAggregated("alice", stop("other", 200));
       deliver(log);
-      assertThat(received.stream().map(each -> each.served().repeated()).skip(Repeats.SINGLY))
+      assertThat(
+              received.stream()
+                  .map(each -> each.served().repeated())
+                  .skip(RepeatAggregator.MAX_SINGLE_RECORDS))
           .containsExactly(90L, 100L, null);
     }
   }
 
   @Test
   void theNextSwarmGetsNoRecordsOfTheLast() {
-    try (RequestLog log = log(RequestLog.MOST_BYTES)) {
+    try (RequestLog log = log(RequestLog.MAX_SPOOL_BYTES)) {
       log.add(stop("old", 204));
       node = Optional.of(new NodeId("n2"));
       log.add(stop("new", 204));
@@ -147,7 +150,7 @@ final class RequestLogTest {
     RequestServed first = stop("a", 204).served();
     RequestState state =
         decider.apply(null, first, new Meta(now, Principal.user("root", 0), Cause.event(1)));
-    assertThat(decider.decide(state, stop("a", 0).served())).isEqualTo(Decision.nothing());
+    assertThat(decider.decide(state, stop("a", 0).served())).isEqualTo(Decision.noChange());
     now = now.plusNanos(1);
     RequestServed second = stop("a", 204).served();
     assertThat(decider.decide(state, second)).isEqualTo(Decision.accept(second));

@@ -60,10 +60,10 @@ final class ReplayCheckTest {
                 () -> true);
         ReplayCheck check = new ReplayCheck(log, checkpoints, leader)) {
       int half = events.size() / 2;
-      checkpoints.passed(viewAt(half), Instant.EPOCH);
+      checkpoints.offer(viewAt(half), Instant.EPOCH);
       await().until(() -> checkpoints.newest().index() == half);
-      checkpoints.listen(check);
-      checkpoints.passed(second, Instant.EPOCH);
+      checkpoints.setListener(check);
+      checkpoints.offer(second, Instant.EPOCH);
       await().until(() -> check.status().checks() == 1);
       assertThat(check.status().events()).isEqualTo(second.index() - half);
       assertThat(checkpoints.newest().index())

@@ -63,7 +63,7 @@ final class HistoryRetentionTest {
     view = new LiveView();
     HistoryReader reader = new HistoryReader(journal.log());
     feed = journal.log().subscribe(0, events -> view.feed(reader.read(events)));
-    view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+    view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
   }
 
   @AfterEach
@@ -116,7 +116,7 @@ final class HistoryRetentionTest {
     assertThatThrownBy(dying::advance).isInstanceOf(CancellationException.class);
     assertThat(emptied()).isZero();
 
-    retention(settings(Optional.empty(), Optional.empty())).finish();
+    retention(settings(Optional.empty(), Optional.empty())).finishRemoval();
     assertThat(emptied()).isEqualTo(view.current().horizon().events()).isGreaterThan(10_000);
   }
 
@@ -144,7 +144,7 @@ final class HistoryRetentionTest {
               new Meta(now, Principal.tcp("a"), Cause.command("r" + i, "POST /x")),
               new CommandRefused("service", "web", "no")));
     }
-    view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+    view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
     SwarmView before = view.current();
     RefusalRetention refusals =
         new RefusalRetention(
@@ -174,7 +174,7 @@ final class HistoryRetentionTest {
 
   private CompletionStage<CommandResult> record(HistoryEvent removed, Meta meta) {
     LongLog.append(journal, "history|swarm", new Recorded<>(meta, removed));
-    view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+    view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
     return CompletableFuture.completedFuture(new CommandResult.Done(true));
   }
 

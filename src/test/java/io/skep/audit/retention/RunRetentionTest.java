@@ -109,7 +109,7 @@ final class RunRetentionTest {
     assertThat(emptied()).isEqualTo(1_000);
     assertThat(replayed(SwarmView.empty())).isEqualTo(view.current());
 
-    retention(begun -> {}).finish();
+    retention(begun -> {}).finishRemoval();
 
     assertThat(kept("web")).containsExactly(1L, 1_501L);
     assertThat(emptied()).isEqualTo(view.current().horizon().events());
@@ -140,7 +140,7 @@ final class RunRetentionTest {
               new ServiceLife(name, known.isEmpty() ? null : known.get().value(), () -> now, log);
           story.accept(known.isEmpty() ? life.create(Specs.service(name, 1)) : life);
         });
-    view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+    view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
   }
 
   /** Lets all events so far become too old. */
@@ -149,7 +149,7 @@ final class RunRetentionTest {
     assertThat(retention(begun -> {}).advance()).isTrue();
   }
 
-  private HistoryRetention retention(Pace pace) {
+  private HistoryRetention retention(Throttle pace) {
     var settings =
         new RetentionSettings(Optional.of(AGE), Optional.empty(), Optional.empty(), 10, AGE);
     return new HistoryRetention(journal, view, settings, this::record, () -> now, pace);
@@ -157,7 +157,7 @@ final class RunRetentionTest {
 
   private CompletionStage<CommandResult> record(HistoryEvent removed, Meta meta) {
     LongLog.append(journal, "history|swarm", new Recorded<>(meta, removed));
-    view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+    view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
     return CompletableFuture.completedFuture(new CommandResult.Done(true));
   }
 

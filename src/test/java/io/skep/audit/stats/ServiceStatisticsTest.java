@@ -295,8 +295,8 @@ final class ServiceStatisticsTest {
             List.of(),
             Optional.empty(),
             spec -> true);
-    log.subList(log.size() - 3, log.size()).forEach(statistics::next);
-    assertThat(statistics.end()).isEqualTo(all(2 * WEEK + 5, Optional.empty()).subList(1, 3));
+    log.subList(log.size() - 3, log.size()).forEach(statistics::apply);
+    assertThat(statistics.finish()).isEqualTo(all(2 * WEEK + 5, Optional.empty()).subList(1, 3));
   }
 
   /** The second leader's clock is 5 s behind: its first event is at 97 instead of 102. */
@@ -392,8 +392,8 @@ final class ServiceStatisticsTest {
             List.of(),
             service,
             spec -> true);
-    log.forEach(statistics::next);
-    return statistics.end();
+    log.forEach(statistics::apply);
+    return statistics.finish();
   }
 
   private static ServiceWeek week(long wanted, long available, long complete, long restarts) {

@@ -2,9 +2,9 @@ package io.skep.audit.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.api.gate.SwarmHistory;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.timeline.TimelineReader.Entry;
 import io.skep.audit.timeline.TimelineReader.Page;
 import io.skep.entity.request.RequestServed;
@@ -29,7 +29,7 @@ final class TimelineReaderTest {
     return new TimelineReader(
         log,
         (index, known) -> known.applyAll(log.after(known.index(), (int) (index - known.index()))),
-        new EventSight(Sight.ALL, log::eventsOf),
+        new EventVisibility(HistoryVisibility.ALL, log::eventsOf),
         floor);
   }
 

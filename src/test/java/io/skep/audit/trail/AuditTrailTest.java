@@ -69,7 +69,7 @@ final class AuditTrailTest {
   private final Config settings =
       CassandraSettings.own(server, CassandraSettings.keyspace())
           .withFallback(ConfigFactory.load());
-  private final CassandraConfig cassandra = CassandraConfig.of(settings).patient();
+  private final CassandraConfig cassandra = CassandraConfig.of(settings).withLongTimeout();
   private final List<String> awaited = new CopyOnWriteArrayList<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final AuditTrail trail = trail();
@@ -99,7 +99,7 @@ final class AuditTrailTest {
 
   @AfterEach
   void stop() {
-    trail.follow();
+    trail.stop();
     session.close();
     assertThat(failures).isEmpty();
   }
@@ -107,7 +107,7 @@ final class AuditTrailTest {
   @Test
   void anEventIsFoundByItsObjectPrincipalAndDay() {
     byte[] password = "hunter2".getBytes(StandardCharsets.UTF_8);
-    Principal elsewhere = ALICE.at(new NodeId("0123456789abcdefghijklmno"));
+    Principal elsewhere = ALICE.viaManager(new NodeId("0123456789abcdefghijklmno"));
     commands.secret(
         new SecretId("s1"),
         new PayloadCommand.CreatePayload(spec("db-password"), new SealedBytes(password)),
@@ -142,13 +142,13 @@ final class AuditTrailTest {
     awaitRows(150);
     long written = one("SELECT WRITETIME(summary) AS at FROM %s.audit_by_day").getLong("at");
     await().until(() -> progress() == 150);
-    trail.follow();
+    trail.stop();
     writeMany(100);
 
     AuditTrail next = trail();
     lead(next);
     awaitRows(250);
-    next.follow();
+    next.stop();
     assertThat(one("SELECT WRITETIME(summary) AS at FROM %s.audit_by_day").getLong("at"))
         .as("not written again")
         .isEqualTo(written);
@@ -186,7 +186,7 @@ final class AuditTrailTest {
         meta);
     lead(trail);
     await().until(() -> progress() == 1);
-    trail.follow();
+    trail.stop();
 
     commands.cluster(new ClusterCommand.StartBranch(new Branch("drill", 1, true)), meta);
     new TrailWriter(
@@ -205,7 +205,7 @@ final class AuditTrailTest {
     writeMany(2);
     lead(trail);
     await().until(() -> progress() == 2);
-    trail.follow();
+    trail.stop();
 
     LiveView others = new LiveView();
     InMemoryCommands another = new InMemoryCommands(others);
@@ -230,7 +230,7 @@ final class AuditTrailTest {
     AuditTrail limited = trail(Optional.of(Duration.ofHours(1)));
     lead(limited);
     await().until(() -> progress() == 2);
-    limited.follow();
+    limited.stop();
     List<Row> rows = rows("SELECT name, TTL(summary) AS left FROM %s.audit_by_day");
     assertThat(rows).extracting(row -> row.getString("name")).containsExactly("old");
     assertThat(rows.getFirst().getInt("left")).isBetween(1_600, 1_800);
@@ -243,7 +243,7 @@ final class AuditTrailTest {
     AuditTrail limited = trail(Optional.of(Duration.ofDays(19 * 365)));
     lead(limited);
     awaitRows(2);
-    limited.follow();
+    limited.stop();
     assertThat(one("SELECT TTL(summary) AS left FROM %s.audit_by_day").isNull("left")).isTrue();
   }
 
@@ -253,10 +253,10 @@ final class AuditTrailTest {
     var untouched =
         CassandraConfig.of(
             ConfigFactory.parseString("skep.cassandra.create-schema = off").withFallback(settings));
-    AuditTrail before = trail(new TrailConfig(untouched.patient(), Optional.empty(), true));
+    AuditTrail before = trail(new TrailConfig(untouched.withLongTimeout(), Optional.empty(), true));
     lead(before);
     await().until(() -> progress() == 70);
-    before.follow();
+    before.stop();
 
     writeMany(5);
     lead(trail);
@@ -268,12 +268,12 @@ final class AuditTrailTest {
 
   @Test
   void withoutWideTablesNoPartitionOutgrowsItsLimit() {
-    writeMany((int) TrailTables.PART + 10);
+    writeMany((int) TrailTables.EVENTS_PER_PARTITION + 10);
     AuditTrail bounded = trail(new TrailConfig(cassandra, Optional.empty(), false));
     lead(bounded);
     awaitFound("part = 1", 11);
-    awaitFound("part = 0", (int) TrailTables.PART - 1);
-    bounded.follow();
+    awaitFound("part = 0", (int) TrailTables.EVENTS_PER_PARTITION - 1);
+    bounded.stop();
     assertThat(rows("SELECT log_index FROM %s.audit_by_day")).isEmpty();
   }
 
@@ -282,7 +282,7 @@ final class AuditTrailTest {
   void eventsWithoutContentAreLeftOut() {
     writeMany(2);
     commands.history(
-        new HistoryRemoved(1, NOON, 0, 1, DerivedStates.of(view.current())),
+        new HistoryRemoved(1, NOON, 0, 1, DerivedStates.extract(view.current())),
         new Meta(NOON, Principal.system("retention"), Cause.command("r", "retention")));
     AuditTrail late =
         new AuditTrail(
@@ -292,7 +292,7 @@ final class AuditTrailTest {
             InstantSource.fixed(NOON));
     lead(late);
     await().until(() -> progress() == 3);
-    late.follow();
+    late.stop();
     assertThat(rows("SELECT log_index FROM %s.audit_by_day"))
         .extracting(row -> row.getLong("log_index"))
         .containsExactly(2L, 3L);
@@ -400,6 +400,6 @@ final class AuditTrailTest {
   }
 
   private void lead(AuditTrail writer) {
-    writer.lead(why -> why.ifPresent(awaited::add), failures::add);
+    writer.start(why -> why.ifPresent(awaited::add), failures::add);
   }
 }

@@ -44,7 +44,7 @@ final class StackCommandTest {
           new StackRequest(
               "" + index, words[1], time, index, "shop", kind, name, words[2].startsWith("-")));
     }
-    assertThat(StackCommand.among(requests))
+    assertThat(StackCommand.group(requests))
         .map(
             each ->
                 each.action()

@@ -165,7 +165,7 @@ final class UndoPlanTest {
     UndoPlan plan = plan(newestFirst);
     return Stream.concat(
             plan.conflicts().stream(),
-            plan.steps().stream().map(step -> step.action() + " " + step.changed()))
+            plan.steps().stream().map(step -> step.action() + " " + step.describeChanges()))
         .toList();
   }
 }

@@ -24,7 +24,7 @@ final class AttemptTest {
     "999999999, 3600"
   })
   void theEndpointMayAskForALongerOne(String retryAfter, long seconds) {
-    assertThat(Attempt.answered(503, retryAfter, NOW).pause(0, LEFT, 0))
+    assertThat(Attempt.ofResponse(503, retryAfter, NOW).retryDelay(0, LEFT, 0))
         .isEqualTo(Duration.ofSeconds(seconds));
   }
 
@@ -32,15 +32,15 @@ final class AttemptTest {
   @CsvSource({"0, 1", "1, 2", "4, 16", "9, 300", "1000000, 300"})
   void itDoublesUpToFiveMinutes(int failures, long seconds) {
     Attempt failed = Attempt.failed("cannot connect");
-    assertThat(failed.pause(failures, LEFT, 0)).isEqualTo(Duration.ofSeconds(seconds));
-    assertThat(failed.pause(failures, LEFT, 1)).isEqualTo(Duration.ofMillis(seconds * 500));
+    assertThat(failed.retryDelay(failures, LEFT, 0)).isEqualTo(Duration.ofSeconds(seconds));
+    assertThat(failed.retryDelay(failures, LEFT, 1)).isEqualTo(Duration.ofMillis(seconds * 500));
   }
 
   @Test
   void onlyA2xxIsADelivery() {
-    assertThat(Attempt.answered(204, "", NOW).isDelivered()).isTrue();
-    assertThat(Attempt.answered(302, "", NOW).isDelivered()).isFalse();
-    assertThat(Attempt.answered(410, "", NOW).isGone()).isTrue();
+    assertThat(Attempt.ofResponse(204, "", NOW).isDelivered()).isTrue();
+    assertThat(Attempt.ofResponse(302, "", NOW).isDelivered()).isFalse();
+    assertThat(Attempt.ofResponse(410, "", NOW).isGone()).isTrue();
     assertThat(Attempt.failed("no answer").isDelivered()).isFalse();
   }
 }

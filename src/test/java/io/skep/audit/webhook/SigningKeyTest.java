@@ -22,7 +22,7 @@ final class SigningKeyTest {
 
   @Test
   void aNewKeyIsReadFromItsText() {
-    SigningKey key = SigningKey.create(new SecureRandom());
+    SigningKey key = SigningKey.generate(new SecureRandom());
     byte[] body = {1, 2, 3};
     assertThat(SigningKey.parse(key.text()).sign("a", 1, body)).isEqualTo(key.sign("a", 1, body));
     assertThat(key).hasToString("whsec_...");

@@ -69,12 +69,12 @@ final class WebhooksTest {
     final AtomicBoolean failsOnce = new AtomicBoolean();
 
     @Override
-    public String open(Sealed sealed) {
+    public String decrypt(Sealed sealed) {
       return sealed.base64();
     }
 
     @Override
-    public Optional<byte[]> payload(String object, SealedBytes sealed) {
+    public Optional<byte[]> decryptPayload(String object, SealedBytes sealed) {
       if (failsOnce.getAndSet(false)) {
         throw new IllegalStateException("planted");
       }
@@ -85,12 +85,12 @@ final class WebhooksTest {
   @BeforeEach
   void start() throws IOException {
     receiver = Receiver.start(SECRET, 0);
-    webhooks.lead();
+    webhooks.start();
   }
 
   @AfterEach
   void stop() {
-    webhooks.follow();
+    webhooks.stop();
     receiver.close();
   }
 
@@ -193,11 +193,11 @@ final class WebhooksTest {
     subscribe(CI, receiver.url(), 60);
     long first = write("a");
     await().until(() -> progress().cursor() == first);
-    webhooks.follow();
+    webhooks.stop();
     long second = write("b");
     assertThat(receiver.taken()).containsExactly(first);
 
-    webhooks.lead();
+    webhooks.start();
     await().until(() -> receiver.taken().equals(List.of(first, second)));
   }
 

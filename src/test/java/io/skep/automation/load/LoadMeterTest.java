@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.skep.automation.Load;
-import io.skep.automation.LoadQuestion;
+import io.skep.automation.LoadRequest;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.testbed.JsonServer;
@@ -78,7 +78,7 @@ final class LoadMeterTest {
     }
   }
 
-  private static LoadQuestion question(String query, TaskId... sample) {
-    return new LoadQuestion(1, new ServiceId("web"), 1, 2, List.of(sample), query);
+  private static LoadRequest question(String query, TaskId... sample) {
+    return new LoadRequest(1, new ServiceId("web"), 1, 2, List.of(sample), query);
   }
 }

@@ -3,8 +3,8 @@ package io.skep.automation.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.automation.DigestAnswer;
-import io.skep.automation.DigestQuestion;
+import io.skep.automation.DigestRequest;
+import io.skep.automation.DigestResponse;
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.PemContext;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Digests are found without a GET for a manifest. A mock stands for Docker Hub too. */
 final class RegistriesTest {
   private static final String DIGEST = "sha256:" + "a".repeat(64);
-  private static final DigestAnswer FOUND = new DigestAnswer.Found(DIGEST);
+  private static final DigestResponse FOUND = new DigestResponse.Found(DIGEST);
   private static final String ANNA = "{'username':'anna','password':'sécret'}";
   private static final String BASIC = "Basic YW5uYTpzw6ljcmV0";
   private static final String ALL_SECURE = "{'RegistryConfig':{'InsecureRegistryCIDRs':[]}}";
@@ -132,7 +132,7 @@ final class RegistriesTest {
     demandTokens(registry, "http://" + other.host());
     other.reply(request -> Reply.of(401));
     assertThat(ask(registry.host() + "/app", ANNA))
-        .isInstanceOf(DigestAnswer.Refused.class)
+        .isInstanceOf(DigestResponse.Refused.class)
         .asString()
         .contains("may have expired", "--with-registry-auth");
   }
@@ -189,7 +189,7 @@ final class RegistriesTest {
 
   @Test
   void theEngineIsAskedOnlyOnDemand() throws Exception {
-    assertThat(registries().digest(new DigestQuestion(1, "app:1", "", true))).isEqualTo(FOUND);
+    assertThat(registries().digest(new DigestRequest(1, "app:1", "", true))).isEqualTo(FOUND);
     assertThat(fetched).containsExactly("app:1");
     assertThat(registry.requests()).isEmpty();
     fetched.clear();
@@ -211,7 +211,7 @@ final class RegistriesTest {
   @Test
   void aSecureRegistryIsNeverAskedInPlainText() throws Exception {
     info = ALL_SECURE;
-    assertThat(ask(registry.host() + "/app", ANNA)).isInstanceOf(DigestAnswer.NeedsEngine.class);
+    assertThat(ask(registry.host() + "/app", ANNA)).isInstanceOf(DigestResponse.NeedsEngine.class);
     try (MockRegistry secured = secured(false)) {
       trust(secured);
       demandTokens(secured, "http://" + registry.host());
@@ -225,7 +225,7 @@ final class RegistriesTest {
     try (MockRegistry secured = secured(false)) {
       assertThat(ask(secured.host() + "/app", "{}")).isEqualTo(FOUND);
       info = ALL_SECURE;
-      assertThat(ask(secured.host() + "/app", "{}")).isInstanceOf(DigestAnswer.NeedsEngine.class);
+      assertThat(ask(secured.host() + "/app", "{}")).isInstanceOf(DigestResponse.NeedsEngine.class);
       trust(secured);
       assertThat(ask(secured.host() + "/app", "{}")).isEqualTo(FOUND);
     }
@@ -236,7 +236,7 @@ final class RegistriesTest {
     info = ALL_SECURE;
     try (MockRegistry secured = secured(true)) {
       Path folder = trust(secured);
-      assertThat(ask(secured.host() + "/app", "{}")).isInstanceOf(DigestAnswer.NeedsEngine.class);
+      assertThat(ask(secured.host() + "/app", "{}")).isInstanceOf(DigestResponse.NeedsEngine.class);
       CertificateRequest client = CertificateRequest.create(new SecureRandom());
       Files.writeString(folder.resolve("client.cert"), signed(client, List.of()));
       Files.writeString(folder.resolve("client.key"), client.key());
@@ -314,9 +314,9 @@ final class RegistriesTest {
     return folder;
   }
 
-  private DigestAnswer ask(String image, String credentials) throws InterruptedException {
+  private DigestResponse ask(String image, String credentials) throws InterruptedException {
     String header = Base64.getUrlEncoder().encodeToString(json(credentials));
-    return registries().digest(new DigestQuestion(1, image, header, false));
+    return registries().digest(new DigestRequest(1, image, header, false));
   }
 
   private static byte[] json(String text) {

@@ -4,8 +4,8 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.skep.automation.DigestAnswer;
-import io.skep.automation.Trouble;
+import io.skep.automation.AutomationProblem;
+import io.skep.automation.DigestResponse;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.model.Cause;
 import io.skep.model.IdSource;
@@ -41,7 +41,8 @@ final class LoopActorTest {
               "pekko.actor { provider = local, testkit.typed.default-timeout = 50s }"));
   private final LiveView view = new LiveView();
   private final InMemoryCommands commands = new InMemoryCommands(view);
-  private final AtomicReference<List<Trouble>> troubles = new AtomicReference<>(List.of());
+  private final AtomicReference<List<AutomationProblem>> troubles =
+      new AtomicReference<>(List.of());
 
   @AfterEach
   void stop() {
@@ -67,7 +68,7 @@ final class LoopActorTest {
                       interrupted.countDown();
                     }
                   }
-                  return new DigestAnswer.Found(DIGEST);
+                  return new DigestResponse.Found(DIGEST);
                 }));
     create("slow");
     assertThat(hanging.await(Wait.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -76,7 +77,7 @@ final class LoopActorTest {
     await()
         .untilAsserted(
             () -> {
-              assertThat(troubles.get()).map(Trouble::service).contains("odd");
+              assertThat(troubles.get()).map(AutomationProblem::serviceName).contains("odd");
               assertThat(view.current().service(new ServiceId("web")).orElseThrow().value().spec())
                   .matches(spec -> spec.image().endsWith(DIGEST));
             });
@@ -90,7 +91,7 @@ final class LoopActorTest {
 
   @Test
   void thereIsNoTimerUntilAServiceAsks() {
-    var actor = BehaviorTestKit.create(tracker(question -> new DigestAnswer.Failed("no")));
+    var actor = BehaviorTestKit.create(tracker(question -> new DigestResponse.Failed("no")));
     actor.runOne();
     assertThat(actor.getAllEffects()).noneMatch(Effect.TimerScheduled.class::isInstance);
     create("web");

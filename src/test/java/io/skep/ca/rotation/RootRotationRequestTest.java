@@ -80,10 +80,10 @@ final class RootRotationRequestTest {
   }
 
   private Optional<RootChange> wanted(CaConfig asked) {
-    return RootRotationRequest.wanted(
+    return RootRotationRequest.requestedChange(
         asked,
         cluster,
-        new RootRotationRequest.Means(
+        new RootRotationRequest.Context(
             secretCipher::seal, secretCipher::open, ExternalAuthorities.of(manager), random),
         now);
   }

@@ -69,12 +69,12 @@ final class EndpointChoiceTest {
         environment.put(variable.split("=", 2)[0], variable.split("=", 2)[1]);
       }
     }
-    assertThat(new EndpointChoice(host, context, environment).anywhere()).hasToString(chosen);
+    assertThat(new EndpointChoice(host, context, environment).resolve()).hasToString(chosen);
   }
 
   @Test
   void aDoubtIsAnErrorAndNeverThisHostsSwarm() {
-    assertThatThrownBy(() -> new EndpointChoice("/h", "test", environment).anywhere())
+    assertThatThrownBy(() -> new EndpointChoice("/h", "test", environment).resolve())
         .hasMessage("--host with --context (expected: one of them)");
     environment.put("DOCKER_CONTEXT", "gone");
     assertThatThrownBy(this::current).hasMessageStartingWith("context: gone (expected");
@@ -105,8 +105,8 @@ final class EndpointChoiceTest {
 
   @Test
   void aCommandForThisHostIgnoresTheCurrentContextAndRefusesAnotherHost() {
-    assertThat(new EndpointChoice(null, null, environment).onThisHost()).hasToString(USUAL);
-    assertThatThrownBy(() -> new EndpointChoice(null, "test", environment).onThisHost())
+    assertThat(new EndpointChoice(null, null, environment).resolveLocal()).hasToString(USUAL);
+    assertThatThrownBy(() -> new EndpointChoice(null, "test", environment).resolveLocal())
         .hasMessageContaining("run this command on the node itself");
   }
 
@@ -173,15 +173,14 @@ final class EndpointChoiceTest {
   }
 
   private int status(String context) {
-    try (ApiClient client =
-            ApiClient.at(new EndpointChoice(null, context, environment).anywhere());
+    try (ApiClient client = ApiClient.at(new EndpointChoice(null, context, environment).resolve());
         Response response = client.open("/")) {
       return response.getStatusCode();
     }
   }
 
   private Endpoint current() {
-    return new EndpointChoice(null, null, environment).anywhere();
+    return new EndpointChoice(null, null, environment).resolve();
   }
 
   /** Writes what {@code docker context create} does; returns the folder for certificates. */

@@ -66,7 +66,7 @@ final class SwarmContextTest {
   }
 
   private String answering(boolean anyManager) {
-    Endpoint endpoint = new EndpointChoice(null, "prod", "", anyManager, environment).anywhere();
+    Endpoint endpoint = new EndpointChoice(null, "prod", "", anyManager, environment).resolve();
     try (SshTunnel _ = endpoint.tunnel().orElseThrow();
         ApiClient api = ApiClient.at(endpoint);
         var answer = api.open("/_ping")) {
@@ -129,7 +129,7 @@ final class SwarmContextTest {
 
     if (isAllowed) {
       choice.requireProjectContext();
-      assertThat(choice.anywhere().toString()).startsWith("ssh://root@");
+      assertThat(choice.resolve().toString()).startsWith("ssh://root@");
     } else {
       assertThatThrownBy(choice::requireProjectContext)
           .hasMessageContaining("the files are for the context prod");

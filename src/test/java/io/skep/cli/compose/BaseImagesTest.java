@@ -29,7 +29,7 @@ final class BaseImagesTest {
       """)
   void onlyImagesOfTheSameCommandAreReplaced(String given, String wanted) {
     for (String end : List.of("\n", "\r\n")) {
-      assertThat(earlier.replaced(given.replace(";", end) + end, Map.of("V", "2")))
+      assertThat(earlier.withBuildTags(given.replace(";", end) + end, Map.of("V", "2")))
           .isEqualTo(wanted.replace(";", end) + end);
     }
   }

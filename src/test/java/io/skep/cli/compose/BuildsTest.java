@@ -19,7 +19,7 @@ final class BuildsTest {
     Builds builds = new Builds(model, "shop", DIRECTORY);
 
     assertThat(model.at("/services/Web/image").asText()).isEqualTo("shop-web");
-    assertThat(builds.namedHere()).containsExactly("shop-web");
+    assertThat(builds.generatedNames()).containsExactly("shop-web");
     assertThat(builds.images()).containsExactly("api:1", "shop-web");
     assertThat(builds.ordered().findValuesAsText("context"))
         .containsExactly("/src/shop", "/src/shop/api");

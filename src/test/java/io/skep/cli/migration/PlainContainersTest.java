@@ -22,12 +22,13 @@ final class PlainContainersTest {
 
   @Test
   void anEndpointReturnsWithItsAliasesAndWithoutSkepsNotes() {
-    assertThat(attached("{'DriverOpts':{'io.skep.aliases':'a,b%2Cc','own':'1'}}").wanted())
+    assertThat(
+            attached("{'DriverOpts':{'io.skep.aliases':'a,b%2Cc','own':'1'}}").requestedEndpoint())
         .hasValueSatisfying(
             it ->
                 assertThat(it)
                     .hasToString("{\"DriverOpts\":{\"own\":\"1\"},\"Aliases\":[\"a\",\"b,c\"]}"));
-    assertThat(attached("{'DriverOpts':{'io.skep.gateway':'true'}}").wanted()).isEmpty();
+    assertThat(attached("{'DriverOpts':{'io.skep.gateway':'true'}}").requestedEndpoint()).isEmpty();
   }
 
   private static Attachment attached(String endpoint) {

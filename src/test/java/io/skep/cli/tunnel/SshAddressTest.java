@@ -23,7 +23,7 @@ final class SshAddressTest {
   void anAddressBecomesArguments(String text, String destination, String command) {
     SshAddress address = SshAddress.parse(text).orElseThrow();
     assertThat(String.join(" ", address.destination())).isEqualTo(destination);
-    assertThat(address.dial()).isEqualTo(command);
+    assertThat(address.dialCommand()).isEqualTo(command);
   }
 
   @ParameterizedTest

@@ -79,7 +79,7 @@ final class DefaultsTest {
           default -> {
             int wanted = random.nextInt(1, newest + 1);
             boolean isAllowed =
-                FormatRules.against(view, new ClusterCommand.AdoptDefaults(wanted)).isEmpty();
+                FormatRules.check(view, new ClusterCommand.AdoptDefaults(wanted)).isEmpty();
             assertThat(isAllowed).isEqualTo(format == newest);
             if (isAllowed) {
               expected = wanted;

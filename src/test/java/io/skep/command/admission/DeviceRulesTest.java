@@ -38,11 +38,10 @@ final class DeviceRulesTest {
         once.apply(logged(4, "service|s", new ServiceEvent.ServiceUpdated(spec(" "))));
 
     assertThat(verdict(stored, new ServiceCommand.UpdateService(spec("/dev/fuse"), 1))).isEmpty();
-    assertThat(FormatRules.against(stored, FINISH).orElseThrow().message())
-        .contains("hosts: web (");
-    assertThat(FormatRules.against(once, FINISH)).isPresent();
-    assertThat(ServiceRules.goingBack(once, ID).verdict().apply(once)).isPresent();
-    assertThat(FormatRules.against(twice, FINISH)).isEmpty();
+    assertThat(FormatRules.check(stored, FINISH).orElseThrow().message()).contains("hosts: web (");
+    assertThat(FormatRules.check(once, FINISH)).isPresent();
+    assertThat(ServiceRules.forFallback(once, ID).verdict().apply(once)).isPresent();
+    assertThat(FormatRules.check(twice, FINISH)).isEmpty();
   }
 
   private static String verdict(SwarmView view, ServiceCommand command) {

@@ -32,9 +32,9 @@ import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.node.TlsInfo;
+import io.skep.state.DowngradeCheck;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
-import io.skep.state.WayBack;
 import io.skep.testdata.Specs;
 import java.time.Instant;
 import java.util.List;
@@ -74,9 +74,9 @@ final class FormatRulesTest {
   @ParameterizedTest
   @MethodSource("features")
   void aFeatureWaitsForTheSecondFormat(Feature feature) {
-    assertThat(FormatRules.against(swarm(1), feature.command()).map(Rejection::message))
+    assertThat(FormatRules.check(swarm(1), feature.command()).map(Rejection::message))
         .hasValueSatisfying(words -> assertThat(words).contains("0.1.0", "skep upgrade finish"));
-    assertThat(FormatRules.against(swarm(2), feature.command())).isEmpty();
+    assertThat(FormatRules.check(swarm(2), feature.command())).isEmpty();
   }
 
   @ParameterizedTest
@@ -87,28 +87,28 @@ final class FormatRulesTest {
             .apply(
                 logged(
                     2, "subscription|s", new SubscriptionEvent.SubscriptionCreated(FEED, 0, null)));
-    assertThat(FormatRules.against(subscribed, feature.command())).isEmpty();
+    assertThat(FormatRules.check(subscribed, feature.command())).isEmpty();
   }
 
   @ParameterizedTest
   @MethodSource("features")
   void itsEventClosesTheWayBack(Feature feature) {
-    WayBack way =
-        WayBack.OPEN
+    DowngradeCheck way =
+        DowngradeCheck.INITIAL
             .after(List.of(logged(7, "network|n", feature.event())))
             .after(List.of(logged(8, "task|t", new EmptiedEvent("00", "task-created"))));
-    assertThat(way.closedBy().map(WayBack.Obstacle::index)).contains(7L);
-    assertThat(way.oldest(1)).isEqualTo(Release.SECOND);
+    assertThat(way.blockedBy().map(DowngradeCheck.Obstacle::index)).contains(7L);
+    assertThat(way.oldestRelease(1)).isEqualTo(Release.SECOND);
   }
 
   @Test
   void whatTheFirstReleaseKnowsLeavesTheWayOpen() {
     NetworkSpec ingress = NetworkSpec.initial().getFirst();
-    assertThat(FormatRules.against(swarm(1), new NetworkCommand.CreateNetwork(ingress))).isEmpty();
-    WayBack way =
-        WayBack.OPEN.after(
+    assertThat(FormatRules.check(swarm(1), new NetworkCommand.CreateNetwork(ingress))).isEmpty();
+    DowngradeCheck way =
+        DowngradeCheck.INITIAL.after(
             List.of(logged(2, "network|n", new NetworkEvent.NetworkCreated(ingress))));
-    assertThat(Stream.of(1, 2, 3, 4, 5).map(way::oldest))
+    assertThat(Stream.of(1, 2, 3, 4, 5).map(way::oldestRelease))
         .containsExactly(
             Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.CURRENT);
   }
@@ -116,9 +116,9 @@ final class FormatRulesTest {
   @Test
   void removedContentClosesTheWayBack() {
     assertThat(
-            WayBack.OPEN
+            DowngradeCheck.INITIAL
                 .after(List.of(logged(2, "refusal|r", new EmptiedEvent("00", "command-refused"))))
-                .oldest(1))
+                .oldestRelease(1))
         .isEqualTo(Release.SECOND);
     assertThat(FormatRules.keepsFirstFormat(swarm(1))).as("the retention waits").isTrue();
   }
@@ -140,10 +140,10 @@ final class FormatRulesTest {
   void aSecretWithADriverWaitsForFormatThree() {
     PayloadSpec spec = new PayloadSpec("pw", null, new LogDriver("vault", null), null);
     CreatePayload create = new CreatePayload(spec, new SealedBytes(new byte[0]));
-    assertThat(FormatRules.against(swarm(2), create).map(Rejection::message))
+    assertThat(FormatRules.check(swarm(2), create).map(Rejection::message))
         .contains(
             "a secret with a driver is unknown to Skep 0.2.0: upgrade all nodes, then run 'skep upgrade finish'");
-    assertThat(FormatRules.against(swarm(3), create)).isEmpty();
+    assertThat(FormatRules.check(swarm(3), create)).isEmpty();
   }
 
   static SwarmView swarm(int format) {
@@ -173,8 +173,8 @@ final class FormatRulesTest {
 
   @Test
   void aDeploymentWaitsForTheThirdFormat() {
-    assertThat(DeploymentRules.againstStart(swarm(2), "shop").orElseThrow().message())
+    assertThat(DeploymentRules.checkStart(swarm(2), "shop").orElseThrow().message())
         .contains("skep upgrade finish");
-    assertThat(DeploymentRules.againstStart(swarm(3), "shop")).isEmpty();
+    assertThat(DeploymentRules.checkStart(swarm(3), "shop")).isEmpty();
   }
 }

@@ -45,9 +45,9 @@ final class OptionRulesTest {
                 logged(
                     2, "service|s", new ServiceEvent.ServiceCreated(spec("privileged", "true"))));
 
-    assertThat(FormatRules.against(stored, FINISH).orElseThrow().message())
+    assertThat(FormatRules.check(stored, FINISH).orElseThrow().message())
         .contains("options: web (");
-    assertThat(FormatRules.against(swarm(3), FINISH)).isEmpty();
+    assertThat(FormatRules.check(swarm(3), FINISH)).isEmpty();
   }
 
   /** The plan refused the address, as its trial network with IPv6 has no allocation. */
@@ -74,7 +74,7 @@ final class OptionRulesTest {
         swarm(4).apply(logged(2, "network|n", new NetworkEvent.NetworkCreated(network)));
     Function<String, Optional<Rejection>> verdict =
         ip ->
-            OptionRules.against(
+            OptionRules.check(
                 view,
                 ID,
                 null,

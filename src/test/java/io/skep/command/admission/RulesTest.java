@@ -175,7 +175,7 @@ final class RulesTest {
 
   private Optional<Rejection> demotion(String id, Quorum quorum) {
     UpdateNode command = new UpdateNode(node("worker"), 1);
-    return ManagerRules.of(live.current(), new NodeId(id), command, quorum).against(live.current());
+    return ManagerRules.of(live.current(), new NodeId(id), command, quorum).check(live.current());
   }
 
   private static NodeSpec node(String role) {

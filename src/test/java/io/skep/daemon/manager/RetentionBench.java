@@ -45,7 +45,7 @@ public final class RetentionBench {
       HistoryReader reader = new HistoryReader(journal.log());
       EventLog.Subscription feed =
           journal.log().subscribe(0, stored -> view.feed(reader.read(stored)));
-      view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+      view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
       OUT.printf("stored events: %,d bytes%n", journal.bytes().orElseThrow());
       long begun = System.nanoTime();
       HistoryRetention retention =
@@ -60,7 +60,7 @@ public final class RetentionBench {
                   Duration.ofHours(1)),
               (removed, meta) -> {
                 LongLog.append(journal, "history|swarm", new Recorded<>(meta, removed));
-                view.reached(journal.log().lastIndex()).toCompletableFuture().join();
+                view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
                 return CompletableFuture.completedFuture(new CommandResult.Done(true));
               },
               () -> end,
@@ -85,7 +85,7 @@ public final class RetentionBench {
       for (Path file :
           files
               .filter(Files::isRegularFile)
-              .filter(each -> !each.getParent().endsWith(SwarmJournal.RESERVE))
+              .filter(each -> !each.getParent().endsWith(SwarmJournal.RESERVE_DIRECTORY))
               .toList()) {
         bytes += known.add(Files.getAttribute(file, "unix:ino")) ? Files.size(file) : 0;
       }

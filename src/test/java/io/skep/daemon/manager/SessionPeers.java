@@ -122,7 +122,7 @@ public final class SessionPeers {
     }
 
     public void where(Frame.Managers managers) {
-      gate.tell(new SessionServer.Where(managers));
+      gate.tell(new SessionServer.ManagersChanged(managers));
     }
 
     @Override
@@ -138,7 +138,7 @@ public final class SessionPeers {
     final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "worker");
     final ManualClock clock = new ManualClock();
     public final InMemoryEngine engine =
-        new InMemoryEngine(clock).withImage("alpine:1", Program.forever());
+        new InMemoryEngine(clock).withImage("alpine:1", Program.runsUntilStopped());
     public final List<Frame.Managers> heard = new CopyOnWriteArrayList<>();
     public final List<Frame.Pace> paces = new CopyOnWriteArrayList<>();
     public final List<String> roles = new CopyOnWriteArrayList<>();
@@ -146,7 +146,7 @@ public final class SessionPeers {
     final ActorRef<AgentMessage> agent;
     final ActorRef<AgentLink.Message> link;
     private final EngineCalls calls =
-        new EngineCalls(TestDispatcher.QUICK.calls(), TestDispatcher.QUICK.longCalls());
+        new EngineCalls(TestDispatcher.QUICK.maxCalls(), TestDispatcher.QUICK.maxLongCalls());
 
     public Worker(Credentials credentials, NodeId claimed, Path folder) {
       this(credentials, claimed, folder, null);
@@ -176,7 +176,7 @@ public final class SessionPeers {
     }
 
     public void know(Frame.Managers managers) {
-      link.tell(new AgentLink.Know(managers));
+      link.tell(new AgentLink.ManagersKnown(managers));
     }
 
     @Override

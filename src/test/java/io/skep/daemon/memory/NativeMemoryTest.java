@@ -22,7 +22,7 @@ final class NativeMemoryTest {
                 mapping("4000-5000 r--s 0 fe:00 3   /var/lib/skep/tree", 0, 0),
                 mapping("5000-6000 r--p 0 00:00 0 ", 0, 0))
             .flatMap(lines -> lines);
-    assertThat(NativeMemory.unchanged(smaps.iterator()))
+    assertThat(NativeMemory.cleanMappings(smaps.iterator()))
         .containsExactly(new NativeMemory.Range(0xa000, 0x2000));
   }
 }

@@ -36,8 +36,8 @@ final class EncryptedDuplexTest {
       manager = new EncryptedDuplex(new KeyedSocket(port.accept(), new byte[32]), true);
       node = calling.get();
     }
-    managerHolds = threads.submit(manager::hold);
-    nodeHolds = threads.submit(node::hold);
+    managerHolds = threads.submit(manager::keepAliveUntilClosed);
+    nodeHolds = threads.submit(node::keepAliveUntilClosed);
   }
 
   @AfterEach

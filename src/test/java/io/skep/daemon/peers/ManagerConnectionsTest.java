@@ -19,14 +19,17 @@ final class ManagerConnectionsTest {
 
   @Test
   void reasonsAreToldWithoutTheNamesOfExceptions() {
-    assertThat(ManagerConnections.plain("java.lang.RuntimeException: Connection failed."))
+    assertThat(
+            ManagerConnections.stripExceptionNames(
+                "java.lang.RuntimeException: Connection failed."))
         .isEqualTo("Connection failed");
     assertThat(
-            ManagerConnections.plain(
+            ManagerConnections.stripExceptionNames(
                 "Tcp command [Connect(m1:2377)] failed because of java.net.ConnectException:"
                     + " Connection refused"))
         .isEqualTo("Connection refused");
-    assertThat(ManagerConnections.plain("they do not answer, or close the connection"))
+    assertThat(
+            ManagerConnections.stripExceptionNames("they do not answer, or close the connection"))
         .isEqualTo("they do not answer, or close the connection");
   }
 }

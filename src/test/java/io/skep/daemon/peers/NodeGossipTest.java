@@ -42,7 +42,7 @@ final class NodeGossipTest {
                         new GossipAddress("127.0.0.1", FreePorts.next()),
                         "127.0.0.1",
                         self,
-                        credentials.guardedContext(_ -> true),
+                        credentials.revocableContext(_ -> true),
                         new GossipSettings(SECOND, LONG, LONG, LONG));
               });
 

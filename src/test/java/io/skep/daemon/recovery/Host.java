@@ -28,7 +28,7 @@ final class Host implements AutoCloseable {
 
   final Path data;
   final InMemoryEngine engine =
-      new InMemoryEngine(InstantSource.system()).withImage("a:1", Program.forever());
+      new InMemoryEngine(InstantSource.system()).withImage("a:1", Program.runsUntilStopped());
   private final String address = "127.0.0.1:" + FreePorts.next();
   private @Nullable LocalDaemon daemon;
 

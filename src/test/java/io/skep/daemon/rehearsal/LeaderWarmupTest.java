@@ -26,7 +26,7 @@ final class LeaderWarmupTest {
     Files.createDirectories(folder);
     Files.writeString(folder.resolve("left"), "of a process that ended meanwhile");
     EngineProxy nobody =
-        EngineProxy.at(DaemonOptions.address("engine", "unix://" + dir.resolve("none.sock")));
+        EngineProxy.at(DaemonOptions.parseAddress("engine", "unix://" + dir.resolve("none.sock")));
     assertThat(LeaderWarmup.run(folder, Settings.load(null), new NoSecrets(), nobody, WRITES))
         .isEqualTo(WRITES);
     assertThat(folder).doesNotExist();
@@ -45,7 +45,7 @@ final class LeaderWarmupTest {
     }
 
     @Override
-    public String open(Sealed sealed) {
+    public String decrypt(Sealed sealed) {
       throw new IllegalStateException(sealed.toString());
     }
   }

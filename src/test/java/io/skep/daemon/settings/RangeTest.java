@@ -51,6 +51,6 @@ final class RangeTest {
           case COUNT, SWITCH, LIST, TEXT -> "";
         };
     return Range.of(key).stream()
-        .map(range -> key + " = " + (end.equals("least") ? range.least() : range.most()) + unit);
+        .map(range -> key + " = " + (end.equals("least") ? range.min() : range.max()) + unit);
   }
 }

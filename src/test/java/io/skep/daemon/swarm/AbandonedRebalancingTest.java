@@ -3,7 +3,7 @@ package io.skep.daemon.swarm;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.gate.Questions;
+import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +27,7 @@ final class AbandonedRebalancingTest {
       follower.post(PATH, "{}");
       ApiRequest waitedFor = leader.forwarded.remove("POST " + PATH);
       for (int thread = 0; thread < 2; thread++) {
-        leader.swarm().questions().answer(Questions.Kind.PLANS, waitedFor, busy::join);
+        leader.swarm().questions().submit(QueryPools.Kind.PLANS, waitedFor, busy::join);
       }
 
       var response =

@@ -76,11 +76,11 @@ final class CheckpointStartTest {
                 first.post(
                     "/configs/create",
                     "{\"Name\":\"c%d\",\"Data\":\"eA==\"}".formatted(configs.incrementAndGet()));
-                return first.manager().replay().checks() > 0
-                    && second.manager().replay().compared() > 0;
+                return first.manager().replayStatus().checks() > 0
+                    && second.manager().replayStatus().compared() > 0;
               });
-      assertThat(first.manager().replay().difference()).isEmpty();
-      assertThat(second.manager().replay().difference()).isEmpty();
+      assertThat(first.manager().replayStatus().difference()).isEmpty();
+      assertThat(second.manager().replayStatus().difference()).isEmpty();
     }
   }
 

@@ -59,28 +59,29 @@ final class CleanupConnectionTest {
             .formatted(digest("j")));
     first.post("/services/create", web("a", 0));
     update(first, "b", 1);
-    assertThat(swarm.needed(IMAGES, 3)).containsOnly("a", "b", "j");
+    assertThat(swarm.neededImageIds(IMAGES, 3)).containsOnly("a", "b", "j");
     for (int tag = 2; tag < 22; tag++) {
       update(first, "c", tag);
     }
     update(first, "d", 22);
-    assertThat(swarm.needed(IMAGES, 3)).containsOnly("b", "c", "d", "j");
-    assertThat(swarm.needed(IMAGES, 2)).containsOnly("c", "d", "j");
-    assertThatThrownBy(() -> swarm.needed(IMAGES, 0)).hasMessageContaining("keep 0 (expected");
+    assertThat(swarm.neededImageIds(IMAGES, 3)).containsOnly("b", "c", "d", "j");
+    assertThat(swarm.neededImageIds(IMAGES, 2)).containsOnly("c", "d", "j");
+    assertThatThrownBy(() -> swarm.neededImageIds(IMAGES, 0))
+        .hasMessageContaining("keep 0 (expected");
     first.delete("/services/job");
 
     running.removeFirst().close();
     assertThat(
             await()
                 .ignoreException(IOException.class)
-                .until(() -> swarm.needed(IMAGES, 3), _ -> true))
+                .until(() -> swarm.neededImageIds(IMAGES, 3), _ -> true))
         .containsOnly("b", "c", "d");
 
     SwarmMember follower =
         running.stream().filter(each -> !each.manager().system().leads()).findFirst().orElseThrow();
     running.remove(follower);
     follower.close();
-    assertThatThrownBy(() -> swarm.needed(IMAGES, 3)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> swarm.neededImageIds(IMAGES, 3)).isInstanceOf(IOException.class);
   }
 
   private static void update(SwarmMember manager, String image, int tag) {

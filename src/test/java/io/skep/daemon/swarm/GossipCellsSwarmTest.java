@@ -44,7 +44,7 @@ final class GossipCellsSwarmTest {
   void everyNodeGossipsInItsCellAlsoAfterTheSeedHasGone(@TempDir Path folder) throws Exception {
     List<SwarmMember> workers = new ArrayList<>();
     try (SwarmMember leader = SwarmMember.founder(folder.resolve("m"))) {
-      for (int i = 0; i < GossipCells.SIZE + 6; i++) {
+      for (int i = 0; i < GossipCells.MAX_CELL_SIZE + 6; i++) {
         workers.add(leader.joinedBy(folder.resolve("w" + i), "Worker"));
       }
       LiveView view = leader.manager().system().view();

@@ -30,7 +30,7 @@ final class LaggingViewTest {
       lagging.catchUp();
       CompletableFuture<Void> reading = new CompletableFuture<>();
       LiveView view = lagging.manager().system().view();
-      view.listen((_, _) -> reading.join());
+      view.addListener((_, _) -> reading.join());
       try {
         for (int n = 0; lagging.manager().system().length() < view.current().index() + 1_100; n++) {
           leader.post("/configs/create", "{\"Name\":\"c%d\",\"Data\":\"eA==\"}".formatted(n));

@@ -1,6 +1,6 @@
 package io.skep.daemon.swarm;
 
-import static io.skep.api.forwarding.ForwardedRequest.NOT_HERE;
+import static io.skep.api.forwarding.ForwardedRequest.NOT_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +16,7 @@ final class LeaderRequestsTest {
 
   private static String ask(Duration limit, Integer... refusals) throws InterruptedException {
     Iterator<Integer> next = List.of(refusals).iterator();
-    return LeaderRequests.duringElection(
+    return LeaderRequests.retryDuringElection(
         () -> {
           if (next.hasNext()) {
             int status = next.next();
@@ -29,12 +29,12 @@ final class LeaderRequestsTest {
 
   @Test
   void itIsRepeatedWhileNoManagerLeads() throws InterruptedException {
-    assertThat(ask(LONG, NOT_HERE, NOT_HERE)).isEqualTo("answer");
+    assertThat(ask(LONG, NOT_LEADER, NOT_LEADER)).isEqualTo("answer");
   }
 
   @Test
   void anotherRefusalOrTheLimitEndsIt() {
-    assertThatThrownBy(() -> ask(LONG, NOT_HERE, 404)).hasMessage("status 404");
-    assertThatThrownBy(() -> ask(Duration.ZERO, NOT_HERE)).hasMessage("status " + NOT_HERE);
+    assertThatThrownBy(() -> ask(LONG, NOT_LEADER, 404)).hasMessage("status 404");
+    assertThatThrownBy(() -> ask(Duration.ZERO, NOT_LEADER)).hasMessage("status " + NOT_LEADER);
   }
 }

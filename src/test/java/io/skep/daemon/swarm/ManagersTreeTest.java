@@ -20,7 +20,7 @@ final class ManagersTreeTest {
   @TempDir private Path folder;
 
   private static SignedTree tree(SwarmMember manager) throws InterruptedException {
-    return manager.manager().tree().signed(Wait.TIMEOUT);
+    return manager.manager().tree().awaitSigned(Wait.TIMEOUT);
   }
 
   private static Checkpoint checkpoint(SignedTree tree) {
@@ -31,7 +31,7 @@ final class ManagersTreeTest {
   private static void assertContinues(Checkpoint before, SignedTree tree) {
     Checkpoint now = checkpoint(tree);
     List<Hash> proof =
-        tree.forWitness(before.size())
+        tree.witnessRequest(before.size())
             .lines()
             .skip(1)
             .takeWhile(line -> !line.isEmpty())
@@ -53,7 +53,8 @@ final class ManagersTreeTest {
         assertContinues(alone, tree(second));
         assertContinues(checkpoint(tree(first)), caughtUp(second));
         assertContinues(checkpoint(tree(second)), caughtUp(first));
-        assertThat(second.manager().tree().key()).isNotEqualTo(first.manager().tree().key());
+        assertThat(second.manager().tree().verifierKey())
+            .isNotEqualTo(first.manager().tree().verifierKey());
 
         Checkpoint before = checkpoint(tree(second));
         second.restart();

@@ -17,7 +17,7 @@ final class PendingJoinTest {
     CompletableFuture<Void> joined = new CompletableFuture<>();
 
     var answer =
-        PendingJoin.inTime(
+        PendingJoin.withTimeout(
             joined,
             () -> isAdmitted,
             delay -> {

@@ -72,7 +72,7 @@ public final class SwarmMember implements AutoCloseable {
         new DaemonOptions(
             folder,
             List.of(),
-            DaemonOptions.address("engine", "unix://" + folder.resolve("no-engine.sock")),
+            DaemonOptions.parseAddress("engine", "unix://" + folder.resolve("no-engine.sock")),
             new InMemoryEngine(InstantSource.system()),
             settings,
             null,
@@ -100,7 +100,7 @@ public final class SwarmMember implements AutoCloseable {
   /** Starts a manager with its data on disk and other settings; returns once it leads. */
   public static SwarmMember back(Path folder, Settings settings) {
     SwarmMember manager = started(folder, settings);
-    manager.manager().system().awaitLed(Wait.TIMEOUT);
+    manager.manager().system().awaitLeadership(Wait.TIMEOUT);
     return manager;
   }
 
@@ -139,8 +139,8 @@ public final class SwarmMember implements AutoCloseable {
   private void begin() {
     host = new SwarmHost(options, data, InstantSource.system(), actors);
     EngineProxy engineProxy = EngineProxy.at(options.engine());
-    Router passedOn = Daemon.passedOn(host, engineProxy, MEMORY);
-    host.answerBy(
+    Router passedOn = Daemon.forwardedRoutes(host, engineProxy, MEMORY);
+    host.setForwardedApi(
         new ForwardedApi(Router.builder().include(passedOn, this::noting).build(), actors));
     Router.Builder routes = Router.builder();
     SwarmApi.addTo(routes, engineProxy, host, MEMORY);
@@ -177,7 +177,7 @@ public final class SwarmMember implements AutoCloseable {
   void restart() {
     host.close();
     begin();
-    await("to lead or to follow").until(() -> manager().system().isSettled());
+    await("to lead or to follow").until(() -> manager().system().isCaughtUp());
   }
 
   SwarmHost host() {

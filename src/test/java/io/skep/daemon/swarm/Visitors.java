@@ -68,7 +68,7 @@ public final class Visitors {
                         swarm.token(role), "active", "127.0.0.1", "127.0.0.1:1", null),
                     List.of(swarm.state().advertised()))
                 .result());
-    return pki.credentials(joinedNode.certified());
+    return pki.credentials(joinedNode.certificate());
   }
 
   private Credentials demoted(Credentials node) {

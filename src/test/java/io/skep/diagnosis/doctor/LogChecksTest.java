@@ -9,7 +9,7 @@ import io.skep.audit.proof.Hash;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.stats.LogGrowth;
 import io.skep.bench.CrashLoops;
-import io.skep.diagnosis.health.DiskOutlook;
+import io.skep.diagnosis.health.DiskForecast;
 import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
 import java.io.IOException;
@@ -26,13 +26,13 @@ final class LogChecksTest {
   private static final LogGrowth LOOP =
       new LogGrowth(Duration.ofHours(1), 2, 600, Optional.of(new LogGrowth.Writer("web", 0.75)));
 
-  private static DiskOutlook outlook(long stored, long free, String settings) {
+  private static DiskForecast outlook(long stored, long free, String settings) {
     Config skep =
         ConfigFactory.parseString(settings)
             .atPath("skep.retention")
             .withFallback(ConfigFactory.load())
             .getConfig("skep");
-    return new DiskOutlook(LOOP, OptionalLong.of(stored), free, RetentionSettings.of(skep));
+    return new DiskForecast(LOOP, OptionalLong.of(stored), free, RetentionSettings.of(skep));
   }
 
   @Test
@@ -49,15 +49,17 @@ final class LogChecksTest {
 
   @Test
   void onlyAnArchiveThatKeepsUpAndFitsBoundsTheLog() {
-    assertThat(outlook(200 << 20, 1L << 30, "archive = /a").fullIn()).isEmpty();
-    assertThat(outlook(200 << 20, 1L << 30, "archive = /a, age = 7d").fullIn()).isEmpty();
-    assertThat(outlook(200 << 20, 1L << 30, "archive = /a, age = 1h, size = 256 MiB").fullIn())
+    assertThat(outlook(200 << 20, 1L << 30, "archive = /a").timeUntilFull()).isEmpty();
+    assertThat(outlook(200 << 20, 1L << 30, "archive = /a, age = 7d").timeUntilFull()).isEmpty();
+    assertThat(
+            outlook(200 << 20, 1L << 30, "archive = /a, age = 1h, size = 256 MiB").timeUntilFull())
         .isEmpty();
-    assertThat(outlook(900 << 20, 1L << 30, "archive = /a").fullIn()).isPresent();
-    assertThat(outlook(900 << 20, 1L << 30, "archive = /a, age = 7d").fullIn()).isPresent();
-    assertThat(outlook(300 << 20, 50 << 20, "archive = /a").fullIn()).isPresent();
-    assertThat(outlook(200 << 20, 1L << 30, "archive = /a, size = 10 GiB").fullIn()).isPresent();
-    assertThat(outlook(200 << 20, 1L << 30, "size = 256 MiB").fullIn()).isPresent();
+    assertThat(outlook(900 << 20, 1L << 30, "archive = /a").timeUntilFull()).isPresent();
+    assertThat(outlook(900 << 20, 1L << 30, "archive = /a, age = 7d").timeUntilFull()).isPresent();
+    assertThat(outlook(300 << 20, 50 << 20, "archive = /a").timeUntilFull()).isPresent();
+    assertThat(outlook(200 << 20, 1L << 30, "archive = /a, size = 10 GiB").timeUntilFull())
+        .isPresent();
+    assertThat(outlook(200 << 20, 1L << 30, "size = 256 MiB").timeUntilFull()).isPresent();
   }
 
   @Test
@@ -68,7 +70,7 @@ final class LogChecksTest {
       assertThat(growth.eventsPerSecond()).isCloseTo(1 / 3.0, withinPercentage(5));
       assertThat(growth.bytesPerSecond() / growth.eventsPerSecond())
           .isCloseTo(journal.bytes().orElseThrow() / 6_000.0 + Hash.BYTES, withinPercentage(15));
-      assertThat(growth.writer().orElseThrow().service()).startsWith("web");
+      assertThat(growth.topWriter().orElseThrow().service()).startsWith("web");
     }
   }
 }

@@ -2,7 +2,7 @@ package io.skep.diagnosis.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +15,8 @@ final class PluginChecksTest {
   @Test
   void aPluginNeedsItsSocketAndWhereVisibleItsFolder() throws IOException {
     Path own = root.resolve("plugins/abc");
-    DriverPlace place =
-        DriverPlace.ofPlugin("csi", root.resolve("csi.sock"), Path.of("/data"), own);
+    DriverPaths place =
+        DriverPaths.ofPlugin("csi", root.resolve("csi.sock"), Path.of("/data"), own);
     assertThat(PluginChecks.of(place).status()).isEqualTo("error");
     assertThat(PluginChecks.of(place).detail()).contains("csi.sock");
     Files.createFile(place.socket());

@@ -35,34 +35,34 @@ final class BackupWatchTest {
 
   @Test
   void aHostWithoutBackupsIsNotNagged() {
-    assertThat(watch("auto", START).overdue(after(999))).isEmpty();
+    assertThat(watch("auto", START).overdueCondition(after(999))).isEmpty();
   }
 
   @Test
   void theTimerHasTwoDaysFromEachSuccessAndRestartsDoNotExtendThem() throws IOException {
     enableTimer(after(-999));
-    assertThat(watch("auto", START).overdue(after(47))).isEmpty();
-    assertThat(watch("auto", after(47)).overdue(after(49))).isPresent();
-    watch("auto", after(50)).saved(after(50));
-    assertThat(watch("auto", after(97)).overdue(after(97))).isEmpty();
-    assertThat(watch("auto", after(99)).overdue(after(99)).orElseThrow().message())
+    assertThat(watch("auto", START).overdueCondition(after(47))).isEmpty();
+    assertThat(watch("auto", after(47)).overdueCondition(after(49))).isPresent();
+    watch("auto", after(50)).recordSuccess(after(50));
+    assertThat(watch("auto", after(97)).overdueCondition(after(97))).isEmpty();
+    assertThat(watch("auto", after(99)).overdueCondition(after(99)).orElseThrow().message())
         .contains("since 2027-01-03T02:00:00Z", "journalctl -u skep-backup");
-    assertThat(watch("off", after(99)).overdue(after(99))).isEmpty();
-    assertThat(watch("8d", after(99)).overdue(after(99))).isEmpty();
+    assertThat(watch("off", after(99)).overdueCondition(after(99))).isEmpty();
+    assertThat(watch("8d", after(99)).overdueCondition(after(99))).isEmpty();
   }
 
   @Test
   void aTimerThatWasJustEnabledGetsItsTime() throws IOException {
     BackupWatch watch = watch("auto", START);
     enableTimer(after(500));
-    assertThat(watch.overdue(after(547))).isEmpty();
-    assertThat(watch.overdue(after(549))).isPresent();
+    assertThat(watch.overdueCondition(after(547))).isEmpty();
+    assertThat(watch.overdueCondition(after(549))).isPresent();
   }
 
   @Test
   void aDamagedFileStartsTheWatchAgain() throws IOException {
     Files.writeString(folder.resolve("last-backup"), "");
     assertThat(watch("1d", START).lastSaved()).isEmpty();
-    assertThat(watch("1d", after(25)).overdue(after(25))).isPresent();
+    assertThat(watch("1d", after(25)).overdueCondition(after(25))).isPresent();
   }
 }

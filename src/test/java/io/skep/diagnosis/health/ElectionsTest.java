@@ -15,30 +15,30 @@ final class ElectionsTest {
 
   private void open(int count, long first, long distance) {
     LongStream.range(0, count)
-        .forEach(each -> elections.opened(START.plusSeconds(first + each * distance)));
+        .forEach(each -> elections.recordTermStart(START.plusSeconds(first + each * distance)));
   }
 
   @Test
   void manyTermsAreReportedUntilALeaderLasts() {
     open(7, 0, 1);
-    assertThat(elections.trouble(START.plusSeconds(7))).isEmpty();
+    assertThat(elections.problem(START.plusSeconds(7))).isEmpty();
     open(1, 7, 1);
-    assertThat(elections.trouble(START.plusSeconds(8)).orElseThrow()).contains("keep electing");
-    assertThat(elections.trouble(START.plusSeconds(28))).isEmpty();
+    assertThat(elections.problem(START.plusSeconds(8)).orElseThrow()).contains("keep electing");
+    assertThat(elections.problem(START.plusSeconds(28))).isEmpty();
   }
 
   @Test
   void termsFromBeforeTheStartOrFarApartDoNotCount() {
     open(10, -10, 1);
-    assertThat(elections.trouble(START)).isEmpty();
+    assertThat(elections.problem(START)).isEmpty();
     open(10, 0, 60);
-    assertThat(elections.trouble(START.plusSeconds(541))).isEmpty();
+    assertThat(elections.problem(START.plusSeconds(541))).isEmpty();
   }
 
   @Test
   void aWriteThatHangsIsReported() {
-    assertThat(Troubles.ofWrites(Duration.ofSeconds(9))).isEmpty();
-    assertThat(Troubles.ofWrites(Duration.ofSeconds(12)).orElseThrow())
+    assertThat(ManagerProblems.ofWrites(Duration.ofSeconds(9))).isEmpty();
+    assertThat(ManagerProblems.ofWrites(Duration.ofSeconds(12)).orElseThrow())
         .contains("cannot write", "12 s");
   }
 }

@@ -25,7 +25,7 @@ final class MissingLeaderTest {
               new NodeStatus(NodeState.READY, null, "192.0.2." + n),
               n == 4 ? null : new ManagerStatus(false, "reachable", "192.0.2." + n + ":2377")));
     }
-    assertThat(Troubles.ofMissingLeader(world.view()))
+    assertThat(ManagerProblems.ofMissingLeader(world.view()))
         .hasValue(
             "A leader needs 2 of these managers: h1 (192.0.2.1:2377), h2 (192.0.2.2:2377), h3 (192.0.2.3:2377).");
   }

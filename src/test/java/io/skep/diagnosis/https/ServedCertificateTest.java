@@ -51,7 +51,7 @@ final class ServedCertificateTest {
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       closed = new InetSocketAddress(port.getInetAddress(), port.getLocalPort());
     }
-    assertThat(CertificateProbe.ask(closed, "shop.example.com", ISSUED).state())
+    assertThat(CertificateProbe.fetch(closed, "shop.example.com", ISSUED).state())
         .isEqualTo(ServedCertificate.State.UNREACHABLE);
   }
 }

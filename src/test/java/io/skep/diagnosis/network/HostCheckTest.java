@@ -2,7 +2,7 @@ package io.skep.diagnosis.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.diagnosis.network.PathResults.Closed;
+import io.skep.diagnosis.network.PathResults.BlockedPort;
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.entity.node.NodeCommand.JoinNode;
 import io.skep.entity.node.NodeState;
@@ -48,12 +48,12 @@ final class HostCheckTest {
   }
 
   /** Questions and answers pass the wire. Nodes without an answer here are silent. */
-  private NetworkReport check(Map<String, AgentAnswer> answers, Closed... closed) {
-    List<NetworkFault> faults = List.of(closed).stream().map(Closed::fault).toList();
-    return check(answers, new PathCheck.Found(faults, List.of(closed), List.of()));
+  private NetworkReport check(Map<String, AgentAnswer> answers, BlockedPort... closed) {
+    List<NetworkFault> faults = List.of(closed).stream().map(BlockedPort::fault).toList();
+    return check(answers, new PathCheck.Findings(faults, List.of(closed), List.of()));
   }
 
-  private NetworkReport check(Map<String, AgentAnswer> answers, PathCheck.Found found) {
+  private NetworkReport check(Map<String, AgentAnswer> answers, PathCheck.Findings found) {
     return HostCheck.of(
         world.view(),
         found,
@@ -74,7 +74,7 @@ final class HostCheckTest {
     NodeStatus promoted = new NodeStatus(NodeState.UNKNOWN, NodeStatus.PROMOTED, "192.0.2.1");
     world.node("n1", new JoinNode(Specs.node("active"), null, promoted, null));
     assertThat(world.view().nodes()).hasSize(1);
-    assertThat(new NodeFaults(world.view()).able()).isEmpty();
+    assertThat(new NodeFaults(world.view()).probeableNodes()).isEmpty();
     assertThat(new NodeFaults(world.view()).ofNodes()).isEmpty();
   }
 
@@ -132,7 +132,9 @@ final class HostCheckTest {
             List.of());
     NetworkReport report =
         check(
-            Map.of("n1", WELL, "n2", said), new Closed(one, two, 4789), new Closed(two, one, 4789));
+            Map.of("n1", WELL, "n2", said),
+            new BlockedPort(one, two, 4789),
+            new BlockedPort(two, one, 4789));
     assertThat(asked.get("n2")).isEqualTo(new ReadHost("192.0.2.2", List.of(sender)));
     assertThat(report.faults())
         .extracting(NetworkFault::remedy)
@@ -172,14 +174,14 @@ final class HostCheckTest {
   void aBrokenWayIsAFaultUnlessAFirewallExplainsIt() {
     Peer one = join(1, Release.CURRENT);
     Peer two = join(2, Release.CURRENT);
-    List<TaskWays.Broken> ways =
+    List<TaskPaths.BrokenPath> ways =
         Stream.of("80/tcp", "5432/tcp")
             .map(
                 port ->
-                    new TaskWays.Broken(
+                    new TaskPaths.BrokenPath(
                         one, two, port, new NetworkFault("host1", "host2", port, "")))
             .toList();
-    PathCheck.Found found = new PathCheck.Found(List.of(), List.of(), ways);
+    PathCheck.Findings found = new PathCheck.Findings(List.of(), List.of(), ways);
     HostReport restricting =
         new HostReport(
             "", List.of(), List.of(), List.of(), List.of(), List.of(), List.of("5432/tcp"));

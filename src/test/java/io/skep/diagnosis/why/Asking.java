@@ -1,9 +1,9 @@
 package io.skep.diagnosis.why;
 
-import io.skep.access.Sight;
+import io.skep.access.HistoryVisibility;
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.EventHistory;
-import io.skep.audit.history.EventSight;
+import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.NamedObject;
 import io.skep.audit.history.ObjectNames;
 import io.skep.model.display.Masking;
@@ -14,27 +14,27 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Asks why, as the route does. */
-public record Asking(MemoryLog log, Instant now, Sight sight) {
+public record Asking(MemoryLog log, Instant now, HistoryVisibility sight) {
   /** Returns the story of a stack or an object. */
-  public Story why(String name) {
+  public Diagnosis why(String name) {
     EventHistory history = new EventHistory(log);
     SwarmView view = log.view().current();
-    Inquiry inquiry =
-        new Inquiry(
+    WhyContext inquiry =
+        new WhyContext(
             view,
             now,
             history,
-            index -> history.before(log.view(), index),
-            new EventSight(sight, history::eventsOf),
+            index -> history.viewBefore(log.view(), index),
+            new EventVisibility(sight, history::eventsOf),
             Masking.ON,
             Limits.DEFAULT);
     Optional<NamedObject> object = new ObjectNames(history, view).find(ObjectNames.KINDS, name);
-    return StackStory.of(inquiry, name, object)
+    return StackDiagnosis.of(inquiry, name, object)
         .or(
             () ->
                 object.map(
                     it ->
-                        new Stories(inquiry)
+                        new Diagnostician(inquiry)
                             .of(it, inquiry.visible(new CauseChain(history).chain(view, it)))))
         .orElseThrow();
   }

@@ -55,8 +55,8 @@ final class PolicyDeciderTest {
     Policy policy =
         new PolicyDecider().apply(null, new AccessEvent.RoleDefined("team", written), meta);
     Rights rights = policy.rightsOfRole("team");
-    assertThat(rights.allow(new Action(Verb.UPDATE, Kind.SERVICE, Map.of("team", "a")))).isTrue();
-    assertThat(rights.allow(new Action(Verb.UPDATE, Kind.SERVICE))).isFalse();
+    assertThat(rights.allows(new Action(Verb.UPDATE, Kind.SERVICE, Map.of("team", "a")))).isTrue();
+    assertThat(rights.allows(new Action(Verb.UPDATE, Kind.SERVICE))).isFalse();
 
     ObjectMapper json = new ObjectMapper();
     String stored = json.writeValueAsString(rights.rules());

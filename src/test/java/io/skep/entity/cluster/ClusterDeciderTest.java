@@ -63,13 +63,13 @@ final class ClusterDeciderTest {
     assertThat(cluster.branches()).extracting(Branch::id).containsExactly("a", "b");
     assertThat(cluster.separatedAfter()).isEqualTo(7);
     assertThat(decider.decide(cluster, new ClusterCommand.StartBranch(drill)))
-        .isEqualTo(Decision.nothing());
+        .isEqualTo(Decision.noChange());
   }
 
   @Test
   void aSwarmIsInitializedOnce() {
     assertThat(swarm.tell(new InitializeSwarm(SWARM))).isEqualTo(Decision.accept(SWARM));
-    assertThat(swarm.ask(new InitializeSwarm(SWARM))).isEqualTo(Decision.nothing());
+    assertThat(swarm.ask(new InitializeSwarm(SWARM))).isEqualTo(Decision.noChange());
 
     assertThat(swarm.state().revision()).isEqualTo(1);
     assertThat(swarm.state().addressPools()).containsExactly("10.0.0.0/8");
@@ -123,8 +123,8 @@ final class ClusterDeciderTest {
         new UpdateSwarm(Specs.swarm("second"), 1, null, null, null, new RootChange.GoOver(next)));
 
     assertThat(swarm.state().tlsInfo()).isEqualTo(SWARM.tlsInfo());
-    assertThat(swarm.state().signing()).isEqualTo(new TlsInfo("root", "issuer", "key2"));
-    assertThat(swarm.ask(new FinishRootRotation("another"))).isEqualTo(Decision.nothing());
+    assertThat(swarm.state().signingTlsInfo()).isEqualTo(new TlsInfo("root", "issuer", "key2"));
+    assertThat(swarm.ask(new FinishRootRotation("another"))).isEqualTo(Decision.noChange());
 
     swarm.told(new FinishRootRotation("key2"));
 
@@ -132,7 +132,7 @@ final class ClusterDeciderTest {
     assertThat(swarm.state().tlsInfo()).isEqualTo(next.tlsInfo());
     assertThat(swarm.state().caKey()).isEqualTo(next.caKey());
     assertThat(swarm.state().workerToken()).isEqualTo(next.workerToken());
-    assertThat(swarm.ask(new FinishRootRotation("key2"))).isEqualTo(Decision.nothing());
+    assertThat(swarm.ask(new FinishRootRotation("key2"))).isEqualTo(Decision.noChange());
   }
 
   @Test

@@ -64,7 +64,7 @@ final class JoinPassTest {
   void whoIsInIsLetInAgainWithoutAnotherUse() {
     swarm.told(issue("p", "f", 1), use("f", "n1", NOW));
 
-    assertThat(swarm.ask(use("f", "n1", END.plusSeconds(1)))).isEqualTo(Decision.nothing());
+    assertThat(swarm.ask(use("f", "n1", END.plusSeconds(1)))).isEqualTo(Decision.noChange());
   }
 
   @Test

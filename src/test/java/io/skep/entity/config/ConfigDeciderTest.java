@@ -34,7 +34,7 @@ final class ConfigDeciderTest {
 
   @Test
   void itsLifeIsToldInEventsOfConfigs() {
-    PayloadSpec labelled = SPEC.labelled(Map.of("n", "1"));
+    PayloadSpec labelled = SPEC.withLabels(Map.of("n", "1"));
 
     assertThat(config.tell(new CreatePayload(SPEC, SEALED)))
         .isEqualTo(Decision.accept(new ConfigCreated(SPEC, SEALED)));

@@ -35,13 +35,13 @@ final class NetworkDeciderTest {
     assertThat(network.tell(new CreateNetwork(INGRESS)))
         .isEqualTo(Decision.accept(new NetworkCreated(INGRESS)));
     assertThat(network.state()).isEqualTo(new Network(INGRESS, Life.START, false));
-    assertThat(network.tell(new CreateNetwork(INGRESS))).isEqualTo(Decision.nothing());
+    assertThat(network.tell(new CreateNetwork(INGRESS))).isEqualTo(Decision.noChange());
     assertThat(network.tell(new CreateNetwork(HOST)))
         .isEqualTo(Decision.refuse(new NameTaken(EntityKind.NETWORK, "ingress")));
 
     assertThat(network.tell(new RemoveNetwork())).isEqualTo(Decision.accept(new NetworkRemoved()));
     assertThat(network.state().removed()).isTrue();
-    assertThat(network.tell(new RemoveNetwork())).isEqualTo(Decision.nothing());
+    assertThat(network.tell(new RemoveNetwork())).isEqualTo(Decision.noChange());
   }
 
   @Test
@@ -52,7 +52,7 @@ final class NetworkDeciderTest {
                 "back", null, "overlay", null, false, true, false, false, "default", null,
                 List.of(), false, null)));
     ObservedContainer seen = new ObservedContainer("renamed", List.of("host"), true);
-    assertThat(network.tell(new ObserveContainer("c", seen))).isEqualTo(Decision.nothing());
+    assertThat(network.tell(new ObserveContainer("c", seen))).isEqualTo(Decision.noChange());
 
     NodeId node = new NodeId("n1");
     network.tell(
@@ -62,6 +62,6 @@ final class NetworkDeciderTest {
     assertThat(network.state().containers().get("c"))
         .isEqualTo(
             new ContainerEndpoint("c", node, "renamed", List.of("alias"), "10.0.1.2/24", seen));
-    assertThat(network.tell(new ObserveContainer("c", seen))).isEqualTo(Decision.nothing());
+    assertThat(network.tell(new ObserveContainer("c", seen))).isEqualTo(Decision.noChange());
   }
 }

@@ -66,7 +66,7 @@ final class NodeDeciderTest {
 
   @Test
   void aRepeatedJoinIsAcceptedWithoutEvents() {
-    assertThat(node.told(join(null)).ask(join(LEADER))).isEqualTo(Decision.nothing());
+    assertThat(node.told(join(null)).ask(join(LEADER))).isEqualTo(Decision.noChange());
   }
 
   @Test
@@ -98,20 +98,20 @@ final class NodeDeciderTest {
 
     node.told(new SetNodeStatus(new NodeStatus(NodeState.READY, null, null)));
     assertThat(node.state().status()).isEqualTo(new NodeStatus(NodeState.READY, null, "10.0.0.9"));
-    assertThat(node.ask(new NodeCommand.SetNodeAddress("10.0.0.9"))).isEqualTo(Decision.nothing());
+    assertThat(node.ask(new NodeCommand.SetNodeAddress("10.0.0.9"))).isEqualTo(Decision.noChange());
   }
 
   @Test
   void onlyNewsIsWritten() {
     node.told(join(null));
 
-    assertThat(node.ask(new SetNodeStatus(READY))).isEqualTo(Decision.nothing());
+    assertThat(node.ask(new SetNodeStatus(READY))).isEqualTo(Decision.noChange());
     assertThat(node.tell(new SetNodeStatus(DOWN))).isEqualTo(accepted(new NodeStatusChanged(DOWN)));
     assertThat(node.tell(new DescribeNode(HOST))).isEqualTo(accepted(new NodeDescribed(HOST)));
-    assertThat(node.ask(new DescribeNode(HOST))).isEqualTo(Decision.nothing());
+    assertThat(node.ask(new DescribeNode(HOST))).isEqualTo(Decision.noChange());
     assertThat(node.tell(new SetManagerStatus(LEADER)))
         .isEqualTo(accepted(new ManagerStatusChanged(LEADER)));
-    assertThat(node.ask(new SetManagerStatus(LEADER))).isEqualTo(Decision.nothing());
+    assertThat(node.ask(new SetManagerStatus(LEADER))).isEqualTo(Decision.noChange());
     assertThat(node.tell(new SetManagerStatus(null)))
         .isEqualTo(accepted(new ManagerStatusChanged(null)));
 

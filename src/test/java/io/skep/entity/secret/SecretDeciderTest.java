@@ -43,7 +43,7 @@ final class SecretDeciderTest {
         .isEqualTo(Decision.accept(new SecretCreated(SPEC, PAYLOAD)));
     assertThat(secret.state())
         .isEqualTo(new SealedPayload(SPEC, PAYLOAD, 1, Life.START, Life.START, false));
-    assertThat(secret.tell(new CreatePayload(SPEC, PAYLOAD))).isEqualTo(Decision.nothing());
+    assertThat(secret.tell(new CreatePayload(SPEC, PAYLOAD))).isEqualTo(Decision.noChange());
     assertThat(secret.tell(new CreatePayload(SPEC, new SealedBytes(new byte[1]))))
         .isEqualTo(Decision.refuse(new NameTaken(EntityKind.SECRET, "one")));
   }
@@ -51,7 +51,7 @@ final class SecretDeciderTest {
   @Test
   void onlyLabelsChangeAndOnlyIfNobodyElseChangedThem() {
     secret.tell(new CreatePayload(SPEC, PAYLOAD));
-    PayloadSpec labelled = SPEC.labelled(Map.of("n", "1"));
+    PayloadSpec labelled = SPEC.withLabels(Map.of("n", "1"));
 
     assertThat(secret.tell(new UpdatePayload(labelled, 1)))
         .isEqualTo(Decision.accept(new SecretUpdated(labelled)));
@@ -76,7 +76,7 @@ final class SecretDeciderTest {
 
     assertThat(secret.tell(new RemovePayload())).isEqualTo(Decision.accept(new SecretRemoved()));
     assertThat(secret.state().removed()).isTrue();
-    assertThat(secret.tell(new RemovePayload())).isEqualTo(Decision.nothing());
+    assertThat(secret.tell(new RemovePayload())).isEqualTo(Decision.noChange());
     assertThat(secret.tell(new UpdatePayload(SPEC, 1)))
         .isEqualTo(Decision.refuse(new NotFound(EntityKind.SECRET, "s1")));
     assertThat(secret.tell(new CreatePayload(SPEC, PAYLOAD)))

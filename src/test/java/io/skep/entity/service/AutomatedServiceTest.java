@@ -94,7 +94,7 @@ final class AutomatedServiceTest {
   void aDeployKeepsTheAutoscalersReplicasUnlessItAsksForOthers(Long named) {
     life.tell(new CreateService(scaled(named)));
     autoscale(4);
-    assertThat(life.ask(deploy(scaled(named)))).isEqualTo(Decision.nothing());
+    assertThat(life.ask(deploy(scaled(named)))).isEqualTo(Decision.noChange());
 
     life.tell(deploy(scaled(named).withImage("app:2")));
     assertThat(replicas()).isEqualTo(4);
@@ -111,21 +111,21 @@ final class AutomatedServiceTest {
     life.tell(deploy(scaled(4L)));
     assertThat(now().revision()).isEqualTo(2);
     autoscale(6);
-    assertThat(life.ask(deploy(scaled(4L)))).isEqualTo(Decision.nothing());
+    assertThat(life.ask(deploy(scaled(4L)))).isEqualTo(Decision.noChange());
   }
 
   @Test
   void scalingByHandWorksAlsoToTheDeclaredNumberAndADeployTakesItBack() {
     life.tell(new CreateService(scaled(3L)));
     autoscale(5);
-    assertThat(AutomationNotices.of(now(), deploy(scaled(3L))))
+    assertThat(AutomationNotices.forUpdate(now(), deploy(scaled(3L))))
         .singleElement()
         .asString()
         .contains("keeps its 5 replicas");
     life.tell(edit(scaled(3L)));
     assertThat(replicas()).isEqualTo(3);
 
-    assertThat(AutomationNotices.of(now(), edit(scaled(1L))))
+    assertThat(AutomationNotices.forUpdate(now(), edit(scaled(1L))))
         .containsExactly(
             "service web is autoscaled from 2 to 6 replicas, so it gets 2 instead of 1");
     life.tell(edit(scaled(0L)));
@@ -205,8 +205,9 @@ final class AutomatedServiceTest {
     life.tell(new CreateService(job("@daily")));
     life.tell(deploy(job("@daily").withImage("app:2")));
     run();
-    assertThat(life.ask(deploy(now().spec()))).isEqualTo(Decision.nothing());
-    assertThat(AutomationNotices.of(now(), edit(now().spec())).getFirst()).contains("--force");
+    assertThat(life.ask(deploy(now().spec()))).isEqualTo(Decision.noChange());
+    assertThat(AutomationNotices.forUpdate(now(), edit(now().spec())).getFirst())
+        .contains("--force");
 
     life.tell(edit(forced(now().spec(), 1)));
     assertThat(now().revision()).isEqualTo(4);
@@ -233,11 +234,11 @@ final class AutomatedServiceTest {
     Placement resolved = new Placement(null, null, 0, List.of(new Platform("amd64", "linux")));
     ServiceSpec pinned = TRACKED.withImage("app:1@sha256:a");
 
-    assertThat(life.ask(deploy(TRACKED))).isEqualTo(Decision.nothing());
+    assertThat(life.ask(deploy(TRACKED))).isEqualTo(Decision.noChange());
     assertThat(
             life.ask(
                 deploy(pinned.withTaskTemplate(pinned.taskTemplate().withPlacement(resolved)))))
-        .isEqualTo(Decision.nothing());
+        .isEqualTo(Decision.noChange());
     assertThat(after(deploy(TRACKED.withLabel("a", "b"))).spec().image()).isEqualTo(pinned.image());
     assertThat(after(deploy(TRACKED.withImage("app:2"))).spec().image()).isEqualTo("app:2");
   }
@@ -248,7 +249,7 @@ final class AutomatedServiceTest {
     life.tell(new CreateService(plain));
     assertThat(after(deploy(plain)).revision()).as("as in Swarm").isEqualTo(2);
     life.tell(automatic(Kind.REBALANCE, RebalanceLabel.set(plain, 2, List.of(1L))));
-    assertThat(life.ask(deploy(plain))).isEqualTo(Decision.nothing());
+    assertThat(life.ask(deploy(plain))).isEqualTo(Decision.noChange());
     assertThat(after(deploy(Specs.service("web", 4))).spec()).isEqualTo(Specs.service("web", 4));
   }
 
@@ -267,7 +268,7 @@ final class AutomatedServiceTest {
   void onlyAnEditResumesAPausedUpdate() {
     life.tell(new CreateService(TRACKED));
     life.told(deploy(TRACKED.withImage("app:2")), new SetUpdateStatus(2, PAUSED));
-    assertThat(life.ask(deploy(now().spec()))).isEqualTo(Decision.nothing());
+    assertThat(life.ask(deploy(now().spec()))).isEqualTo(Decision.noChange());
     life.tell(edit(now().spec()));
     assertThat(now().updateStatus()).isNull();
     assertThat(now().previousSpec()).isEqualTo(TRACKED);
@@ -313,8 +314,8 @@ final class AutomatedServiceTest {
     life.tell(new Plain(automatic(Kind.SCALING, scaled(4L))));
     assertThat(life.events().getLast()).isEqualTo(new ServiceUpdated(scaled(4L)));
     assertThat(now().previousSpec()).isEqualTo(scaled(2L));
-    assertThat(life.ask(new Plain(deploy(scaled(2L))))).isEqualTo(Decision.nothing());
-    assertThat(life.ask(new Plain(deploy(scaled(null))))).isEqualTo(Decision.nothing());
+    assertThat(life.ask(new Plain(deploy(scaled(2L))))).isEqualTo(Decision.noChange());
+    assertThat(life.ask(new Plain(deploy(scaled(null))))).isEqualTo(Decision.noChange());
   }
 
   @Test
@@ -325,6 +326,6 @@ final class AutomatedServiceTest {
         decider.apply(service, new ServiceUpdated(scaled(5L)), by(Principal.system("autoscaler")));
     service = decider.apply(service, new ServiceUpdated(scaled(5L).withImage("app:2")), user);
     assertThat(decider.decide(service, new UpdateService(scaled(3L).withImage("app:2"), 3)))
-        .isEqualTo(Decision.nothing());
+        .isEqualTo(Decision.noChange());
   }
 }

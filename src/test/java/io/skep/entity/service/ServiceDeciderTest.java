@@ -15,7 +15,7 @@ import io.skep.entity.service.ServiceEvent.ServiceRemoved;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.entity.service.ServiceEvent.UpdateStatusChanged;
-import io.skep.entity.service.ServiceRejection.AlreadyInForce;
+import io.skep.entity.service.ServiceRejection.AlreadyAtRevision;
 import io.skep.entity.service.ServiceRejection.ModeChangeUnsupported;
 import io.skep.entity.service.ServiceRejection.NameTaken;
 import io.skep.entity.service.ServiceRejection.NoPreviousSpec;
@@ -72,7 +72,7 @@ final class ServiceDeciderTest {
   void aRepeatedCreationIsAcceptedWithoutEvents() {
     web.told(new CreateService(ONE));
 
-    assertThat(web.ask(new CreateService(ONE))).isEqualTo(Decision.nothing());
+    assertThat(web.ask(new CreateService(ONE))).isEqualTo(Decision.noChange());
   }
 
   @Test
@@ -104,7 +104,7 @@ final class ServiceDeciderTest {
       assertThat(web.ask(command))
           .isEqualTo(
               command instanceof RemoveService
-                  ? Decision.nothing()
+                  ? Decision.noChange()
                   : refused(new NotFound(EntityKind.SERVICE, ID)));
     }
   }
@@ -234,7 +234,7 @@ final class ServiceDeciderTest {
     web.told(new CreateService(ONE), new UpdateService(TWO, 1));
 
     assertThat(web.ask(new RevertService(TWO, 2, 2, BACK, null)))
-        .isEqualTo(refused(new AlreadyInForce(ID, 2)));
+        .isEqualTo(refused(new AlreadyAtRevision(ID, 2)));
     assertThat(web.ask(new RevertService(THREE, 3, 2, BACK, null)))
         .isEqualTo(refused(new NoSuchRevision(ID, 3, 2)));
     assertThat(web.ask(new RevertService(ONE, 0, 2, BACK, null)))
@@ -249,8 +249,8 @@ final class ServiceDeciderTest {
 
     assertThat(web.tell(new FallBackService(2, BACK)))
         .isEqualTo(accepted(new ServiceRolledBack(ONE, null, BACK)));
-    assertThat(web.ask(new FallBackService(2, BACK))).isEqualTo(Decision.nothing());
-    assertThat(web.ask(new FallBackService(3, BACK))).isEqualTo(Decision.nothing());
+    assertThat(web.ask(new FallBackService(2, BACK))).isEqualTo(Decision.noChange());
+    assertThat(web.ask(new FallBackService(3, BACK))).isEqualTo(Decision.noChange());
     assertThat(web.state().previousSpec()).isNull();
   }
 
@@ -258,10 +258,10 @@ final class ServiceDeciderTest {
   void theStatusOfAnOlderUpdateIsPassedOver() {
     web.told(new CreateService(ONE), new UpdateService(TWO, 1));
 
-    assertThat(web.ask(new SetUpdateStatus(1, PAUSED))).isEqualTo(Decision.nothing());
+    assertThat(web.ask(new SetUpdateStatus(1, PAUSED))).isEqualTo(Decision.noChange());
     assertThat(web.tell(new SetUpdateStatus(2, PAUSED)))
         .isEqualTo(accepted(new UpdateStatusChanged(PAUSED)));
-    assertThat(web.ask(new SetUpdateStatus(2, PAUSED))).isEqualTo(Decision.nothing());
+    assertThat(web.ask(new SetUpdateStatus(2, PAUSED))).isEqualTo(Decision.noChange());
     assertThat(web.state().revision()).isEqualTo(2);
   }
 

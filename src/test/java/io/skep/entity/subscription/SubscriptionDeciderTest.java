@@ -66,7 +66,7 @@ final class SubscriptionDeciderTest {
   @Test
   void tooManyUndeliveredEventsStopTheDeliveryBeforeOneIsLost() {
     create();
-    for (long index = 11; index <= 10 + Progress.MOST_UNDELIVERED; index++) {
+    for (long index = 11; index <= 10 + Progress.MAX_UNDELIVERED; index++) {
       tell(new GiveUp(index, "500"));
     }
     long last = progress().cursor();
@@ -75,7 +75,7 @@ final class SubscriptionDeciderTest {
     assertThat(progress().stopped())
         .isEqualTo("100 events could not be delivered; the last reason: 503");
     assertThat(progress().cursor()).isEqualTo(last);
-    assertThat(progress().undelivered()).hasSize(Progress.MOST_UNDELIVERED);
+    assertThat(progress().undelivered()).hasSize(Progress.MAX_UNDELIVERED);
   }
 
   @Test

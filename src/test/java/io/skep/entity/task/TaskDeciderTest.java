@@ -67,9 +67,9 @@ final class TaskDeciderTest {
   void aRepeatedCreationIsAcceptedWithoutEvents() {
     task.told(create(null, RUNNING));
 
-    assertThat(task.ask(create(null, RUNNING))).isEqualTo(Decision.nothing());
+    assertThat(task.ask(create(null, RUNNING))).isEqualTo(Decision.noChange());
     assertThat(task.told(new RemoveTask()).ask(create(null, RUNNING)))
-        .isEqualTo(Decision.nothing());
+        .isEqualTo(Decision.noChange());
   }
 
   @Test
@@ -83,7 +83,7 @@ final class TaskDeciderTest {
     for (TaskCommand command : onExisting()) {
       assertThat(task.ask(command)).isEqualTo(refused(new NotFound(EntityKind.TASK, ID)));
     }
-    assertThat(task.ask(new RemoveTask())).isEqualTo(Decision.nothing());
+    assertThat(task.ask(new RemoveTask())).isEqualTo(Decision.noChange());
   }
 
   private static TaskCommand[] onExisting() {
@@ -101,7 +101,7 @@ final class TaskDeciderTest {
 
     assertThat(task.tell(assign(HERE)))
         .isEqualTo(accepted(new TaskAssigned(HERE, status(ASSIGNED), null)));
-    assertThat(task.ask(assign(HERE))).isEqualTo(Decision.nothing());
+    assertThat(task.ask(assign(HERE))).isEqualTo(Decision.noChange());
     assertThat(task.ask(assign(THERE))).isEqualTo(refused(new OnAnotherNode(ID, HERE, THERE)));
     assertThat(task.state().nodeId()).isEqualTo(HERE);
   }
@@ -159,7 +159,7 @@ final class TaskDeciderTest {
     task.told(create(null, RUNNING), assign(HERE), new ReportTaskStatus(HERE, status(SHUTDOWN)));
 
     assertThat(task.ask(new ReportTaskStatus(HERE, status(REJECTED))))
-        .isEqualTo(Decision.nothing());
+        .isEqualTo(Decision.noChange());
     assertThat(task.told(new SettleTaskStatus(status(TaskState.ORPHANED))).state().state())
         .isEqualTo(TaskState.ORPHANED);
   }
@@ -183,7 +183,7 @@ final class TaskDeciderTest {
     TaskStatus later =
         new TaskStatus(Life.START.plusSeconds(99), ASSIGNED, "assigned", null, null, null);
 
-    assertThat(task.ask(new ReportTaskStatus(HERE, later))).isEqualTo(Decision.nothing());
+    assertThat(task.ask(new ReportTaskStatus(HERE, later))).isEqualTo(Decision.noChange());
   }
 
   @Test
@@ -208,7 +208,7 @@ final class TaskDeciderTest {
     task.told(create(null, READY), new DesireTaskState(desired));
 
     assertThat(task.tell(new DesireTaskState(asked)))
-        .isEqualTo(taken ? accepted(new TaskDesired(asked)) : Decision.nothing());
+        .isEqualTo(taken ? accepted(new TaskDesired(asked)) : Decision.noChange());
     assertThat(task.state().desired()).isEqualTo(taken ? asked : desired);
   }
 
@@ -288,7 +288,7 @@ final class TaskDeciderTest {
           for (int step = 0; step < 40; step++) {
             TaskCommand command = anyCommand(random);
             if (life.tell(command) instanceof Decision.Accepted<TaskEvent>) {
-              assertThat(life.ask(command)).isEqualTo(Decision.nothing());
+              assertThat(life.ask(command)).isEqualTo(Decision.noChange());
             }
           }
         });

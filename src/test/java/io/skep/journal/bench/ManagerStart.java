@@ -24,13 +24,14 @@ public final class ManagerStart {
 
   public static void main(String[] args) throws Exception {
     var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    var config = RaftJournalConfig.alone(Path.of(args[0]), "m1", RaftJournalConfig.Limits.DEFAULT);
+    var config =
+        RaftJournalConfig.standalone(Path.of(args[0]), "m1", RaftJournalConfig.Limits.DEFAULT);
     if (args[1].equals("listening")) {
       int port = FreePorts.next();
       var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
       var security = ThrowAwayCertificates.create().of("m1", new Isolation());
       config =
-          config.listening(
+          config.withListen(
               new GroupConfig.Listen(bind, "127.0.0.1:" + port, security), GroupConfig.Start.FOUND);
     }
     long begin = System.nanoTime();

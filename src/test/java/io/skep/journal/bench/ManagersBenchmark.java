@@ -87,12 +87,12 @@ public final class ManagersBenchmark {
   private static RaftJournalConfig config(Path dir, int number, GroupConfig.Start start, int port) {
     var name = "m" + number;
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    return RaftJournalConfig.alone(dir.resolve(name), name, RaftJournalConfig.Limits.DEFAULT)
-        .listening(
+    return RaftJournalConfig.standalone(dir.resolve(name), name, RaftJournalConfig.Limits.DEFAULT)
+        .withListen(
             new GroupConfig.Listen(
                 bind, "127.0.0.1:" + port, CERTIFICATES.of(name, new Isolation())),
             start)
-        .sealedWith(KEY);
+        .withKey(KEY);
   }
 
   private static void print(int managers, int writers, Latencies measured, long nanos, long cpu) {

@@ -117,7 +117,7 @@ final class CassandraCopyTest {
 
   private static Copied copy(EventSource from, EventTarget to, JournalCopy.Progress progress)
       throws IOException {
-    var copied = new JournalCopy(from.last(), CIPHER, CIPHER, progress).run(from, to);
+    var copied = new JournalCopy(from.lastIndex(), CIPHER, CIPHER, progress).run(from, to);
     to.complete();
     return copied;
   }
@@ -128,8 +128,8 @@ final class CassandraCopyTest {
 
   private TestJournal raft(String name) throws IOException {
     return TestJournal.open(
-        RaftJournalConfig.alone(folder.resolve(name), "m1", RaftJournalConfig.Limits.DEFAULT)
-            .sealedWith(KEY));
+        RaftJournalConfig.standalone(folder.resolve(name), "m1", RaftJournalConfig.Limits.DEFAULT)
+            .withKey(KEY));
   }
 
   private static List<String> texts(EventLog log) {

@@ -67,9 +67,13 @@ final class CassandraCredentialsTest {
   @Test
   void withoutAFileTheEnvironmentIsAsked() {
     var environment =
-        Map.of(CassandraCredentials.USERNAME, "u", CassandraCredentials.PASSWORD, "p");
-    assertThat(CassandraCredentials.isGiven(Optional.empty(), environment)).isTrue();
-    assertThat(CassandraCredentials.isGiven(Optional.empty(), Map.of())).isFalse();
+        Map.of(
+            CassandraCredentials.USERNAME_VARIABLE,
+            "u",
+            CassandraCredentials.PASSWORD_VARIABLE,
+            "p");
+    assertThat(CassandraCredentials.isConfigured(Optional.empty(), environment)).isTrue();
+    assertThat(CassandraCredentials.isConfigured(Optional.empty(), Map.of())).isFalse();
     assertThat(
             new CassandraCredentials(Optional.empty(), environment)
                 .getCredentials(CASSANDRA, "any")

@@ -46,7 +46,7 @@ final class CassandraOutageTest {
       assertUnavailable(held);
       assertUnavailable(manager.offer("b", 1, "never taken"));
       assertThat(manager.journal().unavailable()).isPresent();
-      assertThat(manager.journal().led())
+      assertThat(manager.journal().whenLeading())
           .as("nobody recovers meanwhile")
           .isCompletedExceptionally();
       assertThat(manager.journal().leadership().isReady()).as("still leads").isTrue();
@@ -140,6 +140,9 @@ final class CassandraOutageTest {
 
   private static void awaitAvailable(TestManager manager) {
     await()
-        .until(() -> manager.journal().unavailable().isEmpty() && manager.journal().led().isDone());
+        .until(
+            () ->
+                manager.journal().unavailable().isEmpty()
+                    && manager.journal().whenLeading().isDone());
   }
 }

@@ -41,7 +41,7 @@ public final class CassandraSettings {
   }
 
   static Config whole(CassandraServer server, String keyspace, Path directory) {
-    return CassandraConfig.over(
+    return CassandraConfig.withPluginSettings(
         ConfigFactory.parseString(
                 """
                 pekko.actor.allow-java-serialization = on

@@ -140,11 +140,12 @@ final class DeposedLeaderTest {
   void theStartOfATermIsRecordedOnce() {
     try (var own = new TestKeyspace()) {
       var terms = own.tables().terms();
-      terms.take(terms.agreed(), 1, UUID.randomUUID(), new Election("g", 1), new byte[1]);
-      assertThat(terms.record(1, 3, "m1", Instant.EPOCH)).isTrue();
-      assertThat(terms.record(1, 3, "m1", Instant.EPOCH)).isTrue();
-      assertThat(terms.record(1, 99, "m1", Instant.EPOCH)).isFalse();
-      assertThat(terms.since(TermHistory.NONE).newestBeginning()).isEqualTo(3);
+      terms.claim(
+          terms.readOpenTermSerial(), 1, UUID.randomUUID(), new Election("g", 1), new byte[1]);
+      assertThat(terms.recordStart(1, 3, "m1", Instant.EPOCH)).isTrue();
+      assertThat(terms.recordStart(1, 3, "m1", Instant.EPOCH)).isTrue();
+      assertThat(terms.recordStart(1, 99, "m1", Instant.EPOCH)).isFalse();
+      assertThat(terms.readHistory(TermHistory.NONE).newestTermStart()).isEqualTo(3);
     }
   }
 

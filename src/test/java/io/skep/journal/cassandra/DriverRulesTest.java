@@ -20,7 +20,7 @@ final class DriverRulesTest {
   @Test
   void furtherNodesAreAskedAtGrowingIntervals() {
     assertThat(delays(BatchStatement.newInstance(DefaultBatchType.UNLOGGED)))
-        .containsExactly(100L, 200L, 400L, SpareRequests.NEVER);
+        .containsExactly(100L, 200L, 400L, SpeculativeRequestPolicy.NEVER);
     var read = SimpleStatement.newInstance("SELECT * FROM t");
     assertThat(delays(read)).startsWith(100L);
     assertThat(delays(read.setConsistencyLevel(DefaultConsistencyLevel.SERIAL))).startsWith(500L);
@@ -29,7 +29,7 @@ final class DriverRulesTest {
   @Test
   void aTableIsCreatedByOneNodeOnly() {
     assertThat(delays(SimpleStatement.newInstance("CREATE TABLE IF NOT EXISTS t")))
-        .containsOnly(SpareRequests.NEVER);
+        .containsOnly(SpeculativeRequestPolicy.NEVER);
   }
 
   /** Certificates that held only addresses failed wherever reverse DNS had a name for a node. */
@@ -44,12 +44,14 @@ final class DriverRulesTest {
   }
 
   private static String host(InetSocketAddress node, InetAddress ofContactPoint) {
-    return NodeTls.host(node, List.of("db.example:9042"), name -> List.of(ofContactPoint));
+    return NodeTls.expectedHost(node, List.of("db.example:9042"), name -> List.of(ofContactPoint));
   }
 
   private static List<Long> delays(Request request) {
     return IntStream.rangeClosed(1, 4)
-        .mapToObj(running -> SpareRequests.delayMillis(request, running, Duration.ofSeconds(2)))
+        .mapToObj(
+            running ->
+                SpeculativeRequestPolicy.delayMillis(request, running, Duration.ofSeconds(2)))
         .toList();
   }
 }

@@ -8,7 +8,7 @@ import io.skep.journal.StoredEvent;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.TermOpened;
 import io.skep.raft.Leadership;
-import io.skep.raft.LeadershipSignals;
+import io.skep.raft.LeadershipNotifier;
 import io.skep.raft.Managers;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -20,14 +20,14 @@ import java.util.concurrent.CompletionStage;
 
 /** Elections that are controlled by the test: it decides which managers are notified. */
 final class FakeElections implements SwarmJournal {
-  private final LeadershipSignals signals = new LeadershipSignals();
+  private final LeadershipNotifier signals = new LeadershipNotifier();
 
   void won(long term) {
-    signals.opened(term);
+    signals.becomeLeader(term);
   }
 
   void lost() {
-    signals.lost();
+    signals.loseLeadership();
   }
 
   @Override
@@ -65,18 +65,18 @@ final class FakeElections implements SwarmJournal {
   }
 
   @Override
-  public CompletionStage<OptionalLong> lengthIfLeading() {
+  public CompletionStage<OptionalLong> lastIndexIfLeader() {
     return CompletableFuture.completedStage(
         signals.isReady() ? OptionalLong.of(1) : OptionalLong.empty());
   }
 
   @Override
-  public CompletionStage<?> empty(String persistenceId, long toIndex) {
+  public CompletionStage<?> removePayloads(String persistenceId, long toIndex) {
     throw new UnsupportedOperationException("these elections have no events");
   }
 
   @Override
-  public CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes) {
+  public CompletionStage<?> removePayloadsAt(String persistenceId, List<Long> indexes) {
     throw new UnsupportedOperationException("these elections have no events");
   }
 

@@ -24,15 +24,15 @@ final class LocalTailTest {
       tail.add(List.of(row(1), row(2)));
       tail.add(List.of(row(2), row(3)));
     }
-    var file = files().all().getFirst();
+    var file = files().rowFiles().getFirst();
     assertThat(RowFile.read(file)).extracting(LogRow::index).containsExactly(1L, 2L, 3L);
     byte[] whole = Files.readAllBytes(file);
     for (int length = whole.length / 3 * 2; length < whole.length; length++) {
       Files.write(file, Arrays.copyOf(whole, length));
-      assertThat(files().seen()).isEqualTo(new LogPlace(2, 7));
+      assertThat(files().lastSeen()).isEqualTo(new LogRowPosition(2, 7));
     }
     Files.write(file, Arrays.copyOf(whole, whole.length + 4_096));
-    assertThat(files().seen()).isEqualTo(new LogPlace(3, 7));
+    assertThat(files().lastSeen()).isEqualTo(new LogRowPosition(3, 7));
   }
 
   @Test
@@ -40,10 +40,10 @@ final class LocalTailTest {
     try (var tail = open(1 << 20)) {
       tail.add(List.of(row(1), row(2)));
       now = now.plus(Duration.ofDays(1));
-      tail.tidy();
+      tail.syncAndTrim();
     }
-    assertThat(files().all()).isEmpty();
-    assertThat(files().seen()).isEqualTo(new LogPlace(2, 7));
+    assertThat(files().rowFiles()).isEmpty();
+    assertThat(files().lastSeen()).isEqualTo(new LogRowPosition(2, 7));
   }
 
   @Test
@@ -52,10 +52,10 @@ final class LocalTailTest {
       for (long index = 1; index <= 100; index++) {
         tail.add(List.of(row(index)));
       }
-      tail.tidy();
+      tail.syncAndTrim();
     }
     var kept = new ArrayList<LogRow>();
-    for (var file : files().all()) {
+    for (var file : files().rowFiles()) {
       kept.addAll(RowFile.read(file));
     }
     assertThat(kept).hasSizeBetween(22, 30);
@@ -63,7 +63,7 @@ final class LocalTailTest {
   }
 
   private TailFiles files() {
-    return TailFiles.in(folder);
+    return TailFiles.inJournal(folder);
   }
 
   private LocalTail open(long bytes) throws IOException {

@@ -53,7 +53,7 @@ final class LongLogTest {
         assertThat(follower.texts()).hasSize(10_313).isEqualTo(leader.texts());
       }
       try (var source = CassandraKeyspace.source(keyspace.settings(), new PlainCipher(1))) {
-        assertThat(source.last()).isEqualTo(10_313);
+        assertThat(source.lastIndex()).isEqualTo(10_313);
       }
       leader.empty("b", 513);
       assertThat(leader.log().get(513).orElseThrow().isEmptied()).isTrue();
@@ -67,11 +67,11 @@ final class LongLogTest {
       for (int number = 1; number <= 24; number += 3) {
         leader.write("a", number, large, large, large);
       }
-      assertThat(keyspace.tables().log().page(0, LogTable.PAGE))
+      assertThat(keyspace.tables().log().page(0, LogTable.PAGE_SIZE))
           .as("up to the end of a write")
           .hasSize(13);
       try (var source = CassandraKeyspace.source(keyspace.settings(), new PlainCipher(1))) {
-        assertThat(source.last()).isEqualTo(25);
+        assertThat(source.lastIndex()).isEqualTo(25);
       }
     }
   }
@@ -88,7 +88,7 @@ final class LongLogTest {
       List<Integer> answers = new ArrayList<>();
       var tables = keyspace.tables(answers);
 
-      assertThat(tables.log().between(2, 175).size()).isEqualTo(174);
+      assertThat(tables.log().readRange(2, 175).size()).isEqualTo(174);
       assertThat(answers).containsExactly(16, 128, 6 + 9, 9, 6);
 
       answers.clear();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cassandra")
 final class LostRowsTest {
   private static final PayloadCipher CIPHER = new PlainCipher(1);
-  private static final JournalRepair.Notice NO_NOTICE = (log, lost, shared) -> List.of();
+  private static final JournalRepair.LossNotice NO_NOTICE = (log, lost, shared) -> List.of();
 
   private final TestKeyspace keyspace = new TestKeyspace();
 
@@ -45,7 +45,7 @@ final class LostRowsTest {
       assertThatThrownBy(() -> leader.write("b", 1, "held"))
           .hasCauseInstanceOf(JournalUnavailableException.class)
           .hasMessageContaining("has lost events 2 to 3 of the log");
-      assertThat(keyspace.tables().log().highest(1)).isEqualTo(1);
+      assertThat(keyspace.tables().log().highestIndex(1)).isEqualTo(1);
       try (var repair = repair("m1")) {
         assertThat(repair.check().missing()).containsExactly("events 2 to 3 of the log");
         assertThat(repair.refill(null)).isEqualTo(2);
@@ -63,11 +63,11 @@ final class LostRowsTest {
         var repair = repair("m1")) {
       leader.write("gone", 1, "one", "two", "three");
       leader.write("kept", 1, "four");
-      leader.journal().empty("gone", 4).toCompletableFuture().join();
-      var before = keyspace.tables().log().between(2, 5);
+      leader.journal().removePayloads("gone", 4).toCompletableFuture().join();
+      var before = keyspace.tables().log().readRange(2, 5);
       keyspace.loseLog(3, 5);
       assertThat(repair.refill(null)).isEqualTo(3);
-      var after = keyspace.tables().log().between(2, 5);
+      var after = keyspace.tables().log().readRange(2, 5);
       assertThat(after).extracting(LogRow::isEmptied).containsExactly(true, true, true, false);
       assertThat(after.get(1).payload().bytes()).isEqualTo(before.get(1).payload().bytes());
     }
@@ -216,7 +216,7 @@ final class LostRowsTest {
     List<String> before = writeTwoTerms();
     var events = new ArrayList<CopiedEvent>();
     try (var source = CassandraKeyspace.source(keyspace.settings(), CIPHER)) {
-      events.addAll(source.after(0));
+      events.addAll(source.readAfter(0));
     }
     List.of("skep_log", "skep_terms", "messages")
         .forEach(table -> keyspace.run("TRUNCATE ks." + table));
@@ -231,12 +231,12 @@ final class LostRowsTest {
 
   private record Listed(List<CopiedEvent> events) implements EventSource {
     @Override
-    public long last() {
+    public long lastIndex() {
       return events.size();
     }
 
     @Override
-    public List<CopiedEvent> after(long index) {
+    public List<CopiedEvent> readAfter(long index) {
       return events.subList((int) index, events.size());
     }
 

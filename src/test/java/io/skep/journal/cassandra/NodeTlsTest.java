@@ -65,7 +65,7 @@ final class NodeTlsTest {
             }
           };
       Thread.startVirtualThread(new FutureTask<>(serve));
-      tls.shakeHands(socket, new InetSocketAddress(NODE, server.getLocalPort()));
+      tls.handshake(socket, new InetSocketAddress(NODE, server.getLocalPort()));
     }
   }
 

@@ -15,7 +15,7 @@ final class PageSizesTest {
   @Test
   void aSingleLargeRowDoesNotShortenTheAnswer() {
     noted.put(5L, LARGE);
-    assertThat(PageSizes.next(1, noted, 500)).isEqualTo(PageSizes.MOST);
+    assertThat(PageSizes.next(1, noted, 500)).isEqualTo(PageSizes.MAX_PAGE_ROWS);
   }
 
   @Test
@@ -23,7 +23,7 @@ final class PageSizesTest {
     for (long index = 200; index < 500; index++) {
       noted.put(index, LARGE);
     }
-    assertThat(PageSizes.next(1, noted, 500)).isEqualTo(PageSizes.MOST);
+    assertThat(PageSizes.next(1, noted, 500)).isEqualTo(PageSizes.MAX_PAGE_ROWS);
     assertThat(PageSizes.next(191, noted, 500)).isEqualTo(12);
     assertThat(PageSizes.next(300, noted, 0)).isEqualTo(3);
   }

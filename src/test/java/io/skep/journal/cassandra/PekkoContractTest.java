@@ -71,7 +71,11 @@ final class PekkoContractTest {
    */
   private static void awaitJournal(ActorSystem system) {
     var journal = CassandraJournalExtension.get(system).journal();
-    await().until(() -> journal.led().isDone() && !journal.led().isCompletedExceptionally());
+    await()
+        .until(
+            () ->
+                journal.whenLeading().isDone()
+                    && !journal.whenLeading().isCompletedExceptionally());
   }
 
   /** The result of one test of the contract. */

@@ -10,9 +10,9 @@ final class TermHistoryTest {
 
   @Test
   void beforeTheFirstLeadershipNothingCounts() {
-    assertThat(TermHistory.NONE.counts(1, 1)).isFalse();
-    assertThat(TermHistory.NONE.counts(0, 1)).isFalse();
-    assertThat(TermHistory.NONE.run(List.of(row(1, 0, 0)), 1)).isEmpty();
+    assertThat(TermHistory.NONE.isValid(1, 1)).isFalse();
+    assertThat(TermHistory.NONE.isValid(0, 1)).isFalse();
+    assertThat(TermHistory.NONE.contiguousRows(List.of(row(1, 0, 0)), 1)).isEmpty();
   }
 
   @Test
@@ -28,9 +28,9 @@ final class TermHistoryTest {
     // Term 6 recorded that it begins with index 11, and ended before its first row was written.
     // That row arrives late, after term 7 has begun with 11 too.
     var termHistory = TermHistory.NONE.with(5, 1).with(6, 11).with(7, 11);
-    assertThat(termHistory.counts(6, 11)).isFalse();
-    assertThat(termHistory.counts(7, 11)).isTrue();
-    assertThat(termHistory.beginnings()).containsExactly(1L, 11L);
+    assertThat(termHistory.isValid(6, 11)).isFalse();
+    assertThat(termHistory.isValid(7, 11)).isTrue();
+    assertThat(termHistory.termStarts()).containsExactly(1L, 11L);
   }
 
   @Test
@@ -38,25 +38,27 @@ final class TermHistoryTest {
     var termHistory = TermHistory.NONE.with(1, 1).with(2, 3);
     var rows =
         List.of(row(1, 1, 0), row(2, 1, 0), row(3, 1, 0), row(3, 2, 0), row(4, 1, 0), row(4, 2, 0));
-    assertThat(termHistory.run(rows, 1)).extracting(LogRow::term).containsExactly(1L, 1L, 2L, 2L);
+    assertThat(termHistory.contiguousRows(rows, 1))
+        .extracting(LogRow::term)
+        .containsExactly(1L, 1L, 2L, 2L);
   }
 
   @Test
   void aRunEndsAtAGap() {
     var termHistory = TermHistory.NONE.with(1, 1);
-    assertThat(termHistory.run(List.of(row(1, 1, 0), row(3, 1, 0)), 1))
+    assertThat(termHistory.contiguousRows(List.of(row(1, 1, 0), row(3, 1, 0)), 1))
         .extracting(LogRow::index)
         .containsExactly(1L);
-    assertThat(termHistory.run(List.of(row(3, 1, 0)), 2)).isEmpty();
+    assertThat(termHistory.contiguousRows(List.of(row(3, 1, 0)), 2)).isEmpty();
   }
 
   @Test
   void eventsWrittenTogetherCountTogetherOrNotAtAll() {
     var termHistory = TermHistory.NONE.with(1, 1);
-    assertThat(termHistory.run(List.of(row(1, 1, 0), row(2, 1, 2), row(3, 1, 1)), 1))
+    assertThat(termHistory.contiguousRows(List.of(row(1, 1, 0), row(2, 1, 2), row(3, 1, 1)), 1))
         .extracting(LogRow::index)
         .containsExactly(1L);
-    assertThat(termHistory.run(List.of(row(2, 1, 1), row(3, 1, 0)), 2)).hasSize(2);
+    assertThat(termHistory.contiguousRows(List.of(row(2, 1, 1), row(3, 1, 0)), 2)).hasSize(2);
   }
 
   private static LogRow row(long index, long term, int left) {

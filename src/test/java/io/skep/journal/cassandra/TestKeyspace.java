@@ -26,7 +26,7 @@ public final class TestKeyspace implements AutoCloseable {
 
   /** The highest index that has a row. */
   public long highest() {
-    return tables().log().highest(0);
+    return tables().log().highestIndex(0);
   }
 
   Config settings() {
@@ -41,7 +41,7 @@ public final class TestKeyspace implements AutoCloseable {
   }
 
   Tables tables() {
-    return Tables.on(session(), name, 500_000);
+    return Tables.prepare(session(), name, 500_000);
   }
 
   /** The same, but the number of rows in each answer with events is added to a list. */
@@ -55,7 +55,7 @@ public final class TestKeyspace implements AutoCloseable {
           return result;
         };
     Class<?>[] types = {CqlSession.class};
-    return Tables.on(
+    return Tables.prepare(
         (CqlSession) Proxy.newProxyInstance(getClass().getClassLoader(), types, counting),
         name,
         500_000);
@@ -63,7 +63,7 @@ public final class TestKeyspace implements AutoCloseable {
 
   /** Removes a range of the log, as if it had never been written. */
   public void loseLog(long from, long to) {
-    for (long bucket = from / LogTable.BUCKET; bucket <= to / LogTable.BUCKET; bucket++) {
+    for (long bucket = from / LogTable.BUCKET_SIZE; bucket <= to / LogTable.BUCKET_SIZE; bucket++) {
       run(
           "DELETE FROM ks.skep_log WHERE bucket = ? AND log_index >= ? AND log_index <= ?",
           bucket,
@@ -84,7 +84,7 @@ public final class TestKeyspace implements AutoCloseable {
     if (session == null) {
       try {
         session =
-            CassandraSessions.connect(CassandraConfig.of(settings()).patient(), true)
+            CassandraSessions.connect(CassandraConfig.of(settings()).withLongTimeout(), true)
                 .toCompletableFuture()
                 .join();
       } catch (IOException e) {

@@ -43,7 +43,7 @@ final class TestManager implements EventLogContract.Journal {
     this.system =
         ActorSystem.create(
             node,
-            CassandraConfig.over(
+            CassandraConfig.withPluginSettings(
                 ConfigFactory.parseString("pekko.log-dead-letters = off")
                     .withFallback(further)
                     .withFallback(in(CassandraSettings.directory()))
@@ -66,7 +66,7 @@ final class TestManager implements EventLogContract.Journal {
 
   /** Returns why there is no connection to Cassandra. */
   String notConnected() {
-    return CassandraJournalExtension.get(system).notConnected();
+    return CassandraJournalExtension.get(system).connectError();
   }
 
   @Override
@@ -82,8 +82,8 @@ final class TestManager implements EventLogContract.Journal {
             () ->
                 journal.leadership().isReady()
                     && journal.leadership().term() >= term
-                    && journal.led().isDone()
-                    && !journal.led().isCompletedExceptionally());
+                    && journal.whenLeading().isDone()
+                    && !journal.whenLeading().isCompletedExceptionally());
     return this;
   }
 
@@ -103,7 +103,7 @@ final class TestManager implements EventLogContract.Journal {
     for (var text : texts) {
       long at = number + events.size();
       events.add(
-          new Append.Event(at, 1_000 + at, "", journal.sealing().sealEvent(text, entity, at)));
+          new Append.Event(at, 1_000 + at, "", journal.sealer().sealEvent(text, entity, at)));
     }
     var append = new Append(entity, "writer", events, new CompletableFuture<>());
     journal.write(append);
@@ -121,12 +121,12 @@ final class TestManager implements EventLogContract.Journal {
 
   @Override
   public void empty(String entity, long toIndex) {
-    journal.empty(entity, toIndex).toCompletableFuture().join();
+    journal.removePayloads(entity, toIndex).toCompletableFuture().join();
   }
 
   @Override
   public void emptyEach(String entity, List<Long> indexes) {
-    journal.emptyEach(entity, indexes).toCompletableFuture().join();
+    journal.removePayloadsAt(entity, indexes).toCompletableFuture().join();
   }
 
   List<Object> payloadsOf(String entity) {

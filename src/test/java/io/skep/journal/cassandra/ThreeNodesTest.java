@@ -141,9 +141,9 @@ final class ThreeNodesTest {
     await()
         .untilAsserted(
             () ->
-                assertThat(manager.journal().cluster().look())
+                assertThat(manager.journal().riskMonitor().check())
                     .hasValueSatisfying(
-                        risks -> check.accept(risks.stream().map(ClusterRisk::words).toList())));
+                        risks -> check.accept(risks.stream().map(ClusterRisk::message).toList())));
   }
 
   private static TestManager manager(String line) {

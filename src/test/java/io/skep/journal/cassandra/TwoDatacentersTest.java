@@ -97,7 +97,7 @@ final class TwoDatacentersTest {
 
   private static String risks(TestManager manager) {
     return await()
-        .until(() -> manager.journal().cluster().look(), risks -> risks.isPresent())
+        .until(() -> manager.journal().riskMonitor().check(), risks -> risks.isPresent())
         .toString();
   }
 

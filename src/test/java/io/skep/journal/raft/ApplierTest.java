@@ -57,9 +57,9 @@ final class ApplierTest {
   @Test
   void aWriteOfAnOlderTermIsRefusedAndChangesNothing() {
     apply(5, OTHER, new Operation.OpenTerm(5, "m2", 0));
-    long before = applier.state().lastEvent();
+    long before = applier.state().lastEventIndex();
     assertThat(apply(3, ONE, write("a", 1, "w"))).containsExactly(new Fenced(5));
-    assertThat(applier.state().lastEvent()).isEqualTo(before);
+    assertThat(applier.state().lastEventIndex()).isEqualTo(before);
     assertThat(store.head("a")).isEqualTo(EntityHead.NONE);
   }
 
@@ -101,7 +101,7 @@ final class ApplierTest {
   void aRepeatedWriteIsKnownByItsNumbersAndWriter() {
     apply(3, ONE, write("a", 1, "w"));
     assertThat(apply(3, ONE, write("a", 1, "w"))).containsExactly(new Done(2));
-    assertThat(applier.state().lastEvent()).isEqualTo(2);
+    assertThat(applier.state().lastEventIndex()).isEqualTo(2);
   }
 
   @Test
@@ -128,7 +128,7 @@ final class ApplierTest {
   void theHighestNumberOutlivesDeletesAndTheLogKeepsTheEvents() {
     apply(3, ONE, write("a", 1, "w"), write("a", 2, "w"));
     apply(3, ONE, new Operation.DeleteEvents("a", Long.MAX_VALUE));
-    assertThat(applier.head("a").highest()).isEqualTo(2);
+    assertThat(applier.head("a").highestSequenceNr()).isEqualTo(2);
     assertThat(store.eventsOf("a", 1, 2)).isEmpty();
     assertThat(store.event(2)).isPresent();
     assertThat(apply(3, ONE, write("a", 3, "w"))).containsExactly(new Done(4));

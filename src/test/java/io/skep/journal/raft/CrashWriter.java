@@ -20,7 +20,7 @@ public final class CrashWriter {
     journal.write("start-" + args[1], 1, "go");
     for (int entity = 0; entity < ENTITIES; entity++) {
       var name = "e" + entity;
-      writeOn(journal, out, name, journal.journal().head(name).highest() + 1);
+      writeOn(journal, out, name, journal.journal().head(name).highestSequenceNr() + 1);
     }
     Thread.currentThread().join();
   }

@@ -71,15 +71,15 @@ final class DeposedLeaderTest {
   void whoIsCutOffCannotSayHowLongTheLogIsThoughItBelievesToLead() {
     var deposed = managers.get("m1");
     managers.writeAll("a", 1, 5);
-    assertThat(await(deposed.lengthIfLeading())).hasValue(deposed.log().lastIndex());
-    assertThat(await(managers.get("m2").lengthIfLeading())).isEmpty();
+    assertThat(await(deposed.lastIndexIfLeader())).hasValue(deposed.log().lastIndex());
+    assertThat(await(managers.get("m2").lastIndexIfLeader())).isEmpty();
     managers.cutOff("m1");
-    assertThat(await(deposed.lengthIfLeading())).isEmpty();
+    assertThat(await(deposed.lastIndexIfLeader())).isEmpty();
     await().until(() -> !managers.leaderName().equals("m1"));
     managers.writeAll("a", 6, 7);
     managers.heal();
     managers.awaitSame();
-    assertThat(await(managers.leader().lengthIfLeading())).hasValue(deposed.log().lastIndex());
+    assertThat(await(managers.leader().lastIndexIfLeader())).hasValue(deposed.log().lastIndex());
   }
 
   /** Ratis checks its quorum only when it is idle. */

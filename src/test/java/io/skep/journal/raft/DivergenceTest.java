@@ -36,9 +36,9 @@ final class DivergenceTest {
         AppendEntriesRequestProto.newBuilder()
             .addEntries(LogEntryProto.newBuilder().setTerm(term).setIndex(index));
 
-    assertThat(Divergence.isShownBy(heartbeat.build(), STORE)).isEqualTo(diverges);
-    assertThat(Divergence.isShownBy(entries.build(), STORE)).isEqualTo(diverges);
-    assertThat(Divergence.isShownBy(entries.build(), StoreState.EMPTY)).isFalse();
+    assertThat(Divergence.isRevealedBy(heartbeat.build(), STORE)).isEqualTo(diverges);
+    assertThat(Divergence.isRevealedBy(entries.build(), STORE)).isEqualTo(diverges);
+    assertThat(Divergence.isRevealedBy(entries.build(), StoreState.EMPTY)).isFalse();
   }
 
   @Test
@@ -59,7 +59,7 @@ final class DivergenceTest {
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8(leader)));
 
-    assertThat(Divergence.isShownBy(heartbeat.build(), new TermOpened(5, "m1")))
+    assertThat(Divergence.isRevealedBy(heartbeat.build(), new TermOpened(5, "m1")))
         .isEqualTo(diverges);
   }
 
@@ -71,7 +71,7 @@ final class DivergenceTest {
             .setIndex(41)
             .setStateMachineLogEntry(
                 StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data)));
-    return Divergence.isShownBy(
+    return Divergence.isRevealedBy(
         AppendEntriesRequestProto.newBuilder().addEntries(entry).build(), STORE);
   }
 }

@@ -22,7 +22,7 @@ final class FirstWriteTest {
       TestJournal journal, boolean hasNoActor, String... events) {
     return journal
         .journal()
-        .begin("a", List.of(events), () -> hasNoActor)
+        .writeFirstEvents("a", List.of(events), () -> hasNoActor)
         .map(CompletionStage::toCompletableFuture);
   }
 
@@ -47,7 +47,7 @@ final class FirstWriteTest {
       assertThat(begin(journal, true, "afterwards")).isEmpty();
 
       assertThat(journal.payloadsOf("a")).containsExactly("one");
-      assertThat(journal.journal().entities().underWay("a")).isNull();
+      assertThat(journal.journal().entities().inFlight("a")).isNull();
     }
   }
 
@@ -57,14 +57,14 @@ final class FirstWriteTest {
       RaftJournal raft = journal.journal();
       CompletableFuture<Long> recovered = new CompletableFuture<>();
 
-      raft.begin(
+      raft.writeFirstEvents(
           "a",
           List.of("one"),
           () -> {
             var _ =
                 raft.entities()
-                    .underWay("a")
-                    .thenRun(() -> recovered.complete(raft.head("a").highest()));
+                    .inFlight("a")
+                    .thenRun(() -> recovered.complete(raft.head("a").highestSequenceNr()));
             return true;
           });
 

@@ -108,7 +108,7 @@ final class FullDiskTest {
     var ballast = disk.resolve("ballast");
     Files.write(ballast, new byte[60 * MEBIBYTE]);
     var config =
-        RaftJournalConfig.alone(
+        RaftJournalConfig.standalone(
             disk.resolve("journal"), "m1", TestJournal.limits(512L * MEBIBYTE, reserve));
     long acknowledged;
     try (var journal = TestJournal.open(config)) {
@@ -118,12 +118,12 @@ final class FullDiskTest {
               why ->
                   assertThat(why.reason()).isEqualTo(JournalUnavailableException.Reason.DISK_FULL));
       assertThat(journal.log().readEntity("a")).hasSizeGreaterThanOrEqualTo((int) acknowledged);
-      assertThat(await(journal.journal().lengthIfLeading()))
+      assertThat(await(journal.journal().lastIndexIfLeader()))
           .as("nobody else can have written, so reads go on")
           .hasValue(journal.log().lastIndex());
       Files.delete(ballast);
       await().until(() -> journal.journal().unavailable().isEmpty());
-      acknowledged = journal.journal().head("a").highest();
+      acknowledged = journal.journal().head("a").highestSequenceNr();
       journal.write("a", acknowledged + 1, "after");
     }
     try (var journal = TestJournal.open(config)) {

@@ -103,12 +103,12 @@ final class GroupCommitTest {
     log.getFirst().lost();
     open(4, true);
     await(2);
-    var settled = commit.settled();
+    var settled = commit.whenDrained();
     assertThat(settled).isNotDone();
     log.get(1).done();
     assertThat(settled).succeedsWithin(Wait.TIMEOUT);
     assertThat(held).isCompleted();
-    assertThat(commit.settled()).isCompleted();
+    assertThat(commit.whenDrained()).isCompleted();
   }
 
   @Test
@@ -132,7 +132,7 @@ final class GroupCommitTest {
   void aFenceOfOnesOwnNewTermIsNoFailure() {
     open(1, false);
     var write = offer("a", 1);
-    commit.opening(2);
+    commit.beginOpening(2);
     log.getFirst().answer().complete(List.of(new Fenced(2)));
     assertThat(write).isNotDone();
     open(2, true);
@@ -190,7 +190,7 @@ final class GroupCommitTest {
   }
 
   private void open(long term, boolean unbroken) {
-    commit.opening(term);
+    commit.beginOpening(term);
     commit.open(
         term,
         unbroken,
@@ -203,7 +203,7 @@ final class GroupCommitTest {
 
   private CompletableFuture<OperationResult> offer(String entity, long number) {
     var body = new EventBody(0, "", new PayloadBody(1, "t", new byte[20]));
-    return commit.offer(
+    return commit.enqueue(
         LogEntry.encode(new Operation.WriteEvents(entity, number, "w", List.of(body))));
   }
 
@@ -235,11 +235,11 @@ final class GroupCommitTest {
           return new CompletableFuture<>();
         });
 
-    var _ = thrifty.offer(new byte[60]);
-    var _ = thrifty.offer(new byte[60]);
+    var _ = thrifty.enqueue(new byte[60]);
+    var _ = thrifty.enqueue(new byte[60]);
     assertThat(entries).hasSize(1);
 
-    var _ = thrifty.offer(new byte[60]);
+    var _ = thrifty.enqueue(new byte[60]);
     assertThat(entries).hasSize(2);
   }
 }

@@ -25,13 +25,13 @@ final class LargeWriteTest {
       assertThat(large).isCompletedExceptionally();
       assertThatThrownBy(large::join)
           .hasCauseInstanceOf(WriteTooLargeException.class)
-          .hasMessageContaining("at most " + GroupCommit.LARGEST);
+          .hasMessageContaining("at most " + GroupCommit.MAX_WRITE_BYTES);
 
-      journal.write("a", 1, "y".repeat(GroupCommit.LARGEST - 200));
+      journal.write("a", 1, "y".repeat(GroupCommit.MAX_WRITE_BYTES - 200));
       journal.write("a", 2, "after");
 
       assertThat(journal.payloadsOf("a")).hasSize(2).endsWith("after");
-      assertThat(journal.journal().longestWait()).isZero();
+      assertThat(journal.journal().oldestWriteAge()).isZero();
       List<StoredEvent> page = journal.log().read(0, 1_000);
       assertThat(page.getLast().sequenceNr()).as("a page ends after a large event").isEqualTo(1);
       assertThat(journal.log().read(page.getLast().index(), 1_000))

@@ -51,7 +51,7 @@ public final class LogEntryTarget implements FuzzTarget {
   private static byte[] encode(LogEntry entry) {
     return LogEntry.encode(
         entry.term(),
-        entry.incarnation(),
+        entry.processId(),
         entry.operations().stream().map(LogEntry::encode).toList());
   }
 }

@@ -29,7 +29,7 @@ public final class LongLog {
   public static RaftJournal open(Path dir) throws IOException {
     RaftJournal journal =
         RaftJournal.open(
-            RaftJournalConfig.alone(dir, "m1", RaftJournalConfig.Limits.DEFAULT), new Codec());
+            RaftJournalConfig.standalone(dir, "m1", RaftJournalConfig.Limits.DEFAULT), new Codec());
     journal.caughtUp().join();
     return journal;
   }
@@ -38,7 +38,7 @@ public final class LongLog {
   public static RaftJournal open(Path dir, String node, PayloadKey key) throws IOException {
     RaftJournal journal =
         RaftJournal.open(
-            RaftJournalConfig.alone(dir, node, RaftJournalConfig.Limits.DEFAULT).sealedWith(key),
+            RaftJournalConfig.standalone(dir, node, RaftJournalConfig.Limits.DEFAULT).withKey(key),
             new Codec());
     journal.caughtUp().join();
     return journal;
@@ -47,7 +47,7 @@ public final class LongLog {
   /** Appends the events that a writer passes on to an entity, and waits until all are committed. */
   public static void append(
       RaftJournal journal, String entity, Consumer<Consumer<Recorded<?>>> writer) {
-    AtomicLong last = new AtomicLong(journal.head(entity).highest());
+    AtomicLong last = new AtomicLong(journal.head(entity).highestSequenceNr());
     Semaphore free = new Semaphore(UNDER_WAY);
     writer.accept(
         event -> {
@@ -112,7 +112,7 @@ public final class LongLog {
 
   /** Appends one event, and waits until it is committed. */
   public static void append(RaftJournal journal, String entity, Recorded<?> event) {
-    write(journal, entity, journal.head(entity).highest() + 1, event).join();
+    write(journal, entity, journal.head(entity).highestSequenceNr() + 1, event).join();
   }
 
   private static CompletableFuture<?> write(

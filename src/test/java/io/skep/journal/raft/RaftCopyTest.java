@@ -89,7 +89,8 @@ final class RaftCopyTest {
     }
     try (var source = source();
         var target = new Forging(target())) {
-      var copy = new JournalCopy(source.last(), cipher(KEY), cipher(KEY), (step, at, all) -> {});
+      var copy =
+          new JournalCopy(source.lastIndex(), cipher(KEY), cipher(KEY), (step, at, all) -> {});
       assertThatThrownBy(() -> copy.run(source, target))
           .isInstanceOf(CopyFailedException.class)
           .hasMessage("event 7 differs in the copy");
@@ -117,7 +118,7 @@ final class RaftCopyTest {
   private TestJournal open(String name, PayloadKey key) throws IOException {
     var limits = TestJournal.limits(100_000, 0); // several checkpoints
     return TestJournal.open(
-        RaftJournalConfig.alone(folder.resolve(name), "m1", limits).sealedWith(key));
+        RaftJournalConfig.standalone(folder.resolve(name), "m1", limits).withKey(key));
   }
 
   private static List<String> texts(TestJournal journal, long last) {
@@ -141,8 +142,8 @@ final class RaftCopyTest {
   /** Changes the term of event 7. */
   private record Forging(EventTarget target) implements EventTarget {
     @Override
-    public long begun() {
-      return target.begun();
+    public long lastCopiedIndex() {
+      return target.lastCopiedIndex();
     }
 
     @Override
@@ -167,8 +168,8 @@ final class RaftCopyTest {
     }
 
     @Override
-    public EventSource written() {
-      return target.written();
+    public EventSource asSource() {
+      return target.asSource();
     }
 
     @Override

@@ -20,7 +20,7 @@ public final class TestJournal implements EventLogContract.Journal {
   }
 
   public static TestJournal open(Path dir) throws IOException {
-    return open(RaftJournalConfig.alone(dir, "m1", limits(1L << 20, 0)));
+    return open(RaftJournalConfig.standalone(dir, "m1", limits(1L << 20, 0)));
   }
 
   static RaftJournalConfig.Limits limits(long checkpointBytes, long minFreeBytes) {
@@ -70,12 +70,12 @@ public final class TestJournal implements EventLogContract.Journal {
 
   @Override
   public void empty(String entity, long toIndex) {
-    await(journal.empty(entity, toIndex));
+    await(journal.removePayloads(entity, toIndex));
   }
 
   @Override
   public void emptyEach(String entity, List<Long> indexes) {
-    journal.emptyEach(entity, indexes).toCompletableFuture().join();
+    journal.removePayloadsAt(entity, indexes).toCompletableFuture().join();
   }
 
   List<Object> payloadsOf(String entity) {

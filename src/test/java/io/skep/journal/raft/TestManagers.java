@@ -89,9 +89,9 @@ public final class TestManagers implements AutoCloseable {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), port(name));
     var listen = new GroupConfig.Listen(bind, address(name), certificates.of(name, isolation));
     var config =
-        RaftJournalConfig.alone(places.getOrDefault(name, dir.resolve(name)), name, limits)
-            .listening(listen, how)
-            .sealedWith(KEY);
+        RaftJournalConfig.standalone(places.getOrDefault(name, dir.resolve(name)), name, limits)
+            .withListen(listen, how)
+            .withKey(KEY);
     var journal = RaftJournal.open(config, new Texts());
     running.put(name, journal);
     return journal;

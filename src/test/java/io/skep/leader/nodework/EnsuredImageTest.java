@@ -26,12 +26,12 @@ final class EnsuredImageTest {
 
   private final ServiceSpec spec = Specs.service("web", 1);
 
-  private Optional<ImageSending.Lack> ensure(
+  private Optional<ImageDistributor.ImageFailure> ensure(
       Function<AgentQuestion, CompletionStage<Optional<AgentAnswer>>> node, boolean wanted) {
     MemoryLog log = new MemoryLog();
     log.write("service|web", new ServiceEvent.ServiceCreated(spec), Cause.event(0));
     NodeJob job = TestJobs.of(log.view(), (_, question, _) -> node.apply(question));
-    return new ImageSending(job, job.questions())
+    return new ImageDistributor(job, job.questions())
         .ensure(new NodeId("n"), WEB, spec.taskTemplate(), () -> wanted);
   }
 
@@ -42,7 +42,7 @@ final class EnsuredImageTest {
   @Test
   void aDaemonThatRestartsIsNotBlamedForAPull() {
     assertThat(ensure(_ -> says(null), true))
-        .contains(new ImageSending.Lack("it does not answer", false));
+        .contains(new ImageDistributor.ImageFailure("it does not answer", false));
   }
 
   @Test
@@ -55,7 +55,7 @@ final class EnsuredImageTest {
                             ? new AgentAnswer.Pulled(false)
                             : NO_IMAGE),
                 true))
-        .hasValueSatisfying(lack -> assertThat(lack.lasting()).isTrue());
+        .hasValueSatisfying(lack -> assertThat(lack.permanent()).isTrue());
   }
 
   @Test
@@ -81,6 +81,6 @@ final class EnsuredImageTest {
                         ? new CompletableFuture<>()
                         : says(NO_IMAGE),
                 false))
-        .contains(new ImageSending.Lack("it was called off", false));
+        .contains(new ImageDistributor.ImageFailure("it was called off", false));
   }
 }

@@ -54,7 +54,7 @@ final class ReadmissionTest {
 
   @Test
   void aProofNeedsTheKeyOfTheCertificateAndHoldsForOneRequest() {
-    String key = pki.worker("n2").certified().key();
+    String key = pki.worker("n2").nodeCertificate().key();
     NodeCertificate borrowed = new NodeCertificate(key, expired.chain(), expired.trust());
     for (IdentityProof proof :
         List.of(
@@ -67,10 +67,10 @@ final class ReadmissionTest {
 
   @Test
   void anotherRootCountsOnlyIfTheSwarmsRootHasSignedIt() {
-    NodeCertificate foreign = other.worker("n1").certified();
+    NodeCertificate foreign = other.worker("n1").nodeCertificate();
     String signature = IdentityProof.of(foreign, "request").signature();
     String crossSigned =
-        RootCa.crossSigned(
+        RootCa.crossSign(
             other.root().certificate(),
             pki.root().certificate(),
             pki.root().key(),
@@ -86,14 +86,18 @@ final class ReadmissionTest {
   @Test
   void onlyANodeThatIsAwayComesBackAndAManagerNeedsTheManagersToken() {
     Node down = node(NodeState.DOWN);
-    Readmission.require(ID, down, NodeRole.WORKER, NodeRole.WORKER);
-    Readmission.require(ID, down, NodeRole.MANAGER, NodeRole.MANAGER);
-    assertThatThrownBy(() -> Readmission.require(ID, down, NodeRole.MANAGER, NodeRole.WORKER))
+    Readmission.requireMayRejoin(ID, down, NodeRole.WORKER, NodeRole.WORKER);
+    Readmission.requireMayRejoin(ID, down, NodeRole.MANAGER, NodeRole.MANAGER);
+    assertThatThrownBy(
+            () -> Readmission.requireMayRejoin(ID, down, NodeRole.MANAGER, NodeRole.WORKER))
         .hasMessageContaining("join-token manager");
-    assertThatThrownBy(() -> Readmission.require(ID, null, NodeRole.WORKER, NodeRole.MANAGER))
+    assertThatThrownBy(
+            () -> Readmission.requireMayRejoin(ID, null, NodeRole.WORKER, NodeRole.MANAGER))
         .hasMessageContaining("was removed");
     assertThatThrownBy(
-            () -> Readmission.require(ID, node(NodeState.READY), NodeRole.WORKER, NodeRole.WORKER))
+            () ->
+                Readmission.requireMayRejoin(
+                    ID, node(NodeState.READY), NodeRole.WORKER, NodeRole.WORKER))
         .hasMessageContaining("is connected");
   }
 }

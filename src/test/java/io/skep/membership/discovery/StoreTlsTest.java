@@ -46,8 +46,8 @@ final class StoreTlsTest {
   }
 
   private int call(StoreTls tls, PrivateCa store) throws IOException {
-    return WebCalls.once(
-            tls.secured(WebCalls.builder(), environment),
+    return WebCalls.sendOnce(
+            tls.configure(WebCalls.builder(), environment),
             HttpRequest.newBuilder(store.url()).build(),
             Duration.ofMinutes(1))
         .statusCode();

@@ -142,7 +142,7 @@ final class SetupPlanTest {
 
     assertThat(
             new AddressChoice(List.of(host, host(2, "203.0.113.2")), "", Optional.empty())
-                .toProbe(host))
+                .addressesToProbe(host))
         .containsExactly(new IpAddress("10.1.0.7"));
   }
 

@@ -6,7 +6,7 @@ import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.fault.SpecFault;
-import io.skep.model.spec.validation.OwnLabels;
+import io.skep.model.spec.validation.SkepLabels;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -86,7 +86,7 @@ final class PublishLabelsTest {
   void aLabelForOnePortIsKnown() {
     ServiceSpec spec = spec(ADDRESS + ".53/udp", "::1");
     assertThat(PublishLabels.check(spec)).isEmpty();
-    assertThat(OwnLabels.warnings(spec)).isEmpty();
+    assertThat(SkepLabels.warnings(spec)).isEmpty();
   }
 
   @Test
@@ -112,8 +112,8 @@ final class PublishLabelsTest {
   void onlyPortsInHostModeNeedNewTasks() {
     List<PortConfig> ports = List.of(WEB, ON_HOST);
     PublishLabels ofMesh = PublishLabels.of(Map.of(ADDRESS + ".8080", "127.0.0.1"));
-    assertThat(ofMesh.bindsLike(PublishLabels.NONE, ports)).isTrue();
+    assertThat(ofMesh.hasSameBindings(PublishLabels.NONE, ports)).isTrue();
     PublishLabels ofAll = PublishLabels.of(Map.of(ADDRESS, "127.0.0.1"));
-    assertThat(ofAll.bindsLike(PublishLabels.NONE, ports)).isFalse();
+    assertThat(ofAll.hasSameBindings(PublishLabels.NONE, ports)).isFalse();
   }
 }

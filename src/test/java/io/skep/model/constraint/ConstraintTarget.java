@@ -38,7 +38,8 @@ public final class ConstraintTarget implements FuzzTarget {
     try {
       constraint = Constraint.parse(text);
     } catch (IllegalArgumentException refused) {
-      require(!Constraint.lenient(text).matches(NODE), "an invalid constraint matches no node");
+      require(
+          !Constraint.parseLenient(text).matches(NODE), "an invalid constraint matches no node");
       return false;
     }
     requireEqual(Constraint.parse(constraint.toString()), constraint, "it reads the same again");

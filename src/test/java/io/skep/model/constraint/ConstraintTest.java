@@ -68,6 +68,6 @@ final class ConstraintTest {
 
   @Test
   void whatCannotBeReadIsNeverMet() {
-    assertThat(Constraint.lenient("nonsense").matches(NODE)).isFalse();
+    assertThat(Constraint.parseLenient("nonsense").matches(NODE)).isFalse();
   }
 }

@@ -41,9 +41,9 @@ final class MaskingTest {
         "traefik.http.middlewares.api.headers.customrequestheaders.Authorization"
       })
   void theValueUnderACredentialsNameIsMasked(String name) {
-    assertThat(Masking.ON.value(name, "hunter2")).isEqualTo("***");
-    assertThat(Masking.ON.value(name, "$HUNTER")).isEqualTo("***");
-    assertThat(Masking.OFF.value(name, "hunter2")).isEqualTo("hunter2");
+    assertThat(Masking.ON.maskValue(name, "hunter2")).isEqualTo("***");
+    assertThat(Masking.ON.maskValue(name, "$HUNTER")).isEqualTo("***");
+    assertThat(Masking.OFF.maskValue(name, "hunter2")).isEqualTo("hunter2");
   }
 
   @ParameterizedTest
@@ -80,7 +80,7 @@ final class MaskingTest {
       })
   void lookAlikesStay(String variable) {
     String[] parts = variable.split("=", 2);
-    assertThat(Masking.ON.value(parts[0], parts[1])).isEqualTo(parts[1]);
+    assertThat(Masking.ON.maskValue(parts[0], parts[1])).isEqualTo(parts[1]);
   }
 
   @ParameterizedTest
@@ -117,9 +117,9 @@ final class MaskingTest {
           join with SWMTKN-1-abcdefghijkl-mnop | join with ***
           """)
   void credentialsAreFoundByTheirForm(String text, String shown) {
-    assertThat(Masking.ON.text(text)).isEqualTo(shown);
-    assertThat(Masking.ON.text(shown)).isEqualTo(shown);
-    assertThat(Masking.OFF.text(text)).isEqualTo(text);
+    assertThat(Masking.ON.maskText(text)).isEqualTo(shown);
+    assertThat(Masking.ON.maskText(shown)).isEqualTo(shown);
+    assertThat(Masking.OFF.maskText(text)).isEqualTo(text);
   }
 
   @ParameterizedTest
@@ -139,49 +139,50 @@ final class MaskingTest {
         "secret 'db_password' is in use"
       })
   void otherTextStays(String text) {
-    assertThat(Masking.ON.text(text)).isEqualTo(text);
+    assertThat(Masking.ON.maskText(text)).isEqualTo(text);
   }
 
   @Test
   void aPrivateKeyIsMaskedButNoCertificate() {
     String pem = "-----BEGIN %s-----\nMIIE\nvQIB\n-----END %1$s-----\n";
-    assertThat(Masking.ON.value("TLS", pem.formatted("EC PRIVATE KEY"))).doesNotContain("MIIE");
-    assertThat(Masking.ON.value("TLS", pem.formatted("CERTIFICATE"))).contains("MIIE");
+    assertThat(Masking.ON.maskValue("TLS", pem.formatted("EC PRIVATE KEY"))).doesNotContain("MIIE");
+    assertThat(Masking.ON.maskValue("TLS", pem.formatted("CERTIFICATE"))).contains("MIIE");
   }
 
   @Test
   void theWordsOfACommandAreMaskedAloneAndAfterTheirOption() {
-    assertThat(Masking.ON.command(List.of("redis-server", "--requirepass", "a 'b' c", "--port")))
+    assertThat(
+            Masking.ON.maskCommand(List.of("redis-server", "--requirepass", "a 'b' c", "--port")))
         .containsExactly("redis-server", "--requirepass", "***", "--port");
-    assertThat(Masking.ON.command(List.of("app", "--token=a b", "-v")))
+    assertThat(Masking.ON.maskCommand(List.of("app", "--token=a b", "-v")))
         .containsExactly("app", "--token=***", "-v");
-    assertThat(Masking.ON.command(List.of("env", "DB_PASSWORD=a b", "-v")))
+    assertThat(Masking.ON.maskCommand(List.of("env", "DB_PASSWORD=a b", "-v")))
         .containsExactly("env", "DB_PASSWORD=***", "-v");
-    assertThat(Masking.ON.commandLine(List.of("sh", "-c", "PGPASSWORD=x psql -h db", "")))
+    assertThat(Masking.ON.maskCommandLine(List.of("sh", "-c", "PGPASSWORD=x psql -h db", "")))
         .isEqualTo("sh -c \"PGPASSWORD=*** psql -h db\" \"\"");
-    assertThat(Masking.ON.command(List.of("curl", "-H", "X-Api-Key: a", "-u", "ann:b", "c")))
+    assertThat(Masking.ON.maskCommand(List.of("curl", "-H", "X-Api-Key: a", "-u", "ann:b", "c")))
         .containsExactly("curl", "-H", "X-Api-Key: ***", "-u", "ann:***", "c");
   }
 
   @Test
   void theRandomPartOfAWebhookIsMasked() {
-    assertThat(Masking.ON.webhook("https://chat.example.org/hooks/xq3v9k2m8w1z7r5t4y6u?a=b"))
+    assertThat(Masking.ON.maskWebhook("https://chat.example.org/hooks/xq3v9k2m8w1z7r5t4y6u?a=b"))
         .isEqualTo("https://chat.example.org/hooks/***?a=b");
-    assertThat(Masking.ON.webhook("http://127.0.0.1:80/skep/events"))
+    assertThat(Masking.ON.maskWebhook("http://127.0.0.1:80/skep/events"))
         .isEqualTo("http://127.0.0.1:80/skep/events");
-    assertThat(Masking.ON.value("ALERT_WEBHOOK_URL", "https://chat.example.org/hooks/abc"))
+    assertThat(Masking.ON.maskValue("ALERT_WEBHOOK_URL", "https://chat.example.org/hooks/abc"))
         .isEqualTo("https://chat.example.org/***");
   }
 
   @Test
   void whatWasOmittedTellsWhetherACredentialHasChanged() {
-    assertThat(Masking.ON.omitted("URL", "amqp://a:one@m1,amqp://b:two@m2"))
+    assertThat(Masking.ON.maskedParts("URL", "amqp://a:one@m1,amqp://b:two@m2"))
         .containsExactly("one", "two");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "a:", "://", "$", "\"a", " ", "token=", "mysql ", "eyJ", "-u "})
   void aLongTextExhaustsNothing(String part) {
-    assertThat(Masking.ON.text(part.repeat(50_000 / part.length()))).isNotEmpty();
+    assertThat(Masking.ON.maskText(part.repeat(50_000 / part.length()))).isNotEmpty();
   }
 }

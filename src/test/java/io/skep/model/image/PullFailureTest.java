@@ -25,6 +25,6 @@ final class PullFailureTest {
     String error = PullFailure.taskError(image, "No such image: " + image, answer);
 
     assertThat(error).startsWith(start).endsWith(answer);
-    assertThat(PullFailure.of(error)).contains(PullFailure.ofAnswer(answer));
+    assertThat(PullFailure.of(error)).contains(PullFailure.ofEngineError(answer));
   }
 }

@@ -2,7 +2,7 @@ package io.skep.model.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.cli.output.Moment;
+import io.skep.cli.output.TimeText;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,7 +103,7 @@ final class MomentTextTest {
           ZoneId zone = ZoneId.of(zones.get(random.nextInt(zones.size())));
           long days = random.nextBoolean() ? 1 : 400;
           Instant time = NOW.minusMillis(random.nextLong(Duration.ofDays(days).toMillis()));
-          String printed = Moment.brief(time.toString(), NOW, zone);
+          String printed = TimeText.brief(time.toString(), NOW, zone);
           When.Time read = (When.Time) new MomentText(NOW, zone).parse(printed).orElseThrow();
           assertThat(time).as("%s in %s", printed, zone).isBetween(read.first(), read.last());
         });

@@ -91,7 +91,7 @@ final class ServiceLimitsTest {
   void eachSettingIsReadAndChecked(Limit limit) {
     String unit =
         limit.unit == Limit.Unit.SECONDS ? "s" : limit.unit == Limit.Unit.BYTES ? "B" : "";
-    assertThat(read(limit.setting() + " = 7" + unit).most(limit)).isEqualTo(7);
+    assertThat(read(limit.setting() + " = 7" + unit).max(limit)).isEqualTo(7);
     assertThatThrownBy(() -> read(limit.setting() + " = -1" + unit))
         .hasMessageContaining(limit.setting());
   }

@@ -45,10 +45,10 @@ final class HostTasksTest {
   @Test
   void aNameMeansTheRunningContainerOfItsSlot() {
     for (String name : List.of("shop_my-db.1", "database")) {
-      assertThat(tasks.named(name).map(HostContainer::name)).hasValue("shop_my-db.1.runs");
+      assertThat(tasks.findByName(name).map(HostContainer::name)).hasValue("shop_my-db.1.runs");
     }
-    assertThat(tasks.named("shop_my-db.2")).isEmpty();
-    assertThat(tasks.named("committed")).isEmpty();
+    assertThat(tasks.findByName("shop_my-db.2")).isEmpty();
+    assertThat(tasks.findByName("committed")).isEmpty();
   }
 
   @Test

@@ -25,10 +25,10 @@ final class CanaryPolicyTest {
     "io.skep.canary.promote_after,1m,io.skep.canary.promote-after"
   })
   void aBadLabelIsRefusedUnlessTheServiceHasItAlready(String key, String value, String expected) {
-    ServiceSpec spec = WEB.withLabel(CanaryPolicy.PROMOTE_AFTER, "1m").withLabel(key, value);
-    assertThat(ServiceSpecs.invalid(null, spec).orElseThrow().message())
+    ServiceSpec spec = WEB.withLabel(CanaryPolicy.PROMOTE_AFTER_LABEL, "1m").withLabel(key, value);
+    assertThat(ServiceSpecs.validate(null, spec).orElseThrow().message())
         .contains(key, "(expected: " + expected);
-    assertThat(ServiceSpecs.invalid(spec, spec.withImage("other"))).isEmpty();
+    assertThat(ServiceSpecs.validate(spec, spec.withImage("other"))).isEmpty();
   }
 
   @Test
@@ -38,11 +38,11 @@ final class CanaryPolicyTest {
     assertThat(fault(Specs.job("job", 1, 1).build())).contains("a job");
     assertThat(fault(database)).contains("both write to volume", "data");
     assertThat(fault(database.withLabel(DataPolicy.LABEL, "freely"))).isEmpty();
-    assertThat(ServiceSpecs.invalid(null, database.withLabel(CanaryPolicy.LABEL, "0"))).isEmpty();
+    assertThat(ServiceSpecs.validate(null, database.withLabel(CanaryPolicy.LABEL, "0"))).isEmpty();
   }
 
   private static String fault(ServiceSpec spec) {
-    return ServiceSpecs.invalid(null, spec.withLabel(CanaryPolicy.LABEL, "1"))
+    return ServiceSpecs.validate(null, spec.withLabel(CanaryPolicy.LABEL, "1"))
         .map(SpecFault::message)
         .orElse("");
   }

@@ -40,7 +40,7 @@ final class DeviceLabelTest {
         "/dev/a\nb"
       })
   void namesTheWrongEntry(String entry) {
-    assertThat(DeviceLabel.fault("/dev/ok," + entry).orElseThrow().message())
+    assertThat(DeviceLabel.validate("/dev/ok," + entry).orElseThrow().message())
         .startsWith("label io.skep.devices: " + SpecFaults.quoted(entry) + " (expected: ");
   }
 }

@@ -87,8 +87,8 @@ final class ReleasedSchedulesTest {
       }
       Optional<Instant> now =
           Schedule.of(job(text))
-              .map(schedule -> schedule.isAmbiguous() ? schedule.byOlderRule() : schedule)
-              .flatMap(schedule -> schedule.after(after));
+              .map(schedule -> schedule.isAmbiguous() ? schedule.withLegacyDayRule() : schedule)
+              .flatMap(schedule -> schedule.nextAfter(after));
       if (!then.equals(now)) {
         return Optional.of("'%s' after %s: %s, but was %s".formatted(text, after, now, then));
       }

@@ -33,12 +33,12 @@ public final class ScheduleTarget implements FuzzTarget {
   @Override
   public boolean accepts(byte[] input) {
     ServiceSpec job = AutomatedServices.job(new String(input, UTF_8));
-    Optional<SpecFault> fault = Schedule.fault(job);
+    Optional<SpecFault> fault = Schedule.validate(job);
     if (fault.isPresent()) {
       require(fault.get().message().contains("(expected: "), "an error says what was expected");
       return false;
     }
-    Optional<Instant> next = Schedule.of(job).flatMap(schedule -> schedule.after(NOW));
+    Optional<Instant> next = Schedule.of(job).flatMap(schedule -> schedule.nextAfter(NOW));
     require(next.filter(NOW::isBefore).isPresent(), "there is a next run, and it is later");
     return true;
   }

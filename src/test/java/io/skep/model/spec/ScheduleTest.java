@@ -29,7 +29,7 @@ final class ScheduleTest {
   }
 
   private static Stream<Instant> times(Schedule schedule, Instant after) {
-    return Stream.iterate(after, time -> schedule.after(time).orElseThrow()).skip(1);
+    return Stream.iterate(after, time -> schedule.nextAfter(time).orElseThrow()).skip(1);
   }
 
   @ParameterizedTest
@@ -106,7 +106,7 @@ final class ScheduleTest {
   })
   void daylightSavingNeitherSkipsNorRepeatsAFixedTime(
       String text, String zone, Instant after, Instant next) {
-    assertThat(schedule(text, zone).after(after)).contains(next);
+    assertThat(schedule(text, zone).nextAfter(after)).contains(next);
   }
 
   @Test
@@ -177,25 +177,25 @@ final class ScheduleTest {
           @every 5m       | is an unknown shortcut
           """)
   void aWrongScheduleIsRefusedWithWhatWasExpected(String text, String words) {
-    assertThat(ServiceSpecs.invalid(null, job(text)).map(SpecFault::message).orElseThrow())
+    assertThat(ServiceSpecs.validate(null, job(text)).map(SpecFault::message).orElseThrow())
         .startsWith("io.skep.cron: \"" + text + "\" " + words)
         .contains("(expected: ");
   }
 
   @Test
   void aWrongZoneOrModeIsRefused() {
-    assertThat(Schedule.fault(job("@daily").withLabel("io.skep.cron.timezone", "Berlin")))
+    assertThat(Schedule.validate(job("@daily").withLabel("io.skep.cron.timezone", "Berlin")))
         .hasValueSatisfying(fault -> assertThat(fault.message()).contains("\"Berlin\" is unknown"));
-    assertThat(Schedule.fault(Specs.service("web", 1).withLabel(Schedule.LABEL, "@daily")))
+    assertThat(Schedule.validate(Specs.service("web", 1).withLabel(Schedule.LABEL, "@daily")))
         .hasValueSatisfying(fault -> assertThat(fault.message()).contains("is for jobs"));
   }
 
   @Test
   void aStoredScheduleThatIsNeverDueHindersNoUpdate() {
     ServiceSpec stored = job("0 0 30 2 *");
-    assertThat(Schedule.of(stored).orElseThrow().after(START)).isEmpty();
-    assertThat(ServiceSpecs.invalid(stored, stored.withImage("busybox"))).isEmpty();
-    assertThat(ServiceSpecs.invalid(job("@daily"), stored)).isPresent();
+    assertThat(Schedule.of(stored).orElseThrow().nextAfter(START)).isEmpty();
+    assertThat(ServiceSpecs.validate(stored, stored.withImage("busybox"))).isEmpty();
+    assertThat(ServiceSpecs.validate(job("@daily"), stored)).isPresent();
   }
 
   @Test

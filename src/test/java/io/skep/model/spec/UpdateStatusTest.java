@@ -16,7 +16,7 @@ final class UpdateStatusTest {
       })
   void peopleDoNotSeeTheMarksThatPlannersRead(String stored, String shown) {
     UpdateStatus status = new UpdateStatus(UpdateState.UPDATING, null, null, stored);
-    assertThat(status.words()).isEqualTo(shown);
-    assertThat(status.withImage().words()).isEqualTo(shown);
+    assertThat(status.displayMessage()).isEqualTo(shown);
+    assertThat(status.withImageDelivered().displayMessage()).isEqualTo(shown);
   }
 }

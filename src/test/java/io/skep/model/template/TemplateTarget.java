@@ -80,14 +80,14 @@ public final class TemplateTarget implements FuzzTarget {
   @Override
   public boolean accepts(byte[] input) {
     String source = new String(input, UTF_8);
-    Optional<String> fault = Template.payloadFault(source);
+    Optional<String> fault = Template.findSyntaxError(source);
     try {
       String text = Template.expand(source, TASK.dot());
       require(fault.isEmpty(), "what expands causes no warning");
       require(source.contains("{{") || text.equals(source), "plain text stays as it is");
       return true;
     } catch (TemplateException refused) {
-      require(refused.words().startsWith("template: "), "an error has Go's form");
+      require(refused.message().startsWith("template: "), "an error has Go's form");
       return false;
     }
   }

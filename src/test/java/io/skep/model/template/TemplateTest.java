@@ -157,7 +157,7 @@ final class TemplateTest {
       try {
         assertThat(expand(source.toString())).isNotNull();
       } catch (TemplateException expected) {
-        assertThat(expected.words()).as(source.toString()).isNotEmpty();
+        assertThat(expected.message()).as(source.toString()).isNotEmpty();
       }
     }
   }

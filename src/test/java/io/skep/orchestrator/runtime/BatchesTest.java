@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class BatchesTest {
   @Test
   void theNextBatchWaitsForTheSlowestCommandAndResultsKeepTheirOrder() {
-    List<Integer> items = IntStream.range(0, 2 * Batches.SIZE + 1).boxed().toList();
+    List<Integer> items = IntStream.range(0, 2 * Batches.MAX_SIZE + 1).boxed().toList();
     CompletableFuture<Integer> slow = new CompletableFuture<>();
     List<Integer> sent = new ArrayList<>();
 
@@ -25,7 +25,7 @@ final class BatchesTest {
               return item == 7 ? slow : CompletableFuture.completedFuture(item);
             });
 
-    assertThat(sent).hasSize(Batches.SIZE);
+    assertThat(sent).hasSize(Batches.MAX_SIZE);
     slow.complete(7);
     assertThat(results).isCompletedWithValue(items);
   }

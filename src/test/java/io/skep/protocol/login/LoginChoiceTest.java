@@ -36,7 +36,8 @@ final class LoginChoiceTest {
     List<String> stored = List.of(login("old", "r.example"));
 
     String chosen =
-        LoginChoice.of("r.example/app", sent, stored, it -> it.equals(sent) ? ofSent : ofStored);
+        LoginChoice.choose(
+            "r.example/app", sent, stored, it -> it.equals(sent) ? ofSent : ofStored);
 
     assertThat(Login.of(chosen).password()).isEqualTo(kept);
   }

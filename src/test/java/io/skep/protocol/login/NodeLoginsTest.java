@@ -61,7 +61,7 @@ final class NodeLoginsTest {
   private String pull(NodeLogins logins, String image, String stored, String accepted)
       throws InterruptedException {
     return logins
-        .trying(
+        .tryLogins(
             image,
             stored,
             login -> {
@@ -69,7 +69,7 @@ final class NodeLoginsTest {
               return shown.getLast();
             },
             password -> !password.equals(accepted))
-        .remark();
+        .refusalHint();
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.skep.protocol.probe;
 
-import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProbe.Liveness;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.function.Function;
 /** A prober whose hosts reply as a test says. */
 public final class ScriptedProber implements TaskProber {
   private final Map<String, Reply> replies = new HashMap<>();
-  private final Map<String, Finding> findings = new HashMap<>();
+  private final Map<String, Liveness> findings = new HashMap<>();
   private final Map<String, List<String>> asked = new HashMap<>();
 
   /** Sets what comes from a node from now on. */
@@ -20,7 +20,7 @@ public final class ScriptedProber implements TaskProber {
   }
 
   /** Adds a finding to the result of the next call. */
-  public void find(String task, Finding finding) {
+  public void find(String task, Liveness finding) {
     findings.put(task, finding);
   }
 
@@ -30,16 +30,16 @@ public final class ScriptedProber implements TaskProber {
   }
 
   @Override
-  public Map<String, Finding> ask(Set<String> nodes, Function<String, Optional<Target>> targets) {
+  public Map<String, Liveness> poll(Set<String> nodes, Function<String, Optional<Target>> targets) {
     asked.clear();
     nodes.forEach(node -> targets.apply(node).ifPresent(to -> asked.put(node, to.tasks())));
-    Map<String, Finding> arrived = Map.copyOf(findings);
+    Map<String, Liveness> arrived = Map.copyOf(findings);
     findings.clear();
     return arrived;
   }
 
   @Override
-  public Reply reply(String node) {
+  public Reply lastReply(String node) {
     return replies.getOrDefault(node, Reply.NONE);
   }
 

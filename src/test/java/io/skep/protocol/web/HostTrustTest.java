@@ -46,7 +46,7 @@ final class HostTrustTest {
   }
 
   private static int call(HostTrust trust, PrivateCa server) throws IOException {
-    return WebCalls.once(
+    return WebCalls.sendOnce(
             WebCalls.builder().sslContext(trust.context()),
             HttpRequest.newBuilder(server.url()).build(),
             Duration.ofMinutes(1))

@@ -63,6 +63,6 @@ final class WebCallsTest {
 
   private HttpResponse<byte[]> get(String path, Duration limit) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
-    return WebCalls.once(WebCalls.builder(), HttpRequest.newBuilder(uri).build(), limit);
+    return WebCalls.sendOnce(WebCalls.builder(), HttpRequest.newBuilder(uri).build(), limit);
   }
 }

@@ -23,27 +23,27 @@ final class PeerReachabilityTest {
 
   @Test
   void whoHasJustComeBackIsNotChosen() {
-    peerReachability.note(List.of(leader, second, third), 1);
-    peerReachability.note(List.of(leader, follower("m2", Reachability.UNREACHABLE), third), 2);
-    peerReachability.note(List.of(leader, second, third), 3);
-    assertThat(peerReachability.longestFirst(List.of(leader, second, third)))
+    peerReachability.update(List.of(leader, second, third), 1);
+    peerReachability.update(List.of(leader, follower("m2", Reachability.UNREACHABLE), third), 2);
+    peerReachability.update(List.of(leader, second, third), 3);
+    assertThat(peerReachability.mostStableFirst(List.of(leader, second, third)))
         .containsExactly(third, second);
   }
 
   @Test
   void whoDoesNotAnswerNowIsNotChosen() {
-    peerReachability.note(List.of(leader, second, third), 1);
+    peerReachability.update(List.of(leader, second, third), 1);
     var silent = follower("m2", Reachability.UNREACHABLE);
-    assertThat(peerReachability.longestFirst(List.of(leader, silent, third)))
+    assertThat(peerReachability.mostStableFirst(List.of(leader, silent, third)))
         .containsExactly(third);
-    assertThat(peerReachability.longestFirst(List.of(leader, silent))).isEmpty();
+    assertThat(peerReachability.mostStableFirst(List.of(leader, silent))).isEmpty();
   }
 
   @Test
   void whoWasNeverNotedIsChosenIfThereIsNoOther() {
-    assertThat(peerReachability.longestFirst(List.of(leader, second))).containsExactly(second);
-    peerReachability.note(List.of(leader, third), 1);
-    assertThat(peerReachability.longestFirst(List.of(leader, second, third)))
+    assertThat(peerReachability.mostStableFirst(List.of(leader, second))).containsExactly(second);
+    peerReachability.update(List.of(leader, third), 1);
+    assertThat(peerReachability.mostStableFirst(List.of(leader, second, third)))
         .containsExactly(third, second);
   }
 }

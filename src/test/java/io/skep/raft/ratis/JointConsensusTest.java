@@ -57,6 +57,6 @@ final class JointConsensusTest {
     var removal = new JointConsensus(group(0b1111), group(0b0111));
     assertThat(removal.isTooEarlyFor(leaving, group(0b0001)::contains)).isTrue();
     assertThat(removal.isTooEarlyFor(leaving, group(0b0011)::contains)).isFalse();
-    assertThat(removal.after()).noneMatch(one -> removal.isTooEarlyFor(one, _ -> false));
+    assertThat(removal.newMembers()).noneMatch(one -> removal.isTooEarlyFor(one, _ -> false));
   }
 }

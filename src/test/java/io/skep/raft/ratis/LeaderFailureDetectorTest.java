@@ -11,13 +11,13 @@ final class LeaderFailureDetectorTest {
 
   @Test
   void eachOfThoseThatRemainHasATurnOfItsOwnByTheOrderOfTheirNames() {
-    assertThat(LeaderFailureDetector.turn(MEMBERS, "b", "a")).isZero();
-    assertThat(LeaderFailureDetector.turn(MEMBERS, "b", "c")).isEqualTo(1);
-    assertThat(LeaderFailureDetector.turn(MEMBERS, "b", "d")).isEqualTo(2);
+    assertThat(LeaderFailureDetector.candidacyRank(MEMBERS, "b", "a")).isZero();
+    assertThat(LeaderFailureDetector.candidacyRank(MEMBERS, "b", "c")).isEqualTo(1);
+    assertThat(LeaderFailureDetector.candidacyRank(MEMBERS, "b", "d")).isEqualTo(2);
   }
 
   @Test
   void whoComesAfterTheLeaderDoesNotWaitForIt() {
-    assertThat(LeaderFailureDetector.turn(MEMBERS, "a", "b")).isZero();
+    assertThat(LeaderFailureDetector.candidacyRank(MEMBERS, "a", "b")).isZero();
   }
 }

@@ -28,10 +28,8 @@ final class PeerAuthenticatorTest {
     for (MethodDescriptor<?, ?> method :
         RaftServerProtocolServiceGrpc.getServiceDescriptor().getMethods()) {
       Message message = inNameOf("m1", method);
-      assertThat(PeerAuthenticator.isInNameOf("m1", message))
-          .as(method.getFullMethodName())
-          .isTrue();
-      assertThat(PeerAuthenticator.isInNameOf("m2", message))
+      assertThat(PeerAuthenticator.isSentBy("m1", message)).as(method.getFullMethodName()).isTrue();
+      assertThat(PeerAuthenticator.isSentBy("m2", message))
           .as(method.getFullMethodName())
           .isFalse();
       heard.add(String.valueOf(method.getBareMethodName()));
@@ -55,7 +53,7 @@ final class PeerAuthenticatorTest {
   void aMessageForTheFormerOwnerOfAnAddressIsNotAnswered() {
     var header = RaftRpcRequestProto.newBuilder().setReplyId(ByteString.copyFromUtf8("m2"));
     var entries = AppendEntriesRequestProto.newBuilder().setServerRequest(header).build();
-    assertThat(PeerAuthenticator.isFor("m2", entries)).isTrue();
-    assertThat(PeerAuthenticator.isFor("m3", entries)).isFalse();
+    assertThat(PeerAuthenticator.isAddressedTo("m2", entries)).isTrue();
+    assertThat(PeerAuthenticator.isAddressedTo("m3", entries)).isFalse();
   }
 }

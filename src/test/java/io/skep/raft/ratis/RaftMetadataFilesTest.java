@@ -28,9 +28,9 @@ final class RaftMetadataFilesTest {
 
   @BeforeEach
   void write() throws IOException {
-    meta = RaftMetadataFiles.meta(folder);
+    meta = RaftMetadataFiles.metaFile(folder);
     configuration = folder.resolve("raft-meta.conf");
-    Files.write(meta, RaftMetadataFiles.text(7, "m2"));
+    Files.write(meta, RaftMetadataFiles.encodeMeta(7, "m2"));
     Files.write(configuration, group("m1", "m2", "m3"));
   }
 
@@ -44,14 +44,14 @@ final class RaftMetadataFilesTest {
 
   private RaftMetadataFiles kept() {
     var notes = new RaftMetadataFiles(folder);
-    notes.keep();
+    notes.backUp();
     return notes;
   }
 
   @Test
   void wholeNotesAreLeftAsTheyAre() throws IOException {
     var before = Files.readAllBytes(meta);
-    kept().mend(99, "m1");
+    kept().repair(99, "m1");
     assertThat(meta).hasBinaryContent(before);
     assertThat(configuration).hasBinaryContent(group("m1", "m2", "m3"));
   }
@@ -65,7 +65,7 @@ final class RaftMetadataFilesTest {
   void aMemberThatLostItsVoteVotesForNobodyInThatTerm(String left) throws IOException {
     var notes = kept();
     Files.writeString(meta, left);
-    notes.mend(9, "m1");
+    notes.repair(9, "m1");
     assertThat(Files.readAllLines(meta)).contains("term=9", "votedFor=m1");
   }
 
@@ -73,7 +73,7 @@ final class RaftMetadataFilesTest {
   void aProcessThatHasJustBegunGoesOnFarBehindTheTermsThatItMayHaveSeen() throws IOException {
     var notes = kept();
     Files.writeString(meta, "");
-    notes.mend(-1, "m1");
+    notes.repair(-1, "m1");
     assertThat(Files.readAllLines(meta)).contains("term=1007", "votedFor=m1");
   }
 
@@ -82,10 +82,10 @@ final class RaftMetadataFilesTest {
     var notes = kept();
     Files.write(configuration, group("m1", "m2"));
     Files.setLastModifiedTime(configuration, FileTime.fromMillis(1));
-    notes.keep();
+    notes.backUp();
     Files.writeString(configuration, "");
-    notes.keep();
-    notes.mend(-1, "m1");
+    notes.backUp();
+    notes.repair(-1, "m1");
     assertThat(configuration).hasBinaryContent(group("m1", "m2"));
   }
 
@@ -94,7 +94,7 @@ final class RaftMetadataFilesTest {
     var whole = group("m1", "m2", "m3");
     var notes = kept();
     Files.write(configuration, Arrays.copyOf(whole, whole.length - 1));
-    notes.mend(-1, "m1");
+    notes.repair(-1, "m1");
     assertThat(configuration).hasBinaryContent(whole);
   }
 
@@ -102,7 +102,7 @@ final class RaftMetadataFilesTest {
   @ValueSource(strings = {"raft-meta", "raft-meta.conf"})
   void withoutACopyAnEmptyNoteIsRefused(String name) throws IOException {
     Files.writeString(folder.resolve(name), "");
-    assertThatThrownBy(() -> new RaftMetadataFiles(folder).mend(-1, "m1"))
+    assertThatThrownBy(() -> new RaftMetadataFiles(folder).repair(-1, "m1"))
         .isInstanceOf(LogCorruptException.class)
         .hasMessageContaining(name + " is corrupt");
   }

@@ -61,7 +61,7 @@ final class ViewCheckpointsTest {
   private void store(Limits limits) throws IOException {
     for (LoggedEvent event : events.stream().filter(each -> each.index() % EACH == 0).toList()) {
       try (ViewCheckpoints checkpoints = open(log, limits)) { // closing waits for the writer
-        checkpoints.passed(viewAt(event.index()), event.recorded().meta().time());
+        checkpoints.offer(viewAt(event.index()), event.recorded().meta().time());
       }
     }
   }
@@ -98,7 +98,7 @@ final class ViewCheckpointsTest {
       LiveView live = new LiveView(checkpoints);
       long from = live.current().index();
       assertThat(log.lastIndex() - from).isBetween(0L, (long) DISTANCE);
-      assertThat(checkpoints.latest())
+      assertThat(checkpoints.latestEventTime())
           .isAfterOrEqualTo(events.get((int) from - 1).recorded().meta().time());
       live.feed(new EventHistory(log).after(from, DISTANCE));
       assertThat(live.current()).isEqualTo(viewAt(log.lastIndex()));
@@ -109,11 +109,11 @@ final class ViewCheckpointsTest {
   void anyMomentIsRestoredFromTheViewBeforeIt() throws IOException {
     try (ViewCheckpoints checkpoints = open(log, LIMITS)) {
       for (LoggedEvent event : events) {
-        long stored = checkpoints.before(event.index(), event.recorded().meta().time());
+        long stored = checkpoints.indexBefore(event.index(), event.recorded().meta().time());
         assertThat(event.index() - stored).isBetween(0L, (long) DISTANCE);
         assertThat(checkpoints.read(stored)).isEqualTo(viewAt(stored));
       }
-      assertThat(checkpoints.before(log.lastIndex(), Instant.EPOCH)).isZero();
+      assertThat(checkpoints.indexBefore(log.lastIndex(), Instant.EPOCH)).isZero();
     }
   }
 
@@ -190,7 +190,7 @@ final class ViewCheckpointsTest {
     deleteAll();
     try (ViewCheckpoints checkpoints =
         ViewCheckpoints.open(folder, log, CIPHER, LIMITS, () -> false)) {
-      checkpoints.passed(viewAt(log.lastIndex()), Instant.MAX);
+      checkpoints.offer(viewAt(log.lastIndex()), Instant.MAX);
     }
     assertThat(files()).isEmpty();
   }

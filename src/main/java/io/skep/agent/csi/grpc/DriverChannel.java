@@ -15,7 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.grpc.stub.ClientCalls;
 import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,13 +27,13 @@ import java.util.concurrent.TimeUnit;
 final class DriverChannel implements AutoCloseable {
 
   /** Uses the JDK's NIO sockets, so that no native library has to be unpacked. */
-  private static final EventLoopGroup LOOP =
+  private static final EventLoopGroup EVENT_LOOP =
       new MultiThreadIoEventLoopGroup(
           1, Thread.ofPlatform().daemon().name("skep-csi").factory(), NioIoHandler.newFactory());
 
-  private static final int LARGEST_ANSWER = 64 * 1024;
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
-  private static final MethodDescriptor.Marshaller<ByteString> BYTES =
+  private static final MethodDescriptor.Marshaller<ByteString> BYTES_MARSHALLER =
       new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(ByteString message) {
@@ -50,23 +50,23 @@ final class DriverChannel implements AutoCloseable {
         }
       };
 
-  private final DriverPlace place;
-  private final long deadline;
+  private final DriverPaths location;
+  private final long deadlineNanos;
   private final ManagedChannel channel;
 
-  DriverChannel(DriverPlace place, long deadline) {
-    this.place = place;
-    this.deadline = deadline;
+  DriverChannel(DriverPaths location, long deadlineNanos) {
+    this.location = location;
+    this.deadlineNanos = deadlineNanos;
     this.channel =
-        NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(place.socket()))
+        NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(location.socket()))
             .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-            .eventLoopGroup(LOOP)
+            .eventLoopGroup(EVENT_LOOP)
             .withOption(ChannelOption.SO_KEEPALIVE, null)
             .overrideAuthority("localhost")
             .usePlaintext()
             .directExecutor()
             .disableRetry()
-            .maxInboundMessageSize(LARGEST_ANSWER)
+            .maxInboundMessageSize(MAX_RESPONSE_BYTES)
             .build();
   }
 
@@ -76,29 +76,30 @@ final class DriverChannel implements AutoCloseable {
   }
 
   /** Calls a method, and treats the status {@code ignoredCode} as an empty response. */
-  Message call(String method, Message request, Status.Code harmless) {
+  Message call(String method, Message request, Status.Code ignoredCode) {
     MethodDescriptor<ByteString, ByteString> descriptor =
-        MethodDescriptor.newBuilder(BYTES, BYTES)
+        MethodDescriptor.newBuilder(BYTES_MARSHALLER, BYTES_MARSHALLER)
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName("csi.v1." + method)
             .build();
     CallOptions options =
         CallOptions.DEFAULT.withDeadline(
-            Deadline.after(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+            Deadline.after(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
     try {
       return Message.parse(
           ClientCalls.blockingUnaryCall(
               channel, descriptor, options, request.fields().toByteString()));
     } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() == harmless) {
+      if (e.getStatus().getCode() == ignoredCode) {
         return Message.EMPTY;
       }
-      throw new DriverException(words(method.substring(method.indexOf('/') + 1), e.getStatus()));
+      throw new DriverException(
+          errorMessage(method.substring(method.indexOf('/') + 1), e.getStatus()));
     }
   }
 
-  private String words(String method, Status status) {
-    String driver = "driver " + place.name();
+  private String errorMessage(String method, Status status) {
+    String driver = "driver " + location.name();
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return driver + " has not finished " + method + " in time";
     }
@@ -107,7 +108,7 @@ final class DriverChannel implements AutoCloseable {
       while (cause.getCause() != null) {
         cause = cause.getCause();
       }
-      return driver + " does not answer at " + place.socket() + ": " + cause.getMessage();
+      return driver + " does not answer at " + location.socket() + ": " + cause.getMessage();
     }
     return "%s refused %s (%s): %s"
         .formatted(

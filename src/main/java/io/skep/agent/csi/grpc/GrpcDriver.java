@@ -4,7 +4,7 @@ import static io.skep.agent.csi.grpc.Message.EMPTY;
 
 import io.grpc.Status;
 import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import io.skep.agent.csi.VolumeDriver;
 import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.spec.node.Topology;
@@ -20,57 +20,62 @@ import java.util.Set;
  * because they may change. The constants and field numbers are from csi.proto.
  */
 public final class GrpcDriver implements VolumeDriver {
-  private static final long HAS_CONTROLLER = 1;
-  private static final long CREATES = 1;
-  private static final long ATTACHES = 2;
-  private static final long ATTACHES_READ_ONLY = 8;
-  private static final long STAGES = 1;
+  private static final long CONTROLLER_SERVICE = 1;
+  private static final long CREATE_DELETE_VOLUME = 1;
+  private static final long PUBLISH_UNPUBLISH_VOLUME = 2;
+  private static final long PUBLISH_READONLY = 8;
+  private static final long STAGE_UNSTAGE_VOLUME = 1;
 
-  private final DriverPlace place;
+  private final DriverPaths location;
   private final DriverChannel channel;
 
-  private GrpcDriver(DriverPlace place, long deadline) {
-    this.place = place;
-    this.channel = new DriverChannel(place, deadline);
+  private GrpcDriver(DriverPaths location, long deadlineNanos) {
+    this.location = location;
+    this.channel = new DriverChannel(location, deadlineNanos);
   }
 
   /** Returns a client that connects on its first call. The deadline applies to all calls. */
-  public static VolumeDriver at(DriverPlace place, long deadline) {
-    return new GrpcDriver(place, deadline);
+  public static VolumeDriver at(DriverPaths location, long deadlineNanos) {
+    return new GrpcDriver(location, deadlineNanos);
   }
 
-  private void probe() {
-    if (channel.call("Identity/Probe", EMPTY).part(1).filter(it -> it.number(1) == 0).isPresent()) {
-      throw new DriverException("driver " + place.name() + " says that it is not ready");
+  private void requireReady() {
+    if (channel
+        .call("Identity/Probe", EMPTY)
+        .message(1)
+        .filter(it -> it.number(1) == 0)
+        .isPresent()) {
+      throw new DriverException("driver " + location.name() + " says that it is not ready");
     }
   }
 
-  private Set<Long> controller() {
-    probe();
-    return CsiMessages.kinds(channel.call("Identity/GetPluginCapabilities", EMPTY))
-            .contains(HAS_CONTROLLER)
-        ? CsiMessages.kinds(channel.call("Controller/ControllerGetCapabilities", EMPTY))
+  private Set<Long> controllerCapabilities() {
+    requireReady();
+    return CsiMessages.capabilityTypes(channel.call("Identity/GetPluginCapabilities", EMPTY))
+            .contains(CONTROLLER_SERVICE)
+        ? CsiMessages.capabilityTypes(channel.call("Controller/ControllerGetCapabilities", EMPTY))
         : Set.of();
   }
 
-  private boolean stages() {
-    probe();
-    return CsiMessages.kinds(channel.call("Node/NodeGetCapabilities", EMPTY)).contains(STAGES);
+  private boolean supportsStaging() {
+    requireReady();
+    return CsiMessages.capabilityTypes(channel.call("Node/NodeGetCapabilities", EMPTY))
+        .contains(STAGE_UNSTAGE_VOLUME);
   }
 
   @Override
   public CsiInfo describe() {
-    probe();
+    requireReady();
     Message info = channel.call("Node/NodeGetInfo", EMPTY);
-    if (info.text(1).isEmpty()) {
+    if (info.string(1).isEmpty()) {
       // The ID is required, because unpublishing without a node ID detaches from all nodes.
-      throw new DriverException("driver " + place.name() + " gives this node no id");
+      throw new DriverException("driver " + location.name() + " gives this node no id");
     }
     return new CsiInfo(
-        place.name(),
-        info.text(1),
+        location.name(),
+        info.string(1),
         info.number(2),
-        info.part(3)
+        info.message(3)
             .map(CsiMessages::topology)
             .filter(it -> !it.segments().isEmpty())
             .orElse(null));
@@ -78,115 +83,128 @@ public final class GrpcDriver implements VolumeDriver {
 
   @Override
   public Created create(VolumeSpec spec, Map<String, String> secrets) {
-    Set<Long> can = controller();
-    if (!can.contains(CREATES)) {
+    Set<Long> capabilities = controllerCapabilities();
+    if (!capabilities.contains(CREATE_DELETE_VOLUME)) {
       // The storage is pre-provisioned. Unlike Swarm, pass the options on as the volume context,
       // because nothing else can describe the storage.
       return new Created(
-          new VolumeInfo(0, spec.driverOpts(), spec.name(), List.of()), can.contains(ATTACHES));
+          new VolumeInfo(0, spec.driverOpts(), spec.name(), List.of()),
+          capabilities.contains(PUBLISH_UNPUBLISH_VOLUME));
     }
     Message volume =
         channel
-            .call("Controller/CreateVolume", CsiMessages.creation(spec, secrets))
-            .part(1)
+            .call("Controller/CreateVolume", CsiMessages.createVolumeRequest(spec, secrets))
+            .message(1)
             .orElse(EMPTY);
-    if (volume.text(2).isEmpty()) {
-      throw new DriverException("driver " + place.name() + " gives the volume no id");
+    if (volume.string(2).isEmpty()) {
+      throw new DriverException("driver " + location.name() + " gives the volume no id");
     }
-    List<Topology> places = volume.parts(5).stream().map(CsiMessages::topology).toList();
+    List<Topology> topologies = volume.messages(5).stream().map(CsiMessages::topology).toList();
     return new Created(
-        new VolumeInfo(volume.number(1), volume.map(3), volume.text(2), places),
-        can.contains(ATTACHES));
+        new VolumeInfo(volume.number(1), volume.map(3), volume.string(2), topologies),
+        capabilities.contains(PUBLISH_UNPUBLISH_VOLUME));
   }
 
-  private static Message of(VolumeHandle volume) {
-    return EMPTY.and(1, volume.info().volumeId());
+  private static Message requestFor(VolumeHandle volume) {
+    return EMPTY.with(1, volume.info().volumeId());
   }
 
   @Override
   public void delete(VolumeHandle volume) {
-    if (controller().contains(CREATES)) {
+    if (controllerCapabilities().contains(CREATE_DELETE_VOLUME)) {
       channel.call(
-          "Controller/DeleteVolume", of(volume).and(2, volume.secrets()), Status.Code.NOT_FOUND);
+          "Controller/DeleteVolume",
+          requestFor(volume).with(2, volume.secrets()),
+          Status.Code.NOT_FOUND);
     }
   }
 
   @Override
   public Map<String, String> attach(VolumeHandle volume, String node) {
-    Set<Long> can = controller();
-    if (!can.contains(ATTACHES)) {
+    Set<Long> capabilities = controllerCapabilities();
+    if (!capabilities.contains(PUBLISH_UNPUBLISH_VOLUME)) {
       return Map.of();
     }
     Message request =
-        of(volume)
-            .and(2, node)
-            .and(3, CsiMessages.capability(volume.mode()))
-            .and(4, volume.mode().onlyReads() && can.contains(ATTACHES_READ_ONLY) ? 1 : 0)
-            .and(5, volume.secrets())
-            .and(6, volume.info().volumeContext());
+        requestFor(volume)
+            .with(2, node)
+            .with(3, CsiMessages.capability(volume.mode()))
+            .with(
+                4, volume.mode().forbidsWrites() && capabilities.contains(PUBLISH_READONLY) ? 1 : 0)
+            .with(5, volume.secrets())
+            .with(6, volume.info().volumeContext());
     return channel.call("Controller/ControllerPublishVolume", request).map(1);
   }
 
   @Override
   public boolean detach(VolumeHandle volume, String node) {
-    boolean attaches = controller().contains(ATTACHES);
+    boolean attaches = controllerCapabilities().contains(PUBLISH_UNPUBLISH_VOLUME);
     if (attaches) {
       channel.call(
-          "Controller/ControllerUnpublishVolume", of(volume).and(2, node).and(3, volume.secrets()));
+          "Controller/ControllerUnpublishVolume",
+          requestFor(volume).with(2, node).with(3, volume.secrets()));
     }
     return attaches;
   }
 
   @Override
-  public Mounted mount(VolumeHandle volume, boolean writes) {
-    boolean apart = !writes && volume.mode().mountsReadersApart();
-    MountFolders folders = new MountFolders(place, volume.id(), apart);
+  public Mounted mount(VolumeHandle volume, boolean writable) {
+    boolean separateReadOnly = !writable && volume.mode().mountsReadersSeparately();
+    MountDirectories directories = new MountDirectories(location, volume.id(), separateReadOnly);
     Message capability = CsiMessages.capability(volume.mode());
-    boolean stages = stages();
-    Mounted mounted = folders.prepare(stages);
+    boolean needsStaging = supportsStaging();
+    Mounted mounted = directories.prepare(needsStaging);
     Message common =
-        of(volume).and(2, volume.publishContext()).and(3, stages ? folders.staging() : "");
-    if (stages) {
+        requestFor(volume)
+            .with(2, volume.publishContext())
+            .with(3, needsStaging ? directories.staging() : "");
+    if (needsStaging) {
       channel.call(
           "Node/NodeStageVolume",
-          common.and(4, capability).and(5, volume.secrets()).and(6, volume.info().volumeContext()));
+          common
+              .with(4, capability)
+              .with(5, volume.secrets())
+              .with(6, volume.info().volumeContext()));
     }
     channel.call(
         "Node/NodePublishVolume",
         common
-            .and(4, folders.target())
-            .and(5, capability)
-            .and(6, apart || volume.mode().onlyReads() ? 1 : 0)
-            .and(7, volume.secrets())
-            .and(8, volume.info().volumeContext()));
+            .with(4, directories.target())
+            .with(5, capability)
+            .with(6, separateReadOnly || volume.mode().forbidsWrites() ? 1 : 0)
+            .with(7, volume.secrets())
+            .with(8, volume.info().volumeContext()));
     return mounted;
   }
 
   @Override
   public void unmountWriter(VolumeHandle volume) {
-    if (volume.mode().mountsReadersApart()) {
+    if (volume.mode().mountsReadersSeparately()) {
       unpublish(volume, false);
     }
   }
 
-  private void unpublish(VolumeHandle volume, boolean apart) {
-    String target = new MountFolders(place, volume.id(), apart).target();
-    channel.call("Node/NodeUnpublishVolume", of(volume).and(2, target), Status.Code.NOT_FOUND);
+  private void unpublish(VolumeHandle volume, boolean separateReadOnly) {
+    String target = new MountDirectories(location, volume.id(), separateReadOnly).target();
+    channel.call(
+        "Node/NodeUnpublishVolume", requestFor(volume).with(2, target), Status.Code.NOT_FOUND);
   }
 
   @Override
   public void unmount(VolumeHandle volume) {
-    MountFolders folders = new MountFolders(place, volume.id(), false);
-    boolean stages = stages();
+    MountDirectories directories = new MountDirectories(location, volume.id(), false);
+    boolean needsStaging = supportsStaging();
     unpublish(volume, false);
-    if (volume.mode().mountsReadersApart()) {
+    if (volume.mode().mountsReadersSeparately()) {
       unpublish(volume, true);
     }
-    if (stages) {
+    if (needsStaging) {
       channel.call(
-          "Node/NodeUnstageVolume", of(volume).and(2, folders.staging()), Status.Code.NOT_FOUND);
+          "Node/NodeUnstageVolume",
+          requestFor(volume).with(2, directories.staging()),
+          Status.Code.NOT_FOUND);
     }
-    folders.clear();
+    directories.removeStaging();
   }
 
   @Override

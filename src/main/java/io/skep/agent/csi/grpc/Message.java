@@ -26,39 +26,39 @@ record Message(UnknownFieldSet fields) {
     }
   }
 
-  Message and(int field, long number) {
-    return number == 0 ? this : and(field, UnknownFieldSet.Field.newBuilder().addVarint(number));
+  Message with(int field, long number) {
+    return number == 0 ? this : with(field, UnknownFieldSet.Field.newBuilder().addVarint(number));
   }
 
-  Message and(int field, @Nullable String text) {
-    return text == null || text.isEmpty() ? this : and(field, ByteString.copyFromUtf8(text));
+  Message with(int field, @Nullable String text) {
+    return text == null || text.isEmpty() ? this : with(field, ByteString.copyFromUtf8(text));
   }
 
-  Message and(int field, Message part) {
-    return and(field, part.fields.toByteString());
+  Message with(int field, Message nested) {
+    return with(field, nested.fields.toByteString());
   }
 
-  Message and(int field, List<Message> parts) {
+  Message with(int field, List<Message> elements) {
     Message all = this;
-    for (Message part : parts) {
-      all = all.and(field, part);
+    for (Message nested : elements) {
+      all = all.with(field, nested);
     }
     return all;
   }
 
-  Message and(int field, Map<String, String> map) {
-    return and(
+  Message with(int field, Map<String, String> map) {
+    return with(
         field,
         map.entrySet().stream()
-            .map(it -> EMPTY.and(1, it.getKey()).and(2, it.getValue()))
+            .map(it -> EMPTY.with(1, it.getKey()).with(2, it.getValue()))
             .toList());
   }
 
-  private Message and(int field, ByteString bytes) {
-    return and(field, UnknownFieldSet.Field.newBuilder().addLengthDelimited(bytes));
+  private Message with(int field, ByteString bytes) {
+    return with(field, UnknownFieldSet.Field.newBuilder().addLengthDelimited(bytes));
   }
 
-  private Message and(int field, UnknownFieldSet.Field.Builder value) {
+  private Message with(int field, UnknownFieldSet.Field.Builder value) {
     return new Message(fields.toBuilder().mergeField(field, value.build()).build());
   }
 
@@ -67,22 +67,22 @@ record Message(UnknownFieldSet fields) {
     return all.isEmpty() ? 0 : all.getLast();
   }
 
-  String text(int field) {
+  String string(int field) {
     List<ByteString> all = fields.getField(field).getLengthDelimitedList();
     return all.isEmpty() ? "" : all.getLast().toStringUtf8();
   }
 
-  List<Message> parts(int field) {
+  List<Message> messages(int field) {
     return fields.getField(field).getLengthDelimitedList().stream().map(Message::parse).toList();
   }
 
-  Optional<Message> part(int field) {
-    return parts(field).reversed().stream().findFirst();
+  Optional<Message> message(int field) {
+    return messages(field).reversed().stream().findFirst();
   }
 
   Map<String, String> map(int field) {
     Map<String, String> map = new TreeMap<>();
-    parts(field).forEach(entry -> map.put(entry.text(1), entry.text(2)));
+    messages(field).forEach(entry -> map.put(entry.string(1), entry.string(2)));
     return map;
   }
 }

@@ -29,53 +29,62 @@ import java.util.zip.GZIPInputStream;
 final class ClassicFiles implements Source {
   private final byte[] config;
   private final List<Layer> layers = new ArrayList<>();
-  private final Map<Layer, Stored> stored = new HashMap<>();
+  private final Map<Layer, LayerFiles> layerFiles = new HashMap<>();
 
-  private record Stored(Path list, Path files) {}
+  private record LayerFiles(Path tarSplit, Path diffDir) {}
 
-  private interface Parts {
+  private interface EntryVisitor {
     /** Receives one tar-split entry: either raw header bytes, or a file's name and size. */
-    void add(byte[] headers, String file, long size) throws IOException;
+    void visit(byte[] headers, String file, long size) throws IOException;
   }
 
   /** Opens an image. Layer sizes are cached, as computing one reads the whole tar-split file. */
-  ClassicFiles(Path root, String id, Map<String, Long> sizes) throws IOException {
-    config = Documents.read(root.resolve("image/overlay2/imagedb/content/sha256"), id);
-    String chain = "";
-    for (String digest : Documents.layersOf(config)) {
-      chain =
-          chain.isEmpty()
+  ClassicFiles(Path root, String id, Map<String, Long> layerSizeCache) throws IOException {
+    config = ImageDocuments.read(root.resolve("image/overlay2/imagedb/content/sha256"), id);
+    String chainId = "";
+    for (String digest : ImageDocuments.diffIds(config)) {
+      chainId =
+          chainId.isEmpty()
               ? digest
-              : Documents.digest((chain + " " + digest).getBytes(StandardCharsets.UTF_8));
-      Path entry = root.resolve("image/overlay2/layerdb/sha256").resolve(Documents.hex(chain));
-      Path list = entry.resolve("tar-split.json.gz");
-      String cache = Files.readString(entry.resolve("cache-id")).strip();
-      Long known = sizes.get(digest);
-      Layer layer = new Layer(digest, Documents.PLAIN_LAYER, known == null ? size(list) : known);
-      sizes.put(digest, layer.size());
+              : ImageDocuments.digest((chainId + " " + digest).getBytes(StandardCharsets.UTF_8));
+      Path entry =
+          root.resolve("image/overlay2/layerdb/sha256").resolve(ImageDocuments.hex(chainId));
+      Path tarSplit = entry.resolve("tar-split.json.gz");
+      String cacheId = Files.readString(entry.resolve("cache-id")).strip();
+      Long cachedSize = layerSizeCache.get(digest);
+      Layer layer =
+          new Layer(
+              digest,
+              ImageDocuments.TAR_LAYER_MEDIA_TYPE,
+              cachedSize == null ? size(tarSplit) : cachedSize);
+      layerSizeCache.put(digest, layer.size());
       layers.add(layer);
-      stored.putIfAbsent(
+      layerFiles.putIfAbsent(
           layer,
-          new Stored(list, root.resolve("overlay2").resolve(cache).resolve("diff").toRealPath()));
+          new LayerFiles(
+              tarSplit, root.resolve("overlay2").resolve(cacheId).resolve("diff").toRealPath()));
     }
   }
 
-  private static long size(Path list) throws IOException {
+  private static long size(Path tarSplit) throws IOException {
     long[] sum = {0};
-    read(list, (headers, _, size) -> sum[0] += headers.length + size);
+    read(tarSplit, (headers, _, size) -> sum[0] += headers.length + size);
     return sum[0];
   }
 
-  private static void read(Path list, Parts parts) throws IOException {
-    try (InputStream in = new GZIPInputStream(Files.newInputStream(list), 64 * 1024);
-        MappingIterator<JsonNode> all = Documents.JSON.readerFor(JsonNode.class).readValues(in)) {
-      while (all.hasNextValue()) {
-        JsonNode part = all.nextValue();
-        if (part.path("type").asInt() == 2) {
-          parts.add(
-              part.hasNonNull("payload") ? part.get("payload").binaryValue() : new byte[0], "", 0);
+  private static void read(Path tarSplit, EntryVisitor visitor) throws IOException {
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(tarSplit), 64 * 1024);
+        MappingIterator<JsonNode> entries =
+            ImageDocuments.JSON.readerFor(JsonNode.class).readValues(in)) {
+      while (entries.hasNextValue()) {
+        JsonNode entry = entries.nextValue();
+        if (entry.path("type").asInt() == 2) {
+          visitor.visit(
+              entry.hasNonNull("payload") ? entry.get("payload").binaryValue() : new byte[0],
+              "",
+              0);
         } else {
-          parts.add(new byte[0], part.path("name").asText(), part.path("size").asLong());
+          visitor.visit(new byte[0], entry.path("name").asText(), entry.path("size").asLong());
         }
       }
     }
@@ -92,17 +101,17 @@ final class ClassicFiles implements Source {
   }
 
   @Override
-  public void write(Set<Layer> wanted, Sink sink) throws IOException {
-    byte[] buffer = Tar.buffer();
-    for (Layer layer : wanted) {
-      Stored place = Objects.requireNonNull(stored.get(layer));
+  public void write(Set<Layer> requested, Sink sink) throws IOException {
+    byte[] buffer = Tar.newBuffer();
+    for (Layer layer : requested) {
+      LayerFiles location = Objects.requireNonNull(layerFiles.get(layer));
       OutputStream out = sink.layer(layer);
       read(
-          place.list(),
+          location.tarSplit(),
           (headers, file, size) -> {
             out.write(headers);
             if (size > 0) {
-              try (InputStream in = Files.newInputStream(within(place.files(), file))) {
+              try (InputStream in = Files.newInputStream(resolveInside(location.diffDir(), file))) {
                 Tar.copy(in, out, size, buffer);
               }
             }
@@ -111,10 +120,10 @@ final class ClassicFiles implements Source {
   }
 
   /** Resolves a file name, rejecting names and symlinks that lead out of the layer's directory. */
-  private static Path within(Path files, String name) throws IOException {
+  private static Path resolveInside(Path diffDir, String name) throws IOException {
     try {
-      Path file = Path.of(files.toString(), name).toRealPath();
-      if (file.startsWith(files) && Files.isRegularFile(file)) {
+      Path file = Path.of(diffDir.toString(), name).toRealPath();
+      if (file.startsWith(diffDir) && Files.isRegularFile(file)) {
         return file;
       }
     } catch (InvalidPathException e) {

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** Reads an image directly from containerd's blobs, as {@code docker save} reads every layer. */
 final class ContainerdFiles implements Source {
-  private static final int DEEPEST = 3;
+  private static final int MAX_INDEX_DEPTH = 3;
 
   private final Path blobs;
   private final byte[] config;
@@ -28,25 +28,25 @@ final class ContainerdFiles implements Source {
 
   /** Opens an inspected image. For a multi-platform image, opens the inspected platform. */
   static ContainerdFiles open(Path blobs, JsonNode inspected) throws IOException {
-    return find(blobs, inspected.path("Id").asText(), inspected, DEEPEST)
+    return find(blobs, inspected.path("Id").asText(), inspected, MAX_INDEX_DEPTH)
         .orElseThrow(() -> new IOException("containerd has no manifest of the image"));
   }
 
   private static Optional<ContainerdFiles> find(
       Path blobs, String digest, JsonNode inspected, int depth) throws IOException {
-    JsonNode manifest = Documents.JSON.readTree(Documents.read(blobs, digest));
+    JsonNode manifest = ImageDocuments.JSON.readTree(ImageDocuments.read(blobs, digest));
     for (JsonNode each : manifest.path("manifests")) {
-      if (depth > 0 && has(blobs, each)) {
+      if (depth > 0 && hasBlob(blobs, each)) {
         var found = find(blobs, each.path("digest").asText(), inspected, depth - 1);
         if (found.isPresent()) {
           return found;
         }
       }
     }
-    if (!manifest.has("config") || !has(blobs, manifest.path("config"))) {
+    if (!manifest.has("config") || !hasBlob(blobs, manifest.path("config"))) {
       return Optional.empty();
     }
-    byte[] config = Documents.read(blobs, manifest.at("/config/digest").asText());
+    byte[] config = ImageDocuments.read(blobs, manifest.at("/config/digest").asText());
     List<Layer> layers =
         manifest
             .path("layers")
@@ -58,29 +58,31 @@ final class ContainerdFiles implements Source {
                         it.path("mediaType").asText(),
                         it.path("size").asLong()))
             .toList();
-    return isOf(config, inspected)
+    return matchesInspection(config, inspected)
         ? Optional.of(new ContainerdFiles(blobs, config, layers))
         : Optional.empty();
   }
 
   /** Whether an image config belongs to the platform that the inspection shows. */
-  static boolean isOf(byte[] config, JsonNode inspected) throws IOException {
-    return Documents.layersOf(config).equals(Documents.texts(inspected.at("/RootFS/Layers")))
-        && Documents.JSON
+  static boolean matchesInspection(byte[] config, JsonNode inspected) throws IOException {
+    return ImageDocuments.diffIds(config)
+            .equals(ImageDocuments.texts(inspected.at("/RootFS/Layers")))
+        && ImageDocuments.JSON
             .readTree(config)
             .path("architecture")
             .asText()
             .equals(inspected.path("Architecture").asText());
   }
 
-  private static boolean has(Path blobs, JsonNode descriptor) throws IOException {
-    return Files.exists(blobs.resolve(Documents.hex(descriptor.path("digest").asText())));
+  private static boolean hasBlob(Path blobs, JsonNode descriptor) throws IOException {
+    return Files.exists(blobs.resolve(ImageDocuments.hex(descriptor.path("digest").asText())));
   }
 
   /** Whether the image's index lists platforms that are not stored here, which implies a pull. */
   static boolean isPartial(Path blobs, String id) throws IOException {
-    for (JsonNode each : Documents.JSON.readTree(Documents.read(blobs, id)).path("manifests")) {
-      if (!has(blobs, each)) {
+    for (JsonNode each :
+        ImageDocuments.JSON.readTree(ImageDocuments.read(blobs, id)).path("manifests")) {
+      if (!hasBlob(blobs, each)) {
         return true;
       }
     }
@@ -105,10 +107,11 @@ final class ContainerdFiles implements Source {
   }
 
   @Override
-  public void write(Set<Layer> wanted, Sink sink) throws IOException {
-    for (Layer layer : wanted) {
-      try (InputStream in = Files.newInputStream(blobs.resolve(Documents.hex(layer.digest())))) {
-        Tar.copy(in, sink.layer(layer), layer.size(), Tar.buffer());
+  public void write(Set<Layer> requested, Sink sink) throws IOException {
+    for (Layer layer : requested) {
+      try (InputStream in =
+          Files.newInputStream(blobs.resolve(ImageDocuments.hex(layer.digest())))) {
+        Tar.copy(in, sink.layer(layer), layer.size(), Tar.newBuffer());
       }
     }
   }

@@ -39,52 +39,52 @@ import org.slf4j.LoggerFactory;
  */
 public final class DockerExchange implements ImageExchange {
   private static final Logger LOG = LoggerFactory.getLogger(DockerExchange.class);
-  private static final int MOST_REMEMBERED = 1000;
-  private static final Pattern ID = Pattern.compile("(sha256:)?[0-9a-f]+");
+  private static final int MAX_CACHE_ENTRIES = 1000;
+  private static final Pattern IMAGE_ID = Pattern.compile("(sha256:)?[0-9a-f]+");
 
   private final ImageRoutes engine;
-  private final boolean local;
-  private final Map<String, String> configs = remembered();
-  private final Map<String, Long> sizes = remembered();
-  private final Map<String, Long> buildTimes = remembered();
-  private final Map<String, JsonNode> inspections = remembered();
+  private final boolean sameHost;
+  private final Map<String, String> configDigests = boundedCache();
+  private final Map<String, Long> layerSizes = boundedCache();
+  private final Map<String, Long> buildTagTimes = boundedCache();
+  private final Map<String, JsonNode> inspections = boundedCache();
   private volatile @Nullable Store store;
 
   /** The engine's image store. The directory is empty if the daemon cannot see it. */
   record Store(boolean containerd, Optional<Path> directory, Platform platform) {}
 
-  public DockerExchange(ImageRoutes engine, boolean local) {
+  public DockerExchange(ImageRoutes engine, boolean sameHost) {
     this.engine = engine;
-    this.local = local;
+    this.sameHost = sameHost;
   }
 
-  private static <T> Map<String, T> remembered() {
+  private static <T> Map<String, T> boundedCache() {
     return Collections.synchronizedMap(
         new LinkedHashMap<>() {
           @Override
           protected boolean removeEldestEntry(Map.Entry<String, T> eldest) {
-            return size() > MOST_REMEMBERED;
+            return size() > MAX_CACHE_ENTRIES;
           }
         });
   }
 
   /** Drops the cached store. Must be called when the engine may have restarted. */
-  public void forgetStore() {
+  public void invalidateStore() {
     store = null;
   }
 
   Store store() {
-    Store known = store;
-    if (known == null) {
+    Store cached = store;
+    if (cached == null) {
       JsonNode info = engine.find("/info").orElseThrow();
-      known =
+      cached =
           new Store(
               ImageDirectory.usesContainerd(info),
-              local ? ImageDirectory.HERE.of(info) : Optional.empty(),
+              sameHost ? ImageDirectory.LOCAL.of(info) : Optional.empty(),
               new Platform(info.path("Architecture").asText(), info.path("OSType").asText()));
-      store = known;
+      store = cached;
     }
-    return known;
+    return cached;
   }
 
   private Optional<JsonNode> inspect(String name) {
@@ -96,29 +96,29 @@ public final class DockerExchange implements ImageExchange {
     try {
       return inspect(name);
     } catch (EngineException e) {
-      if (e.words().contains("invalid reference")) {
+      if (e.message().contains("invalid reference")) {
         return Optional.empty();
       }
       throw e;
     }
   }
 
-  private String idOf(JsonNode image) {
-    String own = image.path("Id").asText();
-    String known = store().containerd() ? configs.get(own) : own;
-    if (known == null) {
+  private String configDigest(JsonNode image) {
+    String engineId = image.path("Id").asText();
+    String cached = store().containerd() ? configDigests.get(engineId) : engineId;
+    if (cached == null) {
       try {
-        known = Documents.digest(source(image, false).config());
+        cached = ImageDocuments.digest(source(image, false).config());
       } catch (IOException e) {
-        throw EngineException.refused("cannot read the image " + own + ": " + e.getMessage());
+        throw EngineException.refused("cannot read the image " + engineId + ": " + e.getMessage());
       }
-      configs.put(own, known);
+      configDigests.put(engineId, cached);
     }
-    return known;
+    return cached;
   }
 
   static List<String> tags(JsonNode image) {
-    return Documents.texts(image.path("RepoTags"));
+    return ImageDocuments.texts(image.path("RepoTags"));
   }
 
   @Override
@@ -128,10 +128,10 @@ public final class DockerExchange implements ImageExchange {
             image ->
                 new FoundImage(
                     name,
-                    idOf(image),
+                    configDigest(image),
                     new Platform(image.path("Architecture").asText(), image.path("Os").asText()),
-                    millis(image.path("Created")),
-                    lastChosen(name, image),
+                    epochMillis(image.path("Created")),
+                    lastTaggedMillis(name, image),
                     isPulled(image),
                     tags(image).stream().anyMatch(PinnedImage::isTag),
                     engine
@@ -148,20 +148,20 @@ public final class DockerExchange implements ImageExchange {
    * all tags. If that time may stem from a {@link BuildTag}, other names get 0, because such a
    * build may never be deployed.
    */
-  private long lastChosen(String name, JsonNode image) {
+  private long lastTaggedMillis(String name, JsonNode image) {
     String id = image.path("Id").asText();
-    long tagged = millis(image.at("/Metadata/LastTagTime"));
+    long tagged = epochMillis(image.at("/Metadata/LastTagTime"));
     if (BuildTag.matches(name)) {
-      buildTimes.put(id, tagged);
+      buildTagTimes.put(id, tagged);
       return tagged;
     }
-    return Objects.equals(buildTimes.get(id), tagged)
+    return Objects.equals(buildTagTimes.get(id), tagged)
             || tags(image).stream().anyMatch(BuildTag::matches)
         ? 0
         : tagged;
   }
 
-  private static long millis(JsonNode time) {
+  private static long epochMillis(JsonNode time) {
     try {
       return Math.max(0, OffsetDateTime.parse(time.asText()).toInstant().toEpochMilli());
     } catch (DateTimeParseException absent) {
@@ -181,22 +181,22 @@ public final class DockerExchange implements ImageExchange {
     }
   }
 
-  private Optional<JsonNode> kept(PinnedImage image) {
-    return inspect(image.tag()).filter(found -> idOf(found).equals(image.id()));
+  private Optional<JsonNode> inspectPinned(PinnedImage image) {
+    return inspect(image.tag()).filter(found -> configDigest(found).equals(image.id()));
   }
 
   /** Whether the engine has the image under its pinned tag. */
-  public boolean isKept(PinnedImage image) {
-    return kept(image).isPresent();
+  public boolean hasPinnedTag(PinnedImage image) {
+    return inspectPinned(image).isPresent();
   }
 
   /**
-   * Implements {@link Engine#runnable}. An image that has only pinned or build tags cannot be run
-   * by its ID, a digest or such a tag, because that would bypass the access check on its name.
+   * Implements {@link Engine#runnableImage}. An image that has only pinned or build tags cannot be
+   * run by its ID, a digest or such a tag, because that would bypass the access check on its name.
    */
   public String runnable(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
-    boolean isAbsent = pinned.map(it -> !isKept(it)).orElseGet(() -> isPrivate(reference));
+    boolean isAbsent = pinned.map(it -> !hasPinnedTag(it)).orElseGet(() -> isPrivate(reference));
     String name = pinned.map(PinnedImage::tag).orElse(reference);
     if (isAbsent) {
       throw EngineException.notFound("No such image: " + name);
@@ -209,11 +209,11 @@ public final class DockerExchange implements ImageExchange {
    * only with containerd, because the classic store has them only for pulled images.
    */
   private boolean isPrivate(String reference) {
-    boolean mayBe =
+    boolean mayBePrivate =
         reference.contains("@")
             ? store().containerd()
-            : ID.matcher(reference).matches() || isPrivateTag(reference);
-    return mayBe
+            : IMAGE_ID.matcher(reference).matches() || isPrivateTag(reference);
+    return mayBePrivate
         && inspectIfValid(reference)
             .map(DockerExchange::tags)
             .filter(tags -> !tags.isEmpty() && tags.stream().allMatch(DockerExchange::isPrivateTag))
@@ -226,26 +226,26 @@ public final class DockerExchange implements ImageExchange {
 
   /** Pins the image if the engine has it by name. The ID is not enough, as access goes by name. */
   @Override
-  public boolean keep(PinnedImage image) {
-    if (isKept(image)) {
+  public boolean pin(PinnedImage image) {
+    if (hasPinnedTag(image)) {
       return true;
     }
     boolean isShortened = image.tag().length() - image.repository().length() > 128;
-    Predicate<JsonNode> isIt = found -> idOf(found).equals(image.id());
+    Predicate<JsonNode> hasSameId = found -> configDigest(found).equals(image.id());
     Optional<JsonNode> named =
         inspect(image.name())
-            .filter(isIt)
+            .filter(hasSameId)
             .or(
                 () ->
-                    beginningWith(image.repository() + ":" + BuildTag.PREFIX)
-                        .filter(isIt)
+                    inspectByPrefix(image.repository() + ":" + BuildTag.PREFIX)
+                        .filter(hasSameId)
                         .findFirst())
             .or(
                 () ->
                     isShortened
-                        ? beginningWith(image.name()).filter(isIt).findFirst()
+                        ? inspectByPrefix(image.name()).filter(hasSameId).findFirst()
                         : Optional.empty())
-            .or(() -> inspect(image.id()).filter(isIt).filter(_ -> hasContainerOf(image)));
+            .or(() -> inspect(image.id()).filter(hasSameId).filter(_ -> hasContainerOf(image)));
     named.ifPresent(found -> tag(found.path("Id").asText(), image));
     return named.isPresent();
   }
@@ -261,7 +261,7 @@ public final class DockerExchange implements ImageExchange {
         .anyMatch(each -> each.at("/Config/Image").asText().equals(image.tag()));
   }
 
-  private Stream<JsonNode> beginningWith(String name) {
+  private Stream<JsonNode> inspectByPrefix(String name) {
     return engine
         .list("/images/json", "{\"reference\":[\"" + name + "*\"]}")
         .valueStream()
@@ -273,20 +273,21 @@ public final class DockerExchange implements ImageExchange {
   }
 
   @Override
-  public Source open(PinnedImage image, boolean exported) throws IOException {
+  public Source open(PinnedImage image, boolean forceExport) throws IOException {
     return source(
-        kept(image).orElseThrow(() -> new IOException("it does not have the image any more")),
-        exported);
+        inspectPinned(image)
+            .orElseThrow(() -> new IOException("it does not have the image any more")),
+        forceExport);
   }
 
-  private Source source(JsonNode image, boolean exported) throws IOException {
+  private Source source(JsonNode image, boolean forceExport) throws IOException {
     String id = image.path("Id").asText();
-    Path directory = store().directory().filter(_ -> !exported).orElse(null);
+    Path directory = store().directory().filter(_ -> !forceExport).orElse(null);
     try {
       if (directory != null) {
         return store().containerd()
             ? ContainerdFiles.open(ImageDirectory.blobs(directory), image)
-            : new ClassicFiles(directory, id, sizes);
+            : new ClassicFiles(directory, id, layerSizes);
       }
     } catch (IOException e) {
       LOG.debug("image {} is exported, as its files cannot be read: {}", id, e.toString());
@@ -311,8 +312,8 @@ public final class DockerExchange implements ImageExchange {
   }
 
   /** Gives the pinned tag to an image that the engine has loaded under the engine ID {@code id}. */
-  void loaded(String id, PinnedImage image) {
-    configs.put(id, image.id());
+  void tagLoaded(String id, PinnedImage image) {
+    configDigests.put(id, image.id());
     tag(id, image);
   }
 

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
  * archive's manifest comes last, so the archive is fetched twice instead of buffered on disk.
  */
 final class ExportedImage implements Source {
-  private static final int MOST_DOCUMENTS = 16 << 20;
-  private static final int MOST_ENTRIES = 10_000;
+  private static final int MAX_BUFFERED_BYTES = 16 << 20;
+  private static final int MAX_ENTRIES = 10_000;
 
   private final Supplier<InputStream> export;
   private final byte[] config;
@@ -34,50 +34,50 @@ final class ExportedImage implements Source {
   ExportedImage(Supplier<InputStream> export) throws IOException {
     this.export = export;
     Map<String, Tar.Entry> entries = new HashMap<>();
-    Map<String, byte[]> starts = new HashMap<>();
-    int[] room = {MOST_DOCUMENTS};
+    Map<String, byte[]> heads = new HashMap<>();
+    int[] remainingBytes = {MAX_BUFFERED_BYTES};
     read(
         (entry, in) -> {
           // Keep JSON files completely, and only the 4-byte magic number of other files.
-          byte[] start = in.readNBytes((int) Math.min(entry.size(), 1));
-          if (start.length == 1
-              && (start[0] == '{' || start[0] == '[')
-              && entry.size() <= Math.min(room[0], Documents.LARGEST)) {
-            start = Arrays.copyOf(start, (int) entry.size());
-            room[0] -= in.readNBytes(start, 1, start.length - 1);
+          byte[] head = in.readNBytes((int) Math.min(entry.size(), 1));
+          if (head.length == 1
+              && (head[0] == '{' || head[0] == '[')
+              && entry.size() <= Math.min(remainingBytes[0], ImageDocuments.MAX_DOCUMENT_BYTES)) {
+            head = Arrays.copyOf(head, (int) entry.size());
+            remainingBytes[0] -= in.readNBytes(head, 1, head.length - 1);
           } else if (entry.size() >= 4) {
-            start = Arrays.copyOf(start, 1 + 3);
-            in.readNBytes(start, 1, 3);
+            head = Arrays.copyOf(head, 1 + 3);
+            in.readNBytes(head, 1, 3);
           }
-          if (entries.size() < MOST_ENTRIES) {
+          if (entries.size() < MAX_ENTRIES) {
             entries.put(entry.name(), entry);
-            starts.put(entry.name(), start);
+            heads.put(entry.name(), head);
           }
-          return start.length;
+          return head.length;
         });
-    JsonNode manifest = Documents.JSON.readTree(get(starts, "manifest.json")).path(0);
-    config = get(starts, manifest.path("Config").asText());
-    List<String> plain = Documents.layersOf(config);
-    List<String> files = Documents.texts(manifest.path("Layers"));
-    if (plain.size() != files.size()) {
+    JsonNode manifest = ImageDocuments.JSON.readTree(get(heads, "manifest.json")).path(0);
+    config = get(heads, manifest.path("Config").asText());
+    List<String> diffIds = ImageDocuments.diffIds(config);
+    List<String> files = ImageDocuments.texts(manifest.path("Layers"));
+    if (diffIds.size() != files.size()) {
       throw new IOException("the engine's archive lacks layers of the image");
     }
     for (int i = 0; i < files.size(); i++) {
-      String link = get(entries, files.get(i)).link();
+      String link = get(entries, files.get(i)).linkTarget();
       String file = link.isEmpty() ? files.get(i) : link.replaceFirst("^\\.\\./", "");
-      String compression = compression(get(starts, file));
+      String compression = compression(get(heads, file));
       Layer layer =
           new Layer(
-              compression.isEmpty() ? plain.get(i) : file.replaceFirst(".*/", "sha256:"),
-              Documents.PLAIN_LAYER + compression,
+              compression.isEmpty() ? diffIds.get(i) : file.replaceFirst(".*/", "sha256:"),
+              ImageDocuments.TAR_LAYER_MEDIA_TYPE + compression,
               get(entries, file).size());
       layers.add(layer);
       byFile.put(file, layer);
     }
   }
 
-  private static String compression(byte[] start) {
-    String magic = HexFormat.of().formatHex(start);
+  private static String compression(byte[] head) {
+    String magic = HexFormat.of().formatHex(head);
     return magic.startsWith("1f8b08") ? "+gzip" : magic.equals("28b52ffd") ? "+zstd" : "";
   }
 
@@ -103,21 +103,21 @@ final class ExportedImage implements Source {
   }
 
   @Override
-  public void write(Set<Layer> wanted, Sink sink) throws IOException {
-    Set<Layer> left = new HashSet<>(wanted);
-    if (left.isEmpty()) {
+  public void write(Set<Layer> requested, Sink sink) throws IOException {
+    Set<Layer> remaining = new HashSet<>(requested);
+    if (remaining.isEmpty()) {
       return;
     }
     read(
         (entry, in) -> {
           Layer layer = byFile.get(entry.name());
-          if (layer == null || !left.remove(layer)) {
+          if (layer == null || !remaining.remove(layer)) {
             return 0;
           }
-          Tar.copy(in, sink.layer(layer), layer.size(), Tar.buffer());
+          Tar.copy(in, sink.layer(layer), layer.size(), Tar.newBuffer());
           return layer.size();
         });
-    if (!left.isEmpty()) {
+    if (!remaining.isEmpty()) {
       throw new IOException("the image has changed while it was read");
     }
   }

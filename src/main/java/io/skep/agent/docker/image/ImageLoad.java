@@ -27,41 +27,41 @@ import java.util.stream.Stream;
  * reason must then be read from the response.
  */
 final class ImageLoad implements ImageExchange.Load {
-  private static final int LONGEST_ANSWER = 64 * 1024;
-  private static final String MANIFEST = "application/vnd.oci.image.manifest.v1+json";
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
+  private static final String MANIFEST_MEDIA_TYPE = "application/vnd.oci.image.manifest.v1+json";
 
-  private final SocketChannel engine;
+  private final SocketChannel socket;
   private final OutputStream out;
   private final Set<Layer> missing;
   private final Map<String, byte[]> documents;
-  private final Loaded loaded;
-  private int padding;
+  private final CompletionHandler completion;
+  private int pendingPadding;
 
-  interface Loaded {
+  interface CompletionHandler {
     /** Tags the image if {@code error} is empty, and otherwise removes what the load left. */
-    void ended(String error) throws IOException;
+    void onComplete(String error) throws IOException;
   }
 
   /** Starts the request. {@code documents} are the archive's non-layer files, by path. */
   ImageLoad(
-      SocketChannel engine,
+      SocketChannel socket,
       String path,
       Set<Layer> missing,
       Map<String, byte[]> documents,
-      Loaded loaded)
+      CompletionHandler completion)
       throws IOException {
-    this.engine = engine;
+    this.socket = socket;
     this.missing = missing;
     this.documents = documents;
-    this.loaded = loaded;
-    this.out = new ToEngine(Channels.newOutputStream(engine));
+    this.completion = completion;
+    this.out = new RequestStream(Channels.newOutputStream(socket));
     long length =
         Stream.concat(
                     missing.stream().map(Layer::size),
                     documents.values().stream().map(it -> (long) it.length))
                 .mapToLong(size -> Tar.header("", 0).length + size + Tar.padding(size))
                 .sum()
-            + Tar.end().length;
+            + Tar.endOfArchive().length;
     out.write(
         """
         POST %s HTTP/1.0\r
@@ -75,27 +75,38 @@ final class ImageLoad implements ImageExchange.Load {
   }
 
   /** Returns the archive's metadata files for the classic store. */
-  static Map<String, byte[]> classic(byte[] config, List<Layer> layers) throws IOException {
-    ArrayNode manifest = Documents.JSON.createArrayNode();
+  static Map<String, byte[]> classicDocuments(byte[] config, List<Layer> layers)
+      throws IOException {
+    ArrayNode manifest = ImageDocuments.JSON.createArrayNode();
     ArrayNode files =
-        manifest.addObject().put("Config", file(Documents.digest(config))).putArray("Layers");
+        manifest
+            .addObject()
+            .put("Config", blobPath(ImageDocuments.digest(config)))
+            .putArray("Layers");
     for (Layer layer : layers) {
-      files.add(file(layer.digest()));
+      files.add(blobPath(layer.digest()));
     }
-    return Map.of(file(Documents.digest(config)), config, "manifest.json", bytes(manifest));
+    return Map.of(
+        blobPath(ImageDocuments.digest(config)), config, "manifest.json", bytes(manifest));
   }
 
   /** Returns the manifest for containerd's store; its digest becomes the image's ID there. */
   static byte[] manifest(byte[] config, List<Layer> layers) {
     ObjectNode manifest =
-        Documents.JSON.createObjectNode().put("schemaVersion", 2).put("mediaType", MANIFEST);
-    describe(manifest.putObject("config"), "application/vnd.oci.image.config.v1+json", config);
+        ImageDocuments.JSON
+            .createObjectNode()
+            .put("schemaVersion", 2)
+            .put("mediaType", MANIFEST_MEDIA_TYPE);
+    fillDescriptor(
+        manifest.putObject("config"), "application/vnd.oci.image.config.v1+json", config);
     ArrayNode all = manifest.putArray("layers");
     for (Layer layer : layers) {
-      String compression = layer.type().replaceFirst("^.*?(?:[.+](gzip|zstd))?$", "$1");
+      String compression = layer.mediaType().replaceFirst("^.*?(?:[.+](gzip|zstd))?$", "$1");
       all.addObject()
           .put(
-              "mediaType", Documents.PLAIN_LAYER + (compression.isEmpty() ? "" : "+" + compression))
+              "mediaType",
+              ImageDocuments.TAR_LAYER_MEDIA_TYPE
+                  + (compression.isEmpty() ? "" : "+" + compression))
           .put("digest", layer.digest())
           .put("size", layer.size());
     }
@@ -103,13 +114,14 @@ final class ImageLoad implements ImageExchange.Load {
   }
 
   /** Returns the archive's metadata files for containerd's store. */
-  static Map<String, byte[]> containerd(byte[] config, byte[] manifest) throws IOException {
-    ObjectNode index = Documents.JSON.createObjectNode().put("schemaVersion", 2);
-    describe(index.putArray("manifests").addObject(), MANIFEST, manifest);
+  static Map<String, byte[]> containerdDocuments(byte[] config, byte[] manifest)
+      throws IOException {
+    ObjectNode index = ImageDocuments.JSON.createObjectNode().put("schemaVersion", 2);
+    fillDescriptor(index.putArray("manifests").addObject(), MANIFEST_MEDIA_TYPE, manifest);
     return Map.of(
-        file(Documents.digest(config)),
+        blobPath(ImageDocuments.digest(config)),
         config,
-        file(Documents.digest(manifest)),
+        blobPath(ImageDocuments.digest(manifest)),
         manifest,
         "index.json",
         bytes(index),
@@ -117,10 +129,10 @@ final class ImageLoad implements ImageExchange.Load {
         "{\"imageLayoutVersion\":\"1.0.0\"}".getBytes(UTF_8));
   }
 
-  private static void describe(ObjectNode descriptor, String type, byte[] content) {
+  private static void fillDescriptor(ObjectNode descriptor, String type, byte[] content) {
     descriptor
         .put("mediaType", type)
-        .put("digest", Documents.digest(content))
+        .put("digest", ImageDocuments.digest(content))
         .put("size", content.length);
   }
 
@@ -128,8 +140,8 @@ final class ImageLoad implements ImageExchange.Load {
     return json.toString().getBytes(UTF_8);
   }
 
-  private static String file(String digest) throws IOException {
-    return "blobs/sha256/" + Documents.hex(digest);
+  private static String blobPath(String digest) throws IOException {
+    return "blobs/sha256/" + ImageDocuments.hex(digest);
   }
 
   @Override
@@ -139,72 +151,72 @@ final class ImageLoad implements ImageExchange.Load {
 
   @Override
   public OutputStream layer(Layer layer) throws IOException {
-    begin(file(layer.digest()), layer.size());
+    beginEntry(blobPath(layer.digest()), layer.size());
     return out;
   }
 
-  private void begin(String name, long size) throws IOException {
-    out.write(new byte[padding]);
+  private void beginEntry(String name, long size) throws IOException {
+    out.write(new byte[pendingPadding]);
     out.write(Tar.header(name, size));
-    padding = Tar.padding(size);
+    pendingPadding = Tar.padding(size);
   }
 
   @Override
   public void finish() throws IOException {
     for (Map.Entry<String, byte[]> document : documents.entrySet()) {
-      begin(document.getKey(), document.getValue().length);
+      beginEntry(document.getKey(), document.getValue().length);
       out.write(document.getValue());
     }
-    out.write(new byte[padding + Tar.end().length]);
-    loaded.ended(error(answer()));
+    out.write(new byte[pendingPadding + Tar.endOfArchive().length]);
+    completion.onComplete(parseError(readResponse()));
   }
 
-  private String answer() throws IOException {
-    ByteBuffer answer = ByteBuffer.allocate(LONGEST_ANSWER);
+  private String readResponse() throws IOException {
+    ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
     try {
       int read = 0;
-      while (read >= 0 && answer.hasRemaining()) {
-        read = engine.read(answer);
+      while (read >= 0 && response.hasRemaining()) {
+        read = socket.read(response);
       }
     } catch (SocketException reset) {
       // The engine resets the connection after its response if it left part of the archive unread.
-      if (answer.position() == 0) {
+      if (response.position() == 0) {
         throw reset;
       }
     }
-    return new String(answer.array(), 0, answer.position(), UTF_8);
+    return new String(response.array(), 0, response.position(), UTF_8);
   }
 
   /** Returns the error in a response, or "". Containerd reports unpack errors as plain output. */
-  static String error(String answer) throws IOException {
-    String[] parts = answer.split("\r\n\r\n", 2);
+  static String parseError(String response) throws IOException {
+    String[] parts = response.split("\r\n\r\n", 2);
     String body = parts.length == 2 ? parts[1].strip() : "";
     if (!body.startsWith("{")) {
       return body.isEmpty() ? "it has closed the connection" : body;
     }
     boolean isLoaded = false;
     for (JsonNode line :
-        Documents.JSON.readerFor(JsonNode.class).<JsonNode>readValues(body).readAll()) {
-      String said = line.path("stream").asText();
+        ImageDocuments.JSON.readerFor(JsonNode.class).<JsonNode>readValues(body).readAll()) {
+      String output = line.path("stream").asText();
       String error =
           line.at("/errorDetail/message")
-              .asText(line.path("message").asText(said.startsWith("Error") ? said : ""));
+              .asText(line.path("message").asText(output.startsWith("Error") ? output : ""));
       if (!error.isEmpty()) {
         return error.strip();
       }
-      isLoaded |= said.startsWith("Loaded image");
+      isLoaded |= output.startsWith("Loaded image");
     }
     return isLoaded ? "" : "it has not confirmed the image";
   }
 
   @Override
   public void close() throws IOException {
-    engine.close();
+    socket.close();
   }
 
   /** Replaces a write error with the error message from the engine's response. */
-  private final class ToEngine extends FilterOutputStream {
-    ToEngine(OutputStream socket) {
+  private final class RequestStream extends FilterOutputStream {
+    RequestStream(OutputStream socket) {
       super(socket);
     }
 
@@ -213,8 +225,8 @@ final class ImageLoad implements ImageExchange.Load {
       try {
         out.write(bytes, from, length);
       } catch (IOException broken) {
-        if (engine.isOpen()) {
-          loaded.ended(error(answer()));
+        if (socket.isOpen()) {
+          completion.onComplete(parseError(readResponse()));
         }
         throw broken;
       }

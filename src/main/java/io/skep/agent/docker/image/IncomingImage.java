@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.ImageDirectory;
 import io.skep.agent.engine.ImageExchange.Layer;
 import io.skep.agent.engine.ImageExchange.Load;
-import io.skep.agent.engine.NoRoomException;
+import io.skep.agent.engine.InsufficientSpaceException;
 import io.skep.model.display.Sizes;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.node.Platform;
@@ -25,63 +25,65 @@ import java.util.stream.IntStream;
  */
 final class IncomingImage {
   /** How many local images are searched for layers that the new image shares. */
-  private static final int MOST_COMPARED = 40;
+  private static final int MAX_COMPARED_IMAGES = 40;
 
-  private final DockerExchange images;
+  private final DockerExchange exchange;
   private final ImageRoutes engine;
-  private final DockerExchange.Store target;
+  private final DockerExchange.Store store;
   private final PinnedImage image;
   private final byte[] config;
   private final List<Layer> layers;
-  private final List<String> plain;
+  private final List<String> diffIds;
 
   IncomingImage(
-      DockerExchange images,
+      DockerExchange exchange,
       ImageRoutes engine,
       PinnedImage image,
       byte[] config,
       List<Layer> offered)
       throws IOException {
-    this.images = images;
+    this.exchange = exchange;
     this.engine = engine;
-    this.target = images.store();
+    this.store = exchange.store();
     this.image = image;
     this.config = config;
     this.layers = new ArrayList<>(offered);
-    if (!Documents.digest(config).equals(image.id())) {
+    if (!ImageDocuments.digest(config).equals(image.id())) {
       throw new IOException("what was sent does not have the ID " + image.id());
     }
-    this.plain = Documents.layersOf(config);
-    if (plain.size() != layers.size()) {
+    this.diffIds = ImageDocuments.diffIds(config);
+    if (diffIds.size() != layers.size()) {
       throw new IOException("what was sent has other layers than the image");
     }
   }
 
   Load begin() throws IOException {
-    JsonNode said = Documents.JSON.readTree(config);
-    Platform wanted = new Platform(said.path("architecture").asText(), said.path("os").asText());
-    if (!wanted.asConstraint().suits(target.platform())) {
+    JsonNode parsedConfig = ImageDocuments.JSON.readTree(config);
+    Platform imagePlatform =
+        new Platform(parsedConfig.path("architecture").asText(), parsedConfig.path("os").asText());
+    if (!imagePlatform.asConstraint().matches(store.platform())) {
       throw new IOException(
           "the image is built for %s, and the node is %s"
-              .formatted(wanted.words(), target.platform().words()));
+              .formatted(imagePlatform.format(), store.platform().format()));
     }
-    Set<Layer> missing = new LinkedHashSet<>(layers.subList(present(), layers.size()));
-    requireRoom(missing.stream().mapToLong(Layer::size).sum());
+    Set<Layer> missing = new LinkedHashSet<>(layers.subList(countPresentLayers(), layers.size()));
+    requireFreeSpace(missing.stream().mapToLong(Layer::size).sum());
     byte[] manifest = ImageLoad.manifest(config, layers);
-    String id = target.containerd() ? Documents.digest(manifest) : image.id();
+    String id = store.containerd() ? ImageDocuments.digest(manifest) : image.id();
     Map<String, byte[]> documents =
-        target.containerd()
-            ? ImageLoad.containerd(config, manifest)
-            : ImageLoad.classic(config, layers);
+        store.containerd()
+            ? ImageLoad.containerdDocuments(config, manifest)
+            : ImageLoad.classicDocuments(config, layers);
     String path = engine.versioned("/images/load?quiet=1");
-    return new ImageLoad(engine.connect(), path, missing, documents, error -> ended(id, error));
+    return new ImageLoad(
+        engine.connect(), path, missing, documents, error -> finishLoad(id, error));
   }
 
   /** Requires twice the size to be free, because the engine stores layers and then unpacks them. */
-  private void requireRoom(long size) throws IOException {
-    File disk = target.directory().map(Path::toFile).orElse(null);
+  private void requireFreeSpace(long size) throws IOException {
+    File disk = store.directory().map(Path::toFile).orElse(null);
     if (disk != null && disk.getTotalSpace() > 0 && disk.getFreeSpace() / 2 < size) {
-      throw new NoRoomException(
+      throw new InsufficientSpaceException(
           "no space left for the image: loading it takes %s in %s, where %s are free"
               .formatted(Sizes.text(2 * size), disk, Sizes.text(disk.getFreeSpace())),
           2 * size);
@@ -92,7 +94,7 @@ final class IncomingImage {
    * Returns how many of the bottom layers the engine already has. Containerd may store them with
    * another compression, so its descriptors replace the offered ones in {@link #layers}.
    */
-  private int present() {
+  private int countPresentLayers() {
     List<JsonNode> others =
         engine
             .list("/images/json", "{}")
@@ -102,42 +104,44 @@ final class IncomingImage {
                     each ->
                         DockerExchange.tags(each).stream()
                             .noneMatch(it -> it.startsWith(image.repository() + ":"))))
-            .limit(MOST_COMPARED)
+            .limit(MAX_COMPARED_IMAGES)
             .toList();
-    int most = 0;
+    int maxShared = 0;
     for (JsonNode listed : others) {
-      JsonNode other = images.layersOf(listed.path("Id").asText()).orElse(null);
-      List<String> its = other == null ? List.of() : Documents.texts(other.at("/RootFS/Layers"));
+      JsonNode other = exchange.layersOf(listed.path("Id").asText()).orElse(null);
+      List<String> otherDiffIds =
+          other == null ? List.of() : ImageDocuments.texts(other.at("/RootFS/Layers"));
       int shared = 0;
-      while (shared < Math.min(its.size(), plain.size())
-          && its.get(shared).equals(plain.get(shared))) {
+      while (shared < Math.min(otherDiffIds.size(), diffIds.size())
+          && otherDiffIds.get(shared).equals(diffIds.get(shared))) {
         shared++;
       }
-      if (other != null && shared > most) {
-        most = Math.max(most, target.containerd() ? adopt(other, shared) : shared);
+      if (other != null && shared > maxShared) {
+        maxShared =
+            Math.max(maxShared, store.containerd() ? adoptStoredLayers(other, shared) : shared);
       }
     }
-    return most;
+    return maxShared;
   }
 
-  private int adopt(JsonNode other, int shared) {
+  private int adoptStoredLayers(JsonNode other, int shared) {
     try {
-      Path blobs = ImageDirectory.blobs(target.directory().orElseThrow(IOException::new));
-      List<Layer> own = ContainerdFiles.open(blobs, other).storedLayers();
-      int usable = Math.min(shared, own.size());
-      IntStream.range(0, usable).forEach(at -> layers.set(at, own.get(at)));
+      Path blobs = ImageDirectory.blobs(store.directory().orElseThrow(IOException::new));
+      List<Layer> stored = ContainerdFiles.open(blobs, other).storedLayers();
+      int usable = Math.min(shared, stored.size());
+      IntStream.range(0, usable).forEach(at -> layers.set(at, stored.get(at)));
       return usable;
     } catch (IOException unreadable) {
       return 0;
     }
   }
 
-  private void ended(String id, String error) throws IOException {
+  private void finishLoad(String id, String error) throws IOException {
     if (error.isEmpty()) {
-      images.loaded(id, image);
+      exchange.tagLoaded(id, image);
       return;
     }
-    images.discard(id);
+    exchange.discard(id);
     throw new IOException("its engine cannot load the image: " + error);
   }
 }

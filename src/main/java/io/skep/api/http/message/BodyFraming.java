@@ -53,14 +53,14 @@ public sealed interface BodyFraming {
     }
     if (codings.size() > 1 || !codings.getFirst().equalsIgnoreCase("chunked")) {
       throw new MalformedMessageException(
-          "unsupported transfer encoding: " + Syntax.shown(codings.toString()));
+          "unsupported transfer encoding: " + Syntax.quote(codings.toString()));
     }
     return true;
   }
 
   private static BodyFraming length(List<String> lengths) throws MalformedMessageException {
     if (lengths.size() > 1 || !lengths.getFirst().matches("\\d{1,18}")) {
-      throw new MalformedMessageException("bad Content-Length " + Syntax.shown(lengths.toString()));
+      throw new MalformedMessageException("bad Content-Length " + Syntax.quote(lengths.toString()));
     }
     return new Length(Long.parseLong(lengths.getFirst()));
   }

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 final class ChunkScanner {
 
   /** The scanner's state, with a description of the expected input for error messages. */
-  private enum At {
+  private enum State {
     SIZE_START("a chunk length"),
     SIZE("a chunk length, a semicolon or CRLF"),
     AFTER_SIZE("a semicolon or CRLF after the chunk length"),
@@ -26,21 +26,21 @@ final class ChunkScanner {
 
     private final String expected;
 
-    At(String expected) {
+    State(String expected) {
       this.expected = expected;
     }
   }
 
-  private static final int LONGEST_LINE = 8192;
+  private static final int MAX_LINE_BYTES = 8192;
 
-  private At at = At.SIZE_START;
-  private At nextLine = At.SIZE_START;
-  private long left;
+  private State state = State.SIZE_START;
+  private State stateAfterLine = State.SIZE_START;
+  private long chunkBytesLeft;
   private int lineLength;
   private int trailers;
 
   boolean isDone() {
-    return at == At.DONE;
+    return state == State.DONE;
   }
 
   /**
@@ -49,80 +49,81 @@ final class ChunkScanner {
    * @param data receives the contents of the chunks, without their size lines
    */
   void advance(ByteBuffer buffer, ByteOutput data) throws IOException {
-    while (buffer.hasRemaining() && at != At.DONE) {
-      if (at == At.DATA) {
-        int taken = (int) Math.min(left, buffer.remaining());
+    while (buffer.hasRemaining() && state != State.DONE) {
+      if (state == State.DATA) {
+        int taken = (int) Math.min(chunkBytesLeft, buffer.remaining());
         data.write(buffer.slice(buffer.position(), taken));
         buffer.position(buffer.position() + taken);
-        left -= taken;
-        at = left == 0 ? At.DATA_END : At.DATA;
+        chunkBytesLeft -= taken;
+        state = chunkBytesLeft == 0 ? State.DATA_END : State.DATA;
       } else {
-        at = step(Byte.toUnsignedInt(buffer.get()));
+        state = step(Byte.toUnsignedInt(buffer.get()));
       }
     }
   }
 
-  private At step(int next) throws MalformedMessageException {
-    if (++lineLength > LONGEST_LINE) {
+  private State step(int next) throws MalformedMessageException {
+    if (++lineLength > MAX_LINE_BYTES) {
       throw new MalformedMessageException("a line of a chunked body is longer than 8 KiB");
     }
-    return switch (at) {
+    return switch (state) {
       case SIZE_START -> digit(next);
       case SIZE -> HexFormat.isHexDigit(next) ? digit(next) : afterSize(next);
       case AFTER_SIZE -> afterSize(next);
-      case EXTENSION -> Syntax.isText(next) ? at : endLine(next, afterSizeLine());
-      case DATA_END -> endLine(next, At.SIZE_START);
-      case TRAILER_START -> Syntax.isToken(next) ? trailer() : endLine(next, At.DONE);
-      case TRAILER_NAME -> Syntax.isToken(next) ? at : expect(next == ':', next, At.TRAILER_VALUE);
-      case TRAILER_VALUE -> Syntax.isText(next) ? at : endLine(next, At.TRAILER_START);
+      case EXTENSION -> Syntax.isText(next) ? state : endLine(next, afterSizeLine());
+      case DATA_END -> endLine(next, State.SIZE_START);
+      case TRAILER_START -> Syntax.isToken(next) ? trailer() : endLine(next, State.DONE);
+      case TRAILER_NAME ->
+          Syntax.isToken(next) ? state : expect(next == ':', next, State.TRAILER_VALUE);
+      case TRAILER_VALUE -> Syntax.isText(next) ? state : endLine(next, State.TRAILER_START);
       case LINE_FEED -> {
         lineLength = 0;
-        yield expect(next == '\n', next, nextLine);
+        yield expect(next == '\n', next, stateAfterLine);
       }
-      case DATA, DONE -> throw new IllegalStateException("at: " + at);
+      case DATA, DONE -> throw new IllegalStateException("at: " + state);
     };
   }
 
-  private At digit(int next) throws MalformedMessageException {
-    At then = expect(HexFormat.isHexDigit(next), next, At.SIZE);
-    if (left > Long.MAX_VALUE >> 8) {
+  private State digit(int next) throws MalformedMessageException {
+    State nextState = expect(HexFormat.isHexDigit(next), next, State.SIZE);
+    if (chunkBytesLeft > Long.MAX_VALUE >> 8) {
       throw new MalformedMessageException("chunk length too large");
     }
-    left = left * 16 + HexFormat.fromHexDigit(next);
-    return then;
+    chunkBytesLeft = chunkBytesLeft * 16 + HexFormat.fromHexDigit(next);
+    return nextState;
   }
 
-  private At afterSize(int next) throws MalformedMessageException {
+  private State afterSize(int next) throws MalformedMessageException {
     return switch (next) {
-      case ' ', '\t' -> At.AFTER_SIZE;
-      case ';' -> At.EXTENSION;
+      case ' ', '\t' -> State.AFTER_SIZE;
+      case ';' -> State.EXTENSION;
       default -> endLine(next, afterSizeLine());
     };
   }
 
-  private At afterSizeLine() {
-    return left == 0 ? At.TRAILER_START : At.DATA;
+  private State afterSizeLine() {
+    return chunkBytesLeft == 0 ? State.TRAILER_START : State.DATA;
   }
 
-  private At trailer() throws MalformedMessageException {
-    if (++trailers > MessageInput.MOST_HEADERS) {
+  private State trailer() throws MalformedMessageException {
+    if (++trailers > MessageInput.MAX_HEADERS) {
       throw new MalformedMessageException(
-          "a chunked body has more than " + MessageInput.MOST_HEADERS + " trailers");
+          "a chunked body has more than " + MessageInput.MAX_HEADERS + " trailers");
     }
-    return At.TRAILER_NAME;
+    return State.TRAILER_NAME;
   }
 
-  private At endLine(int next, At then) throws MalformedMessageException {
-    nextLine = then;
-    return expect(next == '\r', next, At.LINE_FEED);
+  private State endLine(int next, State nextState) throws MalformedMessageException {
+    stateAfterLine = nextState;
+    return expect(next == '\r', next, State.LINE_FEED);
   }
 
-  private At expect(boolean fits, int next, At then) throws MalformedMessageException {
-    if (!fits) {
+  private State expect(boolean valid, int next, State nextState) throws MalformedMessageException {
+    if (!valid) {
       throw new MalformedMessageException(
           "malformed chunked encoding: \"%s\" (expected: %s)"
-              .formatted(Syntax.shown(Character.toString(next)), at.expected));
+              .formatted(Syntax.quote(Character.toString(next)), state.expected));
     }
-    return then;
+    return nextState;
   }
 }

@@ -14,7 +14,7 @@ final class HeadLines {
     for (String line : lines.subList(1, lines.size())) {
       int colon = line.indexOf(':');
       if (colon < 0 || !Syntax.isToken(line.substring(0, colon)) || !Syntax.isText(line)) {
-        throw new MalformedMessageException("malformed MIME header line: " + Syntax.shown(line));
+        throw new MalformedMessageException("malformed MIME header line: " + Syntax.quote(line));
       }
       headers.add(new Headers.Header(line.substring(0, colon), line.substring(colon + 1).strip()));
     }
@@ -34,7 +34,7 @@ final class HeadLines {
   static String render(String first, Headers headers) {
     if (!Syntax.isText(first)) {
       throw new IllegalArgumentException(
-          "first line: " + Syntax.shown(first) + " (expected: no control characters)");
+          "first line: " + Syntax.quote(first) + " (expected: no control characters)");
     }
     StringBuilder text = new StringBuilder(512).append(first).append("\r\n");
     for (Headers.Header header : headers.all()) {

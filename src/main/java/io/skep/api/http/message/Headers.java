@@ -27,9 +27,9 @@ public record Headers(List<Header> all) {
   }
 
   /** Returns the headers without those whose lower-case name matches. */
-  public Headers without(Predicate<String> leftOut) {
-    return all.stream().anyMatch(header -> leftOut.test(lowerCase(header)))
-        ? new Headers(all.stream().filter(header -> !leftOut.test(lowerCase(header))).toList())
+  public Headers without(Predicate<String> excluded) {
+    return all.stream().anyMatch(header -> excluded.test(lowerCase(header)))
+        ? new Headers(all.stream().filter(header -> !excluded.test(lowerCase(header))).toList())
         : this;
   }
 

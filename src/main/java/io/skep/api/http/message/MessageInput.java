@@ -13,16 +13,16 @@ import java.util.Optional;
 public final class MessageInput {
 
   /** The same limit as in Go's HTTP server. */
-  public static final int LARGEST_HEAD = 1 << 20;
+  public static final int MAX_HEAD_BYTES = 1 << 20;
 
   /** Short headers need much more memory than their bytes, so their number has a limit too. */
-  static final int MOST_HEADERS = 1_000;
+  static final int MAX_HEADERS = 1_000;
 
-  private static final int FIRST_BUFFER = 2 * 1024;
-  private static final int BUFFER = 32 * 1024;
+  private static final int INITIAL_BUFFER_BYTES = 2 * 1024;
+  private static final int BUFFER_BYTES = 32 * 1024;
 
   private final Duplex source;
-  private ByteBuffer buffer = ByteBuffer.allocate(FIRST_BUFFER).flip();
+  private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BUFFER_BYTES).flip();
 
   /** Reads from this connection, which must not be read by anything else. */
   public MessageInput(Duplex source) {
@@ -35,8 +35,8 @@ public final class MessageInput {
   }
 
   private boolean fill() throws IOException {
-    if (buffer.limit() == FIRST_BUFFER && buffer.capacity() < BUFFER) {
-      buffer = ByteBuffer.allocate(BUFFER);
+    if (buffer.limit() == INITIAL_BUFFER_BYTES && buffer.capacity() < BUFFER_BYTES) {
+      buffer = ByteBuffer.allocate(BUFFER_BYTES);
     }
     buffer.clear();
     int read;
@@ -48,25 +48,25 @@ public final class MessageInput {
     return read >= 0;
   }
 
-  public RequestHead readRequest() throws IOException {
+  public RequestHead readRequestHead() throws IOException {
     return RequestHead.parse(readLines());
   }
 
-  public ResponseHead readResponse() throws IOException {
+  public ResponseHead readResponseHead() throws IOException {
     return ResponseHead.parse(readLines());
   }
 
   private List<String> readLines() throws IOException {
     List<String> lines = new ArrayList<>();
     ByteArrayOutputStream line = new ByteArrayOutputStream(128);
-    int left = LARGEST_HEAD;
+    int left = MAX_HEAD_BYTES;
     while (true) {
       if (!awaitBytes()) {
         throw new EOFException("the connection ended inside a head");
       }
       byte next = buffer.get();
       if (--left < 0) {
-        throw new MalformedMessageException("a head is longer than " + LARGEST_HEAD + " bytes");
+        throw new MalformedMessageException("a head is longer than " + MAX_HEAD_BYTES + " bytes");
       }
       if (next != '\n') {
         line.write(next);
@@ -76,8 +76,8 @@ public final class MessageInput {
       line.reset();
       text = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
       if (!text.isEmpty()) {
-        if (lines.size() > MOST_HEADERS) {
-          throw new MalformedMessageException("a head has more than " + MOST_HEADERS + " headers");
+        if (lines.size() > MAX_HEADERS) {
+          throw new MalformedMessageException("a head has more than " + MAX_HEADERS + " headers");
         }
         lines.add(text);
       } else if (!lines.isEmpty()) {
@@ -102,9 +102,9 @@ public final class MessageInput {
     } else {
       copyBody(
           framing,
-          piece -> {
-            contents.write(piece.duplicate());
-            to.write(piece);
+          slice -> {
+            contents.write(slice.duplicate());
+            to.write(slice);
           });
     }
   }
@@ -148,9 +148,9 @@ public final class MessageInput {
   }
 
   private void take(int length, ByteOutput to) throws IOException {
-    ByteBuffer piece = buffer.slice(buffer.position(), length);
+    ByteBuffer slice = buffer.slice(buffer.position(), length);
     buffer.position(buffer.position() + length);
-    to.write(piece);
+    to.write(slice);
   }
 
   private void requireBytes() throws IOException {

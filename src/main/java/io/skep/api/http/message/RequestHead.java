@@ -11,16 +11,16 @@ import java.util.List;
 public record RequestHead(String method, String target, String protocol, Headers headers) {
 
   static RequestHead parse(List<String> lines) throws MalformedMessageException {
-    String[] words = lines.getFirst().split(" ", -1);
-    if (words.length != 3 || !Syntax.isToken(words[0]) || !isTarget(words[1])) {
+    String[] parts = lines.getFirst().split(" ", -1);
+    if (parts.length != 3 || !Syntax.isToken(parts[0]) || !isTarget(parts[1])) {
       throw new MalformedMessageException(
-          "malformed HTTP request \"" + Syntax.shown(lines.getFirst()) + "\"");
+          "malformed HTTP request \"" + Syntax.quote(lines.getFirst()) + "\"");
     }
-    if (!words[2].equals("HTTP/1.1") && !words[2].equals("HTTP/1.0")) {
+    if (!parts[2].equals("HTTP/1.1") && !parts[2].equals("HTTP/1.0")) {
       throw new MalformedMessageException(
-          "malformed HTTP version \"" + Syntax.shown(words[2]) + "\"");
+          "malformed HTTP version \"" + Syntax.quote(parts[2]) + "\"");
     }
-    return new RequestHead(words[0], words[1], words[2], HeadLines.headers(lines));
+    return new RequestHead(parts[0], parts[1], parts[2], HeadLines.headers(lines));
   }
 
   private static boolean isTarget(String text) {

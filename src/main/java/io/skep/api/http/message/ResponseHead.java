@@ -14,15 +14,15 @@ public record ResponseHead(String protocol, int status, String reason, Headers h
       Pattern.compile("(?s)HTTP/1\\.\\d [1-5]\\d\\d(?: .*)?");
 
   static ResponseHead parse(List<String> lines) throws MalformedMessageException {
-    String[] words = lines.getFirst().split(" ", 3);
+    String[] parts = lines.getFirst().split(" ", 3);
     if (!STATUS_LINE.matcher(lines.getFirst()).matches() || !Syntax.isText(lines.getFirst())) {
       throw new MalformedMessageException(
-          "malformed HTTP response \"" + Syntax.shown(lines.getFirst()) + "\"");
+          "malformed HTTP response \"" + Syntax.quote(lines.getFirst()) + "\"");
     }
     return new ResponseHead(
-        words[0],
-        Integer.parseInt(words[1]),
-        words.length == 3 ? words[2] : "",
+        parts[0],
+        Integer.parseInt(parts[1]),
+        parts.length == 3 ? parts[2] : "",
         HeadLines.headers(lines));
   }
 

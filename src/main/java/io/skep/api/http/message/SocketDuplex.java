@@ -44,7 +44,7 @@ public final class SocketDuplex implements Duplex {
                   && !tcp.isUnresolved()
                   && tcp.getAddress().isAnyLocalAddress()
               ? new InetSocketAddress(
-                  AddressText.toCall(tcp.getAddress().getHostAddress()), tcp.getPort())
+                  AddressText.connectableHost(tcp.getAddress().getHostAddress()), tcp.getPort())
               : address);
       return of(channel);
     } catch (IOException failed) {

@@ -5,17 +5,17 @@ import java.util.function.IntPredicate;
 
 /** The characters that RFC 9110 allows in an HTTP message. Strings hold one character per byte. */
 final class Syntax {
-  private static final int DELETE = 0x7f;
-  private static final int QUOTED = 100;
+  private static final int DEL = 0x7f;
+  private static final int MAX_QUOTED_CHARS = 100;
 
   private Syntax() {}
 
   /** Whether a character may be in a method or in the name of a header. */
-  static boolean isToken(int each) {
-    return (each >= 'a' && each <= 'z')
-        || (each >= 'A' && each <= 'Z')
-        || (each >= '0' && each <= '9')
-        || "-!#$%&'*+.^_`|~".indexOf(each) >= 0;
+  static boolean isToken(int character) {
+    return (character >= 'a' && character <= 'z')
+        || (character >= 'A' && character <= 'Z')
+        || (character >= '0' && character <= '9')
+        || "-!#$%&'*+.^_`|~".indexOf(character) >= 0;
   }
 
   static boolean isToken(String text) {
@@ -23,8 +23,8 @@ final class Syntax {
   }
 
   /** Whether a character may be in a line: anything but a control character other than tab. */
-  static boolean isText(int each) {
-    return each == '\t' || (each >= ' ' && each != DELETE);
+  static boolean isText(int character) {
+    return character == '\t' || (character >= ' ' && character != DEL);
   }
 
   static boolean isText(String text) {
@@ -41,13 +41,15 @@ final class Syntax {
   }
 
   /** Escapes and truncates a peer's input for use in an error message. */
-  static String shown(String sent) {
+  static String quote(String sent) {
     StringBuilder text = new StringBuilder();
-    for (int at = 0; at < Math.min(sent.length(), QUOTED); at++) {
-      char each = sent.charAt(at);
+    for (int at = 0; at < Math.min(sent.length(), MAX_QUOTED_CHARS); at++) {
+      char character = sent.charAt(at);
       text.append(
-          each < ' ' || each >= DELETE ? "\\x" + HexFormat.of().toHexDigits((byte) each) : each);
+          character < ' ' || character >= DEL
+              ? "\\x" + HexFormat.of().toHexDigits((byte) character)
+              : character);
     }
-    return sent.length() > QUOTED ? text + "..." : text.toString();
+    return sent.length() > MAX_QUOTED_CHARS ? text + "..." : text.toString();
   }
 }

@@ -14,7 +14,7 @@ public record BindOptions(
     @OmitZero boolean readOnlyNonRecursive,
     @OmitZero boolean readOnlyForceRecursive) {
   /** Returns the form that Swarm stores, with the default propagation filled in. */
-  BindOptions stored() {
+  BindOptions normalized() {
     return new BindOptions(
         SpecFaults.isEmpty(propagation) ? "rprivate" : propagation,
         nonRecursive,

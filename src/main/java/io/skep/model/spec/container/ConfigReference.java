@@ -16,8 +16,8 @@ public record ConfigReference(
     @JsonInclude @Nullable String configName) {
 
   /** Returns a copy whose ID is the function's result for the current ID and the name. */
-  ConfigReference withId(BinaryOperator<String> next) {
-    String id = next.apply(SpecFaults.orEmpty(configId), SpecFaults.orEmpty(configName));
+  ConfigReference withId(BinaryOperator<String> idMapper) {
+    String id = idMapper.apply(SpecFaults.orEmpty(configId), SpecFaults.orEmpty(configName));
     return new ConfigReference(file, runtime, id, configName);
   }
 }

@@ -59,7 +59,7 @@ public record ContainerSpec(
   }
 
   /** Returns a copy with the three fields in which templates are allowed replaced. */
-  public ContainerSpec expanded(
+  public ContainerSpec withExpandedTemplates(
       @Nullable String newHostname,
       @Nullable List<String> newEnv,
       @Nullable List<Mount> newMounts) {
@@ -95,7 +95,7 @@ public record ContainerSpec(
   }
 
   /** Returns the form that Swarm stores, with the given isolation mode. */
-  public ContainerSpec stored(String other) {
+  public ContainerSpec normalized(String newIsolation) {
     return new ContainerSpec(
         image,
         labels,
@@ -106,24 +106,24 @@ public record ContainerSpec(
         dir,
         user,
         groups,
-        privileges == null ? null : privileges.stored(),
+        privileges == null ? null : privileges.normalized(),
         init,
         stopSignal,
         tty,
         openStdin,
         readOnly,
-        mounts == null ? null : mounts.stream().map(Mount::stored).toList(),
+        mounts == null ? null : mounts.stream().map(Mount::normalized).toList(),
         stopGracePeriod,
         healthcheck,
         hosts,
         dnsConfig,
         secrets,
         configs,
-        other,
+        newIsolation,
         sysctls,
         capabilityAdd,
         capabilityDrop,
-        ulimits == null ? null : ulimits.stream().map(Ulimit::stored).toList(),
+        ulimits == null ? null : ulimits.stream().map(Ulimit::normalized).toList(),
         oomScoreAdj);
   }
 
@@ -141,7 +141,7 @@ public record ContainerSpec(
   }
 
   private ContainerSpec with(
-      @Nullable Privileges granted, @Nullable Long stopGrace, @Nullable DnsConfig dns) {
+      @Nullable Privileges newPrivileges, @Nullable Long stopGrace, @Nullable DnsConfig dns) {
     return new ContainerSpec(
         image,
         labels,
@@ -152,7 +152,7 @@ public record ContainerSpec(
         dir,
         user,
         groups,
-        granted,
+        newPrivileges,
         init,
         stopSignal,
         tty,
@@ -245,13 +245,13 @@ public record ContainerSpec(
    * function maps the current ID and the name to the new ID.
    */
   public ContainerSpec withPayloadIds(
-      BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
-    return withPayloads(each -> each.withId(ofSecret), each -> each.withId(ofConfig));
+      BinaryOperator<String> secretMapper, BinaryOperator<String> configMapper) {
+    return withPayloads(each -> each.withId(secretMapper), each -> each.withId(configMapper));
   }
 
   /** Returns a copy with each secret and config reference mapped by the given function. */
   public ContainerSpec withPayloads(
-      UnaryOperator<SecretReference> ofSecret, UnaryOperator<ConfigReference> ofConfig) {
+      UnaryOperator<SecretReference> secretMapper, UnaryOperator<ConfigReference> configMapper) {
     return new ContainerSpec(
         image,
         labels,
@@ -273,8 +273,8 @@ public record ContainerSpec(
         healthcheck,
         hosts,
         dnsConfig,
-        secrets == null ? null : secrets.stream().map(ofSecret).toList(),
-        configs == null ? null : configs.stream().map(ofConfig).toList(),
+        secrets == null ? null : secrets.stream().map(secretMapper).toList(),
+        configs == null ? null : configs.stream().map(configMapper).toList(),
         isolation,
         sysctls,
         capabilityAdd,
@@ -318,6 +318,6 @@ public record ContainerSpec(
   /** Whether the container may write to a named volume or a host path other than a socket. */
   public boolean writesToStorage() {
     return mounts != null
-        && mounts.stream().anyMatch(mount -> mount.allowsWrites() && !mount.namesSocket());
+        && mounts.stream().anyMatch(mount -> mount.allowsWrites() && !mount.hasSocketSource());
   }
 }

@@ -12,7 +12,7 @@ public record CredentialSpec(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String file,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String registry) {
   /** Returns the form that Swarm stores, where fields that are not set are empty. */
-  CredentialSpec stored() {
+  CredentialSpec normalized() {
     return new CredentialSpec(
         SpecFaults.orEmpty(config), SpecFaults.orEmpty(file), SpecFaults.orEmpty(registry));
   }

@@ -4,19 +4,21 @@ import java.util.regex.Pattern;
 
 /** Formats image names as Docker shows them. */
 public final class ImageName {
-  private static final Pattern ID = Pattern.compile("[0-9a-f]{64}");
-  private static final Pattern HUB = Pattern.compile("^(?:index\\.)?docker\\.io/(?:library/)?");
-  private static final Pattern OFFICIAL = Pattern.compile("^library/(?=[^/]+$)");
+  private static final Pattern IMAGE_ID = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern DOCKER_HUB_PREFIX =
+      Pattern.compile("^(?:index\\.)?docker\\.io/(?:library/)?");
+  private static final Pattern LIBRARY_PREFIX = Pattern.compile("^library/(?=[^/]+$)");
 
   private ImageName() {}
 
   /** Returns Docker's short ("familiar") form, with {@code :latest} if it has no tag or digest. */
   public static String familiar(String name) {
-    if (name.isEmpty() || ID.matcher(name).matches()) {
+    if (name.isEmpty() || IMAGE_ID.matcher(name).matches()) {
       return name;
     }
-    String brief = OFFICIAL.matcher(HUB.matcher(name).replaceFirst("")).replaceFirst("");
-    return isTagged(brief) ? brief : brief + ":latest";
+    String shortName =
+        LIBRARY_PREFIX.matcher(DOCKER_HUB_PREFIX.matcher(name).replaceFirst("")).replaceFirst("");
+    return isTagged(shortName) ? shortName : shortName + ":latest";
   }
 
   /** The short form of the name, without tag and digest. */

@@ -51,14 +51,14 @@ public record Mount(
   }
 
   /** Returns the form that Swarm stores; a mount without a type is a bind mount. */
-  Mount stored() {
+  Mount normalized() {
     return new Mount(
         SpecFaults.isEmpty(type) ? "bind" : SpecFaults.orEmpty(type).toLowerCase(Locale.ROOT),
         source,
         target,
         readOnly,
         consistency,
-        bindOptions == null ? null : bindOptions.stored(),
+        bindOptions == null ? null : bindOptions.normalized(),
         volumeOptions,
         imageOptions,
         tmpfsOptions,
@@ -75,12 +75,12 @@ public record Mount(
     return "image".equals(type);
   }
 
-  public boolean lacksName() {
+  public boolean mountsAnonymousVolume() {
     return "volume".equals(type) && SpecFaults.isEmpty(source);
   }
 
   /** Whether the source looks like a Unix socket, judging by its name. */
-  public boolean namesSocket() {
+  public boolean hasSocketSource() {
     return SpecFaults.orEmpty(source).endsWith(".sock");
   }
 }

@@ -19,10 +19,10 @@ public record Privileges(
   }
 
   /** Returns the form that Swarm stores. */
-  Privileges stored() {
+  Privileges normalized() {
     return new Privileges(
-        credentialSpec == null ? null : credentialSpec.stored(),
-        selinuxContext == null ? null : selinuxContext.stored(),
+        credentialSpec == null ? null : credentialSpec.normalized(),
+        selinuxContext == null ? null : selinuxContext.normalized(),
         seccomp,
         appArmor,
         noNewPrivileges);

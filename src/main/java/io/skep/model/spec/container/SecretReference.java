@@ -15,8 +15,8 @@ public record SecretReference(
     @JsonInclude @Nullable String secretName) {
 
   /** Returns a copy whose ID is the function's result for the current ID and the name. */
-  SecretReference withId(BinaryOperator<String> next) {
-    String id = next.apply(SpecFaults.orEmpty(secretId), SpecFaults.orEmpty(secretName));
+  SecretReference withId(BinaryOperator<String> idMapper) {
+    String id = idMapper.apply(SpecFaults.orEmpty(secretId), SpecFaults.orEmpty(secretName));
     return new SecretReference(file, id, secretName);
   }
 }

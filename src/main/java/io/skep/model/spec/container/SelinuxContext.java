@@ -14,7 +14,7 @@ public record SelinuxContext(
     @JsonInclude @Nullable String type,
     @JsonInclude @Nullable String level) {
   /** Returns the form that Swarm stores, where fields that are not set are empty. */
-  SelinuxContext stored() {
+  SelinuxContext normalized() {
     return new SelinuxContext(
         disable,
         SpecFaults.orEmpty(user),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record Ulimit(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String name, long hard, long soft) {
   /** Returns the form that Swarm stores, where a missing name is empty. */
-  Ulimit stored() {
+  Ulimit normalized() {
     return new Ulimit(SpecFaults.orEmpty(name), hard, soft);
   }
 }

@@ -10,7 +10,7 @@ import io.skep.model.Rejection;
  */
 public record SpecFault(boolean byManager, Code code, String message) implements Rejection {
   /** An error that the Docker engine finds while it parses the spec. */
-  public static SpecFault unreadable(String message) {
+  public static SpecFault malformed(String message) {
     return new SpecFault(false, Code.INVALID_ARGUMENT, message);
   }
 

@@ -20,12 +20,12 @@ public final class SpecFaults {
     return Optional.empty();
   }
 
-  public static Optional<SpecFault> invalidIf(boolean bad, String message) {
-    return bad ? Optional.of(SpecFault.invalid(message)) : Optional.empty();
+  public static Optional<SpecFault> invalidIf(boolean condition, String message) {
+    return condition ? Optional.of(SpecFault.invalid(message)) : Optional.empty();
   }
 
-  public static Optional<SpecFault> unreadableIf(boolean bad, String message) {
-    return bad ? Optional.of(SpecFault.unreadable(message)) : Optional.empty();
+  public static Optional<SpecFault> malformedIf(boolean condition, String message) {
+    return condition ? Optional.of(SpecFault.malformed(message)) : Optional.empty();
   }
 
   public static String orEmpty(@Nullable String text) {

@@ -23,33 +23,33 @@ public final class GenericResources {
    */
   public static List<GenericResource> parse(List<String> items) {
     List<GenericResource> resources = new ArrayList<>();
-    Map<String, Boolean> counted = new HashMap<>();
+    Map<String, Boolean> isCountByKind = new HashMap<>();
     Set<String> seen = new HashSet<>();
     for (String item : String.join(",", items).split(",", -1)) {
       if (item.isEmpty() && items.isEmpty()) {
         continue;
       }
-      int equals = item.indexOf('=');
-      if (equals < 1 || equals == item.length() - 1) {
+      int equalsIndex = item.indexOf('=');
+      if (equalsIndex < 1 || equalsIndex == item.length() - 1) {
         throw new IllegalArgumentException(item + " (expected: KIND=NAME or KIND=COUNT)");
       }
-      String kind = item.substring(0, equals);
-      String value = item.substring(equals + 1);
-      boolean count = NUMBER.matcher(value).matches();
-      Boolean other = counted.putIfAbsent(kind, count);
-      boolean twice = other != null && (count || !seen.add(item));
-      if (twice || (other != null && other != count)) {
+      String kind = item.substring(0, equalsIndex);
+      String value = item.substring(equalsIndex + 1);
+      boolean isCount = NUMBER.matcher(value).matches();
+      Boolean earlierIsCount = isCountByKind.putIfAbsent(kind, isCount);
+      boolean duplicate = earlierIsCount != null && (isCount || !seen.add(item));
+      if (duplicate || (earlierIsCount != null && earlierIsCount != isCount)) {
         throw new IllegalArgumentException(
             item + " (expected: one count of a kind, or different names of it)");
       }
       seen.add(item);
-      resources.add(resource(kind, value, count));
+      resources.add(resource(kind, value, isCount));
     }
     return List.copyOf(resources);
   }
 
-  private static GenericResource resource(String kind, String value, boolean count) {
-    return count
+  private static GenericResource resource(String kind, String value, boolean isCount) {
+    return isCount
         ? new GenericResource(null, new DiscreteResource(kind, Long.parseLong(value)))
         : new GenericResource(new NamedResource(kind, value), null);
   }

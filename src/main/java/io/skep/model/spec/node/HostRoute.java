@@ -21,11 +21,11 @@ public record HostRoute(
     device = Objects.requireNonNullElse(device, "");
   }
 
-  public static HostRoute inEngine(String subnet) {
+  public static HostRoute forEngineNetwork(String subnet) {
     return new HostRoute(subnet, "", true);
   }
 
-  public boolean ofEngine() {
+  public boolean belongsToEngine() {
     return device.isEmpty();
   }
 }

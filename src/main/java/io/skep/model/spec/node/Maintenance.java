@@ -17,12 +17,12 @@ public final class Maintenance {
 
   private Maintenance() {}
 
-  public static boolean isOn(NodeSpec spec) {
+  public static boolean isEnabled(NodeSpec spec) {
     return "true".equals(Immutable.sortedOrEmpty(spec.labels()).get(LABEL));
   }
 
   /** Returns the CLI command that set the label. Running it again resumes the maintenance. */
-  public static String command(NodeSpec spec) {
+  public static String resumeCommand(NodeSpec spec) {
     return Immutable.sortedOrEmpty(spec.labels()).containsKey(REBOOT_LABEL)
         ? "skep reboot"
         : "skep upgrade nodes";

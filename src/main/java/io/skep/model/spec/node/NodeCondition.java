@@ -26,7 +26,7 @@ public record NodeCondition(
   private static final int MAX_TYPE_LENGTH = 64;
 
   /** Which tasks a node with a condition cannot start. */
-  private enum Blocks {
+  private enum BlockedTasks {
     ALL_TASKS,
     TASKS_WITH_NETWORKS,
     NOTHING
@@ -35,47 +35,48 @@ public record NodeCondition(
   /** The kinds of conditions, the most serious first. */
   public enum Type implements ApiString {
     /** The Docker engine is stopped or does not respond. */
-    ENGINE_UNAVAILABLE("EngineUnavailable", "engine unavailable", Blocks.ALL_TASKS),
+    ENGINE_UNAVAILABLE("EngineUnavailable", "engine unavailable", BlockedTasks.ALL_TASKS),
     /** The disk of the Skep daemon or of the Docker engine is full. */
-    DISK_FULL("DiskFull", "disk full", Blocks.ALL_TASKS),
+    DISK_FULL("DiskFull", "disk full", BlockedTasks.ALL_TASKS),
     /** The daemon's or engine's disk is read-only, or writes fail although it is not full. */
-    DISK_READ_ONLY("DiskReadOnly", "disk read-only", Blocks.ALL_TASKS),
+    DISK_READ_ONLY("DiskReadOnly", "disk read-only", BlockedTasks.ALL_TASKS),
     /** The host no longer has the address that it advertises to the other nodes. */
-    ADDRESS_CHANGED("AddressChanged", "address changed", Blocks.ALL_TASKS),
+    ADDRESS_CHANGED("AddressChanged", "address changed", BlockedTasks.ALL_TASKS),
     /** The node fails to apply the swarm's networks to its kernel. */
-    NETWORK_UNAVAILABLE("NetworkUnavailable", "networks unavailable", Blocks.TASKS_WITH_NETWORKS),
+    NETWORK_UNAVAILABLE(
+        "NetworkUnavailable", "networks unavailable", BlockedTasks.TASKS_WITH_NETWORKS),
     /** The leader is missing events that the node has acted on, so the node ignores the leader. */
-    LEADER_BEHIND("LeaderBehind", "leader behind", Blocks.NOTHING),
+    LEADER_BEHIND("LeaderBehind", "leader behind", BlockedTasks.NOTHING),
     /** A second host connects with the node's certificate. */
-    DUPLICATE_IDENTITY("DuplicateIdentity", "duplicate identity", Blocks.NOTHING),
+    DUPLICATE_IDENTITY("DuplicateIdentity", "duplicate identity", BlockedTasks.NOTHING),
     /** The node's certificate or the root certificate is invalid or about to expire. */
-    CERTIFICATE_INVALID("CertificateInvalid", "certificate invalid", Blocks.NOTHING),
+    CERTIFICATE_INVALID("CertificateInvalid", "certificate invalid", BlockedTasks.NOTHING),
     /** The node's clock differs from the clocks of the majority of nodes. */
-    CLOCK_WRONG("ClockWrong", "clock wrong", Blocks.NOTHING),
+    CLOCK_WRONG("ClockWrong", "clock wrong", BlockedTasks.NOTHING),
     /** A CSI driver on the node does not respond. */
-    DRIVER_UNAVAILABLE("DriverUnavailable", "CSI driver unavailable", Blocks.NOTHING),
+    DRIVER_UNAVAILABLE("DriverUnavailable", "CSI driver unavailable", BlockedTasks.NOTHING),
     /** All overlay network packets to or from another node are lost. */
-    OVERLAY_BLOCKED("OverlayBlocked", "overlay blocked", Blocks.NOTHING),
+    OVERLAY_BLOCKED("OverlayBlocked", "overlay blocked", BlockedTasks.NOTHING),
     /** Packets as large as a network's MTU are lost on the path to another node. */
-    LARGE_PACKETS_LOST("LargePacketsLost", "large packets lost", Blocks.NOTHING),
+    LARGE_PACKETS_LOST("LargePacketsLost", "large packets lost", BlockedTasks.NOTHING),
     /** The host cannot support overlay networks; its tasks run without them. */
-    NETWORK_UNSUPPORTED("NetworkUnsupported", "networks unsupported", Blocks.NOTHING),
+    NETWORK_UNSUPPORTED("NetworkUnsupported", "networks unsupported", BlockedTasks.NOTHING),
     /** The node was promoted, but another program is using its control port. */
-    PROMOTION_BLOCKED("PromotionBlocked", "promotion blocked", Blocks.NOTHING),
+    PROMOTION_BLOCKED("PromotionBlocked", "promotion blocked", BlockedTasks.NOTHING),
     /** Backups are set up on the node, but none has succeeded in time. */
-    BACKUP_OVERDUE("BackupOverdue", "backup overdue", Blocks.NOTHING);
+    BACKUP_OVERDUE("BackupOverdue", "backup overdue", BlockedTasks.NOTHING);
 
     private final String text;
     private final String summary;
-    private final Blocks blocks;
+    private final BlockedTasks blockedTasks;
 
-    Type(String text, String summary, Blocks blocks) {
+    Type(String text, String summary, BlockedTasks blockedTasks) {
       this.text = text;
       this.summary = summary;
-      this.blocks = blocks;
+      this.blockedTasks = blockedTasks;
     }
 
-    public NodeCondition because(String message) {
+    public NodeCondition withMessage(String message) {
       return new NodeCondition(text, message, null, null);
     }
 
@@ -102,7 +103,7 @@ public record NodeCondition(
 
   /** Whether this condition prevents a task from starting, given whether it uses swarm networks. */
   public boolean blocks(boolean usesNetworks) {
-    return switch (knownType().map(known -> known.blocks).orElse(Blocks.NOTHING)) {
+    return switch (knownType().map(known -> known.blockedTasks).orElse(BlockedTasks.NOTHING)) {
       case ALL_TASKS -> true;
       case TASKS_WITH_NETWORKS -> usesNetworks;
       case NOTHING -> false;

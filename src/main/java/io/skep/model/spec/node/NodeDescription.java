@@ -39,7 +39,7 @@ public record NodeDescription(
    * An engine label on nodes that cannot join overlay networks; its value is the reason. Tasks on
    * such a node get no connections from other nodes.
    */
-  public static final String APART = "io.skep.networks-missing";
+  public static final String NETWORKS_MISSING_LABEL = "io.skep.networks-missing";
 
   public NodeDescription {
     routes = routes == null ? List.of() : List.copyOf(routes);
@@ -53,14 +53,18 @@ public record NodeDescription(
 
   /** Returns the node's data path MTU, clamped between the minimum and the default for networks. */
   public static int mtu(@Nullable NodeDescription description) {
-    Integer told = description == null ? null : description.dataPathMtu;
-    return told == null ? NetworkMtu.USUAL : Math.clamp(told, NetworkMtu.LEAST, NetworkMtu.USUAL);
+    Integer reported = description == null ? null : description.dataPathMtu;
+    return reported == null
+        ? NetworkMtu.DEFAULT_MTU
+        : Math.clamp(reported, NetworkMtu.MIN_MTU, NetworkMtu.DEFAULT_MTU);
   }
 
   /** Returns why the node cannot join overlay networks; empty if it can. */
-  public Optional<String> apart() {
+  public Optional<String> networksMissingReason() {
     Map<String, String> labels = engine == null ? null : engine.labels();
-    return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(APART));
+    return labels == null
+        ? Optional.empty()
+        : Optional.ofNullable(labels.get(NETWORKS_MISSING_LABEL));
   }
 
   /** Creates a description without routes, CSI drivers or MTU. */
@@ -142,7 +146,7 @@ public record NodeDescription(
         dataPathMtu);
   }
 
-  public boolean onlyReroutes(@Nullable NodeDescription earlier) {
+  public boolean differsOnlyInRoutes(@Nullable NodeDescription earlier) {
     return earlier != null && !routes.equals(earlier.routes) && equals(earlier.withRoutes(routes));
   }
 }

@@ -19,7 +19,7 @@ public enum NodeRole implements ApiString {
   }
 
   /** Returns the organizational unit (OU) in certificates of this role, as in SwarmKit. */
-  public String unit() {
+  public String organizationalUnit() {
     return "swarm-" + text;
   }
 
@@ -29,8 +29,10 @@ public enum NodeRole implements ApiString {
   }
 
   /** Returns the role for the organizational unit of a certificate; empty if it is unknown. */
-  public static Optional<NodeRole> ofUnit(String unit) {
-    return Arrays.stream(values()).filter(role -> role.unit().equals(unit)).findFirst();
+  public static Optional<NodeRole> fromOrganizationalUnit(String unit) {
+    return Arrays.stream(values())
+        .filter(role -> role.organizationalUnit().equals(unit))
+        .findFirst();
   }
 
   @Override

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 @DockerJson
 public record Platform(@Nullable String architecture, @JsonProperty("OS") @Nullable String os) {
   /** Whether an image for this platform can run on the node. An unset field matches any value. */
-  public boolean suits(Platform node) {
-    return suits(usual(architecture), usual(node.architecture))
-        && suits(orEmpty(os), orEmpty(node.os));
+  public boolean matches(Platform node) {
+    return matches(normalize(architecture), normalize(node.architecture))
+        && matches(orEmpty(os), orEmpty(node.os));
   }
 
-  private static boolean suits(String wanted, String has) {
-    return wanted.isEmpty() || wanted.equals(has);
+  private static boolean matches(String required, String actual) {
+    return required.isEmpty() || required.equals(actual);
   }
 
   /**
@@ -26,11 +26,11 @@ public record Platform(@Nullable String architecture, @JsonProperty("OS") @Nulla
   }
 
   /** Returns the platform in the form {@code linux/amd64}. */
-  public String words() {
-    return orEmpty(os) + "/" + usual(architecture);
+  public String format() {
+    return orEmpty(os) + "/" + normalize(architecture);
   }
 
-  private static String usual(@Nullable String architecture) {
+  private static String normalize(@Nullable String architecture) {
     return switch (orEmpty(architecture)) {
       case "x86_64" -> "amd64";
       case "aarch64" -> "arm64";

@@ -13,12 +13,12 @@ public record Topology(Map<String, String> segments) {
   }
 
   /** Whether the given location lies within this one, that is, has all of its segments. */
-  public boolean contains(Topology place) {
-    return place.segments.entrySet().containsAll(segments.entrySet());
+  public boolean contains(Topology location) {
+    return location.segments.entrySet().containsAll(segments.entrySet());
   }
 
   /** Returns the segments as on the command line: {@code key=value,key=value}. */
-  public String words() {
+  public String format() {
     return segments.entrySet().stream()
         .map(each -> each.getKey() + "=" + each.getValue())
         .collect(Collectors.joining(","));

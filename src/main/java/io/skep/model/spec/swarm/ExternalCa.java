@@ -24,7 +24,7 @@ public record ExternalCa(
   }
 
   /** Returns the form that is stored and shown, with defaults filled in. */
-  public ExternalCa kept() {
+  public ExternalCa normalized() {
     return new ExternalCa(
         protocol == null ? "" : protocol.toLowerCase(Locale.ROOT),
         url == null ? "" : url,

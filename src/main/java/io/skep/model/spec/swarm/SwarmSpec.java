@@ -36,7 +36,7 @@ public record SwarmSpec(
   }
 
   /** The validity period of node certificates; 90 days by default. */
-  public Duration certificateLife() {
+  public Duration certificateValidity() {
     return caConfig == null || caConfig.nodeCertExpiry() == 0
         ? Duration.ofDays(90)
         : Duration.ofNanos(caConfig.nodeCertExpiry());

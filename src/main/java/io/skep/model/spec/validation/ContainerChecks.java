@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the image, the mounts and the health check of a container. */
 final class ContainerChecks {
-  private static final long LEAST_NANOS = 1_000_000;
+  private static final long MIN_DURATION_NANOS = 1_000_000;
 
   private ContainerChecks() {}
 
@@ -22,12 +22,12 @@ final class ContainerChecks {
       return Optional.of(SpecFault.invalid("TaskSpec: missing runtime"));
     }
     return SpecFaults.first(
-        () -> image(container.image()),
-        () -> mounts(container.mounts()),
-        () -> health(container.healthcheck()));
+        () -> checkImage(container.image()),
+        () -> checkMounts(container.mounts()),
+        () -> checkHealthcheck(container.healthcheck()));
   }
 
-  private static Optional<SpecFault> image(@Nullable String given) {
+  private static Optional<SpecFault> checkImage(@Nullable String given) {
     String image = given == null ? "" : given;
     return SpecFaults.first(
         () ->
@@ -39,7 +39,7 @@ final class ContainerChecks {
                 "ContainerSpec: " + SpecFaults.quoted(image) + " is not a valid repository/tag"));
   }
 
-  private static Optional<SpecFault> mounts(@Nullable List<Mount> mounts) {
+  private static Optional<SpecFault> checkMounts(@Nullable List<Mount> mounts) {
     Set<String> targets = new HashSet<>();
     for (Mount mount : mounts == null ? List.<Mount>of() : mounts) {
       String target = mount.target() == null ? "" : mount.target();
@@ -50,23 +50,23 @@ final class ContainerChecks {
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> health(@Nullable Healthcheck check) {
+  private static Optional<SpecFault> checkHealthcheck(@Nullable Healthcheck check) {
     if (check == null) {
       return Optional.empty();
     }
     return SpecFaults.first(
-        () -> least("Interval", check.interval()),
-        () -> least("Timeout", check.timeout()),
-        () -> least("StartPeriod", check.startPeriod()),
-        () -> least("StartInterval", check.startInterval()),
+        () -> checkMinDuration("Interval", check.interval()),
+        () -> checkMinDuration("Timeout", check.timeout()),
+        () -> checkMinDuration("StartPeriod", check.startPeriod()),
+        () -> checkMinDuration("StartInterval", check.startInterval()),
         () ->
             SpecFaults.invalidIf(
                 check.retries() < 0, "ContainerSpec: Retries in HealthConfig cannot be negative"));
   }
 
-  private static Optional<SpecFault> least(String which, long nanos) {
+  private static Optional<SpecFault> checkMinDuration(String field, long nanos) {
     return SpecFaults.invalidIf(
-        nanos != 0 && nanos < LEAST_NANOS,
-        "ContainerSpec: " + which + " in HealthConfig cannot be less than 1ms");
+        nanos != 0 && nanos < MIN_DURATION_NANOS,
+        "ContainerSpec: " + field + " in HealthConfig cannot be less than 1ms");
   }
 }

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
  * Docker's reference package.
  */
 final class ImageReference {
-  private static final int LONGEST = 1024;
-  private static final int LONGEST_NAME = 255;
-  private static final Pattern IDENTIFIER = Pattern.compile("[a-f0-9]{64}");
+  private static final int MAX_REFERENCE_LENGTH = 1024;
+  private static final int MAX_PATH_LENGTH = 255;
+  private static final Pattern IMAGE_ID = Pattern.compile("[a-f0-9]{64}");
   private static final Pattern HOST =
       Pattern.compile(
           "(?:[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\\[[a-fA-F0-9:]+])(?::[0-9]+)?");
@@ -22,34 +22,34 @@ final class ImageReference {
   private ImageReference() {}
 
   static boolean isValid(String text) {
-    if (text.length() > LONGEST || IDENTIFIER.matcher(text).matches()) {
+    if (text.length() > MAX_REFERENCE_LENGTH || IMAGE_ID.matcher(text).matches()) {
       return false;
     }
     int at = text.indexOf('@');
     if (at >= 0 && !DIGEST.matcher(text.substring(at + 1)).matches()) {
       return false;
     }
-    String named = at < 0 ? text : text.substring(0, at);
-    int slash = named.indexOf('/');
-    boolean hosted = slash > 0 && isHost(named.substring(0, slash));
-    if (hosted && !HOST.matcher(named.substring(0, slash)).matches()) {
+    String withoutDigest = at < 0 ? text : text.substring(0, at);
+    int slash = withoutDigest.indexOf('/');
+    boolean hasHost = slash > 0 && isHost(withoutDigest.substring(0, slash));
+    if (hasHost && !HOST.matcher(withoutDigest.substring(0, slash)).matches()) {
       return false;
     }
-    String rest = hosted ? named.substring(slash + 1) : named;
+    String rest = hasHost ? withoutDigest.substring(slash + 1) : withoutDigest;
     int colon = rest.lastIndexOf(':');
-    boolean tagged = colon > rest.lastIndexOf('/');
-    if (tagged && !TAG.matcher(rest.substring(colon + 1)).matches()) {
+    boolean hasTag = colon > rest.lastIndexOf('/');
+    if (hasTag && !TAG.matcher(rest.substring(colon + 1)).matches()) {
       return false;
     }
-    String path = tagged ? rest.substring(0, colon) : rest;
-    return path.length() <= LONGEST_NAME && isPath(path);
+    String path = hasTag ? rest.substring(0, colon) : rest;
+    return path.length() <= MAX_PATH_LENGTH && isPath(path);
   }
 
-  private static boolean isHost(String first) {
-    return first.contains(".")
-        || first.contains(":")
-        || first.equals("localhost")
-        || !first.equals(first.toLowerCase(Locale.ROOT));
+  private static boolean isHost(String firstComponent) {
+    return firstComponent.contains(".")
+        || firstComponent.contains(":")
+        || firstComponent.equals("localhost")
+        || !firstComponent.equals(firstComponent.toLowerCase(Locale.ROOT));
   }
 
   private static boolean isPath(String path) {

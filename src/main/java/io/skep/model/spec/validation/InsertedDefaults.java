@@ -13,37 +13,41 @@ public final class InsertedDefaults {
   private InsertedDefaults() {}
 
   /** Returns the sent spec, with the stored value for each part that the client did not change. */
-  public static ServiceSpec removed(ServiceSpec sent, ServiceSpec stored) {
-    ServiceSpec shown = ServiceSpecs.withDefaults(StrictFields.shown(stored));
+  public static ServiceSpec remove(ServiceSpec sent, ServiceSpec stored) {
+    ServiceSpec displayed = ServiceSpecs.withDefaults(StrictFields.forDisplay(stored));
     return new ServiceSpec(
         sent.name(),
         sent.labels(),
-        task(sent.taskTemplate(), shown.taskTemplate(), stored.taskTemplate()),
+        restoreTask(sent.taskTemplate(), displayed.taskTemplate(), stored.taskTemplate()),
         sent.mode(),
-        part(sent.updateConfig(), shown.updateConfig(), stored.updateConfig()),
-        part(sent.rollbackConfig(), shown.rollbackConfig(), stored.rollbackConfig()),
+        storedIfUnchanged(sent.updateConfig(), displayed.updateConfig(), stored.updateConfig()),
+        storedIfUnchanged(
+            sent.rollbackConfig(), displayed.rollbackConfig(), stored.rollbackConfig()),
         sent.networks(),
         sent.endpointSpec());
   }
 
-  private static @Nullable TaskSpec task(
-      @Nullable TaskSpec sent, @Nullable TaskSpec shown, @Nullable TaskSpec stored) {
-    return sent == null || shown == null || stored == null
+  private static @Nullable TaskSpec restoreTask(
+      @Nullable TaskSpec sent, @Nullable TaskSpec displayed, @Nullable TaskSpec stored) {
+    return sent == null || displayed == null || stored == null
         ? sent
         : new TaskSpec(
-            part(sent.containerSpec(), shown.containerSpec(), stored.containerSpec()),
+            storedIfUnchanged(
+                sent.containerSpec(), displayed.containerSpec(), stored.containerSpec()),
             sent.pluginSpec(),
             sent.networkAttachmentSpec(),
-            part(sent.resources(), shown.resources(), stored.resources()),
-            part(sent.restartPolicy(), shown.restartPolicy(), stored.restartPolicy()),
-            part(sent.placement(), shown.placement(), stored.placement()),
+            storedIfUnchanged(sent.resources(), displayed.resources(), stored.resources()),
+            storedIfUnchanged(
+                sent.restartPolicy(), displayed.restartPolicy(), stored.restartPolicy()),
+            storedIfUnchanged(sent.placement(), displayed.placement(), stored.placement()),
             sent.networks(),
             sent.logDriver(),
             sent.forceUpdate(),
             sent.runtime());
   }
 
-  private static <T> @Nullable T part(@Nullable T sent, @Nullable T shown, @Nullable T stored) {
-    return Objects.equals(sent, shown) ? stored : sent;
+  private static <T> @Nullable T storedIfUnchanged(
+      @Nullable T sent, @Nullable T displayed, @Nullable T stored) {
+    return Objects.equals(sent, displayed) ? stored : sent;
   }
 }

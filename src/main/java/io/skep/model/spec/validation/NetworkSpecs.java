@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Validates the specs of networks like Swarm. */
 public final class NetworkSpecs {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[-_]*[A-Za-z0-9]+)*");
-  private static final int LONGEST_NAME = 63;
-  private static final String CONFIGURED_TWICE =
+  private static final int MAX_NAME_LENGTH = 63;
+  private static final String CONFIG_FROM_CONFLICT =
       "user specified configurations are not supported if the network depends on a configuration"
           + " network";
   private static final Set<String> DRIVERS =
@@ -37,7 +37,7 @@ public final class NetworkSpecs {
   }
 
   /** Returns the first validation error in the spec of a new network. */
-  public static Optional<SpecFault> invalid(NetworkSpec spec) {
+  public static Optional<SpecFault> validate(NetworkSpec spec) {
     String name = spec.name() == null ? "" : spec.name();
     String driver = spec.driver() == null ? "" : spec.driver();
     return SpecFaults.first(
@@ -50,10 +50,10 @@ public final class NetworkSpecs {
                         "operation is not permitted on predefined " + name + " network "))
                 : Optional.empty(),
         () ->
-            spec.configFrom() != null && configures(spec)
-                ? Optional.of(new SpecFault(false, Code.PERMISSION_DENIED, CONFIGURED_TWICE))
+            spec.configFrom() != null && hasOwnConfiguration(spec)
+                ? Optional.of(new SpecFault(false, Code.PERMISSION_DENIED, CONFIG_FROM_CONFLICT))
                 : Optional.empty(),
-        () -> pools(spec).flatMap(NetworkSpecs::badSubnet).findFirst(),
+        () -> pools(spec).flatMap(NetworkSpecs::checkSubnet).findFirst(),
         () ->
             DRIVERS.contains(driver)
                 ? Optional.empty()
@@ -62,7 +62,7 @@ public final class NetworkSpecs {
         () -> SpecFaults.invalidIf(name.isEmpty(), "name must be provided"),
         () ->
             SpecFaults.invalidIf(
-                name.length() > LONGEST_NAME, "name must be 63 characters or fewer"),
+                name.length() > MAX_NAME_LENGTH, "name must be 63 characters or fewer"),
         () ->
             SpecFaults.invalidIf(
                 !NAME.matcher(name).matches(), "name must be valid as a DNS name component"),
@@ -73,25 +73,25 @@ public final class NetworkSpecs {
             SpecFaults.invalidIf(
                 !SpecFaults.isEmpty(spec.ipamDriver()) && !"default".equals(spec.ipamDriver()),
                 "error during lookup of plugin " + spec.ipamDriver()),
-        () -> pools(spec).flatMap(NetworkSpecs::badAddress).findFirst(),
-        () -> spec.spans() ? badMtu(spec) : Optional.empty(),
-        () -> pools(spec).flatMap(NetworkSpecs::badAuxiliaryAddress).findFirst(),
+        () -> pools(spec).flatMap(NetworkSpecs::checkRangeAndGateway).findFirst(),
+        () -> spec.spansSwarm() ? checkMtu(spec) : Optional.empty(),
+        () -> pools(spec).flatMap(NetworkSpecs::checkAuxiliaryAddresses).findFirst(),
         () ->
-            spec.spans()
-                ? pools(spec).flatMap(NetworkSpecs::unusable).findFirst()
+            spec.spansSwarm()
+                ? pools(spec).flatMap(NetworkSpecs::checkUnicast).findFirst()
                 : Optional.empty());
   }
 
-  private static Optional<SpecFault> badMtu(NetworkSpec spec) {
+  private static Optional<SpecFault> checkMtu(NetworkSpec spec) {
     Map<String, String> options = Objects.requireNonNullElse(spec.options(), Map.of());
-    String asked = options.getOrDefault(NetworkMtu.OPTION, "0");
+    String requestedMtu = options.getOrDefault(NetworkMtu.OPTION, "0");
     return SpecFaults.invalidIf(
-        !asked.equals("0") && NetworkMtu.of(options).isEmpty(),
+        !requestedMtu.equals("0") && NetworkMtu.of(options).isEmpty(),
         "%s: %s (expected: the MTU between the hosts, from %d to %d)"
-            .formatted(NetworkMtu.OPTION, asked, NetworkMtu.LEAST, NetworkMtu.MOST));
+            .formatted(NetworkMtu.OPTION, requestedMtu, NetworkMtu.MIN_MTU, NetworkMtu.MAX_MTU));
   }
 
-  private static boolean configures(NetworkSpec spec) {
+  private static boolean hasOwnConfiguration(NetworkSpec spec) {
     return spec.ipv6()
         || !isEmpty(spec.labels())
         || !isEmpty(spec.options())
@@ -107,7 +107,7 @@ public final class NetworkSpecs {
     return spec.pools() == null ? Stream.empty() : spec.pools().stream();
   }
 
-  private static Stream<SpecFault> badSubnet(NetworkSpec.IpamPool pool) {
+  private static Stream<SpecFault> checkSubnet(NetworkSpec.IpamPool pool) {
     String subnet = pool.subnet() == null ? "" : pool.subnet();
     return isBlock(subnet)
         ? Stream.empty()
@@ -118,27 +118,27 @@ public final class NetworkSpecs {
                 "Invalid subnet " + subnet + " : invalid CIDR address: " + subnet));
   }
 
-  private static Stream<SpecFault> badAddress(NetworkSpec.IpamPool pool) {
+  private static Stream<SpecFault> checkRangeAndGateway(NetworkSpec.IpamPool pool) {
     String subnet = SpecFaults.orEmpty(pool.subnet());
     String range = SpecFaults.orEmpty(pool.range());
     String gateway = SpecFaults.orEmpty(pool.gateway());
-    String outside = "ipam configuration: subnet " + subnet + " does not contain ";
+    String notInSubnet = "ipam configuration: subnet " + subnet + " does not contain ";
     return Stream.of(
             SpecFaults.invalidIf(
                 !range.isEmpty() && !isBlock(range), "ipam configuration: invalid range " + range),
             SpecFaults.invalidIf(
                 isBlock(range) && !contains(subnet, range.substring(0, range.indexOf('/'))),
-                outside + "range " + range),
+                notInSubnet + "range " + range),
             SpecFaults.invalidIf(
                 !gateway.isEmpty() && !isAddress(gateway),
                 "ipam configuration: invalid gateway " + gateway),
             SpecFaults.invalidIf(
                 !gateway.isEmpty() && isAddress(gateway) && !contains(subnet, gateway),
-                outside + "gateway " + gateway))
+                notInSubnet + "gateway " + gateway))
         .flatMap(Optional::stream);
   }
 
-  private static Stream<SpecFault> badAuxiliaryAddress(NetworkSpec.IpamPool pool) {
+  private static Stream<SpecFault> checkAuxiliaryAddresses(NetworkSpec.IpamPool pool) {
     Map<String, String> byName = pool.auxiliaryAddresses();
     return (byName == null ? Map.<String, String>of() : byName)
         .values().stream()
@@ -151,7 +151,7 @@ public final class NetworkSpecs {
   }
 
   /** Rejects loopback and multicast subnets, whose packets would not reach other containers. */
-  private static Stream<SpecFault> unusable(NetworkSpec.IpamPool pool) {
+  private static Stream<SpecFault> checkUnicast(NetworkSpec.IpamPool pool) {
     String subnet = SpecFaults.orEmpty(pool.subnet());
     InetAddress first = InetAddress.ofLiteral(subnet.substring(0, subnet.indexOf('/')));
     return SpecFaults.invalidIf(

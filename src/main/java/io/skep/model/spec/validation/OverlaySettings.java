@@ -14,36 +14,36 @@ import org.jspecify.annotations.Nullable;
  * @param subnetSize the prefix length of the allocated subnets
  */
 public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, int subnetSize) {
-  private static final int DATA_PATH_PORT = 4789;
-  private static final int LEAST_DATA_PATH_PORT = 1024;
-  private static final int LARGEST_DATA_PATH_PORT = 49_151;
-  private static final int SUBNET_SIZE = 24;
-  private static final int LARGEST_SUBNET_SIZE = 29;
+  private static final int DEFAULT_DATA_PATH_PORT = 4789;
+  private static final int MIN_DATA_PATH_PORT = 1024;
+  private static final int MAX_DATA_PATH_PORT = 49_151;
+  private static final int DEFAULT_SUBNET_SIZE = 24;
+  private static final int MAX_SUBNET_SIZE = 29;
 
   /** Returns the first error in the settings that a client sent, where 0 means the default. */
-  public static Optional<SpecFault> fault(long port, @Nullable List<String> pools, long size) {
-    if (port != 0 && (port < LEAST_DATA_PATH_PORT || port > LARGEST_DATA_PATH_PORT)) {
+  public static Optional<SpecFault> validate(long port, @Nullable List<String> pools, long size) {
+    if (port != 0 && (port < MIN_DATA_PATH_PORT || port > MAX_DATA_PATH_PORT)) {
       return fault("Datapath port number is not in valid range (1024-49151) : " + port);
     }
     if (pools == null) {
       return Optional.empty();
     }
     int bits = of(port, pools, size).subnetSize;
-    return bits > LARGEST_SUBNET_SIZE
+    return bits > MAX_SUBNET_SIZE
         ? fault("subnet size is out of range: " + bits)
-        : pools.stream().flatMap(pool -> poolFault(pool, bits).stream()).findFirst();
+        : pools.stream().flatMap(pool -> checkPool(pool, bits).stream()).findFirst();
   }
 
   /** Fills in the defaults. The default pool applies only if the subnet size is unset too. */
   public static OverlaySettings of(long port, @Nullable List<String> pools, long size) {
-    boolean none = pools == null || pools.isEmpty();
+    boolean noPools = pools == null || pools.isEmpty();
     return new OverlaySettings(
-        port == 0 ? DATA_PATH_PORT : port,
-        none && size == 0 ? List.of("10.0.0.0/8") : none ? null : pools,
-        size == 0 ? SUBNET_SIZE : (int) size);
+        port == 0 ? DEFAULT_DATA_PATH_PORT : port,
+        noPools && size == 0 ? List.of("10.0.0.0/8") : noPools ? null : pools,
+        size == 0 ? DEFAULT_SUBNET_SIZE : (int) size);
   }
 
-  private static Optional<SpecFault> poolFault(String pool, int subnetSize) {
+  private static Optional<SpecFault> checkPool(String pool, int subnetSize) {
     if (!StrictAddresses.isBlock(pool)) {
       return fault("invalid base pool " + pool + ": invalid CIDR address: " + pool);
     }
@@ -54,7 +54,7 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
         : Optional.empty();
   }
 
-  private static Optional<SpecFault> fault(String words) {
-    return Optional.of(new SpecFault(false, Code.UNKNOWN, words));
+  private static Optional<SpecFault> fault(String message) {
+    return Optional.of(new SpecFault(false, Code.UNKNOWN, message));
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the specs of secrets and configs ("payloads") as Docker Swarm does. */
 public final class PayloadSpecs {
-  private static final int LONGEST_NAME = 64;
+  private static final int MAX_NAME_LENGTH = 64;
   private static final Pattern NAME =
       Pattern.compile("[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?");
 
@@ -23,35 +23,38 @@ public final class PayloadSpecs {
   private PayloadSpecs() {}
 
   /** Returns the first error in the spec of a new secret whose data has this size in bytes. */
-  public static Optional<SpecFault> secret(PayloadSpec spec, int size) {
+  public static Optional<SpecFault> validateSecret(PayloadSpec spec, int size) {
     return SpecFaults.first(
-        () -> name(spec.name()),
-        () -> Optional.ofNullable(spec.driver()).flatMap(PayloadSpecs::driver),
+        () -> checkName(spec.name()),
+        () -> Optional.ofNullable(spec.driver()).flatMap(PayloadSpecs::checkDriver),
         () ->
-            spec.hasDriver() && size == 0 ? Optional.empty() : size("secret", size, SECRET_LIMIT));
+            spec.hasDriver() && size == 0
+                ? Optional.empty()
+                : checkSize("secret", size, SECRET_LIMIT));
   }
 
   /** Returns the first error in the spec of a new config whose data has this size in bytes. */
-  public static Optional<SpecFault> config(PayloadSpec spec, int size) {
-    return SpecFaults.first(() -> name(spec.name()), () -> size("config", size, CONFIG_LIMIT));
+  public static Optional<SpecFault> validateConfig(PayloadSpec spec, int size) {
+    return SpecFaults.first(
+        () -> checkName(spec.name()), () -> checkSize("config", size, CONFIG_LIMIT));
   }
 
-  private static Optional<SpecFault> driver(LogDriver driver) {
+  private static Optional<SpecFault> checkDriver(LogDriver driver) {
     return SpecFaults.invalidIf(
         SpecFaults.isEmpty(driver.name()), "secret driver must have a name");
   }
 
-  private static Optional<SpecFault> name(@Nullable String name) {
+  private static Optional<SpecFault> checkName(@Nullable String name) {
     if (name == null || name.isEmpty()) {
       return Optional.of(SpecFault.invalid("name must be provided"));
     }
     return SpecFaults.invalidIf(
-        name.length() > LONGEST_NAME || !NAME.matcher(name).matches(),
+        name.length() > MAX_NAME_LENGTH || !NAME.matcher(name).matches(),
         "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end character"
             + " must be [a-zA-Z0-9]");
   }
 
-  private static Optional<SpecFault> size(String kind, int size, int limit) {
+  private static Optional<SpecFault> checkSize(String kind, int size, int limit) {
     return SpecFaults.invalidIf(
         size < 1 || size >= limit,
         kind + " data must be larger than 0 and less than " + limit + " bytes");

@@ -26,32 +26,33 @@ final class ReferenceChecks {
       return Optional.empty();
     }
     return SpecFaults.first(
-        () -> secrets(container.secrets()),
-        () -> configs(container.configs()),
-        () -> credentials(container));
+        () -> checkSecrets(container.secrets()),
+        () -> checkConfigs(container.configs()),
+        () -> checkCredentialSpec(container));
   }
 
-  private static Optional<SpecFault> credentials(ContainerSpec container) {
+  private static Optional<SpecFault> checkCredentialSpec(ContainerSpec container) {
     Privileges privileges = container.privileges();
     CredentialSpec spec = privileges == null ? null : privileges.credentialSpec();
     String config = spec == null ? "" : SpecFaults.orEmpty(spec.config());
     List<ConfigReference> configs = container.configs();
-    boolean there =
+    boolean isReferenced =
         configs != null
             && configs.stream()
                 .anyMatch(each -> each.runtime() != null && config.equals(each.configId()));
     return SpecFaults.invalidIf(
-        !config.isEmpty() && !there,
+        !config.isEmpty() && !isReferenced,
         "CredentialSpec references config '"
             + config
             + "', but that config isn't in config references with RuntimeTarget");
   }
 
-  private static Optional<SpecFault> secrets(@Nullable List<SecretReference> references) {
-    Map<String, String> targets = new HashMap<>();
+  private static Optional<SpecFault> checkSecrets(@Nullable List<SecretReference> references) {
+    Map<String, String> namesByTarget = new HashMap<>();
     for (SecretReference each : references == null ? List.<SecretReference>of() : references) {
       Optional<SpecFault> fault =
-          one("secret", each.secretId(), each.secretName(), each.file(), false, targets);
+          checkReference(
+              "secret", each.secretId(), each.secretName(), each.file(), false, namesByTarget);
       if (fault.isPresent()) {
         return fault;
       }
@@ -59,12 +60,18 @@ final class ReferenceChecks {
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> configs(@Nullable List<ConfigReference> references) {
-    Map<String, String> targets = new HashMap<>();
+  private static Optional<SpecFault> checkConfigs(@Nullable List<ConfigReference> references) {
+    Map<String, String> namesByTarget = new HashMap<>();
     for (ConfigReference each : references == null ? List.<ConfigReference>of() : references) {
-      boolean runtime = each.runtime() != null;
+      boolean hasRuntimeTarget = each.runtime() != null;
       Optional<SpecFault> fault =
-          one("config", each.configId(), each.configName(), each.file(), runtime, targets);
+          checkReference(
+              "config",
+              each.configId(),
+              each.configName(),
+              each.file(),
+              hasRuntimeTarget,
+              namesByTarget);
       if (fault.isPresent()) {
         return fault;
       }
@@ -72,18 +79,19 @@ final class ReferenceChecks {
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> one(
+  private static Optional<SpecFault> checkReference(
       String kind,
       @Nullable String id,
       @Nullable String name,
       @Nullable FileTarget file,
-      boolean runtime,
-      Map<String, String> targets) {
+      boolean hasRuntimeTarget,
+      Map<String, String> namesByTarget) {
     if (id == null || name == null || id.isEmpty() || name.isEmpty()) {
       return Optional.of(SpecFault.invalid("malformed " + kind + " reference"));
     }
     if (file == null) {
-      return SpecFaults.invalidIf(!runtime, "malformed " + kind + " reference, no target provided");
+      return SpecFaults.invalidIf(
+          !hasRuntimeTarget, "malformed " + kind + " reference, no target provided");
     }
     String target = file.name();
     if (target == null || target.isEmpty()) {
@@ -91,7 +99,7 @@ final class ReferenceChecks {
           SpecFault.invalid(
               "malformed file " + kind + " reference, invalid target file name provided"));
     }
-    String other = targets.putIfAbsent(target, name);
+    String other = namesByTarget.putIfAbsent(target, name);
     return SpecFaults.invalidIf(
         other != null,
         kind

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that resources are not too small, and that generic resources are valid. */
 final class ResourceChecks {
-  private static final long LEAST_NANO_CPUS = 1_000_000;
-  private static final long LEAST_MEMORY = 4L * 1024 * 1024;
-  private static final int SMALLEST_PLAIN_EXPONENT = -4;
+  private static final long MIN_NANO_CPUS = 1_000_000;
+  private static final long MIN_MEMORY_BYTES = 4L * 1024 * 1024;
+  private static final int MIN_PLAIN_EXPONENT = -4;
 
   private ResourceChecks() {}
 
@@ -28,31 +28,37 @@ final class ResourceChecks {
     ResourceLimits limits = resources.limits();
     Resources reservations = resources.reservations();
     return SpecFaults.first(
-        () -> limits == null ? Optional.empty() : amounts(limits.nanoCpus(), limits.memoryBytes()),
+        () ->
+            limits == null
+                ? Optional.empty()
+                : checkAmounts(limits.nanoCpus(), limits.memoryBytes()),
         () ->
             reservations == null
                 ? Optional.empty()
-                : amounts(reservations.nanoCpus(), reservations.memoryBytes()),
-        () -> reservations == null ? Optional.empty() : generic(reservations.genericResources()));
+                : checkAmounts(reservations.nanoCpus(), reservations.memoryBytes()),
+        () ->
+            reservations == null
+                ? Optional.empty()
+                : checkGenericResources(reservations.genericResources()));
   }
 
-  private static Optional<SpecFault> amounts(long nanoCpus, long memory) {
+  private static Optional<SpecFault> checkAmounts(long nanoCpus, long memory) {
     return SpecFaults.first(
         () ->
             SpecFaults.invalidIf(
-                nanoCpus != 0 && nanoCpus < LEAST_NANO_CPUS,
-                "invalid cpu value " + general(nanoCpus) + ": Must be at least 0.001"),
+                nanoCpus != 0 && nanoCpus < MIN_NANO_CPUS,
+                "invalid cpu value " + formatCpus(nanoCpus) + ": Must be at least 0.001"),
         () ->
             SpecFaults.invalidIf(
-                memory != 0 && memory < LEAST_MEMORY,
+                memory != 0 && memory < MIN_MEMORY_BYTES,
                 "invalid memory value " + memory + ": Must be at least 4MiB"));
   }
 
   /** Formats a number of nano-CPUs as CPUs, like Go's {@code %g}. */
-  private static String general(long nanos) {
+  private static String formatCpus(long nanos) {
     BigDecimal value = BigDecimal.valueOf(nanos, 9).stripTrailingZeros();
     int exponent = value.precision() - value.scale() - 1;
-    if (exponent >= SMALLEST_PLAIN_EXPONENT) {
+    if (exponent >= MIN_PLAIN_EXPONENT) {
       return value.toPlainString();
     }
     String digits = value.unscaledValue().abs().toString();
@@ -63,7 +69,8 @@ final class ResourceChecks {
         + String.format("e-%02d", -exponent);
   }
 
-  private static Optional<SpecFault> generic(@Nullable List<GenericResource> resources) {
+  private static Optional<SpecFault> checkGenericResources(
+      @Nullable List<GenericResource> resources) {
     for (GenericResource resource : resources == null ? List.<GenericResource>of() : resources) {
       DiscreteResource discrete = resource.discreteResourceSpec();
       NamedResource name = resource.namedResourceSpec();

@@ -33,29 +33,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceChecks {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?");
-  private static final int LONGEST_NAME = 63;
+  private static final int MAX_NAME_LENGTH = 63;
 
   private ServiceChecks() {}
 
   static Optional<SpecFault> check(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     return SpecFaults.first(
-        () -> name(spec.name()),
-        () -> task == null ? Optional.empty() : task(task),
-        () -> update("update", spec.updateConfig()),
-        () -> update("rollback", spec.rollbackConfig()),
-        () -> UpdateDeadline.check(spec),
-        () -> DataPolicy.check(spec),
-        () -> DataHosts.check(spec),
-        () -> SocketLabels.check(spec),
-        () -> endpoint(spec.endpointSpec()),
+        () -> checkName(spec.name()),
+        () -> task == null ? Optional.empty() : checkTask(task),
+        () -> checkUpdateConfig("update", spec.updateConfig()),
+        () -> checkUpdateConfig("rollback", spec.rollbackConfig()),
+        () -> UpdateDeadline.validate(spec),
+        () -> DataPolicy.validate(spec),
+        () -> DataHosts.validate(spec),
+        () -> SocketLabels.validate(spec),
+        () -> checkEndpoint(spec.endpointSpec()),
         () -> PublishLabels.check(spec),
-        () -> job(spec),
-        () -> Autoscaling.fault(spec),
-        () -> ImageTracking.fault(spec));
+        () -> checkJob(spec),
+        () -> Autoscaling.validate(spec),
+        () -> ImageTracking.validate(spec));
   }
 
-  static Optional<SpecFault> name(@Nullable String given) {
+  static Optional<SpecFault> checkName(@Nullable String given) {
     String name = given == null ? "" : given;
     return SpecFaults.first(
         () -> SpecFaults.invalidIf(name.isEmpty(), "name must be provided"),
@@ -64,19 +64,19 @@ final class ServiceChecks {
                 !NAME.matcher(name).matches(), "name must be valid as a DNS name component"),
         () ->
             SpecFaults.invalidIf(
-                name.length() > LONGEST_NAME, "name must be 63 characters or fewer"));
+                name.length() > MAX_NAME_LENGTH, "name must be 63 characters or fewer"));
   }
 
-  private static Optional<SpecFault> task(TaskSpec task) {
+  private static Optional<SpecFault> checkTask(TaskSpec task) {
     return SpecFaults.first(
         () -> ResourceChecks.check(task.resources()),
-        () -> restart(task.restartPolicy()),
-        () -> placement(task.placement()),
+        () -> checkRestartPolicy(task.restartPolicy()),
+        () -> checkPlacement(task.placement()),
         () -> ReferenceChecks.check(task.containerSpec()),
         () -> ContainerChecks.check(task.containerSpec()));
   }
 
-  private static Optional<SpecFault> restart(@Nullable RestartPolicy policy) {
+  private static Optional<SpecFault> checkRestartPolicy(@Nullable RestartPolicy policy) {
     if (policy == null) {
       return Optional.empty();
     }
@@ -93,17 +93,17 @@ final class ServiceChecks {
     return number != null && number < 0;
   }
 
-  private static Optional<SpecFault> placement(@Nullable Placement placement) {
+  private static Optional<SpecFault> checkPlacement(@Nullable Placement placement) {
     try {
       Constraint.parseAll(placement == null ? null : placement.constraints());
       return Optional.empty();
     } catch (IllegalArgumentException e) {
-      String words = e.getMessage();
-      return Optional.of(SpecFault.unknown(words == null ? "bad constraint" : words));
+      String message = e.getMessage();
+      return Optional.of(SpecFault.unknown(message == null ? "bad constraint" : message));
     }
   }
 
-  private static Optional<SpecFault> update(String which, @Nullable UpdateConfig config) {
+  private static Optional<SpecFault> checkUpdateConfig(String kind, @Nullable UpdateConfig config) {
     if (config == null) {
       return Optional.empty();
     }
@@ -111,24 +111,24 @@ final class ServiceChecks {
     return SpecFaults.first(
         () ->
             SpecFaults.invalidIf(
-                config.delay() < 0, "TaskSpec: " + which + "-delay cannot be negative"),
+                config.delay() < 0, "TaskSpec: " + kind + "-delay cannot be negative"),
         () ->
             SpecFaults.invalidIf(
-                config.monitor() < 0, "TaskSpec: " + which + "-monitor cannot be negative"),
+                config.monitor() < 0, "TaskSpec: " + kind + "-monitor cannot be negative"),
         () ->
             SpecFaults.invalidIf(
                 !(ratio >= 0 && ratio <= 1),
-                "TaskSpec: " + which + "-maxfailureratio cannot be less than 0 or bigger than 1"));
+                "TaskSpec: " + kind + "-maxfailureratio cannot be less than 0 or bigger than 1"));
   }
 
-  private record Published(long port, @Nullable String protocol) {}
+  private record PublishedPort(long port, @Nullable String protocol) {}
 
-  private static Optional<SpecFault> endpoint(@Nullable EndpointSpec endpoint) {
+  private static Optional<SpecFault> checkEndpoint(@Nullable EndpointSpec endpoint) {
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
     if (endpoint == null || ports == null) {
       return Optional.empty();
     }
-    Set<Published> seen = new HashSet<>();
+    Set<PublishedPort> seen = new HashSet<>();
     for (PortConfig port : ports) {
       if (ResolutionMode.DNSRR.is(endpoint.mode()) && PublishMode.INGRESS.is(port.publishMode())) {
         return Optional.of(
@@ -136,14 +136,14 @@ final class ServiceChecks {
                 "EndpointSpec: port published with ingress mode can't be used with dnsrr mode"));
       }
       if (port.publishedPort() != 0
-          && !seen.add(new Published(port.publishedPort(), port.protocol()))) {
+          && !seen.add(new PublishedPort(port.publishedPort(), port.protocol()))) {
         return Optional.of(SpecFault.invalid("EndpointSpec: duplicate published ports provided"));
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> job(ServiceSpec spec) {
+  private static Optional<SpecFault> checkJob(ServiceSpec spec) {
     ServiceMode mode = spec.mode();
     boolean job = mode != null && (mode.replicatedJob() != null || mode.globalJob() != null);
     return SpecFaults.invalidIf(

@@ -37,7 +37,7 @@ final class ServiceConversion {
   private static final Set<String> FAILURE_ACTIONS = ApiString.all(FailureAction.values());
   private static final Set<String> ORDERS = ApiString.all(UpdateOrder.values());
   private static final Set<String> RESOLUTIONS = ApiString.all(ResolutionMode.values());
-  private static final Set<String> MOUNTS =
+  private static final Set<String> MOUNT_TYPES =
       Set.of("", "bind", "volume", "tmpfs", "npipe", "cluster", "image");
   private static final Set<String> PROPAGATIONS =
       Set.of("", "private", "rprivate", "shared", "rshared", "slave", "rslave");
@@ -47,161 +47,161 @@ final class ServiceConversion {
   static Optional<SpecFault> check(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     return SpecFaults.first(
-        () -> runtime(task),
-        () -> task == null ? Optional.empty() : container(task.containerSpec()),
-        () -> task == null ? Optional.empty() : swap(task.resources()),
-        () -> task == null ? Optional.empty() : restart(task.restartPolicy()),
-        () -> update(spec.updateConfig()),
-        () -> update(spec.rollbackConfig()),
-        () -> endpoint(spec.endpointSpec()),
-        () -> modes(spec.mode()));
+        () -> checkRuntime(task),
+        () -> task == null ? Optional.empty() : checkContainer(task.containerSpec()),
+        () -> task == null ? Optional.empty() : checkSwap(task.resources()),
+        () -> task == null ? Optional.empty() : checkRestartPolicy(task.restartPolicy()),
+        () -> checkUpdateConfig(spec.updateConfig()),
+        () -> checkUpdateConfig(spec.rollbackConfig()),
+        () -> checkEndpoint(spec.endpointSpec()),
+        () -> checkSingleMode(spec.mode()));
   }
 
-  private static Optional<SpecFault> runtime(@Nullable TaskSpec task) {
-    String runtime = task == null ? "" : text(task.runtime());
+  private static Optional<SpecFault> checkRuntime(@Nullable TaskSpec task) {
+    String runtime = task == null ? "" : orEmpty(task.runtime());
     return switch (runtime) {
       case "", "container" ->
-          SpecFaults.unreadableIf(task == null || task.containerSpec() == null, MISMATCHED);
+          SpecFaults.malformedIf(task == null || task.containerSpec() == null, MISMATCHED);
       case "plugin" ->
           Optional.of(
               task == null || task.pluginSpec() == null
-                  ? SpecFault.unreadable(MISMATCHED)
+                  ? SpecFault.malformed(MISMATCHED)
                   : new SpecFault(
                       false,
                       io.skep.model.Rejection.Code.UNIMPLEMENTED,
                       "services of engine plugins are not supported by Skep"));
-      default -> Optional.of(SpecFault.unreadable("unsupported runtime"));
+      default -> Optional.of(SpecFault.malformed("unsupported runtime"));
     };
   }
 
-  private static Optional<SpecFault> swap(@Nullable ResourceRequirements resources) {
+  private static Optional<SpecFault> checkSwap(@Nullable ResourceRequirements resources) {
     ResourceLimits limits = resources == null ? null : resources.limits();
-    return SpecFaults.unreadableIf(
+    return SpecFaults.malformedIf(
         resources != null
             && resources.swapBytes() != null
             && (limits == null || limits.memoryBytes() == 0),
         "memory swap provided, but no memory-limit was set");
   }
 
-  private static Optional<SpecFault> container(@Nullable ContainerSpec container) {
+  private static Optional<SpecFault> checkContainer(@Nullable ContainerSpec container) {
     return container == null
         ? Optional.empty()
         : SpecFaults.first(
-            () -> credentials(container.privileges()),
-            () -> configs(container.configs()),
-            () -> mounts(container.mounts()));
+            () -> checkCredentialSpec(container.privileges()),
+            () -> checkConfigs(container.configs()),
+            () -> checkMounts(container.mounts()));
   }
 
-  private static Optional<SpecFault> credentials(@Nullable Privileges privileges) {
+  private static Optional<SpecFault> checkCredentialSpec(@Nullable Privileges privileges) {
     CredentialSpec spec = privileges == null ? null : privileges.credentialSpec();
     if (spec == null) {
       return Optional.empty();
     }
-    List<String> from = new ArrayList<>();
-    given("config", spec.config(), from);
-    given("file", spec.file(), from);
-    given("registry", spec.registry(), from);
-    return switch (from.size()) {
+    List<String> sources = new ArrayList<>();
+    addIfSet("config", spec.config(), sources);
+    addIfSet("file", spec.file(), sources);
+    addIfSet("registry", spec.registry(), sources);
+    return switch (sources.size()) {
       case 0 ->
           invalidCredentials(
               "must either provide \"file\", \"registry\", or \"config\" for credential spec");
       case 1 -> Optional.empty();
       case 2 ->
           invalidCredentials(
-              "cannot specify both " + String.join(" and ", from) + " credential specs");
+              "cannot specify both " + String.join(" and ", sources) + " credential specs");
       default ->
           invalidCredentials(
               "cannot specify both \"config\", \"file\", and \"registry\" credential specs");
     };
   }
 
-  private static void given(String kind, @Nullable String value, List<String> from) {
+  private static void addIfSet(String kind, @Nullable String value, List<String> sources) {
     if (!SpecFaults.isEmpty(value)) {
-      from.add(SpecFaults.quoted(kind));
+      sources.add(SpecFaults.quoted(kind));
     }
   }
 
-  private static Optional<SpecFault> invalidCredentials(String why) {
-    return Optional.of(SpecFault.unreadable("invalid CredentialSpec: " + why));
+  private static Optional<SpecFault> invalidCredentials(String reason) {
+    return Optional.of(SpecFault.malformed("invalid CredentialSpec: " + reason));
   }
 
-  private static Optional<SpecFault> configs(@Nullable List<ConfigReference> configs) {
+  private static Optional<SpecFault> checkConfigs(@Nullable List<ConfigReference> configs) {
     for (ConfigReference each : configs == null ? List.<ConfigReference>of() : configs) {
       if (each.file() == null && each.runtime() == null) {
         return Optional.of(
-            SpecFault.unreadable("invalid Config: either File or Runtime should be set"));
+            SpecFault.malformed("invalid Config: either File or Runtime should be set"));
       }
       if (each.file() != null && each.runtime() != null) {
         return Optional.of(
-            SpecFault.unreadable("invalid Config: cannot specify both File and Runtime"));
+            SpecFault.malformed("invalid Config: cannot specify both File and Runtime"));
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> mounts(@Nullable List<Mount> mounts) {
+  private static Optional<SpecFault> checkMounts(@Nullable List<Mount> mounts) {
     for (Mount mount : mounts == null ? List.<Mount>of() : mounts) {
-      String type = text(mount.type());
-      if (!MOUNTS.contains(type.toLowerCase(Locale.ROOT))) {
+      String type = orEmpty(mount.type());
+      if (!MOUNT_TYPES.contains(type.toLowerCase(Locale.ROOT))) {
         return Optional.of(
-            SpecFault.unreadable("invalid MountType: " + SpecFaults.quoted(mount.type())));
+            SpecFault.malformed("invalid MountType: " + SpecFaults.quoted(mount.type())));
       }
       String propagation =
-          mount.bindOptions() == null ? "" : text(mount.bindOptions().propagation());
+          mount.bindOptions() == null ? "" : orEmpty(mount.bindOptions().propagation());
       if (!PROPAGATIONS.contains(propagation.toLowerCase(Locale.ROOT))) {
         return Optional.of(
-            SpecFault.unreadable("invalid MountPropagation: " + SpecFaults.quoted(propagation)));
+            SpecFault.malformed("invalid MountPropagation: " + SpecFaults.quoted(propagation)));
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<SpecFault> restart(@Nullable RestartPolicy policy) {
-    String condition = policy == null ? "" : text(policy.condition());
-    return SpecFaults.unreadableIf(
-        isOther(condition, CONDITIONS),
+  private static Optional<SpecFault> checkRestartPolicy(@Nullable RestartPolicy policy) {
+    String condition = policy == null ? "" : orEmpty(policy.condition());
+    return SpecFaults.malformedIf(
+        isUnknown(condition, CONDITIONS),
         "invalid RestartCondition: " + SpecFaults.quoted(condition));
   }
 
-  private static Optional<SpecFault> update(@Nullable UpdateConfig update) {
-    String action = update == null ? "" : text(update.failureAction());
-    String order = update == null ? "" : text(update.order());
+  private static Optional<SpecFault> checkUpdateConfig(@Nullable UpdateConfig update) {
+    String action = update == null ? "" : orEmpty(update.failureAction());
+    String order = update == null ? "" : orEmpty(update.order());
     return SpecFaults.first(
         () ->
-            SpecFaults.unreadableIf(
-                isOther(action, FAILURE_ACTIONS), "unrecognized update failure action " + action),
+            SpecFaults.malformedIf(
+                isUnknown(action, FAILURE_ACTIONS), "unrecognized update failure action " + action),
         () ->
-            SpecFaults.unreadableIf(isOther(order, ORDERS), "unrecognized update order " + order));
+            SpecFaults.malformedIf(isUnknown(order, ORDERS), "unrecognized update order " + order));
   }
 
-  private static Optional<SpecFault> endpoint(@Nullable EndpointSpec endpoint) {
-    String mode = endpoint == null ? "" : text(endpoint.mode());
-    return SpecFaults.unreadableIf(
-        isOther(mode, RESOLUTIONS), "invalid resolution mode: " + SpecFaults.quoted(mode));
+  private static Optional<SpecFault> checkEndpoint(@Nullable EndpointSpec endpoint) {
+    String mode = endpoint == null ? "" : orEmpty(endpoint.mode());
+    return SpecFaults.malformedIf(
+        isUnknown(mode, RESOLUTIONS), "invalid resolution mode: " + SpecFaults.quoted(mode));
   }
 
-  private static Optional<SpecFault> modes(@Nullable ServiceMode mode) {
+  private static Optional<SpecFault> checkSingleMode(@Nullable ServiceMode mode) {
     if (mode == null) {
       return Optional.empty();
     }
-    int given =
-        one(mode.replicated())
-            + one(mode.global())
-            + one(mode.replicatedJob())
-            + one(mode.globalJob());
-    return SpecFaults.unreadableIf(given > 1, "must specify only one service mode");
+    int modeCount =
+        oneIfSet(mode.replicated())
+            + oneIfSet(mode.global())
+            + oneIfSet(mode.replicatedJob())
+            + oneIfSet(mode.globalJob());
+    return SpecFaults.malformedIf(modeCount > 1, "must specify only one service mode");
   }
 
-  private static int one(@Nullable Object mode) {
+  private static int oneIfSet(@Nullable Object mode) {
     return mode == null ? 0 : 1;
   }
 
   /** Whether the text is not a known value. An empty text means the default and is accepted. */
-  private static boolean isOther(String text, Set<String> known) {
+  private static boolean isUnknown(String text, Set<String> known) {
     return !text.isEmpty() && !known.contains(text);
   }
 
-  private static String text(@Nullable String given) {
+  private static String orEmpty(@Nullable String given) {
     return given == null ? "" : given;
   }
 }

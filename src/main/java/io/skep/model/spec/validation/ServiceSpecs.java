@@ -37,34 +37,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceSpecs {
   private static final Set<String> ISOLATIONS = Set.of("default", "process", "hyperv");
-  private static final long SECOND = 1_000_000_000L;
-  private static final long STOP_GRACE = 10 * SECOND;
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
+  private static final long DEFAULT_STOP_GRACE_NANOS = 10 * NANOS_PER_SECOND;
 
   private ServiceSpecs() {}
 
   /** Returns the first error that the Docker engine would find in a spec as the client sent it. */
-  public static Optional<SpecFault> unreadable(ServiceSpec spec) {
+  public static Optional<SpecFault> validateSyntax(ServiceSpec spec) {
     return ServiceConversion.check(spec);
   }
 
   /**
-   * Returns the first error in a {@link #stored} spec that replaces {@code before} (null for a new
-   * service). An unchanged schedule is not checked again, as an earlier release may have accepted
-   * it.
+   * Returns the first error in a {@link #normalize} spec that replaces {@code before} (null for a
+   * new service). An unchanged schedule is not checked again, as an earlier release may have
+   * accepted it.
    */
-  public static Optional<SpecFault> invalid(@Nullable ServiceSpec before, ServiceSpec spec) {
-    boolean stays = before != null && Schedule.isSame(before, spec);
-    return StrictFields.fault(before, spec)
-        .or(() -> OwnLabels.fault(before, spec))
+  public static Optional<SpecFault> validate(@Nullable ServiceSpec before, ServiceSpec spec) {
+    boolean sameSchedule = before != null && Schedule.isSame(before, spec);
+    return StrictFields.validate(before, spec)
+        .or(() -> SkepLabels.validate(before, spec))
         .or(() -> ServiceChecks.check(spec))
-        .or(() -> stays ? Optional.empty() : Schedule.fault(spec));
+        .or(() -> sameSchedule ? Optional.empty() : Schedule.validate(spec));
   }
 
   /**
    * Returns the spec to put in a create or update command: the normalized spec, but with the
    * replica count unset if the service is autoscaled and the client sent no count.
    */
-  public static ServiceSpec asked(ServiceSpec sent, ServiceSpec stored) {
+  public static ServiceSpec forCommand(ServiceSpec sent, ServiceSpec stored) {
     ServiceMode mode = sent.mode();
     Replicated replicated = mode == null ? null : mode.replicated();
     return Autoscaling.of(stored).isPresent()
@@ -75,9 +75,9 @@ public final class ServiceSpecs {
 
   /**
    * Whether the client read this spec from the swarm before sending it. Only such a spec names the
-   * runtime, because {@link #stored} fills it in and a stack file cannot set it.
+   * runtime, because {@link #normalize} fills it in and a stack file cannot set it.
    */
-  public static boolean wasRead(ServiceSpec sent) {
+  public static boolean wasReadFromSwarm(ServiceSpec sent) {
     TaskSpec task = sent.taskTemplate();
     return task != null && !SpecFaults.isEmpty(task.runtime());
   }
@@ -88,57 +88,57 @@ public final class ServiceSpecs {
    *
    * @param name the name to use if the spec has none
    */
-  public static ServiceSpec stored(ServiceSpec sent, String name) {
+  public static ServiceSpec normalize(ServiceSpec sent, String name) {
     return new ServiceSpec(
         SpecFaults.isEmpty(sent.name()) ? name : sent.name(),
         sent.labels(),
-        stored(sent.taskTemplate()),
-        stored(sent.mode()),
-        stored(sent.updateConfig()),
-        stored(sent.rollbackConfig()),
+        normalize(sent.taskTemplate()),
+        normalize(sent.mode()),
+        normalize(sent.updateConfig()),
+        normalize(sent.rollbackConfig()),
         sent.networks(),
-        stored(sent.endpointSpec()));
+        normalize(sent.endpointSpec()));
   }
 
-  private static @Nullable TaskSpec stored(@Nullable TaskSpec task) {
+  private static @Nullable TaskSpec normalize(@Nullable TaskSpec task) {
     if (task == null || task.containerSpec() == null) {
       return task;
     }
     ContainerSpec container = task.containerSpec();
     String isolation = container.isolation();
     return new TaskSpec(
-        container.stored(
+        container.normalized(
             isolation != null && ISOLATIONS.contains(isolation) ? isolation : "default"),
         null,
         null,
         task.resources(),
-        stored(task.restartPolicy()),
-        stored(task.placement()),
+        normalize(task.restartPolicy()),
+        normalize(task.placement()),
         task.networks(),
         task.logDriver(),
         task.forceUpdate(),
         "container");
   }
 
-  private static @Nullable Placement stored(@Nullable Placement placement) {
+  private static @Nullable Placement normalize(@Nullable Placement placement) {
     List<PlacementPreference> preferences = placement == null ? null : placement.preferences();
     return placement == null || preferences == null
         ? placement
         : new Placement(
             placement.constraints(),
-            preferences.stream().flatMap(each -> spread(each.spread())).toList(),
+            preferences.stream().flatMap(each -> normalizeSpread(each.spread())).toList(),
             placement.maxReplicas(),
             placement.platforms());
   }
 
-  private static Stream<PlacementPreference> spread(@Nullable SpreadOver over) {
-    return over == null
+  private static Stream<PlacementPreference> normalizeSpread(@Nullable SpreadOver spread) {
+    return spread == null
         ? Stream.empty()
         : Stream.of(
-            new PlacementPreference(new SpreadOver(SpecFaults.orEmpty(over.spreadDescriptor()))));
+            new PlacementPreference(new SpreadOver(SpecFaults.orEmpty(spread.spreadDescriptor()))));
   }
 
-  private static ServiceMode stored(@Nullable ServiceMode mode) {
+  private static ServiceMode normalize(@Nullable ServiceMode mode) {
     if (mode == null) {
       return new ServiceMode(new Replicated(1L), null, null, null);
     }
@@ -147,54 +147,56 @@ public final class ServiceSpecs {
     }
     ReplicatedJob job = mode.replicatedJob();
     if (job != null) {
-      long concurrent = or(job.maxConcurrent(), 1);
-      ReplicatedJob whole = new ReplicatedJob(concurrent, or(job.totalCompletions(), concurrent));
-      return new ServiceMode(null, null, whole, null);
+      long concurrent = orDefault(job.maxConcurrent(), 1);
+      ReplicatedJob withDefaults =
+          new ReplicatedJob(concurrent, orDefault(job.totalCompletions(), concurrent));
+      return new ServiceMode(null, null, withDefaults, null);
     }
     Replicated replicated = mode.replicated();
-    long replicas = replicated == null ? 1 : or(replicated.replicas(), 1);
+    long replicas = replicated == null ? 1 : orDefault(replicated.replicas(), 1);
     return new ServiceMode(new Replicated(replicas), null, null, null);
   }
 
-  private static long or(@Nullable Long given, long otherwise) {
+  private static long orDefault(@Nullable Long given, long otherwise) {
     return given == null ? otherwise : given;
   }
 
-  private static @Nullable RestartPolicy stored(@Nullable RestartPolicy policy) {
+  private static @Nullable RestartPolicy normalize(@Nullable RestartPolicy policy) {
     return policy == null
         ? null
         : new RestartPolicy(
-            or(policy.condition(), RestartCondition.ANY.toString()),
+            orDefault(policy.condition(), RestartCondition.ANY.toString()),
             policy.delay(),
-            or(policy.maxAttempts(), 0),
+            orDefault(policy.maxAttempts(), 0),
             policy.window());
   }
 
-  private static @Nullable UpdateConfig stored(@Nullable UpdateConfig config) {
+  private static @Nullable UpdateConfig normalize(@Nullable UpdateConfig config) {
     return config == null
         ? null
         : new UpdateConfig(
             config.parallelism(),
             config.delay(),
-            or(config.failureAction(), FailureAction.PAUSE.toString()),
+            orDefault(config.failureAction(), FailureAction.PAUSE.toString()),
             config.monitor(),
             config.maxFailureRatio(),
-            or(config.order(), UpdateOrder.STOP_FIRST.toString()));
+            orDefault(config.order(), UpdateOrder.STOP_FIRST.toString()));
   }
 
-  private static @Nullable EndpointSpec stored(@Nullable EndpointSpec endpoint) {
+  private static @Nullable EndpointSpec normalize(@Nullable EndpointSpec endpoint) {
     if (endpoint == null) {
       return null;
     }
     List<PortConfig> ports = endpoint.ports();
     return new EndpointSpec(
-        or(endpoint.mode(), ResolutionMode.VIP.toString()),
-        ports == null ? null : ports.stream().map(ServiceSpecs::stored).toList());
+        orDefault(endpoint.mode(), ResolutionMode.VIP.toString()),
+        ports == null ? null : ports.stream().map(ServiceSpecs::normalize).toList());
   }
 
-  private static PortConfig stored(PortConfig port) {
-    String protocol = or(port.protocol(), "tcp").toLowerCase(Locale.ROOT);
-    boolean onHost = PublishMode.HOST.is(or(port.publishMode(), "").toLowerCase(Locale.ROOT));
+  private static PortConfig normalize(PortConfig port) {
+    String protocol = orDefault(port.protocol(), "tcp").toLowerCase(Locale.ROOT);
+    boolean onHost =
+        PublishMode.HOST.is(orDefault(port.publishMode(), "").toLowerCase(Locale.ROOT));
     return new PortConfig(
         port.name(),
         Set.of("tcp", "udp", "sctp").contains(protocol) ? protocol : "tcp",
@@ -203,7 +205,7 @@ public final class ServiceSpecs {
         (onHost ? PublishMode.HOST : PublishMode.INGRESS).toString());
   }
 
-  private static String or(@Nullable String given, String otherwise) {
+  private static String orDefault(@Nullable String given, String otherwise) {
     return given == null || given.isEmpty() ? otherwise : given;
   }
 
@@ -240,7 +242,7 @@ public final class ServiceSpecs {
   private static ContainerSpec withDefaults(ContainerSpec container) {
     DnsConfig dns = container.dnsConfig();
     return container.withDefaults(
-        or(container.stopGracePeriod(), STOP_GRACE),
+        orDefault(container.stopGracePeriod(), DEFAULT_STOP_GRACE_NANOS),
         dns == null ? new DnsConfig(null, null, null) : dns);
   }
 
@@ -249,7 +251,10 @@ public final class ServiceSpecs {
     return policy == null
         ? new RestartPolicy(RestartCondition.ANY.toString(), delay, 0L, null)
         : new RestartPolicy(
-            policy.condition(), or(policy.delay(), delay), policy.maxAttempts(), policy.window());
+            policy.condition(),
+            orDefault(policy.delay(), delay),
+            policy.maxAttempts(),
+            policy.window());
   }
 
   private static UpdateConfig withDefaults(@Nullable UpdateConfig config) {

@@ -23,55 +23,59 @@ import org.jspecify.annotations.Nullable;
  * displayed in a form that clients can parse.
  */
 public final class StrictFields {
-  private static final int LONGEST_QUOTE = 60;
+  private static final int MAX_QUOTED_LENGTH = 60;
 
   private StrictFields() {}
 
   /** Returns the first invalid value in the spec that the previous spec did not already have. */
-  static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
+  static Optional<SpecFault> validate(@Nullable ServiceSpec before, ServiceSpec spec) {
     ContainerSpec old = container(before);
     ContainerSpec next = container(spec);
     return nameservers(next).stream()
-        .filter(server -> !shownServer(server).equals(server) && !nameservers(old).contains(server))
+        .filter(
+            server -> !displayedServer(server).equals(server) && !nameservers(old).contains(server))
         .findFirst()
-        .map(server -> fault("name server", server, "an IP address without a port"))
+        .map(server -> invalidValue("name server", server, "an IP address without a port"))
         .or(
             () ->
                 Optional.ofNullable(seccomp(next))
                     .filter(it -> !it.equals(seccomp(old)) && !isBase64(it))
-                    .map(it -> fault("seccomp profile", it.profile(), "base64 with padding")));
+                    .map(
+                        it ->
+                            invalidValue("seccomp profile", it.profile(), "base64 with padding")));
   }
 
-  private static SpecFault fault(String field, @Nullable String value, String expected) {
+  private static SpecFault invalidValue(String field, @Nullable String value, String expected) {
     String text = SpecFaults.orEmpty(value);
-    String quote = text.length() > LONGEST_QUOTE ? text.substring(0, LONGEST_QUOTE) + "..." : text;
-    return SpecFault.unreadable(
+    String quote =
+        text.length() > MAX_QUOTED_LENGTH ? text.substring(0, MAX_QUOTED_LENGTH) + "..." : text;
+    return SpecFault.malformed(
         "invalid %s %s (expected: %s)".formatted(field, SpecFaults.quoted(quote), expected));
   }
 
   /** Returns a stored spec as the Docker API displays it. */
-  public static ServiceSpec shown(ServiceSpec stored) {
-    return stored.withContainer(StrictFields::shown);
+  public static ServiceSpec forDisplay(ServiceSpec stored) {
+    return stored.withContainer(StrictFields::forDisplay);
   }
 
-  public static TaskSpec shown(TaskSpec stored) {
-    return stored.withContainer(StrictFields::shown);
+  public static TaskSpec forDisplay(TaskSpec stored) {
+    return stored.withContainer(StrictFields::forDisplay);
   }
 
-  private static ContainerSpec shown(ContainerSpec stored) {
-    return withSeccomp(withNameservers(stored, shownServers(stored)), shownSeccomp(stored));
+  private static ContainerSpec forDisplay(ContainerSpec stored) {
+    return withSeccomp(withNameservers(stored, displayedServers(stored)), displayedSeccomp(stored));
   }
 
   /**
    * Restores the stored values where the client sent back the displayed ones, so that an update of
    * something else, such as the replicas, does not change these fields too.
    */
-  public static ServiceSpec restored(ServiceSpec sent, ServiceSpec stored) {
+  public static ServiceSpec restoreStoredValues(ServiceSpec sent, ServiceSpec stored) {
     ContainerSpec old = container(stored);
     return sent.withContainer(
         next -> {
-          boolean sameServers = nameservers(next).equals(shownServers(old));
-          boolean sameSeccomp = Objects.equals(seccomp(next), shownSeccomp(old));
+          boolean sameServers = nameservers(next).equals(displayedServers(old));
+          boolean sameSeccomp = Objects.equals(seccomp(next), displayedSeccomp(old));
           return withSeccomp(
               withNameservers(next, nameservers(sameServers ? old : next)),
               seccomp(sameSeccomp ? old : next));
@@ -79,16 +83,16 @@ public final class StrictFields {
   }
 
   /** Returns a name server as Docker Engine 29 displays it: empty if it is not an IP address. */
-  public static String shownServer(String server) {
+  public static String displayedServer(String server) {
     return StrictAddresses.isScopedAddress(server) ? server : "";
   }
 
-  private static List<String> shownServers(@Nullable ContainerSpec stored) {
-    return nameservers(stored).stream().map(StrictFields::shownServer).toList();
+  private static List<String> displayedServers(@Nullable ContainerSpec stored) {
+    return nameservers(stored).stream().map(StrictFields::displayedServer).toList();
   }
 
   /** Re-encodes the profile the way a Go client would send it back; drops it if not base64. */
-  private static @Nullable SeccompOptions shownSeccomp(@Nullable ContainerSpec stored) {
+  private static @Nullable SeccompOptions displayedSeccomp(@Nullable ContainerSpec stored) {
     SeccompOptions seccomp = seccomp(stored);
     if (seccomp == null || SpecFaults.isEmpty(seccomp.profile())) {
       return seccomp;
@@ -96,7 +100,7 @@ public final class StrictFields {
     try {
       return new SeccompOptions(
           seccomp.mode(), Base64.getEncoder().encodeToString(seccomp.decodedProfile()));
-    } catch (IllegalArgumentException noBase64) {
+    } catch (IllegalArgumentException notBase64) {
       return new SeccompOptions(seccomp.mode(), null);
     }
   }
@@ -106,7 +110,7 @@ public final class StrictFields {
     try {
       var _ = seccomp.decodedProfile();
       return SpecFaults.orEmpty(seccomp.profile()).replaceAll("[\\r\\n]", "").length() % 4 == 0;
-    } catch (IllegalArgumentException noBase64) {
+    } catch (IllegalArgumentException notBase64) {
       return false;
     }
   }

@@ -19,40 +19,43 @@ import org.jspecify.annotations.Nullable;
 /** Validates the swarm's own spec and fills in its defaults, as Docker Swarm does. */
 public final class SwarmSpecs {
   private static final String NAME = "default";
-  private static final long HISTORY = 5;
+  private static final long DEFAULT_TASK_HISTORY = 5;
   private static final long SNAPSHOT_INTERVAL = 10_000;
-  private static final long SLOW_FOLLOWERS = 500;
+  private static final long ENTRIES_FOR_SLOW_FOLLOWERS = 500;
   private static final long ELECTION_TICK = 10;
   private static final long HEARTBEAT_TICK = 1;
-  private static final long HEARTBEAT = 5_000_000_000L;
-  private static final long CERT_EXPIRY = 7_776_000_000_000_000L;
-  private static final long LEAST_CERT_EXPIRY = 3_600_000_000_000L;
+  private static final long HEARTBEAT_PERIOD_NANOS = 5_000_000_000L;
+  private static final long CERT_EXPIRY_NANOS = 7_776_000_000_000_000L;
+  private static final long MIN_CERT_EXPIRY_NANOS = 3_600_000_000_000L;
 
   private SwarmSpecs() {}
 
   /** Returns the spec of a new swarm: the requested values, and defaults for the others. */
-  public static SwarmSpec initial(@Nullable SwarmSpec asked) {
-    OrchestrationConfig orchestration = asked == null ? null : asked.orchestration();
+  public static SwarmSpec initial(@Nullable SwarmSpec requested) {
+    OrchestrationConfig orchestration = requested == null ? null : requested.orchestration();
     Long history = orchestration == null ? null : orchestration.taskHistoryRetentionLimit();
-    RaftConfig raft = asked == null ? null : asked.raft();
-    DispatcherConfig dispatcher = asked == null ? null : asked.dispatcher();
-    CaConfig ca = asked == null ? null : asked.caConfig();
-    TaskDefaults defaults = asked == null ? null : asked.taskDefaults();
-    EncryptionConfig encryption = asked == null ? null : asked.encryptionConfig();
+    RaftConfig raft = requested == null ? null : requested.raft();
+    DispatcherConfig dispatcher = requested == null ? null : requested.dispatcher();
+    CaConfig ca = requested == null ? null : requested.caConfig();
+    TaskDefaults defaults = requested == null ? null : requested.taskDefaults();
+    EncryptionConfig encryption = requested == null ? null : requested.encryptionConfig();
     Long snapshots = raft == null ? null : raft.keepOldSnapshots();
     return new SwarmSpec(
         NAME,
-        asked == null ? null : asked.labels(),
-        new OrchestrationConfig(history == null ? HISTORY : history),
+        requested == null ? null : requested.labels(),
+        new OrchestrationConfig(history == null ? DEFAULT_TASK_HISTORY : history),
         new RaftConfig(
-            or(raft == null ? 0 : raft.snapshotInterval(), SNAPSHOT_INTERVAL),
+            orDefault(raft == null ? 0 : raft.snapshotInterval(), SNAPSHOT_INTERVAL),
             snapshots == null ? 0 : snapshots,
-            or(raft == null ? 0 : raft.logEntriesForSlowFollowers(), SLOW_FOLLOWERS),
-            or(raft == null ? 0 : raft.electionTick(), ELECTION_TICK),
-            or(raft == null ? 0 : raft.heartbeatTick(), HEARTBEAT_TICK)),
-        new DispatcherConfig(or(dispatcher == null ? 0 : dispatcher.heartbeatPeriod(), HEARTBEAT)),
+            orDefault(
+                raft == null ? 0 : raft.logEntriesForSlowFollowers(), ENTRIES_FOR_SLOW_FOLLOWERS),
+            orDefault(raft == null ? 0 : raft.electionTick(), ELECTION_TICK),
+            orDefault(raft == null ? 0 : raft.heartbeatTick(), HEARTBEAT_TICK)),
+        new DispatcherConfig(
+            orDefault(
+                dispatcher == null ? 0 : dispatcher.heartbeatPeriod(), HEARTBEAT_PERIOD_NANOS)),
         new CaConfig(
-            or(ca == null ? 0 : ca.nodeCertExpiry(), CERT_EXPIRY),
+            orDefault(ca == null ? 0 : ca.nodeCertExpiry(), CERT_EXPIRY_NANOS),
             externalCas(ca),
             null,
             null,
@@ -61,7 +64,7 @@ public final class SwarmSpecs {
         encryption == null ? new EncryptionConfig(false) : encryption);
   }
 
-  private static long or(long given, long otherwise) {
+  private static long orDefault(long given, long otherwise) {
     return given == 0 ? otherwise : given;
   }
 
@@ -69,7 +72,7 @@ public final class SwarmSpecs {
    * Returns the form in which an updated spec is stored: only fields that are always present are
    * filled in.
    */
-  public static SwarmSpec updated(SwarmSpec sent) {
+  public static SwarmSpec normalizeUpdate(SwarmSpec sent) {
     OrchestrationConfig orchestration = sent.orchestration();
     Long history = orchestration == null ? null : orchestration.taskHistoryRetentionLimit();
     RaftConfig raft = sent.raft();
@@ -103,33 +106,32 @@ public final class SwarmSpecs {
   private static @Nullable List<ExternalCa> externalCas(@Nullable CaConfig ca) {
     return ca == null || ca.externalCas() == null
         ? null
-        : ca.externalCas().stream().map(ExternalCa::kept).toList();
+        : ca.externalCas().stream().map(ExternalCa::normalized).toList();
   }
 
   /** Returns the first error that the Docker engine finds before it calls a manager. */
-  public static Optional<SpecFault> unreadable(@Nullable SwarmSpec spec) {
+  public static Optional<SpecFault> validateSyntax(@Nullable SwarmSpec spec) {
     String name = spec == null ? null : spec.name();
     return SpecFaults.first(
         () ->
-            SpecFaults.unreadableIf(
+            SpecFaults.malformedIf(
                 !SpecFaults.isEmpty(name) && !NAME.equals(name),
                 "swarm spec must be named \"default\""),
-        () -> unknownProtocol(spec == null ? null : externalCas(spec.caConfig())));
+        () -> checkProtocols(spec == null ? null : externalCas(spec.caConfig())));
   }
 
-  private static Optional<SpecFault> unknownProtocol(@Nullable List<ExternalCa> all) {
+  private static Optional<SpecFault> checkProtocols(@Nullable List<ExternalCa> all) {
     return (all == null ? List.<ExternalCa>of() : all)
         .stream()
             .filter(each -> !"cfssl".equals(each.protocol()))
             .findFirst()
             .map(
                 each ->
-                    SpecFault.unreadable(
-                        "invalid protocol: " + SpecFaults.quoted(each.protocol())));
+                    SpecFault.malformed("invalid protocol: " + SpecFaults.quoted(each.protocol())));
   }
 
   /** Returns the first error that Swarm's managers report. */
-  public static Optional<SpecFault> invalid(SwarmSpec spec) {
+  public static Optional<SpecFault> validate(SwarmSpec spec) {
     CaConfig ca = spec.caConfig();
     long expiry = ca == null ? 0 : ca.nodeCertExpiry();
     DispatcherConfig dispatcher = spec.dispatcher();
@@ -137,7 +139,7 @@ public final class SwarmSpecs {
         () ->
             Optional.ofNullable(spec.labels())
                 .map(labels -> labels.get(DataPolicy.LABEL))
-                .flatMap(DataPolicy::checkDefault)
+                .flatMap(DataPolicy::validateDefault)
                 .map(SpecFault::invalid),
         () ->
             Optional.ofNullable(spec.labels())
@@ -150,7 +152,7 @@ public final class SwarmSpecs {
                                 .formatted(NetworkSpec.ENCRYPTED_LABEL, SpecFaults.quoted(value)))),
         () ->
             SpecFaults.invalidIf(
-                expiry != 0 && expiry < LEAST_CERT_EXPIRY,
+                expiry != 0 && expiry < MIN_CERT_EXPIRY_NANOS,
                 "minimum certificate expiry time is: 1h0m0s"),
         () ->
             SpecFaults.invalidIf(

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  * A key in the JSON of a spec that the API does not know and ignores, as Docker's API does.
  *
  * @param path such as {@code Mode.Replicated.Replica}
- * @param meant a known key at the same level with almost the same spelling; null if there is none
+ * @param suggestion a known key at the same level with almost the same spelling; null if there is
+ *     none
  */
-public record UnknownKey(String path, @Nullable String meant) {
+public record UnknownKey(String path, @Nullable String suggestion) {
   /** Returns the unknown keys in a service spec, in document order. */
-  public static List<UnknownKey> inService(JsonNode spec) {
+  public static List<UnknownKey> findInServiceSpec(JsonNode spec) {
     List<UnknownKey> found = new ArrayList<>();
     collect(spec, PlainJson.MAPPER.constructType(ServiceSpec.class), "", found);
     return found;
@@ -34,12 +35,13 @@ public record UnknownKey(String path, @Nullable String meant) {
       Map<String, JavaType> fields = fields(type);
       node.forEachEntry(
           (key, value) -> {
-            String place = path.isEmpty() ? key : path + "." + key;
+            String keyPath = path.isEmpty() ? key : path + "." + key;
             JavaType field = fields.get(key);
             if (field == null) {
-              found.add(new UnknownKey(place, Spelling.meant(key, fields.keySet()).orElse(null)));
+              found.add(
+                  new UnknownKey(keyPath, Spelling.suggest(key, fields.keySet()).orElse(null)));
             } else {
-              collect(value, field, place, found);
+              collect(value, field, keyPath, found);
             }
           });
     }

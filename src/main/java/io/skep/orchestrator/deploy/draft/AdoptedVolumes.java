@@ -10,8 +10,8 @@ import io.skep.model.spec.AnonymousVolumes.Adopted;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.Mount;
-import io.skep.orchestrator.deploy.Holdings;
-import io.skep.orchestrator.deploy.draft.NodeFacts.Placed;
+import io.skep.orchestrator.deploy.ExclusiveResources;
+import io.skep.orchestrator.deploy.draft.NodeFacts.NodeContainer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,9 +25,9 @@ import java.util.stream.Stream;
  * Labels a service so that it reuses the anonymous volumes of earlier containers: those of a
  * Compose project that it takes over, or its own from before it was set to keep such volumes.
  */
-record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) {
+record AdoptedVolumes(NodeFacts nodes, ComposeProject project, DraftFindings findings) {
   /** Whether the step makes an existing service start keeping its anonymous volumes. */
-  static boolean beginsToKeep(ServiceStep step) {
+  static boolean startsKeeping(ServiceStep step) {
     return step.specs()
         .map(spec -> AnonymousVolumes.areKept(spec.labels()))
         .toList()
@@ -35,15 +35,15 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) 
   }
 
   ServiceStep addTo(ServiceStep step) {
-    if (beginsToKeep(step)) {
-      return ofOwnTasks(step, requireNonNull(step.to()).spec());
+    if (startsKeeping(step)) {
+      return adoptFromOwnTasks(step, requireNonNull(step.to()).spec());
     }
-    if (step.action() != ServiceStep.Action.CREATE || !project.plan().takesOver()) {
+    if (step.action() != ServiceStep.Action.CREATE || !project.checks().takesOver()) {
       return step;
     }
     ServiceSpec spec = requireNonNull(step.to()).spec();
-    List<Placed> containers =
-        project.of(step).stream()
+    List<NodeContainer> containers =
+        project.replacedBy(step).stream()
             .sorted(Comparator.comparingLong(it -> it.container().slot()))
             .toList();
     List<Adopted> adopted = new ArrayList<>();
@@ -51,42 +51,42 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) 
       // Compose's numbers may have gaps. Replicas count from 1, and the slots of a job from 0.
       long slot = spec.isGlobal() ? 0 : spec.runsToCompletion() ? i : i + 1L;
       project
-          .anonymous(step, containers.get(i).container())
+          .anonymousVolumes(step, containers.get(i).container())
           .forEach(mount -> adopted.add(new Adopted(slot, mount.target(), mount.source())));
     }
-    return adopted.isEmpty() ? step : step.withSpec(adopting(step, spec, adopted));
+    return adopted.isEmpty() ? step : step.withSpec(withAdopted(step, spec, adopted));
   }
 
-  private ServiceStep ofOwnTasks(ServiceStep step, ServiceSpec spec) {
+  private ServiceStep adoptFromOwnTasks(ServiceStep step, ServiceSpec spec) {
     List<Adopted> adopted = new ArrayList<>();
     Map<Long, String> hosts = new TreeMap<>();
     Set<String> seen = new HashSet<>();
-    for (Placed each : newestFirst(step)) {
+    for (NodeContainer each : newestFirst(step)) {
       long slot = each.container().slot();
       if (seen.add(spec.isGlobal() ? each.node().value() : "" + slot)) {
         for (Mounted mount : each.container().mounts()) {
           if (mount.anonymous()) {
             adopted.add(new Adopted(slot, mount.target(), mount.source()));
-            hosts.put(slot, nodes.inLabel(each.node()));
+            hosts.put(slot, nodes.labelValue(each.node()));
           }
         }
       }
     }
-    requireAnswers(step, spec);
+    checkResponses(step, spec);
     if (adopted.isEmpty()) {
       return step;
     }
-    ServiceSpec next = adopting(step, spec, adopted);
+    ServiceSpec next = withAdopted(step, spec, adopted);
     return step.withSpec(
         spec.isGlobal()
                 || spec.label(DataHosts.LABEL).isPresent()
                 || nodes.eligible(spec).size() < 2
             ? next
-            : next.withLabel(DataHosts.LABEL, DataHosts.value(hosts)));
+            : next.withLabel(DataHosts.LABEL, DataHosts.labelValue(hosts)));
   }
 
-  private List<Placed> newestFirst(ServiceStep step) {
-    List<Placed> containers = nodes.containers();
+  private List<NodeContainer> newestFirst(ServiceStep step) {
+    List<NodeContainer> containers = nodes.containers();
     return nodes.view().tasksOf(step.id()).stream()
         .sorted(Comparator.comparingLong(id -> -nodes.view().task(id).orElseThrow().createdIndex()))
         .flatMap(
@@ -97,9 +97,9 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) 
   }
 
   /** Reports nodes that are up but did not respond, because their tasks' volumes would be lost. */
-  private void requireAnswers(ServiceStep step, ServiceSpec spec) {
-    List<NodeId> slow =
-        nodes.silent(
+  private void checkResponses(ServiceStep step, ServiceSpec spec) {
+    List<NodeId> unresponsive =
+        nodes.unresponsive(
             nodes.view().tasksOf(step.id()).stream()
                 .map(id -> nodes.view().task(id).orElseThrow().value())
                 .filter(task -> task.isRunnable())
@@ -107,20 +107,20 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, Remarks remarks) 
                 .filter(id -> nodes.view().node(id).isPresent() && !nodes.node(id).isDown())
                 .distinct()
                 .toList());
-    if (!slow.isEmpty()) {
-      remarks.refuseIf(
-          Holdings.mounts(spec.taskTemplate()).anyMatch(Mount::lacksName),
+    if (!unresponsive.isEmpty()) {
+      findings.refuseOrWarn(
+          ExclusiveResources.mounts(spec.taskTemplate()).anyMatch(Mount::mountsAnonymousVolume),
           step.name(),
           "its tasks would lose their anonymous volumes, as %s; bring it back, or drain it"
-              .formatted(nodes.silence(slow)));
+              .formatted(nodes.noResponseMessage(unresponsive)));
     }
   }
 
-  private ServiceSpec adopting(ServiceStep step, ServiceSpec spec, List<Adopted> adopted) {
-    remarks.note(
+  private ServiceSpec withAdopted(ServiceStep step, ServiceSpec spec, List<Adopted> adopted) {
+    findings.note(
         step.name(),
         "keeps the anonymous volume at "
-            + NodeFacts.some(adopted.stream().map(Adopted::target).distinct().toList()));
-    return spec.withLabel(AnonymousVolumes.LABEL, AnonymousVolumes.value(adopted));
+            + NodeFacts.summarize(adopted.stream().map(Adopted::target).distinct().toList()));
+    return spec.withLabel(AnonymousVolumes.LABEL, AnonymousVolumes.labelValue(adopted));
   }
 }

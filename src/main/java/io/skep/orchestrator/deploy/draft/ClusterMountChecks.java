@@ -7,7 +7,7 @@ import io.skep.entity.volume.Volume;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import io.skep.orchestrator.deploy.VolumeHandover;
 import io.skep.state.SwarmView;
 import io.skep.state.Volumes;
@@ -28,23 +28,24 @@ record ClusterMountChecks(
     for (ServiceStep step : steps) {
       for (ClusterMount mount : VolumeHandover.mounts(step.to()).toList()) {
         if (view.shared().volumes().selectedBy(mount).isEmpty()) {
-          problems.add("%s: %s; %s".formatted(step.name(), Volumes.missing(view, mount), remedy));
+          problems.add(
+              "%s: %s; %s".formatted(step.name(), Volumes.notFoundMessage(view, mount), remedy));
         } else if (mount.group().isPresent()) {
-          strangers(stack, step, mount);
+          warnOfOtherStacks(stack, step, mount);
         }
       }
-      VolumeHandover.mounts(step.from()).forEach(mount -> givenUp(step, mount));
+      VolumeHandover.mounts(step.from()).forEach(mount -> checkReleased(step, mount));
     }
   }
 
-  private List<Volume> selected(ClusterMount mount) {
+  private List<Volume> selectedVolumes(ClusterMount mount) {
     Volumes all = view.shared().volumes();
     return all.selectedBy(mount).stream().map(id -> all.get(id).orElseThrow()).toList();
   }
 
   /** Warns if the group has volumes of another stack, because group names get no stack prefix. */
-  private void strangers(String stack, ServiceStep step, ClusterMount mount) {
-    selected(mount).stream()
+  private void warnOfOtherStacks(String stack, ServiceStep step, ClusterMount mount) {
+    selectedVolumes(mount).stream()
         .flatMap(volume -> Stream.ofNullable(volume.spec().labels().get(StackSpec.NAMESPACE)))
         .filter(other -> !other.equals(stack))
         .findFirst()
@@ -55,17 +56,17 @@ record ClusterMountChecks(
                         .formatted(step.name(), other, mount.source())));
   }
 
-  private void givenUp(ServiceStep giver, ClusterMount mount) {
-    List<Volume> left =
-        selected(mount).stream().filter(volume -> !selects(giver.to(), volume)).toList();
-    if (left.isEmpty()) {
+  private void checkReleased(ServiceStep giver, ClusterMount mount) {
+    List<Volume> released =
+        selectedVolumes(mount).stream().filter(volume -> !selects(giver.to(), volume)).toList();
+    if (released.isEmpty()) {
       return;
     }
     List<ServiceStep> takers =
         steps.stream()
             .filter(
                 other ->
-                    left.stream()
+                    released.stream()
                         .anyMatch(it -> selects(other.to(), it) && !selects(other.from(), it)))
             .toList();
     if (takers.isEmpty()) {
@@ -75,9 +76,9 @@ record ClusterMountChecks(
     for (ServiceStep taker : takers) {
       if (VolumeHandover.mounts(taker.to())
           .anyMatch(it -> it.group().isPresent() && it.source().equals(mount.source()))) {
-        passedGroup(mount, giver, taker);
+        checkGroupHandover(mount, giver, taker);
       } else if (!new VolumeHandover(view, giver, taker).volumes().isEmpty()
-          || Holdings.passedStorage(giver, taker).contains(mount.source())) {
+          || ExclusiveResources.passedStorage(giver, taker).contains(mount.source())) {
         warnings.add(
             "%s takes the volume %s over from %s, whose tasks stop first"
                 .formatted(taker.name(), mount.source(), giver.name()));
@@ -89,31 +90,31 @@ record ClusterMountChecks(
    * Checks a group that passes between services. A volume is reserved for a slot (its keeper) by
    * service name, so the taker's slots count as new, and would prefer unused volumes.
    */
-  private void passedGroup(ClusterMount mount, ServiceStep giver, ServiceStep taker) {
-    List<Volume> members = selected(mount);
-    String kept =
+  private void checkGroupHandover(ClusterMount mount, ServiceStep giver, ServiceStep taker) {
+    List<Volume> members = selectedVolumes(mount);
+    String reservations =
         members.stream()
             .flatMap(
                 volume ->
                     volume.keepers().stream()
                         .filter(keeper -> keeper.service().equals(giver.name()))
-                        .map(keeper -> keeper.words() + " has " + volume.name()))
+                        .map(keeper -> keeper.slotName() + " has " + volume.name()))
             .collect(Collectors.joining(", "));
     String unused =
         members.stream()
             .filter(volume -> volume.keepers().isEmpty() && volume.availability().equals("active"))
             .map(Volume::name)
             .collect(Collectors.joining(", "));
-    if (kept.isEmpty()
+    if (reservations.isEmpty()
         || unused.isEmpty()
-        || VolumeChecks.isFree(requireNonNull(taker.to()).spec())) {
+        || VolumeChecks.movesFreely(requireNonNull(taker.to()).spec())) {
       warnings.add(
           "%s takes %s over from %s, whose tasks stop first; a slot may get the volume of another%s"
               .formatted(
                   taker.name(),
                   mount.source(),
                   giver.name(),
-                  kept.isEmpty() ? "" : " (" + kept + ")"));
+                  reservations.isEmpty() ? "" : " (" + reservations + ")"));
     } else {
       problems.add(
           "%s: it takes %s over from %s, but would get unused volumes before those with data; set the availability of %s to pause, or label it %s=freely"

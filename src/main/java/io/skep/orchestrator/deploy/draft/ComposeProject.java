@@ -14,9 +14,9 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.stack.Dependency;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import io.skep.orchestrator.deploy.draft.NodeChecks.Hidden;
-import io.skep.orchestrator.deploy.draft.NodeFacts.Placed;
+import io.skep.orchestrator.deploy.draft.NodeFacts.NodeContainer;
 import io.skep.state.Endpoints;
 import java.util.List;
 import java.util.Objects;
@@ -28,55 +28,62 @@ import java.util.stream.Collectors;
  * All containers, on any node, that Docker Compose has created from a stack's files. Checks that
  * the stack does not run beside them or lose their data, and lists those to stop in a takeover.
  */
-record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Placed> all) {
-  static final String OTHER_PROJECT = "if this is another project, set COMPOSE_PROJECT_NAME=%s";
+record ComposeProject(
+    NodeChecks checks, NodeFacts nodes, DraftFindings findings, List<NodeContainer> all) {
+  static final String OTHER_PROJECT_HINT =
+      "if this is another project, set COMPOSE_PROJECT_NAME=%s";
 
-  static ComposeProject found(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
-    List<Placed> containers = nodes.containers();
+  static ComposeProject find(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
+    List<NodeContainer> containers = nodes.containers();
     String name =
-        plan.projects().stream()
+        checks.projects().stream()
             .flatMap(
-                wanted ->
+                candidate ->
                     containers.stream()
-                        .map(Placed::container)
-                        .filter(it -> wanted.equals(it.project()) || wanted.equals(it.directory())))
+                        .map(NodeContainer::container)
+                        .filter(
+                            it ->
+                                candidate.equals(it.project()) || candidate.equals(it.directory())))
             .map(FoundContainer::project)
             .findFirst()
             .orElse(null);
     return new ComposeProject(
-        plan,
+        checks,
         nodes,
-        remarks,
+        findings,
         containers.stream().filter(each -> each.container().project().equals(name)).toList());
   }
 
   /** Returns the containers that the step's service replaces. */
-  List<Placed> of(ServiceStep step) {
+  List<NodeContainer> replacedBy(ServiceStep step) {
     if (step.action() == ServiceStep.Action.REMOVE) {
       return List.of();
     }
-    List<Placed> own =
+    List<NodeContainer> own =
         all.stream()
             .filter(
                 it ->
                     step.name().equals(ComposeService.fullName(stack(), it.container().service())))
             .toList();
     // The project may also run on hosts that the service's constraints exclude; ignore those.
-    Set<NodeId> eligible = own.isEmpty() ? Set.of() : nodes.eligible(plan.spec(step));
-    List<Placed> near = own.stream().filter(each -> eligible.contains(each.node())).toList();
-    List<Placed> meant = near.isEmpty() ? own : near;
-    Set<NodeId> live = nodesOf(meant.stream().filter(each -> each.container().mayRun()).toList());
-    return meant.stream().filter(each -> live.isEmpty() || live.contains(each.node())).toList();
+    Set<NodeId> eligible = own.isEmpty() ? Set.of() : nodes.eligible(checks.spec(step));
+    List<NodeContainer> onEligible =
+        own.stream().filter(each -> eligible.contains(each.node())).toList();
+    List<NodeContainer> selected = onEligible.isEmpty() ? own : onEligible;
+    Set<NodeId> live =
+        nodesOf(selected.stream().filter(each -> each.container().mayRun()).toList());
+    return selected.stream().filter(each -> live.isEmpty() || live.contains(each.node())).toList();
   }
 
-  boolean includes(Placed container) {
-    return steps().stream().anyMatch(step -> of(step).contains(container));
+  boolean isReplaced(NodeContainer container) {
+    return steps().stream().anyMatch(step -> replacedBy(step).contains(container));
   }
 
   /** Returns the container's anonymous volumes that a new service would reuse. */
-  List<Mounted> anonymous(ServiceStep step, FoundContainer container) {
+  List<Mounted> anonymousVolumes(ServiceStep step, FoundContainer container) {
     if (step.action() != ServiceStep.Action.CREATE
-        || plan.spec(step)
+        || checks
+            .spec(step)
             .label(AnonymousVolumes.LABEL)
             .filter(AnonymousVolumes.DISCARD::equals)
             .isPresent()) {
@@ -86,21 +93,24 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         .filter(Mounted::anonymous)
         .filter(
             found ->
-                Holdings.mounts(plan.spec(step).taskTemplate())
-                    .noneMatch(it -> !it.lacksName() && found.target().equals(it.target())))
+                ExclusiveResources.mounts(checks.spec(step).taskTemplate())
+                    .noneMatch(
+                        it -> !it.mountsAnonymousVolume() && found.target().equals(it.target())))
         .toList();
   }
 
-  List<ContainerStep> stops() {
+  List<ContainerStep> stopSteps() {
     return steps().stream()
-        .filter(_ -> plan.takesOver())
+        .filter(_ -> checks.takesOver())
         .flatMap(
             step ->
-                of(step).stream().filter(it -> it.container().mayRun()).map(it -> stop(step, it)))
+                replacedBy(step).stream()
+                    .filter(it -> it.container().mayRun())
+                    .map(it -> stopStep(step, it)))
         .toList();
   }
 
-  private ContainerStep stop(ServiceStep step, Placed placed) {
+  private ContainerStep stopStep(ServiceStep step, NodeContainer placed) {
     FoundContainer container = placed.container();
     return new ContainerStep(
         placed.node(),
@@ -115,75 +125,78 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
   }
 
   void check() {
-    steps().forEach(step -> of(step).forEach(each -> checkMounts(step, each)));
-    if (plan.takesOver()) {
+    steps().forEach(step -> replacedBy(step).forEach(each -> checkMounts(step, each)));
+    if (checks.takesOver()) {
       checkTakeOver();
       return;
     }
-    List<NodeId> silent = nodes.silent(nodes.view().nodes().keySet());
-    if (all.isEmpty() && !silent.isEmpty() && plan.isCompose() && isNew()) {
-      remarks.warn(
+    List<NodeId> silent = nodes.unresponsive(nodes.view().nodes().keySet());
+    if (all.isEmpty() && !silent.isEmpty() && checks.isCompose() && isNewStack()) {
+      findings.warn(
           "stack " + stack(),
-          nodes.silence(silent) + "; if Compose runs the project there, the stack lacks its data");
+          nodes.noResponseMessage(silent)
+              + "; if Compose runs the project there, the stack lacks its data");
     }
-    List<Placed> running = concerned().stream().filter(it -> it.container().mayRun()).toList();
+    List<NodeContainer> running =
+        replacedContainers().stream().filter(it -> it.container().mayRun()).toList();
     if (!running.isEmpty()) {
-      remarks.refuse(
+      findings.refuse(
           subject(),
           "it has %s, which would run beside the stack; --take-over stops them and keeps their volumes%s"
-              .formatted(words(running), ifOther()));
+              .formatted(describe(running), otherProjectHint()));
     } else if (!withAnonymous().isEmpty()) {
-      remarks.refuse(
+      findings.refuse(
           subject(),
           "it has data in the anonymous volumes of %s; --take-over keeps them, and docker compose down gives them up%s"
-              .formatted(words(withAnonymous()), ifOther()));
+              .formatted(describe(withAnonymous()), otherProjectHint()));
     }
   }
 
   private void checkTakeOver() {
     if (!nodes.view().allows(Feature.TAKE_OVERS)) {
-      remarks.refuse("--take-over", Feature.TAKE_OVERS.refusal().message());
+      findings.refuse("--take-over", Feature.TAKE_OVERS.refusal().message());
     }
-    List<NodeId> silent = nodes.silent(nodes.view().nodes().keySet());
+    List<NodeId> silent = nodes.unresponsive(nodes.view().nodes().keySet());
     if (all.isEmpty() && !silent.isEmpty()) {
-      remarks.refuseIf(
+      findings.refuseOrWarn(
           steps().stream().anyMatch(step -> step.action() == ServiceStep.Action.CREATE),
           "--take-over",
           "no node has the project, but %s; bring it back, or drain it"
-              .formatted(nodes.silence(silent)));
+              .formatted(nodes.noResponseMessage(silent)));
     } else if (all.isEmpty()) {
-      remarks.note("--take-over", "no node has a container of the project");
+      findings.note("--take-over", "no node has a container of the project");
     } else if (!silent.isEmpty()) {
-      remarks.warn(
+      findings.warn(
           "--take-over",
-          nodes.silence(silent) + ", so containers that the project has there are not stopped");
+          nodes.noResponseMessage(silent)
+              + ", so containers that the project has there are not stopped");
     }
-    if (!withAnonymous().isEmpty() && plan.hidden().contains(Hidden.VOLUMES)) {
-      remarks.refuse(subject(), "taking over its anonymous volumes needs the right use:volume");
+    if (!withAnonymous().isEmpty() && checks.hidden().contains(Hidden.VOLUMES)) {
+      findings.refuse(subject(), "taking over its anonymous volumes needs the right use:volume");
     }
     for (ServiceStep step : steps()) {
-      if (nodesOf(of(step)).size() > 1 && !plan.spec(step).isGlobal()) {
-        remarks.refuse(
+      if (nodesOf(replacedBy(step)).size() > 1 && !checks.spec(step).isGlobal()) {
+        findings.refuse(
             step.name(),
             "the project has %s; constrain it to the node whose containers it takes over"
-                .formatted(words(of(step))));
+                .formatted(describe(replacedBy(step))));
       } else if (step.action() == ServiceStep.Action.CREATE
-          && !nodes.eligible(plan.spec(step)).containsAll(nodesOf(of(step)))) {
-        remarks.warn(
+          && !nodes.eligible(checks.spec(step)).containsAll(nodesOf(replacedBy(step)))) {
+        findings.warn(
             step.name(),
             "it cannot stay on %s, so its image and its ports are those of another node"
-                .formatted(nodes.names(nodesOf(of(step)))));
+                .formatted(nodes.names(nodesOf(replacedBy(step)))));
       }
     }
-    steps().forEach(step -> of(step).forEach(each -> checkName(step, each.container())));
-    concerned().forEach(this::checkOwnFiles);
-    List<Placed> others =
-        all.stream().filter(it -> it.container().mayRun() && !includes(it)).toList();
+    steps().forEach(step -> replacedBy(step).forEach(each -> checkName(step, each.container())));
+    replacedContainers().forEach(this::checkOwnFiles);
+    List<NodeContainer> others =
+        all.stream().filter(it -> it.container().mayRun() && !isReplaced(it)).toList();
     if (!others.isEmpty()) {
-      remarks.warn(
+      findings.warn(
           subject(),
           "no service takes the place of %s, which stay and cannot reach the stack"
-              .formatted(words(others)));
+              .formatted(describe(others)));
     }
   }
 
@@ -192,7 +205,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
    * with underscores, or because the stack's name differs from the project's.
    */
   private void checkName(ServiceStep step, FoundContainer old) {
-    ServiceSpec spec = plan.spec(step);
+    ServiceSpec spec = checks.spec(step);
     TaskSpec task = Objects.requireNonNull(spec.taskTemplate());
     boolean isAlias =
         Endpoints.networks(spec).stream()
@@ -202,7 +215,7 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         .filter(name -> !name.equals(old.name()) && !isAlias)
         .ifPresent(
             name ->
-                remarks.warn(
+                findings.warn(
                     "container " + old.name(),
                     "its name will not lead to the task, which has the name %s; if anything uses the old one, set it as container_name or as a network alias"
                         .formatted(name)));
@@ -212,19 +225,19 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
    * Warns of files outside of volumes and bind mounts, which the stack does not get. The advice
    * uses the container's ID, because its name will refer to the task.
    */
-  private void checkOwnFiles(Placed placed) {
+  private void checkOwnFiles(NodeContainer placed) {
     FoundContainer container = placed.container();
-    Objects.requireNonNull(nodes.answers().found().get(placed.node())).files().stream()
+    Objects.requireNonNull(nodes.inventories().found().get(placed.node())).files().stream()
         .filter(files -> files.container().equals(container.id()))
         .forEach(
             files ->
-                remarks.warn(
+                findings.warn(
                     "container " + container.name(),
                     "%s, which the stack does not get; if they matter, copy them into a volume with docker cp %.12s:PATH"
-                        .formatted(words(files), container.id())));
+                        .formatted(describe(files), container.id())));
   }
 
-  private static String words(Inventory.OwnFiles files) {
+  private static String describe(Inventory.OwnFiles files) {
     int more = files.count() - files.paths().size();
     return files.count() < 0
         ? "docker diff took too long to tell whether it has files outside of its volumes"
@@ -236,54 +249,61 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
    * Refuses a mount that would start empty where the old container has data, as happens when the
    * same files are deployed under another project name or from another directory.
    */
-  private void checkMounts(ServiceStep step, Placed placed) {
-    ServiceSpec spec = plan.spec(step);
+  private void checkMounts(ServiceStep step, NodeContainer placed) {
+    ServiceSpec spec = checks.spec(step);
     boolean isRenamed = !placed.container().project().equals(stack());
     for (Storage storage : Storage.newIn(step)) {
       boolean isEmpty =
-          !Objects.requireNonNull(nodes.answers().found().get(placed.node())).has(storage.source());
+          !Objects.requireNonNull(nodes.inventories().found().get(placed.node()))
+              .has(storage.source());
       placed.container().mounts().stream()
           .filter(old -> old.target().equals(storage.target()) && isEmpty && storage.local())
           .filter(
               old -> Storage.of(spec).stream().noneMatch(it -> it.source().equals(old.source())))
-          .filter(old -> !plan.inProject(storage.source()).contains(old.source()))
-          .filter(_ -> !VolumeChecks.isFree(spec) && (isRenamed || placed.container().mayRun()))
+          .filter(old -> !checks.composeVolumeName(storage.source()).contains(old.source()))
+          .filter(
+              _ -> !VolumeChecks.movesFreely(spec) && (isRenamed || placed.container().mayRun()))
           .forEach(
               old ->
-                  remarks.refuse(
+                  findings.refuse(
                       step.name(),
                       "%s does not exist, and %s has its data in %s; mount that, or label the service %s=freely to start without them"
                           .formatted(
-                              storage.words(),
-                              words(List.of(placed)),
+                              storage.describe(),
+                              describe(List.of(placed)),
                               old.source(),
                               DataPolicy.LABEL)));
     }
   }
 
-  private boolean isNew() {
+  private boolean isNewStack() {
     return steps().stream().allMatch(step -> step.action() == ServiceStep.Action.CREATE);
   }
 
-  private List<Placed> concerned() {
-    return steps().stream().flatMap(step -> of(step).stream()).toList();
+  private List<NodeContainer> replacedContainers() {
+    return steps().stream().flatMap(step -> replacedBy(step).stream()).toList();
   }
 
-  private List<Placed> withAnonymous() {
+  private List<NodeContainer> withAnonymous() {
     return steps().stream()
-        .flatMap(step -> of(step).stream().filter(it -> !anonymous(step, it.container()).isEmpty()))
+        .flatMap(
+            step ->
+                replacedBy(step).stream()
+                    .filter(it -> !anonymousVolumes(step, it.container()).isEmpty()))
         .toList();
   }
 
-  static Set<NodeId> nodesOf(List<Placed> containers) {
-    return containers.stream().map(Placed::node).collect(Collectors.toCollection(TreeSet::new));
+  static Set<NodeId> nodesOf(List<NodeContainer> containers) {
+    return containers.stream()
+        .map(NodeContainer::node)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private String words(List<Placed> containers) {
+  private String describe(List<NodeContainer> containers) {
     return nodesOf(containers).stream()
         .map(
             node ->
-                NodeFacts.some(
+                NodeFacts.summarize(
                         containers.stream()
                             .filter(each -> each.node().equals(node))
                             .map(each -> each.container().name())
@@ -293,10 +313,10 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
         .collect(Collectors.joining(" and "));
   }
 
-  private String ifOther() {
+  private String otherProjectHint() {
     return all.getFirst().container().project().equals(stack())
         ? ""
-        : "; " + OTHER_PROJECT.formatted(stack());
+        : "; " + OTHER_PROJECT_HINT.formatted(stack());
   }
 
   private String subject() {
@@ -304,10 +324,10 @@ record ComposeProject(NodeChecks plan, NodeFacts nodes, Remarks remarks, List<Pl
   }
 
   private List<ServiceStep> steps() {
-    return plan.draft().changes().services();
+    return checks.draft().changes().services();
   }
 
   private String stack() {
-    return plan.draft().spec().stack();
+    return checks.draft().spec().stack();
   }
 }

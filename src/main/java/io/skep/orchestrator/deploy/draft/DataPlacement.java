@@ -29,150 +29,162 @@ import java.util.stream.Stream;
  * storage get the same node. A service that is taken over stays on its Compose project's host,
  * which may have the only copy of its image.
  */
-record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
-  private static final String CHOOSE =
+record DataPlacement(
+    NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
+  private static final String LABEL_HINT =
       "name the node with the label %s, or set %s=freely if any will do"
           .formatted(DataHosts.LABEL, DataPolicy.LABEL);
 
   /** Returns the steps with the label added where it is needed. */
-  List<ServiceStep> placed(List<ServiceStep> steps) {
+  List<ServiceStep> place(List<ServiceStep> steps) {
     Map<String, NodeId> hosts = new HashMap<>();
     for (List<ServiceStep> group : data().groups(steps)) {
-      List<ServiceStep> movers = group.stream().filter(this::moves).toList();
-      if (!movers.isEmpty()) {
-        host(group, movers)
+      List<ServiceStep> toPlace = group.stream().filter(this::needsPlacement).toList();
+      if (!toPlace.isEmpty()) {
+        chooseHost(group, toPlace)
             .ifPresent(
                 host ->
-                    movers.stream()
-                        .filter(step -> fixed(step).isEmpty() || isBack(step, group))
+                    toPlace.stream()
+                        .filter(step -> fixedNodes(step).isEmpty() || isRecreated(step, group))
                         .forEach(step -> hosts.put(step.name(), host)));
       }
     }
     return steps.stream()
         .map(
             step ->
-                Optional.ofNullable(hosts.get(step.name())).map(it -> tied(step, it)).orElse(step))
+                Optional.ofNullable(hosts.get(step.name())).map(it -> pinTo(step, it)).orElse(step))
         .toList();
   }
 
   /** Returns the node for the group's services to place; empty if none is needed or none fits. */
-  private Optional<NodeId> host(List<ServiceStep> group, List<ServiceStep> movers) {
-    String who = movers.stream().map(ServiceStep::name).collect(Collectors.joining(", "));
+  private Optional<NodeId> chooseHost(List<ServiceStep> group, List<ServiceStep> toPlace) {
+    String subject = toPlace.stream().map(ServiceStep::name).collect(Collectors.joining(", "));
     Set<NodeId> eligible = data().eligible(group);
-    Set<NodeId> fixed = union(group.stream().map(this::fixed));
+    Set<NodeId> fixed = union(group.stream().map(this::fixedNodes));
     Set<NodeId> candidates = new TreeSet<>(fixed.isEmpty() ? eligible : fixed);
     List<Storage> storage =
-        movers.stream()
+        toPlace.stream()
             .flatMap(
                 step ->
                     data()
-                        .local(step)
+                        .localStorage(step)
                         .filter(it -> fixed.isEmpty() || Storage.newIn(step).contains(it)))
             .toList();
-    List<Storage> found = storage.stream().filter(each -> !data().having(each).isEmpty()).toList();
-    Set<NodeId> composed =
+    List<Storage> found =
+        storage.stream().filter(each -> !data().nodesWith(each).isEmpty()).toList();
+    Set<NodeId> composeNodes =
         union(
-            movers.stream()
+            toPlace.stream()
                 .filter(step -> step.from() == null)
-                .map(step -> ComposeProject.nodesOf(project.of(step))));
-    found.forEach(each -> candidates.retainAll(data().having(each)));
-    if (composed.size() == 1 && !isChosen(movers)) {
-      candidates.retainAll(composed);
+                .map(step -> ComposeProject.nodesOf(project.replacedBy(step))));
+    found.forEach(each -> candidates.retainAll(data().nodesWith(each)));
+    if (composeNodes.size() == 1 && !hasHostLabel(toPlace)) {
+      candidates.retainAll(composeNodes);
     }
     if (eligible.isEmpty()) {
       return Optional.empty(); // The deployment's simulation reports why no node fits.
     }
     if (candidates.isEmpty()) {
-      if (!isChosen(movers) || !fixed.isEmpty()) {
-        apart(who, found, composed, fixed.isEmpty() ? eligible : fixed, !fixed.isEmpty(), movers);
+      if (!hasHostLabel(toPlace) || !fixed.isEmpty()) {
+        reportNoCommonNode(
+            subject,
+            found,
+            composeNodes,
+            fixed.isEmpty() ? eligible : fixed,
+            !fixed.isEmpty(),
+            toPlace);
       }
       return Optional.empty();
     }
     if (!fixed.isEmpty()) {
       return Optional.of(fixed).filter(it -> it.size() == 1).map(it -> it.iterator().next());
     }
-    if (isChosen(movers)) {
+    if (hasHostLabel(toPlace)) {
       return Optional.empty();
     }
-    if (found.isEmpty() && composed.isEmpty()) {
-      requireAnswers(who, storage, eligible);
-      return plan.isCompose() && sharesOrBinds(group, storage) && !isSpread(group)
-          ? preferred(candidates, who)
+    if (found.isEmpty() && composeNodes.isEmpty()) {
+      checkResponses(subject, storage, eligible);
+      return checks.isCompose() && needsPinning(group, storage) && !isSpread(group)
+          ? preferred(candidates, subject)
           : Optional.empty();
     }
-    if (composed.isEmpty() && !data().isOfCompose(found)) {
+    if (composeNodes.isEmpty() && !data().hasComposeVolume(found)) {
       // The data found may be stale, unless it is a path in the project's directory.
-      requireAnswers(
-          who,
-          storage.stream().filter(it -> it.writable() && !isBesideFiles(it)).toList(),
+      checkResponses(
+          subject,
+          storage.stream().filter(it -> it.writable() && !isInProjectDirectory(it)).toList(),
           eligible);
     }
-    return withData(who, group, storage, eligible, data().ownOfCompose(found, candidates));
+    return chooseAmongHolders(
+        subject, group, storage, eligible, data().preferComposeNode(found, candidates));
   }
 
-  private Optional<NodeId> withData(
-      String who,
+  private Optional<NodeId> chooseAmongHolders(
+      String subject,
       List<ServiceStep> group,
       List<Storage> storage,
       Set<NodeId> eligible,
       Set<NodeId> candidates) {
-    List<Storage> found = storage.stream().filter(each -> !data().having(each).isEmpty()).toList();
+    List<Storage> found =
+        storage.stream().filter(each -> !data().nodesWith(each).isEmpty()).toList();
     boolean isEverywhere = candidates.equals(eligible);
-    if (!plan.isCompose() || isSpread(group)) {
-      boolean isClear = candidates.size() == 1 && group.stream().allMatch(this::isSingle);
-      if (!isEverywhere && !isClear) {
-        remarks.refuseIf(
-            plan.isCompose() || data().isOfCompose(found),
-            who,
-            "%s, but it may start on other nodes; %s".formatted(data().where(found), CHOOSE));
+    if (!checks.isCompose() || isSpread(group)) {
+      boolean isUnambiguous =
+          candidates.size() == 1 && group.stream().allMatch(this::isSingleReplica);
+      if (!isEverywhere && !isUnambiguous) {
+        findings.refuseOrWarn(
+            checks.isCompose() || data().hasComposeVolume(found),
+            subject,
+            "%s, but it may start on other nodes; %s"
+                .formatted(data().describeLocations(found), LABEL_HINT));
       }
-      return isEverywhere || !isClear ? Optional.empty() : preferred(candidates, who);
+      return isEverywhere || !isUnambiguous ? Optional.empty() : preferred(candidates, subject);
     }
     if (candidates.size() == 1) {
-      return isEverywhere && !sharesOrBinds(group, storage)
+      return isEverywhere && !needsPinning(group, storage)
           ? Optional.empty()
-          : preferred(candidates, who);
+          : preferred(candidates, subject);
     }
     // A path that every node has is on a shared file system, or part of the hosts' setup.
-    List<Storage> unclear =
+    List<Storage> ambiguous =
         found.stream()
             .filter(
                 each ->
                     each.writable()
-                        && !(each.isPath() && data().having(each).containsAll(eligible)))
+                        && !(each.isPath() && data().nodesWith(each).containsAll(eligible)))
             .toList();
-    if (!unclear.isEmpty()) {
-      remarks.refuse(
-          who,
+    if (!ambiguous.isEmpty()) {
+      findings.refuse(
+          subject,
           "%s, and it is not known which has the data; %s"
-              .formatted(data().where(unclear), CHOOSE));
+              .formatted(data().describeLocations(ambiguous), LABEL_HINT));
       return Optional.empty();
     }
     return isEverywhere && storage.stream().noneMatch(Storage::writable)
         ? Optional.empty()
-        : preferred(candidates, who);
+        : preferred(candidates, subject);
   }
 
-  private void apart(
-      String who,
+  private void reportNoCommonNode(
+      String subject,
       List<Storage> found,
-      Set<NodeId> composed,
+      Set<NodeId> composeNodes,
       Set<NodeId> allowed,
       boolean isFixed,
-      List<ServiceStep> movers) {
+      List<ServiceStep> toPlace) {
     String places =
         Stream.of(
-                data().where(found),
-                composed.isEmpty() ? "" : "Compose has run it on " + nodes.names(composed))
+                data().describeLocations(found),
+                composeNodes.isEmpty() ? "" : "Compose has run it on " + nodes.names(composeNodes))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
     // Only warn if the user has chosen the node, and it can create the missing storage.
-    boolean isMeant = isChosen(movers) && found.stream().allMatch(Storage::created);
-    remarks.refuseIf(
-        (plan.isCompose() || !composed.isEmpty() || data().isOfCompose(found))
-            && !isMeant
-            && Collections.disjoint(allowed, nodes.answers().old()),
-        who,
+    boolean isIntended = hasHostLabel(toPlace) && found.stream().allMatch(Storage::autoCreated);
+    findings.refuseOrWarn(
+        (checks.isCompose() || !composeNodes.isEmpty() || data().hasComposeVolume(found))
+            && !isIntended
+            && Collections.disjoint(allowed, nodes.inventories().unsupported()),
+        subject,
         "%s, and it %s %s; its data must be on one node that its constraints allow; name that with the label %s, or label it %s=freely to start without them"
             .formatted(
                 places,
@@ -182,44 +194,47 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
                 DataPolicy.LABEL));
   }
 
-  private boolean isBesideFiles(Storage storage) {
-    return plan.isRelative(storage.source()) && !data().having(storage).isEmpty();
+  private boolean isInProjectDirectory(Storage storage) {
+    return checks.isUnderProject(storage.source()) && !data().nodesWith(storage).isEmpty();
   }
 
   /** Reports eligible nodes that did not respond, because they may have the data. */
-  private void requireAnswers(String who, List<Storage> storage, Set<NodeId> eligible) {
-    List<NodeId> silent = nodes.silent(eligible);
+  private void checkResponses(String subject, List<Storage> storage, Set<NodeId> eligible) {
+    List<NodeId> silent = nodes.unresponsive(eligible);
     List<String> unknown =
-        storage.stream().filter(Storage::created).map(Storage::words).distinct().toList();
+        storage.stream().filter(Storage::autoCreated).map(Storage::describe).distinct().toList();
     if (!silent.isEmpty() && !unknown.isEmpty()) {
-      remarks.refuseIf(
-          plan.isCompose(),
-          who,
+      findings.refuseOrWarn(
+          checks.isCompose(),
+          subject,
           "%s, and may have %s; bring it back or drain it, or %s"
-              .formatted(nodes.silence(silent), NodeFacts.some(unknown), CHOOSE));
+              .formatted(
+                  nodes.noResponseMessage(silent), NodeFacts.summarize(unknown), LABEL_HINT));
     }
   }
 
   /** Picks a node deterministically, preferring the one on which Compose would run. */
-  private Optional<NodeId> preferred(Set<NodeId> candidates, String who) {
-    Set<NodeId> withFiles = nodes.answers().nodesWith(plan.origin().directory());
+  private Optional<NodeId> preferred(Set<NodeId> candidates, String subject) {
+    Set<NodeId> withFiles = nodes.inventories().nodesWith(checks.origin().directory());
     return candidates.stream()
         .min(
             Comparator.comparing(
                     (NodeId id) ->
-                        !nodes.answers().found().containsKey(id) || !nodes.node(id).isActive())
+                        !nodes.inventories().found().containsKey(id) || !nodes.node(id).isActive())
                 .thenComparing(id -> !withFiles.contains(id))
-                .thenComparing(id -> !id.value().equals(plan.origin().node()))
-                .thenComparing(id -> HexFormat.of().formatHex(Sha256.of(who + nodes.name(id)))));
+                .thenComparing(id -> !id.value().equals(checks.origin().node()))
+                .thenComparing(
+                    id -> HexFormat.of().formatHex(Sha256.of(subject + nodes.name(id)))));
   }
 
-  private ServiceStep tied(ServiceStep step, NodeId host) {
-    ServiceSpec spec = plan.spec(step);
+  private ServiceStep pinTo(ServiceStep step, NodeId host) {
+    ServiceSpec spec = checks.spec(step);
     int eligible = nodes.eligible(spec).size();
     if (!nodes.view().allows(Feature.DATA_HOSTS)) {
       if (eligible > 1) {
-        remarks.refuseIf(
-            plan.isCompose() && data().local(step).anyMatch(each -> !data().having(each).isEmpty()),
+        findings.refuseOrWarn(
+            checks.isCompose()
+                && data().localStorage(step).anyMatch(each -> !data().nodesWith(each).isEmpty()),
             step.name(),
             "it may start away from its data until the upgrade is finished; constrain it to "
                 + nodes.name(host));
@@ -227,40 +242,42 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
       return step;
     }
     if (eligible > 1) {
-      remarks.note(
+      findings.note(
           step.name(),
           "stays on %s, with its %s"
               .formatted(
                   nodes.name(host),
-                  data().local(step).findAny().isPresent()
+                  data().localStorage(step).findAny().isPresent()
                       ? "volumes and directories"
                       : "project"));
     }
-    return step.withSpec(spec.withLabel(DataHosts.LABEL, nodes.inLabel(host)));
+    return step.withSpec(spec.withLabel(DataHosts.LABEL, nodes.labelValue(host)));
   }
 
-  private boolean moves(ServiceStep step) {
+  private boolean needsPlacement(ServiceStep step) {
     return Storage.newIn(step).stream().anyMatch(Storage::local)
         || (step.action() == ServiceStep.Action.CREATE
-            && (!AnonymousVolumes.adopted(plan.spec(step).labels()).isEmpty() || stays(step)));
+            && (!AnonymousVolumes.adopted(checks.spec(step).labels()).isEmpty()
+                || staysWithProject(step)));
   }
 
   /** Whether the service replaces Compose containers on one node, and may run on that node. */
-  private boolean stays(ServiceStep step) {
-    Set<NodeId> composed = ComposeProject.nodesOf(project.of(step));
-    return plan.takesOver()
-        && plan.isCompose()
-        && composed.size() == 1
-        && nodes.eligible(plan.spec(step)).containsAll(composed)
+  private boolean staysWithProject(ServiceStep step) {
+    Set<NodeId> composeNodes = ComposeProject.nodesOf(project.replacedBy(step));
+    return checks.takesOver()
+        && checks.isCompose()
+        && composeNodes.size() == 1
+        && nodes.eligible(checks.spec(step)).containsAll(composeNodes)
         && !isSpread(List.of(step));
   }
 
   /** Returns the nodes to which the service is already tied by its slots' volumes or its label. */
-  private Set<NodeId> fixed(ServiceStep step) {
-    ServiceSpec spec = plan.spec(step);
+  private Set<NodeId> fixedNodes(ServiceStep step) {
+    ServiceSpec spec = checks.spec(step);
     Set<NodeId> homes =
         nodes.view().shared().homes().of(step.name()).values().stream()
-            .flatMap(slot -> slot.of(LocalVolumes.withHomes(DeclaredSpec.task(spec))).stream())
+            .flatMap(
+                slot -> slot.homesOf(LocalVolumes.allDataSources(DeclaredSpec.task(spec))).stream())
             .filter(home -> !home.isNamed())
             .map(SlotData.Home::node)
             .filter(nodes.eligible(spec)::contains)
@@ -271,42 +288,42 @@ record DataPlacement(NodeChecks plan, NodeFacts nodes, ComposeProject project, R
   }
 
   /** Whether a removed service returns to its volumes, and any extra slots must join them. */
-  private boolean isBack(ServiceStep step, List<ServiceStep> group) {
+  private boolean isRecreated(ServiceStep step, List<ServiceStep> group) {
     return step.action() == ServiceStep.Action.CREATE
-        && plan.isCompose()
-        && !isChosen(List.of(step))
+        && checks.isCompose()
+        && !hasHostLabel(List.of(step))
         && !isSpread(group)
-        && sharesOrBinds(group, data().local(step).toList());
+        && needsPinning(group, data().localStorage(step).toList());
   }
 
-  private boolean isChosen(List<ServiceStep> movers) {
-    return movers.stream().anyMatch(step -> plan.spec(step).label(DataHosts.LABEL).isPresent());
+  private boolean hasHostLabel(List<ServiceStep> toPlace) {
+    return toPlace.stream().anyMatch(step -> checks.spec(step).label(DataHosts.LABEL).isPresent());
   }
 
   /** Whether the scheduler alone would not keep the services on the node with their storage. */
-  private boolean sharesOrBinds(List<ServiceStep> group, List<Storage> storage) {
+  private boolean needsPinning(List<ServiceStep> group, List<Storage> storage) {
     return group.size() > 1
-        || !isSingle(group.getFirst())
+        || !isSingleReplica(group.getFirst())
         || storage.stream().anyMatch(each -> each.isPath() || !each.writable());
   }
 
-  private boolean isSingle(ServiceStep step) {
-    return plan.spec(step).replicas().orElse(1L) <= 1;
+  private boolean isSingleReplica(ServiceStep step) {
+    return checks.spec(step).replicas().orElse(1L) <= 1;
   }
 
   /** Whether the files ask for replicas on several nodes. */
   private boolean isSpread(List<ServiceStep> group) {
     return group.stream()
-        .filter(step -> !isSingle(step))
+        .filter(step -> !isSingleReplica(step))
         .flatMap(
-            step -> Stream.<Placement>ofNullable(DeclaredSpec.task(plan.spec(step)).placement()))
+            step -> Stream.<Placement>ofNullable(DeclaredSpec.task(checks.spec(step)).placement()))
         .anyMatch(
             it ->
                 it.maxReplicas() > 0 || (it.preferences() != null && !it.preferences().isEmpty()));
   }
 
-  private FoundData data() {
-    return new FoundData(plan, nodes);
+  private StorageLocations data() {
+    return new StorageLocations(checks, nodes);
   }
 
   private static Set<NodeId> union(Stream<Set<NodeId>> sets) {

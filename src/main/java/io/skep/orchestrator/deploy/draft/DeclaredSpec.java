@@ -16,7 +16,7 @@ import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.SecretReference;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.stack.StackSpec;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import io.skep.state.Endpoints;
 import java.util.List;
 import java.util.Objects;
@@ -42,25 +42,25 @@ final class DeclaredSpec {
    * Adds what the files do not specify: the image's digest and platforms, and the force-update
    * counter. If the registry gave no answer, an unchanged image name keeps its current digest.
    */
-  static ServiceSpec completed(
+  static ServiceSpec complete(
       ServiceSpec declared,
-      @Nullable ServiceSpec present,
+      @Nullable ServiceSpec current,
       StackOptions options,
       boolean keepsDigest) {
     String image = image(declared);
     StackOptions.Resolved resolved = options.images().get(image);
     ServiceSpec spec =
-        present == null
+        current == null
             ? declared
-            : withDataOf(present, declared)
-                .withTaskTemplate(task(declared).withForceUpdate(task(present).forceUpdate()));
+            : withDataLabelsOf(current, declared)
+                .withTaskTemplate(task(declared).withForceUpdate(task(current).forceUpdate()));
     StackOptions.Pin pin = options.pinOf(declared).orElse(null);
     if (pin != null) {
       return withPlatforms(spec.withImage(pin.image().reference()), pin.platforms());
     }
     String name = ImageName.familiar(image);
-    if (present != null && isNamed(present, name) && (resolved == null || keepsDigest)) {
-      return withPlatforms(spec.withImage(present.image()), placement(present).platforms());
+    if (current != null && hasImageName(current, name) && (resolved == null || keepsDigest)) {
+      return withPlatforms(spec.withImage(current.image()), placement(current).platforms());
     }
     return resolved == null
         ? spec.withImage(name)
@@ -70,29 +70,31 @@ final class DeclaredSpec {
   }
 
   /** Whether the service's image has this familiar (short) name, ignoring any digest or pin. */
-  static boolean isNamed(ServiceSpec present, String name) {
-    return (ImageName.familiar(present.image()) + "@").startsWith(name + "@")
-        || PinnedImage.of(present.image()).filter(image -> image.isNamed(name)).isPresent();
+  static boolean hasImageName(ServiceSpec current, String name) {
+    return (ImageName.familiar(current.image()) + "@").startsWith(name + "@")
+        || PinnedImage.of(current.image()).filter(image -> image.isNamed(name)).isPresent();
   }
 
   /** Carries over the labels by which an earlier deployment tied the service to its data. */
-  private static ServiceSpec withDataOf(ServiceSpec present, ServiceSpec declared) {
-    ServiceSpec spec = AnonymousVolumes.keptIn(declared, present);
-    String hosts = present.label(DataHosts.LABEL).orElse(null);
-    return hosts == null || spec.label(DataHosts.LABEL).isPresent() || VolumeChecks.isFree(spec)
+  private static ServiceSpec withDataLabelsOf(ServiceSpec current, ServiceSpec declared) {
+    ServiceSpec spec = AnonymousVolumes.carryOverLabel(declared, current);
+    String hosts = current.label(DataHosts.LABEL).orElse(null);
+    return hosts == null
+            || spec.label(DataHosts.LABEL).isPresent()
+            || VolumeChecks.movesFreely(spec)
         ? spec
         : spec.withLabel(DataHosts.LABEL, hosts);
   }
 
   /** Keeps the current port order, because clients differ in it and a change replaces tasks. */
-  static ServiceSpec inOrderOf(ServiceSpec present, ServiceSpec spec) {
-    EndpointSpec was = present.endpointSpec();
+  static ServiceSpec withPortOrderOf(ServiceSpec current, ServiceSpec spec) {
+    EndpointSpec previous = current.endpointSpec();
     EndpointSpec next = spec.endpointSpec();
     boolean isSame =
-        was != null
+        previous != null
             && next != null
-            && Objects.equals(was.mode(), next.mode())
-            && Set.copyOf(Endpoints.ports(present)).equals(Set.copyOf(Endpoints.ports(spec)));
+            && Objects.equals(previous.mode(), next.mode())
+            && Set.copyOf(Endpoints.ports(current)).equals(Set.copyOf(Endpoints.ports(spec)));
     return isSame
         ? new ServiceSpec(
             spec.name(),
@@ -102,7 +104,7 @@ final class DeclaredSpec {
             spec.updateConfig(),
             spec.rollbackConfig(),
             spec.networks(),
-            was)
+            previous)
         : spec;
   }
 
@@ -113,19 +115,22 @@ final class DeclaredSpec {
   }
 
   private static ServiceSpec withPlatforms(ServiceSpec spec, @Nullable List<Platform> platforms) {
-    Placement was = placement(spec);
-    return platforms == null || platforms.isEmpty() || was.platforms() != null
+    Placement previous = placement(spec);
+    return platforms == null || platforms.isEmpty() || previous.platforms() != null
         ? spec
         : spec.withTaskTemplate(
             task(spec)
                 .withPlacement(
                     new Placement(
-                        was.constraints(), was.preferences(), was.maxReplicas(), platforms)));
+                        previous.constraints(),
+                        previous.preferences(),
+                        previous.maxReplicas(),
+                        platforms)));
   }
 
   /** Returns the relative mount targets, which managers accept but every node rejects. */
   static Stream<String> relativeTargets(ServiceSpec spec) {
-    return Holdings.mounts(task(spec))
+    return ExclusiveResources.mounts(task(spec))
         .map(mount -> String.valueOf(mount.target()))
         .filter(target -> !target.startsWith("/") && !target.startsWith("{{"));
   }
@@ -139,7 +144,7 @@ final class DeclaredSpec {
   }
 
   /** Fills in the IDs of secrets and configs. Reports each unknown one to {@code missing}. */
-  static ServiceSpec linked(
+  static ServiceSpec resolveReferences(
       ServiceSpec spec,
       BiFunction<EntityKind, String, Optional<SharedObject>> objects,
       Consumer<String> missing) {

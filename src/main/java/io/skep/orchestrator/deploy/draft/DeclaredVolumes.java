@@ -23,19 +23,19 @@ import java.util.stream.Stream;
 /** Compares the cluster volumes in a stack's files with the swarm. Existing ones never change. */
 record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> problems) {
   /** Returns the volumes to create. {@code secrets} looks up a secret by its name in the files. */
-  List<StackChanges.NewVolume> missing(
+  List<StackChanges.NewVolume> volumesToCreate(
       StackSpec stack,
       Function<String, Optional<StackChanges.SharedObject>> secrets,
       Supplier<String> ids) {
     List<StackChanges.NewVolume> missing = new ArrayList<>();
     for (VolumeSpec declared : stack.volumes()) {
-      VolumeSpec spec = linked(declared, secrets);
+      VolumeSpec spec = withSecretIds(declared, secrets);
       VolumeId id = view.shared().volumes().named(spec.name()).orElse(null);
       SpecFault fault = VolumeSpecs.check(spec).orElse(null);
       if (fault != null) {
         problems.add("volume " + spec.name() + ": " + fault.message());
-      } else if ((id == null || isAwaited(spec, view.shared().volumes().get(id).orElseThrow()))
-          && hasDriver(spec)) {
+      } else if ((id == null || checkExisting(spec, view.shared().volumes().get(id).orElseThrow()))
+          && checkDriver(spec)) {
         missing.add(
             new StackChanges.NewVolume(
                 new StackChanges.SharedObject(
@@ -46,10 +46,10 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
     return missing;
   }
 
-  private static VolumeSpec linked(
+  private static VolumeSpec withSecretIds(
       VolumeSpec spec, Function<String, Optional<StackChanges.SharedObject>> secrets) {
     ClusterVolumeSpec cluster = spec.clusterVolumeSpec();
-    return spec.with(
+    return spec.withClusterSpec(
         cluster.withSecrets(
             cluster.secrets().stream()
                 .map(
@@ -64,7 +64,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
   }
 
   /** Checks an existing volume, and returns whether its driver has yet to create it. */
-  private boolean isAwaited(VolumeSpec spec, Volume volume) {
+  private boolean checkExisting(VolumeSpec spec, Volume volume) {
     String name = volume.name();
     String differences = String.join(", ", VolumeDifferences.between(volume.spec(), spec));
     if (volume.stage() != Volume.Stage.PRESENT) {
@@ -83,7 +83,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
     return false;
   }
 
-  private boolean hasDriver(VolumeSpec spec) {
+  private boolean checkDriver(VolumeSpec spec) {
     List<String> known =
         view.nodes().values().stream()
             .flatMap(node -> Stream.ofNullable(node.value().description()))
@@ -107,7 +107,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
   }
 
   /** Warns of the stack's volumes that the files no longer use, which {@code --prune} keeps. */
-  void announceOrphans(StackSpec stack) {
+  void warnOfOrphans(StackSpec stack) {
     for (VolumeId id : new TreeMap<>(view.shared().volumes().names()).values()) {
       VolumeSpec spec = view.shared().volumes().get(id).orElseThrow().spec();
       if (stack.name().equals(spec.labels().get(StackSpec.NAMESPACE))

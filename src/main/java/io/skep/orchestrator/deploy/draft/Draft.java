@@ -8,7 +8,7 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.model.Immutable;
 import io.skep.model.Sha256;
 import io.skep.model.spec.Autoscaling;
-import io.skep.model.stack.StackReading;
+import io.skep.model.stack.StackInterpretation;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public record Draft(
     List<SharedObject> compared,
     List<String> warnings,
     List<String> problems,
-    @Nullable StackReading reading) {
+    @Nullable StackInterpretation reading) {
   private static final int FINGERPRINT_BYTES = 16;
 
   public Draft(
@@ -48,7 +48,7 @@ public record Draft(
     this(spec, changes, view, compared, warnings, problems, null);
   }
 
-  Draft without(Predicate<String> warning) {
+  Draft withoutWarnings(Predicate<String> warning) {
     return new Draft(
         spec,
         changes,
@@ -60,7 +60,7 @@ public record Draft(
   }
 
   /** Returns the event that starts the deployment, with the labels common to all its services. */
-  public DeploymentStarted started() {
+  public DeploymentStarted startEvent() {
     Map<String, String> common =
         changes.services().stream()
             .flatMap(
@@ -95,11 +95,12 @@ public record Draft(
       Stream.concat(step.specs(), Stream.ofNullable(step.fallback()).map(ServiceStep.Version::spec))
           .forEach(
               each ->
-                  lines.add((Autoscaling.isAsked(each) ? each.withMode(null) : each).toString()));
+                  lines.add(
+                      (Autoscaling.isRequested(each) ? each.withMode(null) : each).toString()));
     }
     String text = String.join("\n", lines);
     for (SharedObject object : changes.created()) {
-      text = text.replace(object.id(), object.words());
+      text = text.replace(object.id(), object.stepName());
     }
     return HexFormat.of().formatHex(Sha256.of(text), 0, FINGERPRINT_BYTES);
   }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * pinned ID. Such images are in no registry, and every node may have removed them.
  */
 public record EarlierImages(Draft draft) {
-  private Stream<Map.Entry<String, PinnedImage>> wanted() {
+  private Stream<Map.Entry<String, PinnedImage>> imagesByService() {
     return draft.changes().services().stream()
         .flatMap(
             step ->
@@ -30,7 +30,7 @@ public record EarlierImages(Draft draft) {
 
   /** Returns the names under which nodes may have the images. */
   public List<String> names() {
-    return wanted()
+    return imagesByService()
         .flatMap(it -> Stream.of(it.getValue().tag(), it.getValue().name()))
         .distinct()
         .toList();
@@ -46,7 +46,7 @@ public record EarlierImages(Draft draft) {
 
   /** Returns a refusal for each image that no node has; none unless all nodes have responded. */
   public List<String> refusals(ImageFacts facts) {
-    return wanted()
+    return imagesByService()
         .filter(_ -> facts.found().keySet().containsAll(nodes()))
         .filter(
             it ->

@@ -11,7 +11,7 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.orchestrator.deploy.draft.NodeFacts.Placed;
+import io.skep.orchestrator.deploy.draft.NodeFacts.NodeContainer;
 import io.skep.state.Endpoints;
 import java.net.InetAddress;
 import java.util.List;
@@ -23,51 +23,52 @@ import java.util.stream.Stream;
 
 /** Finds containers and programs outside the swarm that use a service's storage or ports. */
 record ForeignContainers(
-    NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
+    NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
   /** Returns the fixed ports that the step starts publishing. */
   static Stream<PortConfig> newPorts(ServiceStep step) {
     List<String> old =
         Optional.ofNullable(step.from()).stream()
             .flatMap(from -> Endpoints.ports(from.spec()).stream())
-            .map(ForeignContainers::text)
+            .map(ForeignContainers::portKey)
             .toList();
     return Optional.ofNullable(step.to()).stream()
         .flatMap(to -> Endpoints.ports(to.spec()).stream())
-        .filter(port -> port.publishedPort() != 0 && !old.contains(text(port)));
+        .filter(port -> port.publishedPort() != 0 && !old.contains(portKey(port)));
   }
 
-  static String text(PortConfig port) {
+  static String portKey(PortConfig port) {
     return port.publishedPort() + "/" + Objects.requireNonNullElse(port.protocol(), "tcp");
   }
 
   void check() {
-    List<Placed> others =
+    List<NodeContainer> others =
         nodes.containers().stream()
             .filter(each -> each.container().mayRun() && !isTask(each.container()))
-            .filter(each -> !project.includes(each))
+            .filter(each -> !project.isReplaced(each))
             .toList();
-    for (ServiceStep step : plan.changed()) {
-      ServiceSpec spec = plan.spec(step);
+    for (ServiceStep step : checks.changedSteps()) {
+      ServiceSpec spec = checks.spec(step);
       Set<NodeId> eligible = nodes.eligible(spec);
       for (Storage storage : Storage.newIn(step)) {
-        if (storage.writable() && !VolumeChecks.isFree(spec)) {
+        if (storage.writable() && !VolumeChecks.movesFreely(spec)) {
           others.stream()
               .filter(each -> eligible.contains(each.node()) || isRemote(each.node(), storage))
-              .forEach(each -> writer(step, storage, each));
+              .forEach(each -> checkWriter(step, storage, each));
         }
       }
-      newPorts(step).forEach(port -> port(step, port, eligible, others));
+      newPorts(step).forEach(port -> checkPort(step, port, eligible, others));
     }
   }
 
   /** Whether the container is a task of a changed service; see {@link SecondWriters} for those. */
   private boolean isTask(FoundContainer container) {
     return container.project().isEmpty()
-        && plan.changed().stream().anyMatch(step -> step.id().value().equals(container.service()));
+        && checks.changedSteps().stream()
+            .anyMatch(step -> step.id().value().equals(container.service()));
   }
 
   private boolean isRemote(NodeId node, Storage storage) {
-    return Objects.requireNonNull(nodes.answers().found().get(node))
+    return Objects.requireNonNull(nodes.inventories().found().get(node))
         .volume(storage.source())
         .filter(volume -> volume.remote())
         .isPresent();
@@ -77,22 +78,22 @@ record ForeignContainers(
    * Reports a second writer. Programs often share a directory, so for a host path it is only a
    * warning, unless the container looks like another instance of the service.
    */
-  private void writer(ServiceStep step, Storage storage, Placed other) {
+  private void checkWriter(ServiceStep step, Storage storage, NodeContainer other) {
     FoundContainer container = other.container();
-    boolean isSameProgram = SecondWriters.sameProgram(container.image(), plan.spec(step).image());
+    boolean isSameProgram = SecondWriters.sameProgram(container.image(), checks.spec(step).image());
     for (Mounted mount : container.mounts()) {
       boolean isSame = mount.source().equals(storage.source());
       if (mount.writable()
           && SecondWriters.mayHoldData(mount.source())
           && SecondWriters.mayHoldData(storage.source())
           && (isSame || (isSameProgram && mount.overlaps(storage.source())))) {
-        remarks.refuseIf(
+        findings.refuseOrWarn(
             !storage.isPath() || isSameProgram || mount.target().equals(storage.target()),
             step.name(),
             "it would write to %s beside %s%s; %s, or label the service %s=freely if they can share it"
                 .formatted(
-                    storage.words(),
-                    words(other),
+                    storage.describe(),
+                    describe(other),
                     container.running() ? "" : ", which its restart policy starts with the engine",
                     container.running() ? "stop that" : "remove that",
                     DataPolicy.LABEL));
@@ -101,13 +102,14 @@ record ForeignContainers(
   }
 
   /** Reports a port in use. The routing mesh binds all nodes, but one free node is enough. */
-  private void port(ServiceStep step, PortConfig port, Set<NodeId> eligible, List<Placed> others) {
-    PublishScope scope = PublishLabels.of(plan.spec(step).labels()).scope(port);
-    Set<NodeId> needed = new TreeSet<>(nodes.answers().found().keySet());
+  private void checkPort(
+      ServiceStep step, PortConfig port, Set<NodeId> eligible, List<NodeContainer> others) {
+    PublishScope scope = PublishLabels.of(checks.spec(step).labels()).scope(port);
+    Set<NodeId> needed = new TreeSet<>(nodes.inventories().found().keySet());
     if (PublishMode.HOST.is(port.publishMode())) {
       needed.retainAll(eligible);
     }
-    List<Placed> holders =
+    List<NodeContainer> holders =
         others.stream()
             .filter(each -> needed.contains(each.node()))
             .filter(each -> collides(each.container().ports(), port, scope))
@@ -117,35 +119,35 @@ record ForeignContainers(
             .filter(
                 id ->
                     collides(
-                        Objects.requireNonNull(nodes.answers().found().get(id)).listeners(),
+                        Objects.requireNonNull(nodes.inventories().found().get(id)).listeners(),
                         port,
                         scope))
             .toList();
     List<String> users =
         Stream.concat(
-                holders.stream().map(this::words),
+                holders.stream().map(this::describe),
                 listening.stream().map(id -> "a program on " + nodes.name(id)))
             .toList();
     if (!users.isEmpty()) {
-      remarks.refuseIf(
-          plan.isCompose() && (!holders.isEmpty() || listening.size() == needed.size()),
+      findings.refuseOrWarn(
+          checks.isCompose() && (!holders.isEmpty() || listening.size() == needed.size()),
           step.name(),
           "port %s is in use by %s; stop that, or publish another port"
-              .formatted(text(port), NodeFacts.some(users)));
+              .formatted(portKey(port), NodeFacts.summarize(users)));
     }
   }
 
   private static boolean collides(List<BoundPort> bound, PortConfig port, PublishScope scope) {
     return bound.stream()
-        .filter(each -> each.port().equals(text(port)))
+        .filter(each -> each.port().equals(portKey(port)))
         .anyMatch(
             each ->
                 each.address().isEmpty() || scope.contains(InetAddress.ofLiteral(each.address())));
   }
 
-  private String words(Placed each) {
+  private String describe(NodeContainer each) {
     String project = each.container().project();
-    return (plan.seesContainers()
+    return (checks.seesContainers()
             ? "the container "
                 + each.container().name()
                 + (project.isEmpty() ? "" : " of the Compose project " + project)

@@ -12,22 +12,23 @@ import java.util.stream.Stream;
  * Finds Docker Engine networks, such as a Compose project's, that use the subnet of a new network.
  * No task of the new network could start on their nodes.
  */
-record ForeignNetworks(NodeChecks plan, NodeFacts nodes, ComposeProject project, Remarks remarks) {
-  static Stream<String> subnets(NewNetwork network) {
+record ForeignNetworks(
+    NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
+  static Stream<String> declaredSubnets(NewNetwork network) {
     return Optional.ofNullable(network.spec().pools()).stream()
         .flatMap(List::stream)
         .flatMap(pool -> Stream.<String>ofNullable(pool.subnet()));
   }
 
   void check() {
-    for (NewNetwork network : plan.draft().changes().networks()) {
-      subnets(network).forEach(subnet -> check(network.object().words(), subnet));
+    for (NewNetwork network : checks.draft().changes().networks()) {
+      declaredSubnets(network).forEach(subnet -> check(network.object().stepName(), subnet));
     }
   }
 
   private void check(String subject, String subnet) {
     List<NodeId> hosts =
-        nodes.answers().found().entrySet().stream()
+        nodes.inventories().found().entrySet().stream()
             .filter(each -> each.getValue().networks().contains(subnet))
             .map(Map.Entry::getKey)
             .toList();
@@ -35,8 +36,9 @@ record ForeignNetworks(NodeChecks plan, NodeFacts nodes, ComposeProject project,
       return;
     }
     boolean isOfProject = !Collections.disjoint(hosts, ComposeProject.nodesOf(project.all()));
-    remarks.refuseIf(
-        isOfProject || (plan.isCompose() && hosts.containsAll(nodes.answers().found().keySet())),
+    findings.refuseOrWarn(
+        isOfProject
+            || (checks.isCompose() && hosts.containsAll(nodes.inventories().found().keySet())),
         subject,
         "its subnet %s is in use by a network of the engine on %s; choose another, or %s"
             .formatted(

@@ -8,7 +8,7 @@ import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.container.ImageName;
 import io.skep.orchestrator.deploy.draft.LocalBuilds.Build;
 import io.skep.orchestrator.deploy.draft.RegistryVerdict.Kind;
-import io.skep.orchestrator.deploy.draft.StackImages.Reach;
+import io.skep.orchestrator.deploy.draft.StackImages.ImageAccess;
 import io.skep.orchestrator.deploy.draft.StackOptions.Pin;
 import java.util.List;
 import java.util.Optional;
@@ -39,41 +39,43 @@ final class ImageChoice {
    * Returns the pin, or empty if the image is not pinned, and adds refusals and warnings. An image
    * that nodes cannot get is refused only if the deployment changes the service.
    */
-  Optional<Pin> decide(Remarks remarks, boolean changes) {
+  Optional<Pin> decide(DraftFindings findings, boolean serviceChanges) {
     if (image.isBuilt()) {
-      return built(remarks);
+      return pinBuilt(findings);
     }
-    RegistryVerdict registry = image.registry();
+    RegistryVerdict registry = image.registryVerdict();
     String reason =
-        image.shunsRegistry()
+        image.skipsRegistry()
             ? name + " is not pulled"
             : registry.reason(name, !image.login().isEmpty());
-    if (!image.shunsRegistry() && registry.kind() == Kind.HAS_IT && !image.shutOut().isEmpty()) {
-      remarks.refuseIf(
-          changes && !image.hasName() && !image.tasksNodes().isEmpty(),
+    if (!image.skipsRegistry()
+        && registry.kind() == Kind.AVAILABLE
+        && !image.refusedNodes().isEmpty()) {
+      findings.refuseOrWarn(
+          serviceChanges && !image.hasSameName() && !image.taskNodes().isEmpty(),
           image.service(),
           "only some nodes can pull %s: its registry refuses %s; run docker login, and deploy with --with-registry-auth"
-              .formatted(name, image.nodes.names(image.shutOut())));
+              .formatted(name, image.nodes.names(image.refusedNodes())));
       return Optional.empty();
     }
-    if (!image.shunsRegistry() && registry.kind() == Kind.HAS_IT) {
+    if (!image.skipsRegistry() && registry.kind() == Kind.AVAILABLE) {
       image
-          .heardByClient()
+          .clientVerdict()
           .ifPresent(
-              heard ->
-                  remarks.refuseIf(
+              clientVerdict ->
+                  findings.refuseOrWarn(
                       image.hasDigest()
-                          && (image.updates()
+                          && (image.wantsLatest()
                               || (image.isRefusedToClient()
                                   && !image.login().isEmpty()
-                                  && !image.keeps())),
+                                  && !image.keepsImage())),
                       image.service(),
                       "nodes can pull its image, but "
-                          + heard.reason(name, !image.login().isEmpty())
+                          + clientVerdict.reason(name, !image.login().isEmpty())
                           + (image.hasDigest() || image.pin().isPresent()
                               ? "; so it keeps its image"
                               : "; so they may run different versions")
-                          + heard.remedy()));
+                          + clientVerdict.remedy()));
       return Optional.empty();
     }
     // Docker Hub rejects even a valid login for an image that was built but never pushed.
@@ -81,60 +83,60 @@ final class ImageChoice {
         image.pin().isPresent()
             || (ImageName.registry(name).isEmpty()
                 && !image.hasDigest()
-                && image.local().isPresent());
-    if (!image.shunsRegistry()
-        && registry.kind() == Kind.LOGIN
+                && image.localBuild().isPresent());
+    if (!image.skipsRegistry()
+        && registry.kind() == Kind.UNAUTHORIZED
         && !image.login().isEmpty()
         && !isOnlyLocal) {
-      remarks.refuse(image.service(), reason + "; run docker login with one that works");
+      findings.refuse(image.service(), reason + "; run docker login with one that works");
       return Optional.empty();
     }
     if (image.hasDigest()) {
-      if (!image.shunsRegistry()) {
-        remarks.refuseIf(
-            image.updates(),
+      if (!image.skipsRegistry()) {
+        findings.refuseOrWarn(
+            image.wantsLatest(),
             image.service(),
-            reason + ", so it keeps its image" + registry.remedy() + orBuild());
+            reason + ", so it keeps its image" + registry.remedy() + buildHint());
       }
       return Optional.empty();
     }
-    Build build = image.local().orElse(null);
-    if (build != null && !image.staysByName(build)) {
-      return Optional.of(pinned(build, remarks, reason));
+    Build build = image.localBuild().orElse(null);
+    if (build != null && !image.staysUnpinned(build)) {
+      return Optional.of(choosePin(build, findings, reason));
     }
     if (image.pin().isEmpty()) {
-      byName(remarks, changes, registry, reason, build != null && image.runs(build));
+      checkUnpinned(findings, serviceChanges, registry, reason, build != null && image.runs(build));
     }
     return image.pin();
   }
 
-  private String orBuild() {
-    return image.stack.hints().buildable().contains(image.written)
+  private String buildHint() {
+    return image.stack.hints().buildable().contains(image.declaredName)
         ? "; the service has build, so --build makes the image"
         : "";
   }
 
-  private String right() {
+  private String pinPermission() {
     return "use:image:name=" + ImageName.repository(name);
   }
 
-  private Optional<Pin> built(Remarks remarks) {
+  private Optional<Pin> pinBuilt(DraftFindings findings) {
     if (!image.mayPin()) {
-      remarks.refuse(
+      findings.refuse(
           image.service(),
-          image.reach == Reach.PIN
+          image.access == ImageAccess.PIN
               ? Feature.IMAGE_SENDING.refusal().message()
-              : "a built image needs the right " + right());
+              : "a built image needs the right " + pinPermission());
       return Optional.empty();
     }
-    Optional<Pin> pin = image.local().map(build -> pinned(build, remarks, ""));
+    Optional<Pin> pin = image.localBuild().map(build -> choosePin(build, findings, ""));
     String builder = image.stack.hints().builder();
     if (pin.isEmpty() && !builder.isEmpty()) {
-      remarks.refuse(
+      findings.refuse(
           image.service(),
           "the manager that has built %s does not have it, or does not answer".formatted(name));
     } else if (pin.isEmpty() && image.pin().isEmpty()) {
-      remarks.refuse(
+      findings.refuse(
           image.service(),
           "the service has build, but no manager has its image %s; deploy with --build"
               .formatted(name));
@@ -142,63 +144,65 @@ final class ImageChoice {
     return pin.or(image::pin);
   }
 
-  private Pin pinned(Build build, Remarks remarks, String reason) {
-    Pin before = image.pin().orElse(null);
+  private Pin choosePin(Build build, DraftFindings findings, String reason) {
+    Pin currentPin = image.pin().orElse(null);
     String host = image.nodes.name(build.node());
     boolean isFresh = image.isBuilt() && !image.stack.hints().builder().isEmpty();
-    if (before != null && before.image().id().equals(build.image().id())) {
-      return before;
+    if (currentPin != null && currentPin.image().id().equals(build.image().id())) {
+      return currentPin;
     }
-    if (before != null && !isFresh && image.builds().isEarlier(build, before.image())) {
-      remarks.warn(
+    if (currentPin != null && !isFresh && image.builds().predates(build, currentPin.image())) {
+      findings.warn(
           image.service(),
           "it keeps its image, as %s on %s is older; to deploy that, tag it again there"
               .formatted(name, host));
-      return before;
+      return currentPin;
     }
-    if (before != null
+    if (currentPin != null
         && !image.isBuilt()
-        && image.keeps()
-        && !image.updates()
+        && image.keepsImage()
+        && !image.wantsLatest()
         && build.image().pulled()) {
-      remarks.warn(
+      findings.warn(
           image.service(),
           "it keeps its image, although %s has pulled another %s; to update it, deploy with --resolve-image always"
               .formatted(host, name));
-      return before;
+      return currentPin;
     }
-    List<Deployment> earlier = before == null || isFresh ? List.of() : image.deploymentsOf(build);
-    if (before != null && earlier.stream().anyMatch(each -> hasReleased(each, build))) {
-      remarks.warn(
+    List<Deployment> earlier =
+        currentPin == null || isFresh ? List.of() : image.deploymentsOf(build);
+    if (currentPin != null && earlier.stream().anyMatch(each -> wasRolledBack(each, build))) {
+      findings.warn(
           image.service(),
           "it keeps its image, as %s on %s was rolled back; to deploy that, build or tag it again there"
               .formatted(name, host));
-      return before;
+      return currentPin;
     }
-    List<String> misfits = image.builds().misfits(build);
-    if (!misfits.isEmpty()) {
-      remarks.refuse(
+    List<String> neededPlatforms = image.builds().unsupportedPlatforms(build);
+    if (!neededPlatforms.isEmpty()) {
+      findings.refuse(
           image.service(),
           "the image %s is built for %s (expected: %s, as its nodes are)"
-              .formatted(name, build.image().platform().words(), String.join(" or ", misfits)));
+              .formatted(
+                  name, build.image().platform().format(), String.join(" or ", neededPlatforms)));
     }
-    if (before != null && !earlier.isEmpty()) {
-      remarks.warn(
+    if (currentPin != null && !earlier.isEmpty()) {
+      findings.warn(
           image.service(),
           "its image changes, because the name %s on %s points to a build that was rolled back or replaced. To keep the running image, first run 'docker tag %s %s' there; to release newer code, build again"
-              .formatted(name, host, before.image().tag(), name));
+              .formatted(name, host, currentPin.image().tag(), name));
     }
-    if (!isFresh && image.builds().hasRival(build)) {
-      remarks.warn(
+    if (!isFresh && image.builds().hasCompetingBuild(build)) {
+      findings.warn(
           image.service(),
           "the managers have different images %s; that of %s is the newest".formatted(name, host));
     }
-    if ((!ImageName.registry(name).isEmpty() || build.image().pulled()) && !image.shunsRegistry()) {
-      remarks.warn(
+    if ((!ImageName.registry(name).isEmpty() || build.image().pulled()) && !image.skipsRegistry()) {
+      findings.warn(
           image.service(),
           "%s, so the image is that of %s, pinned by its ID".formatted(reason, host));
     } else if (!isFresh) { // The user knows the source of a fresh build.
-      remarks.note(
+      findings.note(
           image.service(), "the image is %s of %s, pinned by its ID".formatted(name, host));
     }
     return new Pin(
@@ -211,51 +215,51 @@ final class ImageChoice {
    * service stopped using it. Failed deployments do not count, because people then fix the files
    * and want the same build.
    */
-  private boolean hasReleased(Deployment deployment, Build build) {
+  private boolean wasRolledBack(Deployment deployment, Build build) {
     return deployment.state() == DeploymentState.SUCCEEDED
-        && build.image().chosen() < image.leftAfter(deployment).toEpochMilli();
+        && build.image().namedAtMillis() < image.replacedAt(deployment).toEpochMilli();
   }
 
   /**
    * Checks an image that is used by name. An unreachable registry may be back soon, so it causes a
    * refusal only if a running task would stop for an image that its node lacks.
    */
-  private void byName(
-      Remarks remarks,
-      boolean changes,
+  private void checkUnpinned(
+      DraftFindings findings,
+      boolean serviceChanges,
       RegistryVerdict registry,
       String reason,
-      boolean isSettled) {
-    boolean isFinal = image.shunsRegistry() || registry.refuses();
+      boolean alreadyRuns) {
+    boolean isFinal = image.skipsRegistry() || registry.refuses();
     boolean isKnown = isFinal || registry.kind() == Kind.UNREACHABLE;
-    boolean isNowhere = image.builds().isNowhere();
-    List<NodeId> lacking = image.builds().lacking(image.builds().eligible());
-    List<NodeId> endangered =
-        image.moves() && lacking.containsAll(image.builds().eligible())
+    boolean isNowhere = image.builds().isOnNoNode();
+    List<NodeId> lacking = image.builds().nodesWithout(image.builds().eligible());
+    List<NodeId> nodesAtRisk =
+        image.mustMove() && lacking.containsAll(image.builds().eligible())
             ? lacking
-            : image.hasName() ? List.of() : image.builds().lacking(image.tasksNodes());
+            : image.hasSameName() ? List.of() : image.builds().nodesWithout(image.taskNodes());
     String advice =
-        (image.shunsRegistry() ? "" : registry.remedy())
-            + orBuild()
-            + (image.reach == Reach.ASK && PinnedImage.isName(name)
-                ? "; an image of a manager needs the right " + right()
+        (image.skipsRegistry() ? "" : registry.remedy())
+            + buildHint()
+            + (image.access == ImageAccess.QUERY && PinnedImage.isPinnableName(name)
+                ? "; an image of a manager needs the right " + pinPermission()
                 : "");
     String missing =
         isNowhere ? "no node has it" : "it is missing on " + image.nodes.names(lacking);
-    if (changes
+    if (serviceChanges
         && image.declared.replicas().orElse(1L) > 0
         && ((isFinal
                 && isNowhere
-                && image.tasks.stream().noneMatch(task -> image.hasName() && task.isRunning()))
-            || (isKnown && !endangered.isEmpty()))) {
-      remarks.refuse(image.service(), reason + ", and " + missing + advice);
-    } else if (!lacking.isEmpty() && (isKnown || image.heardByClient().isPresent())) {
-      remarks.warn(image.service(), reason + ", and " + missing + advice);
-    } else if (!isSettled
-        && !image.shunsRegistry()
+                && image.tasks.stream().noneMatch(task -> image.hasSameName() && task.isRunning()))
+            || (isKnown && !nodesAtRisk.isEmpty()))) {
+      findings.refuse(image.service(), reason + ", and " + missing + advice);
+    } else if (!lacking.isEmpty() && (isKnown || image.clientVerdict().isPresent())) {
+      findings.warn(image.service(), reason + ", and " + missing + advice);
+    } else if (!alreadyRuns
+        && !image.skipsRegistry()
         && !name.contains("@")
-        && image.heardByClient().isPresent()) {
-      remarks.warn(image.service(), reason + ", so nodes may run different versions" + advice);
+        && image.clientVerdict().isPresent()) {
+      findings.warn(image.service(), reason + ", so nodes may run different versions" + advice);
     }
   }
 }

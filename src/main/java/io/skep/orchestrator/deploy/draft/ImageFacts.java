@@ -12,19 +12,20 @@ import java.util.Optional;
  * @param found the requested images that each responding node has
  * @param registries the registry's response to each node that queried it, by service name
  */
-public record ImageFacts(Map<NodeId, List<FoundImage>> found, Map<String, List<Said>> registries) {
+public record ImageFacts(
+    Map<NodeId, List<FoundImage>> found, Map<String, List<RegistryResponse>> registries) {
   /** A registry's response to one node and login; the error is empty if the node can pull. */
-  public record Said(NodeId node, String error) {}
+  public record RegistryResponse(NodeId node, String error) {}
 
   public static final ImageFacts NONE = new ImageFacts(Map.of(), Map.of());
 
-  Optional<FoundImage> on(NodeId node, String name) {
+  Optional<FoundImage> find(NodeId node, String name) {
     return found.getOrDefault(node, List.of()).stream()
         .filter(it -> it.name().equals(name))
         .findFirst();
   }
 
   boolean lacks(NodeId node, String name) {
-    return found.containsKey(node) && on(node, name).isEmpty();
+    return found.containsKey(node) && find(node, name).isEmpty();
   }
 }

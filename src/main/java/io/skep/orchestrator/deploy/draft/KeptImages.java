@@ -7,7 +7,7 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.PullPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,73 +20,75 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isCompose false for stack files, whose services follow their tags unless taken over
  * @param takesOver whether the new services replace the containers of a Compose project
- * @param updates whether the user asked for the latest image of each tag
+ * @param wantsLatest whether the user asked for the latest image of each tag
  */
-public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) {
+public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLatest) {
   /** For stack files, whose services follow their tags. */
   public static final KeptImages NONE = new KeptImages(false, false, false);
 
-  private static final String NOTE =
+  private static final String KEPT_NOTE =
       ": the image is kept while the file names the same tag; to update it, deploy with"
           + " --resolve-image always";
 
   /** Whether a warning of a draft only says that a service keeps its image. */
-  public static boolean isNote(String warning) {
-    return warning.endsWith(NOTE);
+  public static boolean isKeptNote(String warning) {
+    return warning.endsWith(KEPT_NOTE);
   }
 
   /**
-   * Completes a spec like {@link DeclaredSpec#completed}, and applies the pull policy. Until all
+   * Completes a spec like {@link DeclaredSpec#complete}, and applies the pull policy. Until all
    * nodes are upgraded, the swarm may not support passing that policy to them.
    */
-  ServiceSpec completed(
+  ServiceSpec complete(
       ServiceSpec declared,
-      @Nullable ServiceSpec present,
+      @Nullable ServiceSpec current,
       StackOptions options,
-      boolean hasOptions,
+      boolean supportsPolicy,
       Consumer<String> warning) {
-    PullPolicy policy = policy(declared, present);
+    PullPolicy policy = policy(declared, current);
     if (!isCompose && policy == PullPolicy.ALWAYS) {
-      return DeclaredSpec.completed(declared, present, options, options.keepDigests());
+      return DeclaredSpec.complete(declared, current, options, options.keepDigests());
     }
     boolean keeps = keeps(policy);
     ServiceSpec spec =
-        DeclaredSpec.completed(declared, present, options, keeps || options.keepDigests());
+        DeclaredSpec.complete(declared, current, options, keeps || options.keepDigests());
     if (policy == PullPolicy.ALWAYS) {
-      return with(spec, null);
+      return withPullPolicy(spec, null);
     }
     if (PinnedImage.of(spec.image()).isPresent()) {
-      return with(spec, hasOptions ? policy.word() : null);
+      return withPullPolicy(spec, supportsPolicy ? policy.labelValue() : null);
     }
-    String named = ImageName.familiar(DeclaredSpec.image(declared));
-    boolean stays = present != null && spec.image().equals(present.image());
-    boolean isPinned = stays && spec.image().contains("@");
-    if (!hasOptions && keeps && !isPinned && !named.contains("@")) {
+    String imageName = ImageName.familiar(DeclaredSpec.image(declared));
+    boolean isUnchanged = current != null && spec.image().equals(current.image());
+    boolean isPinned = isUnchanged && spec.image().contains("@");
+    if (!supportsPolicy && keeps && !isPinned && !imageName.contains("@")) {
       warning.accept(
           declared.name()
               + ": the registry's image takes the place of the node's, as the upgrade is not"
               + " finished; finish it first, or name the image by its digest");
-    } else if (keeps && policy != PullPolicy.NEVER && !named.contains("@")) {
-      warning.accept(declared.name() + NOTE);
+    } else if (keeps && policy != PullPolicy.NEVER && !imageName.contains("@")) {
+      warning.accept(declared.name() + KEPT_NOTE);
     }
     // A digest already fixes the image, so do not add the label, which would replace tasks.
-    if (!hasOptions || (isPinned && policy != PullPolicy.NEVER && policyOf(present).isEmpty())) {
-      return with(spec, null);
+    if (!supportsPolicy
+        || (isPinned && policy != PullPolicy.NEVER && policyOf(current).isEmpty())) {
+      return withPullPolicy(spec, null);
     }
-    return with(keeps && !stays ? spec.withImage(named) : spec, policy.word());
+    return withPullPolicy(
+        keeps && !isUnchanged ? spec.withImage(imageName) : spec, policy.labelValue());
   }
 
   /** Whether a service with this policy keeps its image when its tag moves in the registry. */
   boolean keeps(PullPolicy policy) {
-    return policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !updates);
+    return policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !wantsLatest);
   }
 
-  PullPolicy policy(ServiceSpec declared, @Nullable ServiceSpec present) {
-    Optional<PullPolicy> asked = policyOf(declared).filter(_ -> isCompose);
-    if (asked.isPresent() || declared.label(ImageTracking.LABEL).isPresent()) {
-      return asked.orElse(PullPolicy.ALWAYS);
+  PullPolicy policy(ServiceSpec declared, @Nullable ServiceSpec current) {
+    Optional<PullPolicy> declaredPolicy = policyOf(declared).filter(_ -> isCompose);
+    if (declaredPolicy.isPresent() || declared.label(ImageTracking.LABEL).isPresent()) {
+      return declaredPolicy.orElse(PullPolicy.ALWAYS);
     }
-    if (present == null ? takesOver : policyOf(present).orElse(null) == PullPolicy.TAKEN_OVER) {
+    if (current == null ? takesOver : policyOf(current).orElse(null) == PullPolicy.TAKEN_OVER) {
       return PullPolicy.TAKEN_OVER;
     }
     return isCompose && hasData(declared) ? PullPolicy.MISSING : PullPolicy.ALWAYS;
@@ -100,14 +102,14 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean updates) 
     String shared =
         ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.VOLUMES_FROM, "");
     return Stream.of(shared.split(",", -1)).anyMatch(it -> !it.matches("|.*:ro"))
-        || Holdings.mounts(spec.taskTemplate())
-            .filter(mount -> !mount.readOnly() && !mount.namesSocket())
+        || ExclusiveResources.mounts(spec.taskTemplate())
+            .filter(mount -> !mount.readOnly() && !mount.hasSocketSource())
             .filter(mount -> !"tmpfs".equals(mount.type()))
             .map(mount -> Objects.requireNonNullElse(mount.source(), ""))
-            .anyMatch(source -> !source.startsWith("/") || !LocalVolumes.isOfEachHost(source));
+            .anyMatch(source -> !source.startsWith("/") || !LocalVolumes.isSystemPath(source));
   }
 
-  private static ServiceSpec with(ServiceSpec spec, @Nullable String policy) {
+  private static ServiceSpec withPullPolicy(ServiceSpec spec, @Nullable String policy) {
     return spec.withContainer(it -> it.withLabel(ContainerOption.PULL.label(), policy));
   }
 }

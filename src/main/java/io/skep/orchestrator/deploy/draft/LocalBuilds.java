@@ -28,10 +28,10 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
   /** An image, and a node that has it. */
   record Build(NodeId node, FoundImage image) {}
 
-  private Stream<Build> on(Stream<NodeId> nodes) {
+  private Stream<Build> buildsOn(Stream<NodeId> nodes) {
     return nodes
         .sorted()
-        .flatMap(node -> facts.on(node, name).map(it -> new Build(node, it)).stream());
+        .flatMap(node -> facts.find(node, name).map(it -> new Build(node, it)).stream());
   }
 
   Stream<NodeId> managers() {
@@ -44,27 +44,32 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
    * Returns the image to use: that of the manager which has just built it (if an ID is given), else
    * the one last built or tagged on a manager, else the one that all eligible nodes have.
    */
-  Optional<Build> chosen(String builder) {
-    return on(managers().filter(node -> builder.isEmpty() || node.value().equals(builder)))
-        .max(Comparator.comparingLong(build -> build.image().chosen()))
+  Optional<Build> choose(String builderNodeId) {
+    return buildsOn(
+            managers()
+                .filter(node -> builderNodeId.isEmpty() || node.value().equals(builderNodeId)))
+        .max(Comparator.comparingLong(build -> build.image().namedAtMillis()))
         .or(
             () ->
-                on(eligible.stream())
+                buildsOn(eligible.stream())
                     .findFirst()
                     .filter(
                         first ->
-                            builder.isEmpty() && lacking(eligible).isEmpty() && !disagree(first)));
+                            builderNodeId.isEmpty()
+                                && nodesWithout(eligible).isEmpty()
+                                && !differsOnSomeNode(first)));
   }
 
   /** Whether an eligible node has a different image under this name. */
-  boolean disagree(Build build) {
-    return on(eligible.stream()).anyMatch(other -> !other.image().id().equals(build.image().id()));
+  boolean differsOnSomeNode(Build build) {
+    return buildsOn(eligible.stream())
+        .anyMatch(other -> !other.image().id().equals(build.image().id()));
   }
 
   /** Whether the build suits its node, and a node of another platform has its own build too. */
   boolean hasOtherPlatform(Build build) {
     return suits(build)
-        && on(eligible.stream())
+        && buildsOn(eligible.stream())
             .anyMatch(
                 other ->
                     !other.image().platform().equals(build.image().platform()) && suits(other));
@@ -72,7 +77,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
 
   private boolean suits(Build build) {
     return platforms(Stream.of(build.node())).stream()
-        .anyMatch(build.image().platform().asConstraint()::suits);
+        .anyMatch(build.image().platform().asConstraint()::matches);
   }
 
   private List<Platform> platforms(Stream<NodeId> nodes) {
@@ -83,21 +88,21 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
   }
 
   /** Whether another manager has an image of this name that was never deployed. */
-  boolean hasRival(Build build) {
-    return on(managers())
+  boolean hasCompetingBuild(Build build) {
+    return buildsOn(managers())
         .map(Build::image)
         .anyMatch(other -> !other.kept() && !other.id().equals(build.image().id()));
   }
 
   /** Returns those of the nodes that are known to have no image of this name. */
-  List<NodeId> lacking(Collection<NodeId> among) {
-    return among.stream().filter(node -> facts.lacks(node, name)).distinct().toList();
+  List<NodeId> nodesWithout(Collection<NodeId> nodes) {
+    return nodes.stream().filter(node -> facts.lacks(node, name)).distinct().toList();
   }
 
   /** Whether no eligible node has the image. False if a node is too old to report its images. */
-  boolean isNowhere() {
-    return !lacking(eligible).isEmpty()
-        && on(eligible.stream()).findAny().isEmpty()
+  boolean isOnNoNode() {
+    return !nodesWithout(eligible).isEmpty()
+        && buildsOn(eligible.stream()).findAny().isEmpty()
         && eligible.stream()
             .filter(node -> !facts.found().containsKey(node))
             .allMatch(
@@ -116,7 +121,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
         && task.isRunning()
         && (!facts.found().containsKey(node)
             || facts
-                .on(node, name)
+                .find(node, name)
                 .filter(
                     it ->
                         it.id().equals(build.image().id())
@@ -130,21 +135,21 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
    * which nodes got the pinned image counts too, because a cached or reproducible build has an
    * earlier date.
    */
-  boolean isEarlier(Build build, PinnedImage pinned) {
-    boolean isAway = managers().anyMatch(node -> !facts.found().containsKey(node));
+  boolean predates(Build build, PinnedImage pinned) {
+    boolean isManagerAway = managers().anyMatch(node -> !facts.found().containsKey(node));
     return facts.found().keySet().stream()
-        .flatMap(node -> facts.on(node, pinned.tag()).stream())
-        .mapToLong(present -> Math.max(present.created(), isAway ? present.chosen() : 0))
+        .flatMap(node -> facts.find(node, pinned.tag()).stream())
+        .mapToLong(image -> Math.max(image.created(), isManagerAway ? image.namedAtMillis() : 0))
         .min()
         .stream()
-        .anyMatch(since -> build.image().chosen() < since);
+        .anyMatch(since -> build.image().namedAtMillis() < since);
   }
 
   /** Returns the eligible nodes' platforms if the build suits none of them; otherwise empty. */
-  List<String> misfits(Build build) {
+  List<String> unsupportedPlatforms(Build build) {
     List<Platform> all = platforms(eligible.stream());
-    return all.stream().anyMatch(build.image().platform().asConstraint()::suits)
+    return all.stream().anyMatch(build.image().platform().asConstraint()::matches)
         ? List.of()
-        : all.stream().map(Platform::words).distinct().sorted().toList();
+        : all.stream().map(Platform::format).distinct().sorted().toList();
   }
 }

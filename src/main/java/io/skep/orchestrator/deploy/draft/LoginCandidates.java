@@ -19,39 +19,39 @@ import org.jspecify.annotations.Nullable;
 /** Lists the registry logins to try for each service of a planned deployment. */
 public final class LoginCandidates {
   /** The preferred login, and the fallbacks to try if the registry rejects it. */
-  public record Ranking(@Nullable Sealed wanted, List<Sealed> others) {}
+  public record Ranking(@Nullable Sealed preferred, List<Sealed> fallbacks) {}
 
   private final Draft draft;
   private final List<ServiceStep> undone;
 
   /** If the draft is an undo, reads the deployment that it undoes from disk. */
-  public LoginCandidates(Draft draft, FormerObjects past) {
+  public LoginCandidates(Draft draft, PlanningHistory history) {
     this.draft = draft;
     this.undone =
         Optional.ofNullable(draft.spec().undoes())
-            .flatMap(past::changesOf)
+            .flatMap(history::changesOf)
             .map(StackChanges::services)
             .orElse(List.of());
   }
 
   /** Ranks the logins for a step that gives its service a spec. */
-  public Ranking of(ServiceStep step) {
+  public Ranking rank(ServiceStep step) {
     Version to = requireNonNull(step.to());
     String image = to.spec().image();
-    Service present = draft.view().service(step.id()).map(Versioned::value).orElse(null);
-    if (present == null) {
-      List<Sealed> newer = to.registryAuth() == null ? List.of() : ofSiblings(image);
+    Service current = draft.view().service(step.id()).map(Versioned::value).orElse(null);
+    if (current == null) {
+      List<Sealed> newer = to.registryAuth() == null ? List.of() : siblingLogins(image);
       return new Ranking(to.registryAuth(), newer);
     }
-    List<Sealed> own = RollbackLogin.known(present, image);
+    List<Sealed> own = RollbackLogin.credentialsFor(current, image);
     if (draft.spec().undoes() == null) {
       return new Ranking(
           to.registryAuth(),
-          RollbackLogin.isKept(present, to.registryAuth(), image) ? List.of() : own);
+          RollbackLogin.isUnchanged(current, to.registryAuth(), image) ? List.of() : own);
     }
     return new Ranking(
-        RollbackLogin.stays(draft.view(), step.id(), to.spec())
-            ? present.registryAuth()
+        RollbackLogin.keepsCurrent(draft.view(), step.id(), to.spec())
+            ? current.registryAuth()
             : to.registryAuth(),
         Stream.concat(own.stream(), Stream.ofNullable(to.registryAuth())).toList());
   }
@@ -61,7 +61,7 @@ public final class LoginCandidates {
    * pruned service has missed all login renewals, and may use these because the author of the undo
    * deploys all those services.
    */
-  private List<Sealed> ofSiblings(String image) {
+  private List<Sealed> siblingLogins(String image) {
     return undone.stream()
         .filter(step -> step.to() != null)
         .flatMap(step -> draft.view().serviceNamed(step.name()).stream())

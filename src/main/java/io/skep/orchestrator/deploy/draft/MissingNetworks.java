@@ -10,40 +10,42 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Refuses a service that joins a host-local network which one of its eligible nodes lacks. */
-record MissingNetworks(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
+record MissingNetworks(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
   /** Returns the names of the networks that the service expects to exist on its host. */
-  static Stream<String> of(ServiceSpec spec) {
+  static Stream<String> hostNetworks(ServiceSpec spec) {
     String value =
         ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.LOCAL_NETWORKS, "");
-    return ContainerOption.LOCAL_NETWORKS.takes(value)
+    return ContainerOption.LOCAL_NETWORKS.accepts(value)
         ? LocalNetwork.parse(value).stream().map(LocalNetwork::name)
         : Stream.empty();
   }
 
   void check() {
-    for (ServiceStep step : plan.changed()) {
-      of(plan.spec(step)).forEach(name -> check(step, name));
+    for (ServiceStep step : checks.changedSteps()) {
+      hostNetworks(checks.spec(step)).forEach(name -> check(step, name));
     }
   }
 
   private void check(ServiceStep step, String name) {
-    Set<NodeId> eligible = nodes.eligible(plan.spec(step));
-    List<NodeId> having = answering(name, true).toList();
-    List<NodeId> lacking = answering(name, false).filter(eligible::contains).toList();
-    if (!lacking.isEmpty()) {
-      remarks.refuse(
+    Set<NodeId> eligible = nodes.eligible(checks.spec(step));
+    List<NodeId> nodesWith = nodesWhere(name, true).toList();
+    List<NodeId> nodesWithout = nodesWhere(name, false).filter(eligible::contains).toList();
+    if (!nodesWithout.isEmpty()) {
+      findings.refuse(
           step.name(),
           "the external network %s is neither in the swarm nor on %s; create it with docker network create -d overlay --attachable%s"
               .formatted(
                   name,
-                  nodes.names(lacking),
-                  having.isEmpty() ? "" : ", or constrain the service to " + nodes.names(having)));
+                  nodes.names(nodesWithout),
+                  nodesWith.isEmpty()
+                      ? ""
+                      : ", or constrain the service to " + nodes.names(nodesWith)));
     }
   }
 
-  private Stream<NodeId> answering(String name, boolean hasIt) {
-    return nodes.answers().found().entrySet().stream()
-        .filter(each -> each.getValue().networks().contains(name) == hasIt)
+  private Stream<NodeId> nodesWhere(String name, boolean hasNetwork) {
+    return nodes.inventories().found().entrySet().stream()
+        .filter(each -> each.getValue().networks().contains(name) == hasNetwork)
         .map(each -> each.getKey());
   }
 }

@@ -8,48 +8,50 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Reports volumes and host paths that a service starts mounting, but that the nodes lack. */
-record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
+record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
   void check() {
-    for (ServiceStep step : plan.changed()) {
-      Set<NodeId> eligible = nodes.eligible(plan.spec(step));
+    for (ServiceStep step : checks.changedSteps()) {
+      Set<NodeId> eligible = nodes.eligible(checks.spec(step));
       for (Storage storage : Storage.newIn(step)) {
-        Set<NodeId> having = nodes.answers().nodesWith(storage.source());
-        if (having.isEmpty()) {
-          nowhere(step, storage, eligible);
-        } else if (plan.spec(step).isGlobal()
+        Set<NodeId> nodesWith = nodes.inventories().nodesWith(storage.source());
+        if (nodesWith.isEmpty()) {
+          checkOnNoNode(step, storage, eligible);
+        } else if (checks.spec(step).isGlobal()
             || !storage.local()
-            || VolumeChecks.isFree(plan.spec(step))) {
-          notEverywhere(step, storage, eligible, having);
+            || VolumeChecks.movesFreely(checks.spec(step))) {
+          checkOnAllNodes(step, storage, eligible, nodesWith);
         }
       }
     }
   }
 
-  private void nowhere(ServiceStep step, Storage storage, Set<NodeId> eligible) {
-    ServiceSpec spec = plan.spec(step);
-    boolean isCertain = eligible.stream().noneMatch(nodes.answers().old()::contains);
-    if (!storage.created()) {
-      List<NodeId> silent = nodes.silent(eligible);
+  private void checkOnNoNode(ServiceStep step, Storage storage, Set<NodeId> eligible) {
+    ServiceSpec spec = checks.spec(step);
+    boolean isCertain = eligible.stream().noneMatch(nodes.inventories().unsupported()::contains);
+    if (!storage.autoCreated()) {
+      List<NodeId> silent = nodes.unresponsive(eligible);
       // Swarm creates a missing external volume, but fails on a missing path.
-      remarks.refuseIf(
-          isCertain && (storage.isPath() ? !mayBeMade(storage) : plan.isCompose()),
+      findings.refuseOrWarn(
+          isCertain && (storage.isPath() ? !mayBeCreated(storage) : checks.isCompose()),
           step.name(),
-          missing(
-              storage, "on no node" + (silent.isEmpty() ? "" : ", and " + nodes.silence(silent))));
+          missingMessage(
+              storage,
+              "on no node" + (silent.isEmpty() ? "" : ", and " + nodes.noResponseMessage(silent))));
     } else if (!storage.isPath()) {
-      plan.inProject(storage.source()).stream()
-          .filter(_ -> !VolumeChecks.isFree(spec))
-          .forEach(other -> inOtherProject(step, storage, other));
-    } else if (storage.local() && plan.origin().filled().contains(storage.source())) {
-      remarks.refuseIf(
-          isCertain && !VolumeChecks.isFree(spec),
+      checks.composeVolumeName(storage.source()).stream()
+          .filter(_ -> !VolumeChecks.movesFreely(spec))
+          .forEach(other -> checkOtherProject(step, storage, other));
+    } else if (storage.local()
+        && checks.origin().nonEmptyBindSources().contains(storage.source())) {
+      findings.refuseOrWarn(
+          isCertain && !VolumeChecks.movesFreely(spec),
           step.name(),
           "%s is where this command runs, but on no node; copy it to a node, or send files with configs"
               .formatted(storage.source()));
-    } else if (plan.isRelative(storage.source())
+    } else if (checks.isUnderProject(storage.source())
         && isCertain
-        && nodes.answers().nodesWith(plan.origin().directory()).isEmpty()) {
-      remarks.warn(
+        && nodes.inventories().nodesWith(checks.origin().directory()).isEmpty()) {
+      findings.warn(
           step.name(),
           "%s is created empty on a node, as none has the directory of the files; send files with configs"
               .formatted(storage.source()));
@@ -57,25 +59,25 @@ record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
   }
 
   /** Checks storage that every eligible node needs, because the service is not placed with it. */
-  private void notEverywhere(
-      ServiceStep step, Storage storage, Set<NodeId> eligible, Set<NodeId> having) {
-    Set<NodeId> lacking = new TreeSet<>(eligible);
-    lacking.retainAll(nodes.answers().found().keySet());
-    lacking.removeAll(having);
-    lacking.removeIf(id -> nodes.node(id).isDrained());
+  private void checkOnAllNodes(
+      ServiceStep step, Storage storage, Set<NodeId> eligible, Set<NodeId> nodesWith) {
+    Set<NodeId> nodesWithout = new TreeSet<>(eligible);
+    nodesWithout.retainAll(nodes.inventories().found().keySet());
+    nodesWithout.removeAll(nodesWith);
+    nodesWithout.removeIf(id -> nodes.node(id).isDrained());
     boolean isNeeded =
-        !storage.created() || (storage.isPath() && storage.local() && !storage.writable());
-    if (!lacking.isEmpty() && isNeeded) {
-      remarks.refuseIf(
-          plan.isCompose() && !mayBeMade(storage),
+        !storage.autoCreated() || (storage.isPath() && storage.local() && !storage.writable());
+    if (!nodesWithout.isEmpty() && isNeeded) {
+      findings.refuseOrWarn(
+          checks.isCompose() && !mayBeCreated(storage),
           step.name(),
-          missing(storage, "not on " + nodes.names(lacking))
+          missingMessage(storage, "not on " + nodes.names(nodesWithout))
               + ", or constrain the service to "
-              + nodes.names(having));
+              + nodes.names(nodesWith));
     }
   }
 
-  private static String missing(Storage storage, String where) {
+  private static String missingMessage(Storage storage, String where) {
     return storage.isPath()
         ? "%s is %s; create it".formatted(storage.source(), where)
         : "the external volume %s is %s; create it with docker volume create"
@@ -83,23 +85,23 @@ record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
   }
 
   /** Whether another mount of the stack may create the path first. */
-  private boolean mayBeMade(Storage path) {
-    return plan.changed().stream()
-        .flatMap(step -> Storage.of(plan.spec(step)).stream())
+  private boolean mayBeCreated(Storage path) {
+    return checks.changedSteps().stream()
+        .flatMap(step -> Storage.of(checks.spec(step)).stream())
         .anyMatch(
             other ->
                 other.isPath()
                     && (other.source().equals(path.source())
-                        ? other.created() && !path.created()
+                        ? other.autoCreated() && !path.autoCreated()
                         : other.writable()
                             && (path.source().startsWith(other.source() + "/")
                                 || other.source().equals("/"))));
   }
 
-  private void inOtherProject(ServiceStep step, Storage storage, String other) {
-    String project = plan.origin().name();
-    List<NodeId> having =
-        nodes.answers().found().entrySet().stream()
+  private void checkOtherProject(ServiceStep step, Storage storage, String other) {
+    String project = checks.origin().name();
+    List<NodeId> nodesWith =
+        nodes.inventories().found().entrySet().stream()
             .filter(
                 it ->
                     it.getValue()
@@ -112,16 +114,16 @@ record MissingStorage(NodeChecks plan, NodeFacts nodes, Remarks remarks) {
         nodes.view().services().values().stream()
             .flatMap(each -> Storage.of(each.value().spec()).stream())
             .anyMatch(each -> each.source().equals(other));
-    if (!having.isEmpty() && !isOfAStack) {
-      remarks.refuse(
+    if (!nodesWith.isEmpty() && !isOfAStack) {
+      findings.refuse(
           step.name(),
           "%1$s would be empty, while Compose has the data in %2$s on %3$s; name the stack %4$s, or declare the volume with external: true and name: %2$s; %5$s"
               .formatted(
-                  storage.words(),
+                  storage.describe(),
                   other,
-                  nodes.names(having),
+                  nodes.names(nodesWith),
                   project,
-                  ComposeProject.OTHER_PROJECT.formatted(plan.draft().spec().stack())));
+                  ComposeProject.OTHER_PROJECT_HINT.formatted(checks.draft().spec().stack())));
     }
   }
 }

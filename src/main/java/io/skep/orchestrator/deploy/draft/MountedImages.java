@@ -4,7 +4,7 @@ import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import io.skep.state.SwarmView;
 import java.util.Comparator;
 import java.util.List;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * a new build replaces the tasks which mount it.
  */
 record MountedImages(SwarmView view, StackOptions options) {
-  ServiceSpec pinned(ServiceSpec spec, @Nullable ServiceSpec present) {
-    List<Mount> mounts = Holdings.mounts(spec.taskTemplate()).toList();
+  ServiceSpec pinMounts(ServiceSpec spec, @Nullable ServiceSpec current) {
+    List<Mount> mounts = ExclusiveResources.mounts(spec.taskTemplate()).toList();
     return mounts.stream().noneMatch(Mount::isImage)
         ? spec
         : spec.withContainer(
@@ -27,15 +27,15 @@ record MountedImages(SwarmView view, StackOptions options) {
                     mounts.stream()
                         .map(
                             mount ->
-                                mount.isImage() ? mount.withSource(source(mount, present)) : mount)
+                                mount.isImage() ? mount.withSource(source(mount, current)) : mount)
                         .toList()));
   }
 
-  private String source(Mount mount, @Nullable ServiceSpec present) {
-    String written = String.valueOf(mount.source());
-    String name = ImageName.familiar(written);
+  private String source(Mount mount, @Nullable ServiceSpec current) {
+    String declaredName = String.valueOf(mount.source());
+    String name = ImageName.familiar(declaredName);
     List<String> mounted =
-        Holdings.mounts(present == null ? null : present.taskTemplate())
+        ExclusiveResources.mounts(current == null ? null : current.taskTemplate())
             .filter(other -> other.isImage() && Objects.equals(other.target(), mount.target()))
             .map(other -> String.valueOf(other.source()))
             .toList();
@@ -46,13 +46,16 @@ record MountedImages(SwarmView view, StackOptions options) {
             .min(Comparator.naturalOrder());
     if (pin.isPresent()) {
       // If the deployed build is already mounted by its plain name, the content is the same.
-      return mounted.contains(written) && isDeployed(pin.get()) ? written : pin.get().tag();
+      return mounted.contains(declaredName) && isDeployed(pin.get())
+          ? declaredName
+          : pin.get().tag();
     }
     // As with a service's own image, keep the pin unless a registry has resolved the name.
     return mounted.stream()
-        .filter(tag -> PinnedImage.isTagOf(tag, name) && !options.images().containsKey(written))
+        .filter(
+            tag -> PinnedImage.isTagOf(tag, name) && !options.images().containsKey(declaredName))
         .findFirst()
-        .orElse(written);
+        .orElse(declaredName);
   }
 
   private boolean isDeployed(PinnedImage image) {

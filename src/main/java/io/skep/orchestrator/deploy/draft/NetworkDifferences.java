@@ -19,46 +19,47 @@ final class NetworkDifferences {
    * Returns the keys whose values differ. Addresses and VXLAN IDs count only if the file sets them,
    * because an imported network has those that its old swarm chose.
    */
-  static List<String> between(NetworkSpec present, NetworkSpec declared) {
-    Map<String, String> options = new HashMap<>(orEmpty(present.options()));
-    if (!orEmpty(declared.options()).containsKey(NetworkSpec.VXLANS)) {
-      options.remove(NetworkSpec.VXLANS);
+  static List<String> between(NetworkSpec current, NetworkSpec declared) {
+    Map<String, String> options = new HashMap<>(orEmpty(current.options()));
+    if (!orEmpty(declared.options()).containsKey(NetworkSpec.VXLANS_OPTION)) {
+      options.remove(NetworkSpec.VXLANS_OPTION);
     }
     if (!orEmpty(declared.options()).containsKey(NetworkSpec.ENCRYPTED_BY_DEFAULT.getKey())) {
       options.entrySet().remove(NetworkSpec.ENCRYPTED_BY_DEFAULT);
     }
     return Stream.of(
-            Map.entry("driver", Objects.equals(present.driver(), declared.driver())),
+            Map.entry("driver", Objects.equals(current.driver(), declared.driver())),
             Map.entry("driver_opts", options.equals(orEmpty(declared.options()))),
-            Map.entry("labels", Objects.equals(present.labels(), declared.labels())),
-            Map.entry("internal", present.internal() == declared.internal()),
-            Map.entry("attachable", present.attachable() == declared.attachable()),
-            Map.entry("enable_ipv6", present.ipv6() == declared.ipv6()),
-            Map.entry("ipam", sameAddresses(present, declared)))
+            Map.entry("labels", Objects.equals(current.labels(), declared.labels())),
+            Map.entry("internal", current.internal() == declared.internal()),
+            Map.entry("attachable", current.attachable() == declared.attachable()),
+            Map.entry("enable_ipv6", current.ipv6() == declared.ipv6()),
+            Map.entry("ipam", sameAddresses(current, declared)))
         .filter(same -> !same.getValue())
         .map(Map.Entry::getKey)
         .toList();
   }
 
   /** Whether the file names a subnet that the network does not have. */
-  static boolean lacksSubnet(NetworkSpec present, NetworkSpec declared) {
+  static boolean lacksSubnet(NetworkSpec current, NetworkSpec declared) {
     return pools(declared)
-        .flatMap(wanted -> Stream.ofNullable(wanted.subnet()))
+        .flatMap(declaredPool -> Stream.ofNullable(declaredPool.subnet()))
         .anyMatch(
-            subnet -> pools(present).noneMatch(pool -> subnet.equalsIgnoreCase(pool.subnet())));
+            subnet -> pools(current).noneMatch(pool -> subnet.equalsIgnoreCase(pool.subnet())));
   }
 
-  private static boolean sameAddresses(NetworkSpec present, NetworkSpec declared) {
-    return requireNonNullElse(present.ipamDriver(), "default")
+  private static boolean sameAddresses(NetworkSpec current, NetworkSpec declared) {
+    return requireNonNullElse(current.ipamDriver(), "default")
             .equals(requireNonNullElse(declared.ipamDriver(), "default"))
-        && orEmpty(present.ipamOptions()).equals(orEmpty(declared.ipamOptions()))
-        && pools(declared).allMatch(wanted -> pools(present).anyMatch(pool -> meets(pool, wanted)));
+        && orEmpty(current.ipamOptions()).equals(orEmpty(declared.ipamOptions()))
+        && pools(declared)
+            .allMatch(declaredPool -> pools(current).anyMatch(pool -> matches(pool, declaredPool)));
   }
 
-  private static boolean meets(IpamPool pool, IpamPool wanted) {
-    return pool.equals(wanted)
+  private static boolean matches(IpamPool pool, IpamPool declaredPool) {
+    return pool.equals(declaredPool)
         || new IpamPool(pool.subnet(), pool.range(), null, pool.auxiliaryAddresses())
-            .equals(wanted);
+            .equals(declaredPool);
   }
 
   private static Stream<IpamPool> pools(NetworkSpec spec) {

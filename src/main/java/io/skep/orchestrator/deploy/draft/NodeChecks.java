@@ -34,7 +34,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     if (draft.spec().undoes() != null) {
       return UndoneTakeOver.query(draft);
     }
-    List<ServiceStep> steps = draft.problems().isEmpty() ? changed() : List.of();
+    List<ServiceStep> steps = draft.problems().isEmpty() ? changedSteps() : List.of();
     List<Storage> storage =
         steps.stream()
             .filter(step -> !Storage.newIn(step).isEmpty())
@@ -49,64 +49,73 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
                 || !storage.isEmpty()
                 || steps.stream().anyMatch(it -> it.from() == null));
     return new InventoryQuery(
-        both(volumes, volumes.stream().flatMap(it -> inProject(it).stream()).toList()),
-        both(
+        concat(volumes, volumes.stream().flatMap(it -> composeVolumeName(it).stream()).toList()),
+        concat(
             paths,
-            paths.stream().anyMatch(this::isRelative) ? List.of(origin.directory()) : List.of()),
-        steps.stream().flatMap(ForeignContainers::newPorts).map(ForeignContainers::text).toList(),
+            paths.stream().anyMatch(this::isUnderProject)
+                ? List.of(origin.directory())
+                : List.of()),
+        steps.stream()
+            .flatMap(ForeignContainers::newPorts)
+            .map(ForeignContainers::portKey)
+            .toList(),
         needsProject ? projects() : List.of(),
-        steps.stream().filter(AdoptedVolumes::beginsToKeep).map(it -> it.id().value()).toList(),
-        both(
-            steps.stream().flatMap(step -> MissingNetworks.of(spec(step))).toList(),
+        steps.stream().filter(AdoptedVolumes::startsKeeping).map(it -> it.id().value()).toList(),
+        concat(
+            steps.stream().flatMap(step -> MissingNetworks.hostNetworks(spec(step))).toList(),
             draft.changes().networks().stream()
                 .filter(_ -> !steps.isEmpty())
                 .flatMap(
-                    it -> Stream.concat(Stream.of(it.object().name()), ForeignNetworks.subnets(it)))
+                    it ->
+                        Stream.concat(
+                            Stream.of(it.object().name()), ForeignNetworks.declaredSubnets(it)))
                 .toList()),
         takesOver && needsProject);
   }
 
   /** Returns the draft with the findings, the data placement labels, and the containers to stop. */
-  public Draft completed(Inventories answers) {
-    Draft checked = checked(answers);
-    Remarks remarks = new Remarks();
-    VolumeChecks.splitVolumes(checked).forEach(remarks.warnings::add);
-    Draft whole = remarks.addTo(checked, checked.changes());
-    return hidden.contains(Hidden.SERVICES) ? whole.without(StackDraft::namesOrphan) : whole;
+  public Draft complete(Inventories answers) {
+    Draft checked = runChecks(answers);
+    DraftFindings findings = new DraftFindings();
+    VolumeChecks.splitVolumeWarnings(checked).forEach(findings.warnings::add);
+    Draft result = findings.addTo(checked, checked.changes());
+    return hidden.contains(Hidden.SERVICES)
+        ? result.withoutWarnings(StackDraft::isOrphanWarning)
+        : result;
   }
 
-  private Draft checked(Inventories answers) {
+  private Draft runChecks(Inventories answers) {
     if (query().asksNothing()) {
       return draft;
     }
     NodeFacts nodes = new NodeFacts(draft.view(), answers);
     if (draft.spec().undoes() != null) {
-      return UndoneTakeOver.completed(draft, nodes);
+      return UndoneTakeOver.check(draft, nodes);
     }
-    Remarks remarks = new Remarks();
-    if (!answers.old().isEmpty()) {
-      remarks.refuseIf(
+    DraftFindings findings = new DraftFindings();
+    if (!answers.unsupported().isEmpty()) {
+      findings.refuseOrWarn(
           takesOver && answers.found().isEmpty(),
-          nodes.names(answers.old()),
+          nodes.names(answers.unsupported()),
           "not asked for volumes, containers and ports, as an earlier release of Skep runs there");
     }
-    ComposeProject project = ComposeProject.found(this, nodes, remarks);
+    ComposeProject project = ComposeProject.find(this, nodes, findings);
     project.check();
-    new ForeignContainers(this, nodes, project, remarks).check();
-    new ForeignNetworks(this, nodes, project, remarks).check();
-    new Neighbours(this, nodes, project, remarks).check();
-    new MissingStorage(this, nodes, remarks).check();
-    new MissingNetworks(this, nodes, remarks).check();
-    List<ServiceStep> adopting =
+    new ForeignContainers(this, nodes, project, findings).check();
+    new ForeignNetworks(this, nodes, project, findings).check();
+    new SharedNetworkChecks(this, nodes, project, findings).check();
+    new MissingStorage(this, nodes, findings).check();
+    new MissingNetworks(this, nodes, findings).check();
+    List<ServiceStep> withAdopted =
         draft.changes().services().stream()
-            .map(new AdoptedVolumes(nodes, project, remarks)::addTo)
+            .map(new AdoptedVolumes(nodes, project, findings)::addTo)
             .toList();
     StackChanges changes =
         draft
             .changes()
-            .withServices(new DataPlacement(this, nodes, project, remarks).placed(adopting))
-            .withContainers(project.stops(), List.of());
-    return remarks.addTo(draft, changes);
+            .withServices(new DataPlacement(this, nodes, project, findings).place(withAdopted))
+            .withContainers(project.stopSteps(), List.of());
+    return findings.addTo(draft, changes);
   }
 
   /** Whether the files are read as Compose files. Stack files may do whatever Swarm allows. */
@@ -127,7 +136,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
   }
 
   /** Returns the name that Compose would give the stack's volume; empty if it is the same. */
-  List<String> inProject(String volume) {
+  List<String> composeVolumeName(String volume) {
     String stack = draft.spec().stack();
     return volume.startsWith(stack + "_")
             && !origin.name().isEmpty()
@@ -137,23 +146,23 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
         : List.of();
   }
 
-  boolean isRelative(String path) {
+  boolean isUnderProject(String path) {
     return origin.directory().startsWith("/") && path.startsWith(origin.directory() + "/");
   }
 
   /** Returns the steps that create or update a service. */
-  List<ServiceStep> changed() {
+  List<ServiceStep> changedSteps() {
     return draft.changes().services().stream().filter(step -> step.to() != null).toList();
   }
 
   /** Returns the service's spec after the step, which must not be a removal. */
   ServiceSpec spec(ServiceStep step) {
-    return step.changes()
+    return step.changesService()
         ? requireNonNull(step.to()).spec()
         : draft.view().service(step.id()).orElseThrow().value().spec();
   }
 
-  private static List<String> both(Collection<String> some, Collection<String> more) {
+  private static List<String> concat(Collection<String> some, Collection<String> more) {
     return Stream.concat(some.stream(), more.stream()).toList();
   }
 }

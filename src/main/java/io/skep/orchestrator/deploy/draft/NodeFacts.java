@@ -16,15 +16,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The nodes of a swarm, with the volumes, paths, containers and ports that they have reported. */
-record NodeFacts(SwarmView view, Inventories answers) {
-  private static final int MOST_NAMED = 8;
+record NodeFacts(SwarmView view, Inventories inventories) {
+  private static final int MAX_LISTED = 8;
 
-  record Placed(NodeId node, FoundContainer container) {}
+  record NodeContainer(NodeId node, FoundContainer container) {}
 
-  List<Placed> containers() {
-    return answers.found().entrySet().stream()
+  List<NodeContainer> containers() {
+    return inventories.found().entrySet().stream()
         .flatMap(
-            each -> each.getValue().containers().stream().map(it -> new Placed(each.getKey(), it)))
+            each ->
+                each.getValue().containers().stream()
+                    .map(it -> new NodeContainer(each.getKey(), it)))
         .filter(each -> view.node(each.node()).isPresent())
         .toList();
   }
@@ -41,16 +43,16 @@ record NodeFacts(SwarmView view, Inventories answers) {
   }
 
   /** Returns those of the nodes that did not respond, ignoring drained ones. */
-  List<NodeId> silent(Collection<NodeId> among) {
-    return among.stream()
-        .filter(id -> answers.silent().containsKey(id) && !node(id).isDrained())
+  List<NodeId> unresponsive(Collection<NodeId> nodes) {
+    return nodes.stream()
+        .filter(id -> inventories.unresponsive().containsKey(id) && !node(id).isDrained())
         .toList();
   }
 
   /** Returns a message that says why the nodes did not respond. */
-  String silence(List<NodeId> nodes) {
+  String noResponseMessage(List<NodeId> nodes) {
     return "%s could not be asked (%s)"
-        .formatted(names(nodes), answers.silent().get(nodes.getFirst()));
+        .formatted(names(nodes), inventories.unresponsive().get(nodes.getFirst()));
   }
 
   Node node(NodeId id) {
@@ -65,7 +67,7 @@ record NodeFacts(SwarmView view, Inventories answers) {
   }
 
   /** Returns how to name the node in a label: by hostname, or by ID if that is ambiguous. */
-  String inLabel(NodeId id) {
+  String labelValue(NodeId id) {
     return name(id).matches("[\\w.-]+") && named(name(id)).size() == 1 ? name(id) : id.value();
   }
 
@@ -77,12 +79,12 @@ record NodeFacts(SwarmView view, Inventories answers) {
   }
 
   String names(Collection<NodeId> nodes) {
-    return some(nodes.stream().map(this::name).sorted().toList());
+    return summarize(nodes.stream().map(this::name).sorted().toList());
   }
 
   /** Joins the first few items with commas, and counts the rest. */
-  static String some(List<String> words) {
-    return words.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-        + (words.size() > MOST_NAMED ? " and " + (words.size() - MOST_NAMED) + " more" : "");
+  static String summarize(List<String> items) {
+    return items.stream().limit(MAX_LISTED).collect(Collectors.joining(", "))
+        + (items.size() > MAX_LISTED ? " and " + (items.size() - MAX_LISTED) + " more" : "");
   }
 }

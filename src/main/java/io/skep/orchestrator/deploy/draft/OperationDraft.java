@@ -39,12 +39,12 @@ import java.util.function.Predicate;
 /** Computes the deployment that stops, starts or restarts the services of a stack. Single-use. */
 public final class OperationDraft {
   private final SwarmView view;
-  private final Predicate<ServiceId> isRunUnderWay;
+  private final Predicate<ServiceId> isJobRunning;
   private final Operation operation;
   private final Map<String, ServiceId> members;
   private final Set<String> named;
   private final StackOrder order;
-  private final Set<String> chosen = new TreeSet<>();
+  private final Set<String> selected = new TreeSet<>();
   private final Map<String, ServiceStep> steps = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
@@ -54,8 +54,8 @@ public final class OperationDraft {
       DeploymentSpec spec,
       Collection<String> named,
       StackOrder order,
-      Predicate<ServiceId> isRunUnderWay) {
-    this.isRunUnderWay = isRunUnderWay;
+      Predicate<ServiceId> isJobRunning) {
+    this.isJobRunning = isJobRunning;
     this.view = view;
     this.operation = requireNonNull(spec.operation());
     this.members = members(view, spec.stack());
@@ -86,24 +86,24 @@ public final class OperationDraft {
       SwarmView view,
       DeploymentSpec spec,
       Collection<String> named,
-      FormerObjects past,
+      PlanningHistory history,
       Instant now,
       Limits limits) {
-    Optional<StackOrder> order = StackOrder.of(view, spec.stack(), past);
+    Optional<StackOrder> order = StackOrder.of(view, spec.stack(), history);
     OperationDraft draft =
         new OperationDraft(
             view,
             spec,
             named,
             order.orElse(StackOrder.NONE),
-            id -> JobRuns.isUnderWay(view, id, now, limits));
-    draft.choose();
-    draft.chosen.forEach(draft::visit);
+            id -> JobRuns.isInProgress(view, id, now, limits));
+    draft.selectServices();
+    draft.selected.forEach(draft::visit);
     List<ServiceStep> services = List.copyOf(draft.steps.values());
-    if (order.isEmpty() && services.stream().filter(ServiceStep::changes).count() > 1) {
+    if (order.isEmpty() && services.stream().filter(ServiceStep::changesService).count() > 1) {
       draft.warnings.add(
           "the history has no 'skep deploy' of this stack, so its services %s all at once"
-              .formatted(draft.operation.word()));
+              .formatted(draft.operation.apiName()));
     }
     return new Draft(
         spec,
@@ -118,13 +118,13 @@ public final class OperationDraft {
    * Selects the services. As in Compose, starting one also starts its stopped dependencies, and
    * restarting one also restarts those that depend on it with {@code restart: true}.
    */
-  private void choose() {
-    chosen.addAll(named.isEmpty() ? wholeStack() : named);
+  private void selectServices() {
+    selected.addAll(named.isEmpty() ? wholeStack() : named);
     for (boolean hasGrown = operation != Operation.STOP; hasGrown; ) {
       hasGrown =
-          chosen.addAll(
+          selected.addAll(
               members.keySet().stream()
-                  .filter(name -> !chosen.contains(name))
+                  .filter(name -> !selected.contains(name))
                   .filter(name -> service(name).isStopped() ? isNeeded(name) : restartsToo(name))
                   .toList());
     }
@@ -140,13 +140,14 @@ public final class OperationDraft {
   }
 
   private boolean isNeeded(String stopped) {
-    return chosen.stream().anyMatch(name -> !order.among(stopped::equals, name).isEmpty());
+    return selected.stream()
+        .anyMatch(name -> !order.dependenciesAmong(stopped::equals, name).isEmpty());
   }
 
   private boolean restartsToo(String name) {
     return operation == Operation.RESTART
-        && order.direct(name).stream()
-            .anyMatch(each -> each.restart() && chosen.contains(each.service()));
+        && order.directDependencies(name).stream()
+            .anyMatch(each -> each.restart() && selected.contains(each.service()));
   }
 
   /** Adds the service's step, after the steps that it waits for. */
@@ -155,35 +156,37 @@ public final class OperationDraft {
       return;
     }
     List<Dependency> awaited =
-        operation == Operation.STOP ? clients(name) : order.among(chosen::contains, name);
+        operation == Operation.STOP
+            ? clients(name)
+            : order.dependenciesAmong(selected::contains, name);
     awaited.forEach(each -> visit(each.service()));
     ServiceId id = requireNonNull(members.get(name));
     steps.put(
         name,
-        next(name, id)
-            .map(spec -> update(id, spec, awaited))
+        nextSpec(name, id)
+            .map(spec -> updateStep(id, spec, awaited))
             .orElseGet(() -> new ServiceStep(id, name, Action.KEEP, null, null, awaited, null)));
   }
 
   /** Returns the service's dependents, which stop first because they may still write to it. */
   private List<Dependency> clients(String server) {
-    return chosen.stream()
+    return selected.stream()
         .filter(
             client ->
-                order.among(chosen::contains, client).stream()
+                order.dependenciesAmong(selected::contains, client).stream()
                     .anyMatch(each -> each.service().equals(server)))
         .map(client -> new Dependency(client, Dependency.Condition.STARTED, false))
         .toList();
   }
 
   /** Returns the service's new spec; empty if the operation leaves the service alone. */
-  private Optional<ServiceSpec> next(String name, ServiceId id) {
+  private Optional<ServiceSpec> nextSpec(String name, ServiceId id) {
     Service service = service(name);
     ServiceSpec spec = service.spec();
     if (service.isStopped()) {
       // A repeated stop waits again for the tasks that have not stopped.
       return operation == Operation.STOP
-          ? UnstoppedTasks.of(view, id).words().map(_ -> spec)
+          ? UnstoppedTasks.of(view, id).describe().map(_ -> spec)
           : Optional.of(StoppedLabel.started(spec));
     }
     if (operation == Operation.STOP) {
@@ -193,7 +196,7 @@ public final class OperationDraft {
     boolean mayRun = named.contains(name) || !(spec.runsToCompletion() || isFinished(id, service));
     boolean isDue =
         operation == Operation.RESTART
-            || (!Schedule.isAsked(spec) && hasEnded(id))
+            || (!Schedule.isRequested(spec) && hasEnded(id))
             || lastTasks(id).stream().anyMatch(task -> task.status().wasStoppedByUser());
     return mayRun && isDue ? Optional.of(RestartLabel.restarted(spec)) : Optional.empty();
   }
@@ -201,10 +204,10 @@ public final class OperationDraft {
   /** Whether a run-once service has completed, or an unscheduled job has ended in any way. */
   private boolean isFinished(ServiceId id, Service service) {
     if (service.spec().runsToCompletion()) {
-      return !Schedule.isAsked(service.spec()) && hasEnded(id);
+      return !Schedule.isRequested(service.spec()) && hasEnded(id);
     }
-    return service.rests()
-        ? service.hasMessage(UpdateStatus.HAD_COMPLETED)
+    return service.runsNoTasks()
+        ? service.hasUpdateMessage(UpdateStatus.HAD_COMPLETED)
         : hasEnded(id)
             && lastTasks(id).stream().allMatch(task -> task.state() == TaskState.COMPLETE);
   }
@@ -213,17 +216,17 @@ public final class OperationDraft {
   private boolean hasEnded(ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
     if (service.spec().runsToCompletion()) {
-      return !isRunUnderWay.test(id);
+      return !isJobRunning.test(id);
     }
     List<Task> tasks = lastTasks(id);
-    return service.rests() || (!tasks.isEmpty() && tasks.stream().noneMatch(Task::isWanted));
+    return service.runsNoTasks() || (!tasks.isEmpty() && tasks.stream().noneMatch(Task::isWanted));
   }
 
   private List<Task> lastTasks(ServiceId id) {
     return SlotHistory.of(view, id, _ -> true).stream().map(slot -> slot.current().task()).toList();
   }
 
-  private ServiceStep update(ServiceId id, ServiceSpec spec, List<Dependency> awaited) {
+  private ServiceStep updateStep(ServiceId id, ServiceSpec spec, List<Dependency> awaited) {
     Service service = view.service(id).orElseThrow().value();
     if (service.awaitsPromotion()) {
       problems.add(
@@ -237,7 +240,7 @@ public final class OperationDraft {
         id,
         service.name(),
         Action.UPDATE,
-        StackDraft.version(view, id),
+        StackDraft.currentVersion(view, id),
         new Version(AutomatedSpecs.asDeclared(service, spec), service.registryAuth(), 0),
         awaited,
         null);

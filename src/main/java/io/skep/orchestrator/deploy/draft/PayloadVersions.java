@@ -42,23 +42,23 @@ import java.util.stream.Stream;
  */
 final class PayloadVersions {
   /** How many versions {@code --prune} keeps, for rollbacks. */
-  private static final int KEPT = 5;
+  private static final int KEPT_VERSIONS = 5;
 
-  private static final int LONGEST_NAME = 64;
-  private static final Pattern NUMBER = Pattern.compile(".*\\.v([0-9]{1,9})");
+  private static final int MAX_NAME_LENGTH = 64;
+  private static final Pattern VERSIONED_NAME = Pattern.compile(".*\\.v([0-9]{1,9})");
 
   final List<PayloadStep> steps = new ArrayList<>();
   final List<SharedObject> compared = new ArrayList<>();
   final List<SharedObject> outdated = new ArrayList<>();
 
   private final Map<ObjectName, SharedObject> chosen = new HashMap<>();
-  private final Set<String> taken = new HashSet<>();
+  private final Set<String> takenNames = new HashSet<>();
   private final SwarmView view;
   private final String stack;
   private final SecretBox box;
   private final Supplier<String> ids;
 
-  private record Version(SharedObject object, SealedPayload held) {}
+  private record Version(SharedObject object, SealedPayload stored) {}
 
   PayloadVersions(SwarmView view, StackSpec stack, SecretBox box, Supplier<String> ids) {
     this.view = view;
@@ -66,7 +66,7 @@ final class PayloadVersions {
     this.box = box;
     this.ids = ids;
     Stream.concat(stack.secrets().stream(), stack.configs().stream())
-        .forEach(each -> taken.add(each.name()));
+        .forEach(each -> takenNames.add(each.name()));
   }
 
   /** Adds a secret or config of the stack; returns its validation error, if any. */
@@ -74,21 +74,21 @@ final class PayloadVersions {
     byte[] content = Base64.getDecoder().decode(payload.base64());
     Optional<SpecFault> fault =
         kind == EntityKind.SECRET
-            ? PayloadSpecs.secret(payload.spec(), content.length)
-            : PayloadSpecs.config(payload.spec(), content.length);
+            ? PayloadSpecs.validateSecret(payload.spec(), content.length)
+            : PayloadSpecs.validateConfig(payload.spec(), content.length);
     if (fault.isEmpty() && !chosen.containsKey(new ObjectName(kind, payload.name()))) {
       List<Version> versions = versions(kind, payload.name());
       versions.forEach(each -> compared.add(each.object()));
       SharedObject object =
           versions.stream()
-              .filter(each -> has(each, payload.spec(), content))
+              .filter(each -> matches(each, payload.spec(), content))
               .findFirst()
-              .map(same -> reused(same, payload))
-              .orElseGet(() -> created(kind, payload, content, versions));
+              .map(same -> reuse(same, payload))
+              .orElseGet(() -> create(kind, payload, content, versions));
       chosen.put(new ObjectName(kind, payload.name()), object);
       versions.stream()
-          .filter(each -> isOwn(each.held()) && !each.object().equals(object))
-          .skip(KEPT - 1)
+          .filter(each -> isOwn(each.stored()) && !each.object().equals(object))
+          .skip(KEPT_VERSIONS - 1)
           .map(Version::object)
           .filter(each -> isUnused(view, each))
           .forEach(outdated::add);
@@ -116,35 +116,36 @@ final class PayloadVersions {
                     each.getValue().value()))
         .filter(
             each ->
-                each.held().name().equals(name)
-                    || (isOwn(each.held())
-                        && name.equals(labels(each.held().spec()).get(PayloadSpec.VERSION_OF))))
+                each.stored().name().equals(name)
+                    || (isOwn(each.stored())
+                        && name.equals(
+                            labels(each.stored().spec()).get(PayloadSpec.VERSION_OF_LABEL))))
         .toList();
   }
 
-  private boolean isOwn(SealedPayload held) {
-    return stack.equals(labels(held.spec()).get(StackSpec.NAMESPACE));
+  private boolean isOwn(SealedPayload stored) {
+    return stack.equals(labels(stored.spec()).get(StackSpec.NAMESPACE));
   }
 
   private static Map<String, String> labels(PayloadSpec spec) {
     return Immutable.sortedOrEmpty(spec.labels());
   }
 
-  private boolean has(Version version, PayloadSpec spec, byte[] content) {
+  private boolean matches(Version version, PayloadSpec spec, byte[] content) {
     boolean hasDriver = version.object().kind() == EntityKind.SECRET && spec.hasDriver();
-    return Objects.equals(version.held().spec().templating(), spec.templating())
-        && Objects.equals(version.held().spec().driver(), spec.driver())
+    return Objects.equals(version.stored().spec().templating(), spec.templating())
+        && Objects.equals(version.stored().spec().driver(), spec.driver())
         && (hasDriver
-            ? asked(version.held().spec()).equals(asked(spec))
-            : box.payload(version.object().persistenceId(), version.held().sealed())
-                .filter(held -> MessageDigest.isEqual(held, content))
+            ? driverLabels(version.stored().spec()).equals(driverLabels(spec))
+            : box.decryptPayload(version.object().persistenceId(), version.stored().sealed())
+                .filter(stored -> MessageDigest.isEqual(stored, content))
                 .isPresent());
   }
 
   /** Returns the labels by which a secret driver selects the value, which stand in for content. */
-  private static Map<String, String> asked(PayloadSpec spec) {
+  private static Map<String, String> driverLabels(PayloadSpec spec) {
     Map<String, String> labels = new TreeMap<>(labels(spec));
-    labels.remove(PayloadSpec.VERSION_OF);
+    labels.remove(PayloadSpec.VERSION_OF_LABEL);
     return labels;
   }
 
@@ -152,19 +153,19 @@ final class PayloadVersions {
     return (object.kind() == EntityKind.SECRET
             ? PayloadUseRules.of(new SecretId(object.id()), new RemovePayload())
             : PayloadUseRules.of(new ConfigId(object.id()), new RemovePayload()))
-        .against(view)
+        .check(view)
         .isEmpty();
   }
 
-  private SharedObject reused(Version version, StackPayload payload) {
-    PayloadSpec wanted = spec(payload, version.object().name());
-    if (isOwn(version.held()) && !wanted.equals(version.held().spec())) {
-      steps.add(new PayloadStep(version.object(), version.held().spec(), wanted, null));
+  private SharedObject reuse(Version version, StackPayload payload) {
+    PayloadSpec desired = spec(payload, version.object().name());
+    if (isOwn(version.stored()) && !desired.equals(version.stored().spec())) {
+      steps.add(new PayloadStep(version.object(), version.stored().spec(), desired, null));
     }
     return version.object();
   }
 
-  private SharedObject created(
+  private SharedObject create(
       EntityKind kind, StackPayload payload, byte[] content, List<Version> versions) {
     SharedObject object =
         new SharedObject(
@@ -182,16 +183,19 @@ final class PayloadVersions {
     return object;
   }
 
-  private String nextName(EntityKind kind, String first, String last) {
-    Matcher numbered = NUMBER.matcher(last);
+  private String nextName(EntityKind kind, String baseName, String newestName) {
+    Matcher numbered = VERSIONED_NAME.matcher(newestName);
     for (long number =
-            !last.equals(first) && numbered.matches() ? Long.parseLong(numbered.group(1)) + 1 : 2;
+            !newestName.equals(baseName) && numbered.matches()
+                ? Long.parseLong(numbered.group(1)) + 1
+                : 2;
         ;
         number++) {
       String suffix = ".v" + number;
       String name =
-          first.substring(0, Math.min(first.length(), LONGEST_NAME - suffix.length())) + suffix;
-      if (view.shared().named(kind, name).isEmpty() && taken.add(name)) {
+          baseName.substring(0, Math.min(baseName.length(), MAX_NAME_LENGTH - suffix.length()))
+              + suffix;
+      if (view.shared().named(kind, name).isEmpty() && takenNames.add(name)) {
         return name;
       }
     }
@@ -200,7 +204,7 @@ final class PayloadVersions {
   private static PayloadSpec spec(StackPayload payload, String name) {
     Map<String, String> labels = new TreeMap<>(labels(payload.spec()));
     if (!name.equals(payload.name())) {
-      labels.put(PayloadSpec.VERSION_OF, payload.name());
+      labels.put(PayloadSpec.VERSION_OF_LABEL, payload.name());
     }
     return new PayloadSpec(name, labels, payload.spec().driver(), payload.spec().templating());
   }

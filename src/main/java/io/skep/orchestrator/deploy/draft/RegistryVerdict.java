@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Whether a registry provides an image. {@code message} is the error if it does not. */
-record RegistryVerdict(Kind kind, String words) {
+record RegistryVerdict(Kind kind, String message) {
   static final RegistryVerdict UNKNOWN = new RegistryVerdict(Kind.UNKNOWN, "it does not answer");
-  static final RegistryVerdict HAS_IT = new RegistryVerdict(Kind.HAS_IT, "");
+  static final RegistryVerdict AVAILABLE = new RegistryVerdict(Kind.AVAILABLE, "");
 
-  private static final int LONGEST = 300;
+  private static final int MAX_MESSAGE_LENGTH = 300;
 
   /** Ordered from the best outcome to the worst. */
   enum Kind {
-    HAS_IT,
+    AVAILABLE,
     MISSING,
     /** The login is missing or rejected. Some registries also say so for an unknown image. */
-    LOGIN,
+    UNAUTHORIZED,
     UNREACHABLE,
     UNKNOWN
   }
@@ -29,45 +29,47 @@ record RegistryVerdict(Kind kind, String words) {
       return UNKNOWN;
     }
     Kind kind =
-        switch (PullFailure.ofAnswer(error)) {
-          case LOGIN_REFUSED, LOGIN_REFUSED_OR_MISSING -> Kind.LOGIN;
+        switch (PullFailure.ofEngineError(error)) {
+          case LOGIN_REFUSED, LOGIN_REFUSED_OR_MISSING -> Kind.UNAUTHORIZED;
           case MISSING -> Kind.MISSING;
           case OTHER -> Kind.UNREACHABLE;
         };
-    String words =
+    String message =
         error.strip().replaceFirst("^errors:", "").strip().replaceAll("\\s*\n\\s*", "; ");
-    return new RegistryVerdict(kind, PlainText.shortened(words, LONGEST));
+    return new RegistryVerdict(kind, PlainText.shortened(message, MAX_MESSAGE_LENGTH));
   }
 
   /** Returns the best outcome among the nodes' responses; an empty error is a success. */
-  static Optional<RegistryVerdict> best(Stream<ImageFacts.Said> answers) {
-    return answers
-        .map(ImageFacts.Said::error)
-        .map(error -> error.isEmpty() ? HAS_IT : of(error))
+  static Optional<RegistryVerdict> best(Stream<ImageFacts.RegistryResponse> responses) {
+    return responses
+        .map(ImageFacts.RegistryResponse::error)
+        .map(error -> error.isEmpty() ? AVAILABLE : of(error))
         .min(Comparator.comparing(RegistryVerdict::kind));
   }
 
   boolean refuses() {
-    return kind == Kind.MISSING || kind == Kind.LOGIN;
+    return kind == Kind.MISSING || kind == Kind.UNAUTHORIZED;
   }
 
   /** Describes the verdict for users. {@code hasLogin} is whether the request included a login. */
   String reason(String image, boolean hasLogin) {
     return switch (kind) {
-      case HAS_IT -> "its registry has %s".formatted(image);
-      case MISSING -> "its registry does not have %s (%s)".formatted(image, words);
-      case LOGIN ->
+      case AVAILABLE -> "its registry has %s".formatted(image);
+      case MISSING -> "its registry does not have %s (%s)".formatted(image, message);
+      case UNAUTHORIZED ->
           (hasLogin
                   ? "its registry refuses the login for %s (%s), or lacks the image"
                   : "its registry wants a login for %s (%s), or lacks the image")
-              .formatted(image, words);
+              .formatted(image, message);
       case UNREACHABLE, UNKNOWN ->
-          "the registry of %s cannot be reached (%s)".formatted(image, words);
+          "the registry of %s cannot be reached (%s)".formatted(image, message);
     };
   }
 
   /** Returns advice to append to the reason; empty if there is none. */
   String remedy() {
-    return kind == Kind.LOGIN ? "; run docker login, and deploy with --with-registry-auth" : "";
+    return kind == Kind.UNAUTHORIZED
+        ? "; run docker login, and deploy with --with-registry-auth"
+        : "";
   }
 }

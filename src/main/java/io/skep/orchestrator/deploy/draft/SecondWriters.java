@@ -12,7 +12,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.stack.StackSpec;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import io.skep.state.SwarmView;
 import java.util.Collections;
 import java.util.List;
@@ -34,25 +34,26 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
         continue;
       }
       if (other.spec().label(StackSpec.NAMESPACE).filter(stack::equals).isPresent()) {
-        besideOrphan(other);
+        checkOrphan(other);
       } else {
-        besideStranger(new NodeFacts(view, Inventories.NONE), other);
+        checkOutsider(new NodeFacts(view, Inventories.NONE), other);
       }
     }
   }
 
   /** Checks against a service of this stack that is no longer in the files. */
-  private void besideOrphan(Service orphan) {
+  private void checkOrphan(Service orphan) {
     ServiceSpec old = orphan.spec();
     for (ServiceStep step : steps) {
-      for (String storage : common(step, Holdings.storage(old.taskTemplate()).toList())) {
+      for (String storage :
+          sharedStorage(step, ExclusiveResources.writableStorage(old.taskTemplate()).toList())) {
         ServiceSpec spec = requireNonNull(step.to()).spec();
         boolean isRenamed =
             step.from() == null
                 && (sameProgram(spec, old)
-                    || (local(old).contains(storage)
-                        && targets(spec, storage).equals(targets(old, storage))));
-        add(
+                    || (localVolumes(old).contains(storage)
+                        && mountTargets(spec, storage).equals(mountTargets(old, storage))));
+        report(
             step,
             storage,
             orphan,
@@ -66,62 +67,63 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
    * Checks against a service outside the stack. Stacks often share host paths, so those are
    * reported only for a second instance of the same program.
    */
-  private void besideStranger(NodeFacts nodes, Service other) {
+  private void checkOutsider(NodeFacts nodes, Service other) {
     ServiceSpec old = other.spec();
     for (ServiceStep step : steps) {
-      for (String volume : common(step, local(old))) {
+      for (String volume : sharedStorage(step, localVolumes(old))) {
         ServiceSpec spec = requireNonNull(step.to()).spec();
-        boolean isRenamed = sameProgram(spec, old) && isSingle(spec) && isSingle(old);
-        add(step, volume, other, isRenamed, "if it replaces that service, remove that first");
+        boolean isRenamed = sameProgram(spec, old) && isSingleReplica(spec) && isSingleReplica(old);
+        report(step, volume, other, isRenamed, "if it replaces that service, remove that first");
       }
-      for (String path : common(step, Holdings.storage(old.taskTemplate()).toList())) {
+      for (String path :
+          sharedStorage(step, ExclusiveResources.writableStorage(old.taskTemplate()).toList())) {
         ServiceSpec spec = requireNonNull(step.to()).spec();
         if (path.startsWith("/")
             && mayHoldData(path)
             && sameProgram(spec, old)
-            && isSingle(spec)
-            && isSingle(old)
+            && isSingleReplica(spec)
+            && isSingleReplica(old)
             && !Collections.disjoint(nodes.eligible(spec), nodes.eligible(old))) {
-          add(step, path, other, true, "if it replaces that service, remove that first");
+          report(step, path, other, true, "if it replaces that service, remove that first");
         }
       }
     }
   }
 
-  private void add(
+  private void report(
       ServiceStep step, String storage, Service other, boolean isRenamed, String remedy) {
-    if (DataPolicy.shares(requireNonNull(step.to()).spec())) {
+    if (DataPolicy.allowsSharing(requireNonNull(step.to()).spec())) {
       return;
     }
-    String words =
+    String message =
         "%s: it would write to %s beside %s; %s"
             .formatted(step.name(), storage, other.name(), remedy);
     if (isRenamed) {
-      problems.add(words + ", or else label it " + DataPolicy.SHARE_LABEL + "=true");
+      problems.add(message + ", or else label it " + DataPolicy.SHARE_LABEL + "=true");
     } else {
-      warnings.add(words);
+      warnings.add(message);
     }
   }
 
-  private static List<String> common(ServiceStep step, List<String> written) {
+  private static List<String> sharedStorage(ServiceStep step, List<String> written) {
     return written.isEmpty()
         ? List.of()
-        : Holdings.takenStorage(step).stream().filter(written::contains).toList();
+        : ExclusiveResources.acquiredStorage(step).stream().filter(written::contains).toList();
   }
 
   /** Returns the local volumes, except templates that give each service its own by name. */
-  private static List<String> local(ServiceSpec spec) {
-    return LocalVolumes.of(DeclaredSpec.task(spec)).stream()
+  private static List<String> localVolumes(ServiceSpec spec) {
+    return LocalVolumes.writable(DeclaredSpec.task(spec)).stream()
         .filter(volume -> !volume.contains(".Service."))
         .toList();
   }
 
-  private static boolean isSingle(ServiceSpec spec) {
+  private static boolean isSingleReplica(ServiceSpec spec) {
     return !spec.runsToCompletion() && spec.replicas().filter(count -> count == 1).isPresent();
   }
 
-  static Set<String> targets(ServiceSpec spec, String storage) {
-    return Holdings.mounts(spec.taskTemplate())
+  static Set<String> mountTargets(ServiceSpec spec, String storage) {
+    return ExclusiveResources.mounts(spec.taskTemplate())
         .filter(mount -> storage.equals(mount.source()))
         .map(Mount::target)
         .map(String::valueOf)
@@ -138,6 +140,6 @@ public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List
 
   /** False for host paths to which any program may write, such as system and temp directories. */
   static boolean mayHoldData(String source) {
-    return !LocalVolumes.isOfEachHost(source) && !source.matches("/(tmp|var/tmp|var/log)/?");
+    return !LocalVolumes.isSystemPath(source) && !source.matches("/(tmp|var/tmp|var/log)/?");
   }
 }

@@ -19,7 +19,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.StackService;
 import io.skep.orchestrator.deploy.draft.LocalBuilds.Build;
-import io.skep.orchestrator.deploy.draft.StackImages.Reach;
+import io.skep.orchestrator.deploy.draft.StackImages.ImageAccess;
 import io.skep.orchestrator.deploy.draft.StackOptions.Pin;
 import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * gather them. A "pin" names an image by its ID, so that nodes copy it without a registry.
  */
 final class ServiceImage {
-  private static final int MOST_ASKED = 4;
+  private static final int MAX_LOOKUP_NODES = 4;
 
   final StackImages stack;
   final ServiceSpec declared;
-  final @Nullable Service present;
-  final String written;
+  final @Nullable Service current;
+  final String declaredName;
   final String name;
-  final Reach reach;
+  final ImageAccess access;
   final PullPolicy policy;
   final NodeFacts nodes;
   final List<Task> tasks;
@@ -56,17 +56,17 @@ final class ServiceImage {
     SwarmView view = stack.view();
     this.stack = stack;
     this.declared = service.spec();
-    this.present = present(view, service).orElse(null);
-    this.written = DeclaredSpec.image(declared);
-    this.name = ImageName.familiar(written);
-    this.reach = stack.reach().apply(service);
+    this.current = currentService(view, service).orElse(null);
+    this.declaredName = DeclaredSpec.image(declared);
+    this.name = ImageName.familiar(declaredName);
+    this.access = stack.access().apply(service);
     this.policy =
-        stack.options().keptImages().policy(declared, present == null ? null : present.spec());
+        stack.options().keptImages().policy(declared, current == null ? null : current.spec());
     this.nodes = new NodeFacts(view, Inventories.NONE);
     this.tasks = allTasks().filter(Task::isRunnable).toList();
   }
 
-  static Optional<Service> present(SwarmView view, StackService service) {
+  static Optional<Service> currentService(SwarmView view, StackService service) {
     return view.serviceNamed(service.name()).flatMap(view::service).map(Versioned::value);
   }
 
@@ -94,26 +94,26 @@ final class ServiceImage {
     return isBuilt() && !build.isEmpty() ? BuildTag.of(name, build) : name;
   }
 
-  Optional<Build> local() {
+  Optional<Build> localBuild() {
     return builds()
-        .chosen(isBuilt() ? stack.hints().builder() : "")
-        .filter(_ -> PinnedImage.isName(name) && mayPin())
+        .choose(isBuilt() ? stack.hints().builder() : "")
+        .filter(_ -> PinnedImage.isPinnableName(name) && mayPin())
         .filter(_ -> isBuilt() || pin().isPresent() || stack.view().has(Default.IMAGE_PINS))
         .filter(_ -> isBuilt() || declared.label(ImageTracking.LABEL).isEmpty());
   }
 
   boolean isBuilt() {
-    return stack.hints().built().contains(written);
+    return stack.hints().built().contains(declaredName);
   }
 
-  boolean hasName() {
-    return present != null && DeclaredSpec.isNamed(present.spec(), name);
+  boolean hasSameName() {
+    return current != null && DeclaredSpec.hasImageName(current.spec(), name);
   }
 
   /** Returns the service's current pin, if the image name is unchanged. */
   Optional<Pin> pin() {
-    return Optional.ofNullable(present)
-        .filter(_ -> hasName())
+    return Optional.ofNullable(current)
+        .filter(_ -> hasSameName())
         .map(Service::spec)
         .flatMap(
             spec ->
@@ -127,76 +127,82 @@ final class ServiceImage {
   }
 
   boolean hasDigest() {
-    return present != null && hasName() && pin().isEmpty() && present.spec().image().contains("@");
+    return current != null
+        && hasSameName()
+        && pin().isEmpty()
+        && current.spec().image().contains("@");
   }
 
-  boolean keeps() {
+  boolean keepsImage() {
     return stack.options().keptImages().keeps(policy);
   }
 
-  boolean updates() {
-    return stack.options().keptImages().updates();
+  boolean wantsLatest() {
+    return stack.options().keptImages().wantsLatest();
   }
 
   /** Whether the registry is ignored. A built image stays so even if a registry has its name. */
-  boolean shunsRegistry() {
+  boolean skipsRegistry() {
     return isBuilt()
         || policy == PullPolicy.NEVER
         || (pin().isPresent()
-            && !updates()
-            && (keeps() || stack.hints().buildable().contains(written)));
+            && !wantsLatest()
+            && (keepsImage() || stack.hints().buildable().contains(declaredName)));
   }
 
   String login() {
-    return stack.options().registryAuth().getOrDefault(written, "");
+    return stack.options().registryAuth().getOrDefault(declaredName, "");
   }
 
-  Optional<RegistryVerdict> heardByClient() {
-    return stack.options().images().containsKey(written)
-        ? Optional.of(RegistryVerdict.HAS_IT)
-        : Optional.ofNullable(stack.hints().refusals().get(written)).map(RegistryVerdict::of);
+  Optional<RegistryVerdict> clientVerdict() {
+    return stack.options().images().containsKey(declaredName)
+        ? Optional.of(RegistryVerdict.AVAILABLE)
+        : Optional.ofNullable(stack.hints().refusals().get(declaredName)).map(RegistryVerdict::of);
   }
 
-  RegistryVerdict registry() {
-    return RegistryVerdict.best(answers()).or(this::heardByClient).orElse(RegistryVerdict.UNKNOWN);
+  RegistryVerdict registryVerdict() {
+    return RegistryVerdict.best(responses())
+        .or(this::clientVerdict)
+        .orElse(RegistryVerdict.UNKNOWN);
   }
 
-  private Stream<ImageFacts.Said> answers() {
+  private Stream<ImageFacts.RegistryResponse> responses() {
     return stack.facts().registries().getOrDefault(service(), List.of()).stream();
   }
 
   /** Returns the eligible nodes that lack the image, and that the registry has refused. */
-  List<NodeId> shutOut() {
-    return builds().lacking(builds().eligible()).stream()
+  List<NodeId> refusedNodes() {
+    return builds().nodesWithout(builds().eligible()).stream()
         .filter(
             node ->
-                RegistryVerdict.best(answers().filter(said -> said.node().equals(node)))
+                RegistryVerdict.best(responses().filter(response -> response.node().equals(node)))
                     .filter(RegistryVerdict::refuses)
                     .isPresent())
         .toList();
   }
 
   /** Whether {@link ImageChoice} has anything to decide for this service. */
-  boolean isOpen() {
-    if (reach == Reach.NOTHING
+  boolean needsDecision() {
+    if (access == ImageAccess.NONE
         || !name.matches("\\w[\\w./:@-]*")
         || name.contains("/..")
         || PinnedImage.of(name).isPresent()) {
       return false;
     }
     boolean stays =
-        hasName() && (stack.options().keepDigests() || (hasDigest() && heardByClient().isEmpty()));
+        hasSameName()
+            && (stack.options().keepDigests() || (hasDigest() && clientVerdict().isEmpty()));
     return isBuilt()
         || (stack.hints().resolves()
             && !stays
-            && (shunsRegistry() || !stack.options().images().containsKey(written)));
+            && (skipsRegistry() || !stack.options().images().containsKey(declaredName)));
   }
 
-  Stream<String> names() {
+  Stream<String> namesToQuery() {
     return Stream.concat(Stream.of(localName()), pin().stream().map(it -> it.image().tag()));
   }
 
-  Stream<NodeId> nodes() {
+  Stream<NodeId> nodesToQuery() {
     return Stream.concat(builds().managers(), builds().eligible().stream());
   }
 
@@ -206,42 +212,42 @@ final class ServiceImage {
    */
   Optional<StackImages.Lookup> lookup() {
     boolean isDue =
-        heardByClient()
+        clientVerdict()
             .map(
-                heard ->
-                    switch (heard.kind()) {
-                      case LOGIN -> true;
+                verdict ->
+                    switch (verdict.kind()) {
+                      case UNAUTHORIZED -> true;
                       case UNREACHABLE, UNKNOWN ->
-                          !hasName() && local().isEmpty() && !tasks.isEmpty();
-                      case HAS_IT, MISSING -> false;
+                          !hasSameName() && localBuild().isEmpty() && !tasks.isEmpty();
+                      case AVAILABLE, MISSING -> false;
                     })
             .orElse(true);
-    if (!isDue || shunsRegistry() || name.matches("(sha256:)?[0-9a-f]{64}")) {
+    if (!isDue || skipsRegistry() || name.matches("(sha256:)?[0-9a-f]{64}")) {
       return Optional.empty();
     }
-    List<NodeId> askers =
-        Stream.of(tasksNodes().stream(), builds().eligible().stream(), builds().managers().sorted())
+    List<NodeId> lookupNodes =
+        Stream.of(taskNodes().stream(), builds().eligible().stream(), builds().managers().sorted())
             .flatMap(some -> some)
             .filter(stack.facts().found()::containsKey)
             .distinct()
-            .limit(MOST_ASKED)
+            .limit(MAX_LOOKUP_NODES)
             .toList();
     return Optional.of(
-        new StackImages.Lookup(service(), name, askers, login(), storedLogin().orElse(null)));
+        new StackImages.Lookup(service(), name, lookupNodes, login(), storedLogin().orElse(null)));
   }
 
   /** Returns the service's stored login, if it is for this image's registry. */
   Optional<Sealed> storedLogin() {
-    return Optional.ofNullable(present)
+    return Optional.ofNullable(current)
         .filter(it -> ImageName.shareRegistry(it.spec().image(), name))
         .map(Service::registryAuth);
   }
 
   boolean isRefusedToClient() {
-    return heardByClient().filter(it -> it.kind() == RegistryVerdict.Kind.LOGIN).isPresent();
+    return clientVerdict().filter(it -> it.kind() == RegistryVerdict.Kind.UNAUTHORIZED).isPresent();
   }
 
-  List<NodeId> tasksNodes() {
+  List<NodeId> taskNodes() {
     return tasks.stream()
         .filter(Task::isRunning)
         .flatMap(task -> Stream.ofNullable(task.nodeId()))
@@ -250,7 +256,7 @@ final class ServiceImage {
   }
 
   boolean mayPin() {
-    return reach == Reach.PIN && stack.view().allows(Feature.IMAGE_SENDING);
+    return access == ImageAccess.PIN && stack.view().allows(Feature.IMAGE_SENDING);
   }
 
   /**
@@ -259,33 +265,36 @@ final class ServiceImage {
    * release. Nodes of another platform keep their own images, as does the host of a service with
    * data.
    */
-  boolean staysByName(Build build) {
+  boolean staysUnpinned(Build build) {
     if (pin().isPresent()) {
       return false;
     }
     if (builds().hasOtherPlatform(build)) {
       return true;
     }
-    if (present == null || !hasName()) {
-      return keeps()
-          && ((present == null && policy == PullPolicy.TAKEN_OVER)
-              || (build.image().pulled() && builds().disagree(build)));
+    if (current == null || !hasSameName()) {
+      return keepsImage()
+          && ((current == null && policy == PullPolicy.TAKEN_OVER)
+              || (build.image().pulled() && builds().differsOnSomeNode(build)));
     }
-    List<Task> last = tasks.isEmpty() ? restingTasks() : tasks;
+    List<Task> last = tasks.isEmpty() ? endedTasks() : tasks;
     boolean isRebuild =
         !build.image().pulled()
             && last.stream()
-                .anyMatch(task -> task.createdAt().toEpochMilli() < build.image().chosen());
-    boolean isWell = !last.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !grows();
-    return (runs(build) && !grows())
-        || (!updates()
+                .anyMatch(task -> task.createdAt().toEpochMilli() < build.image().namedAtMillis());
+    boolean isHealthy =
+        !last.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !mayUseNewNodes();
+    return (runs(build) && !mayUseNewNodes())
+        || (!wantsLatest()
             && !isRebuild
-            && (isWell || (keeps() && (build.image().pulled() || builds().disagree(build)))));
+            && (isHealthy
+                || (keepsImage()
+                    && (build.image().pulled() || builds().differsOnSomeNode(build)))));
   }
 
   /** Returns the last tasks if the service was stopped or has completed; otherwise none. */
-  private List<Task> restingTasks() {
-    boolean isStopped = present != null && present.isStopped();
+  private List<Task> endedTasks() {
+    boolean isStopped = current != null && current.isStopped();
     List<Task> last =
         stack.view().serviceNamed(service()).stream()
             .flatMap(id -> SlotHistory.of(stack.view(), id, _ -> true).stream())
@@ -298,14 +307,14 @@ final class ServiceImage {
 
   /** Returns the recent deployments that changed the service and sent this build to nodes. */
   List<Deployment> deploymentsOf(Build build) {
-    String sent = ImageStep.KIND + new PinnedImage(name, build.image().id()).tag();
+    String sent = ImageStep.STEP_NAME_PREFIX + new PinnedImage(name, build.image().id()).tag();
     return stack.view().shared().deployments().all().values().stream()
         .map(Versioned::value)
-        .filter(deployment -> deployment.finished(sent, false).isPresent())
+        .filter(deployment -> deployment.finishedStep(sent, false).isPresent())
         .filter(
             deployment ->
                 deployment.changes().services().stream()
-                    .anyMatch(step -> step.changes() && step.name().equals(service())))
+                    .anyMatch(step -> step.changesService() && step.name().equals(service())))
         .filter(
             deployment ->
                 deployment.state() != DeploymentState.SUCCEEDED || !hasKeptImage(deployment))
@@ -316,9 +325,9 @@ final class ServiceImage {
    * Returns when the service stopped using the deployment's build: the creation time of the first
    * later task with the current image, or else the deployment's end.
    */
-  Instant leftAfter(Deployment deployment) {
+  Instant replacedAt(Deployment deployment) {
     return allTasks()
-        .filter(this::hasPin)
+        .filter(this::hasCurrentPin)
         .map(Task::createdAt)
         .filter(deployment.updatedAt()::isBefore)
         .min(Comparator.naturalOrder())
@@ -333,7 +342,7 @@ final class ServiceImage {
                 task.createdAt().isAfter(deployment.origin().time())
                     && !task.createdAt().isAfter(deployment.updatedAt()))
         .max(Comparator.comparing(Task::createdAt))
-        .filter(this::hasPin)
+        .filter(this::hasCurrentPin)
         .isPresent();
   }
 
@@ -343,7 +352,7 @@ final class ServiceImage {
         .map(id -> stack.view().task(id).orElseThrow().value());
   }
 
-  private boolean hasPin(Task task) {
+  private boolean hasCurrentPin(Task task) {
     return PinnedImage.in(task.spec()).equals(pin().map(Pin::image));
   }
 
@@ -352,14 +361,14 @@ final class ServiceImage {
   }
 
   /** Whether scaling up or new constraints may put tasks on nodes without the image. */
-  private boolean grows() {
-    return present != null
-        && (moves()
-            || declared.replicas().orElse(0L) > Math.max(1, present.spec().replicas().orElse(0L)));
+  private boolean mayUseNewNodes() {
+    return current != null
+        && (mustMove()
+            || declared.replicas().orElse(0L) > Math.max(1, current.spec().replicas().orElse(0L)));
   }
 
   /** Whether the new constraints exclude a node on which a task runs. */
-  boolean moves() {
-    return !nodes.eligible(declared).containsAll(tasksNodes());
+  boolean mustMove() {
+    return !nodes.eligible(declared).containsAll(taskNodes());
   }
 }

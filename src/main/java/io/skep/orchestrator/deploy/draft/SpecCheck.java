@@ -11,6 +11,6 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface SpecCheck {
   /** Returns the normalized spec, or empty after reporting a problem. A new service has no ID. */
-  Optional<ServiceSpec> checked(
-      SwarmView view, ServiceSpec sent, @Nullable ServiceId existing, Consumer<String> problem);
+  Optional<ServiceSpec> validate(
+      SwarmView view, ServiceSpec sent, @Nullable ServiceId existingId, Consumer<String> problem);
 }

@@ -62,11 +62,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans a deployment by comparing a stack's files with the swarm. Single-use. */
 public final class StackDraft {
-  private static final String ORPHAN = " is not in the files, and stays; --prune removes it";
+  private static final String ORPHAN_WARNING =
+      " is not in the files, and stays; --prune removes it";
 
   private final StackSpec stack;
   private final StackOptions options;
-  private final Tools tools;
+  private final Context context;
   private final PayloadVersions payloads;
   private final List<NewNetwork> networks = new ArrayList<>();
   private final Map<String, ServiceStep> steps = new LinkedHashMap<>();
@@ -76,44 +77,46 @@ public final class StackDraft {
   private SwarmView view;
 
   /** The manager's facilities that planning uses, and the metadata of the request. */
-  public record Tools(
-      SecretBox box, Supplier<String> ids, SpecCheck check, FormerObjects past, Meta meta) {}
+  public record Context(
+      SecretBox box, Supplier<String> ids, SpecCheck check, PlanningHistory history, Meta meta) {}
 
-  private StackDraft(SwarmView view, StackSpec stack, StackOptions options, Tools tools) {
+  private StackDraft(SwarmView view, StackSpec stack, StackOptions options, Context context) {
     this.view = view;
     this.stack = stack;
     this.options = options;
-    this.tools = tools;
-    this.payloads = new PayloadVersions(view, stack, tools.box(), tools.ids());
+    this.context = context;
+    this.payloads = new PayloadVersions(view, stack, context.box(), context.ids());
   }
 
   /** Compares the stack with the swarm. Each service's step comes after its dependencies. */
   public static Draft of(
-      SwarmView view, DeploymentSpec spec, StackSpec stack, StackOptions options, Tools tools) {
-    return new StackDraft(view, stack, options, tools).draft(spec);
+      SwarmView view, DeploymentSpec spec, StackSpec stack, StackOptions options, Context context) {
+    return new StackDraft(view, stack, options, context).draft(spec);
   }
 
   private Draft draft(DeploymentSpec spec) {
-    stack.networks().forEach(this::network);
-    stack.secrets().forEach(each -> payload(EntityKind.SECRET, each));
-    stack.configs().forEach(each -> payload(EntityKind.CONFIG, each));
+    stack.networks().forEach(this::planNetwork);
+    stack.secrets().forEach(each -> planPayload(EntityKind.SECRET, each));
+    stack.configs().forEach(each -> planPayload(EntityKind.CONFIG, each));
     DeclaredVolumes declared = new DeclaredVolumes(view, warnings, problems);
     List<StackChanges.NewVolume> volumes =
-        declared.missing(stack, name -> payloads.named(EntityKind.SECRET, name), tools.ids());
+        declared.volumesToCreate(
+            stack, name -> payloads.named(EntityKind.SECRET, name), context.ids());
     view =
-        new TrialCreations(networks, payloads.steps, volumes).in(view, tools.meta(), problems::add);
+        new SimulatedCreations(networks, payloads.steps, volumes)
+            .applyTo(view, context.meta(), problems::add);
     if (problems.isEmpty()) {
       stack.services().stream()
           .sorted(Comparator.comparing(StackService::name))
           .forEach(this::visit);
-      new TreeMap<>(view.serviceNames()).forEach(this::orphan);
+      new TreeMap<>(view.serviceNames()).forEach(this::planOrphan);
     }
-    boolean changesServices = steps.values().stream().anyMatch(step -> !isRepetition(step));
+    boolean changesServices = steps.values().stream().anyMatch(step -> !isNoOp(step));
     List<ServiceStep> services =
         steps.values().stream()
             .map(
                 step ->
-                    isRepetition(step) && !(changesServices && isPlainJob(step))
+                    isNoOp(step) && !(changesServices && isUnscheduledJob(step))
                         ? new ServiceStep(
                             step.id(),
                             step.name(),
@@ -122,14 +125,14 @@ public final class StackDraft {
                             null,
                             step.dependencies(),
                             null)
-                        : keepingVolumes(step))
+                        : withKeepVolumesLabel(step))
             .toList();
-    services.forEach(this::announceFallback);
+    services.forEach(this::warnOfFallback);
     new VolumeChecks(view, services, warnings, problems).check();
     new ClusterMountChecks(view, services, warnings, problems)
         .check(stack.name(), "create it, or declare it with x-cluster-spec");
     if (options.prune()) {
-      declared.announceOrphans(stack);
+      declared.warnOfOrphans(stack);
     }
     if (problems.isEmpty()) {
       new SecondWriters(services, warnings, problems).check(view, stack.name());
@@ -148,7 +151,7 @@ public final class StackDraft {
    * Adds the label that keeps anonymous volumes, only to a step that changes its service anyway.
    * The label alone must not cause a deployment, which would run the stack's jobs.
    */
-  private ServiceStep keepingVolumes(ServiceStep step) {
+  private ServiceStep withKeepVolumesLabel(ServiceStep step) {
     Version to = step.to();
     return to != null
             && options.keepsVolumes()
@@ -158,7 +161,7 @@ public final class StackDraft {
         : step;
   }
 
-  private void announceFallback(ServiceStep step) {
+  private void warnOfFallback(ServiceStep step) {
     Version fallback = step.fallback();
     if (fallback != null) {
       warnings.add(
@@ -167,49 +170,50 @@ public final class StackDraft {
     }
   }
 
-  private void network(NetworkRequest request) {
+  private void planNetwork(NetworkRequest request) {
     NetworkSpec spec = request.spec();
     String name = String.valueOf(spec.name());
     Optional<String> existing = view.shared().named(EntityKind.NETWORK, name);
     if (existing.isPresent()) {
-      NetworkSpec present =
+      NetworkSpec current =
           requireNonNull(view.shared().networks().get(new NetworkId(existing.get())))
               .value()
               .spec();
-      List<String> differences = NetworkDifferences.between(present, spec);
+      List<String> differences = NetworkDifferences.between(current, spec);
       if (!differences.isEmpty()) {
-        boolean isRefused = hasNewRules() && NetworkDifferences.lacksSubnet(present, spec);
+        boolean isRefused =
+            hasCurrentComposeRules() && NetworkDifferences.lacksSubnet(current, spec);
         (isRefused ? problems : warnings)
             .add(
                 ("network %s exists with other settings (%s), and stays as it is; to replace it,"
                         + " give it another name in the files, or remove the stack first")
                     .formatted(name, String.join(", ", differences)));
       }
-    } else if (!request.spans()) {
+    } else if (!request.hasSwarmScope()) {
       problems.add(
           "network %s: driver %s (expected: overlay, or an external network of the swarm)"
               .formatted(name, spec.driver()));
     } else {
-      NetworkSpecs.invalid(spec)
+      NetworkSpecs.validate(spec)
           .ifPresentOrElse(
               fault -> problems.add("network " + name + ": " + fault.message()),
               () ->
                   networks.add(
                       new NewNetwork(
-                          new SharedObject(EntityKind.NETWORK, tools.ids().get(), name), spec)));
+                          new SharedObject(EntityKind.NETWORK, context.ids().get(), name), spec)));
     }
   }
 
   /** Whether the stack is from Compose files, and no service still has the rules of Skep 0.4.0. */
-  private boolean hasNewRules() {
+  private boolean hasCurrentComposeRules() {
     return stack.services().stream()
         .allMatch(
             each ->
-                each.earlier() == null
+                each.legacySpec() == null
                     && each.spec().label(ComposeService.RULES_LABEL).isPresent());
   }
 
-  private void payload(EntityKind kind, StackPayload payload) {
+  private void planPayload(EntityKind kind, StackPayload payload) {
     payloads
         .add(kind, payload)
         .ifPresent(fault -> problems.add(kind + " " + payload.name() + ": " + fault.message()));
@@ -222,25 +226,25 @@ public final class StackDraft {
             .filter(other -> other.name().equals(dependency.service()))
             .forEach(this::visit);
       }
-      step(service).ifPresent(step -> steps.put(step.name(), step));
+      planStep(service).ifPresent(step -> steps.put(step.name(), step));
     }
   }
 
-  private Optional<ServiceStep> step(StackService service) {
-    int known = problems.size();
-    Consumer<String> problem = words -> problems.add(service.name() + ": " + words);
+  private Optional<ServiceStep> planStep(StackService service) {
+    int problemsBefore = problems.size();
+    Consumer<String> problem = message -> problems.add(service.name() + ": " + message);
     ServiceId id = view.serviceNamed(service.name()).orElse(null);
-    Service present = id == null ? null : view.service(id).orElseThrow().value();
-    if (present != null && !isOfStack(present)) {
+    Service current = id == null ? null : view.service(id).orElseThrow().value();
+    if (current != null && !isOfStack(current)) {
       problem.accept("a service outside of the stack has this name");
       return Optional.empty();
     }
-    if (present != null && present.awaitsPromotion()) {
+    if (current != null && current.awaitsPromotion()) {
       problem.accept(
           "canaries of an earlier update wait; promote them or roll the service back first");
     }
-    String mode = ServiceMode.nameOf(ServiceSpecs.stored(service.spec(), service.name()).mode());
-    if (present != null && !mode.equals(ServiceMode.nameOf(present.spec().mode()))) {
+    String mode = ServiceMode.nameOf(ServiceSpecs.normalize(service.spec(), service.name()).mode());
+    if (current != null && !mode.equals(ServiceMode.nameOf(current.spec().mode()))) {
       problem.accept(
           "service mode change is not allowed: the files make it %s%s; remove it first, or rename it"
               .formatted(
@@ -249,22 +253,23 @@ public final class StackDraft {
                       ? ", by its mode or by a service that awaits its completion"
                       : ""));
     }
-    ServiceSpec sent = completed(declared(service, id, present), present, warnings::add, problem);
+    ServiceSpec sent =
+        completeSpec(declaredSpec(service, id, current), current, warnings::add, problem);
     DeclaredSpec.relativeTargets(sent)
         .forEach(
             target -> problem.accept("mount target: " + target + " (expected: an absolute path)"));
-    if (problems.size() > known) {
+    if (problems.size() > problemsBefore) {
       return Optional.empty();
     }
-    Sealed auth = credentials(service.spec(), present);
-    return tools
+    Sealed auth = credentials(service.spec(), current);
+    return context
         .check()
-        .checked(view, sent, id, problem)
+        .validate(view, sent, id, problem)
         .map(
             spec ->
-                id == null || present == null
+                id == null || current == null
                     ? new ServiceStep(
-                        new ServiceId(tools.ids().get()),
+                        new ServiceId(context.ids().get()),
                         service.name(),
                         Action.CREATE,
                         null,
@@ -275,16 +280,19 @@ public final class StackDraft {
                         id,
                         service.name(),
                         Action.UPDATE,
-                        version(view, id),
+                        currentVersion(view, id),
                         new Version(
-                            restarted(
-                                service, id, present, DeclaredSpec.inOrderOf(present.spec(), spec)),
+                            withForcedUpdate(
+                                service,
+                                id,
+                                current,
+                                DeclaredSpec.withPortOrderOf(current.spec(), spec)),
                             auth,
                             0),
                         service.dependencies(),
                         null,
-                        isStuck(id, present)
-                            ? tools.past().fallback(view, id, present).orElse(null)
+                        isStuck(id, current)
+                            ? context.history().fallback(view, id, current).orElse(null)
                             : null));
   }
 
@@ -292,37 +300,37 @@ public final class StackDraft {
    * Returns the spec that Skep 0.4.0 derives from the file if that keeps the service's tasks, and
    * otherwise this release's spec, so that upgrading Skep does not update services.
    */
-  private ServiceSpec declared(
-      StackService service, @Nullable ServiceId id, @Nullable Service present) {
-    ServiceSpec earlier = service.earlier();
-    if (earlier == null || present == null) {
+  private ServiceSpec declaredSpec(
+      StackService service, @Nullable ServiceId id, @Nullable Service current) {
+    ServiceSpec earlier = service.legacySpec();
+    if (earlier == null || current == null) {
       return service.spec();
     }
-    return tools
+    return context
         .check()
-        .checked(view, completed(earlier, present, _ -> {}, _ -> {}), id, _ -> {})
-        .map(spec -> DeclaredSpec.inOrderOf(present.spec(), spec))
+        .validate(view, completeSpec(earlier, current, _ -> {}, _ -> {}), id, _ -> {})
+        .map(spec -> DeclaredSpec.withPortOrderOf(current.spec(), spec))
         .map(
             spec ->
-                AutomatedSpecs.updated(present, new UpdateService(spec, present.revision(), null)))
-        .filter(spec -> DeclaredSpec.hasSameTasks(present.spec(), spec))
+                AutomatedSpecs.updated(current, new UpdateService(spec, current.revision(), null)))
+        .filter(spec -> DeclaredSpec.hasSameTasks(current.spec(), spec))
         .map(_ -> earlier)
         .orElse(service.spec());
   }
 
   /** Adds the image and the IDs of secrets and configs. */
-  private ServiceSpec completed(
+  private ServiceSpec completeSpec(
       ServiceSpec declared,
-      @Nullable Service present,
+      @Nullable Service current,
       Consumer<String> warning,
       Consumer<String> problem) {
-    ServiceSpec was = present == null ? null : present.spec();
-    return DeclaredSpec.linked(
+    ServiceSpec currentSpec = current == null ? null : current.spec();
+    return DeclaredSpec.resolveReferences(
         options
             .keptImages()
-            .completed(
-                new MountedImages(view, options).pinned(declared, was),
-                was,
+            .complete(
+                new MountedImages(view, options).pinMounts(declared, currentSpec),
+                currentSpec,
                 options,
                 view.allows(Feature.CONTAINER_OPTIONS),
                 warning),
@@ -336,43 +344,47 @@ public final class StackDraft {
    * down. Also forces the retry of a paused update, which would otherwise continue with the tasks
    * that still serve instead of retrying the failed ones first.
    */
-  private ServiceSpec restarted(
-      StackService service, ServiceId id, Service present, ServiceSpec spec) {
+  private ServiceSpec withForcedUpdate(
+      StackService service, ServiceId id, Service current, ServiceSpec spec) {
     TaskSpec task = DeclaredSpec.task(spec);
-    boolean isDue =
+    boolean dependencyChanged =
         service.dependencies().stream()
             .filter(Dependency::restart)
             .flatMap(each -> Stream.ofNullable(steps.get(each.service())))
             .anyMatch(other -> other.specs().map(DeclaredSpec::task).distinct().count() > 1);
-    boolean isSame = task.equals(present.spec().taskTemplate());
-    boolean isRetry = isSame && isStuck(id, present);
-    boolean isForced = isRetry || (isSame && (isDue || isDown(id, present)));
+    boolean isSame = task.equals(current.spec().taskTemplate());
+    boolean isRetry = isSame && isStuck(id, current);
+    boolean isForced = isRetry || (isSame && (dependencyChanged || isDown(id, current)));
     long count =
         isSame && !isForced
             ? task.forceUpdate()
-            : EndedServices.forceUpdate(view, id, task, isDue)
+            : EndedServices.forceUpdateCounter(view, id, task, dependencyChanged)
                 .orElse(task.forceUpdate() + (isForced ? 1 : 0));
     // As in Compose, an unchanged container is restarted, not replaced. Otherwise carry over the
     // label of earlier restarts, which the files do not have.
-    Optional<String> mark =
-        isForced && !isRetry && ComposeService.is(task) && view.allows(Feature.KEPT_CONTAINERS)
+    Optional<String> restartMark =
+        isForced
+                && !isRetry
+                && ComposeService.hasComposeBehaviour(task)
+                && view.allows(Feature.CONTAINER_REUSE)
             ? Optional.of(Long.toString(count))
-            : present.spec().label(RestartLabel.LABEL);
+            : current.spec().label(RestartLabel.LABEL);
     ServiceSpec forced = spec.withTaskTemplate(task.withForceUpdate(count));
-    return RestartLabel.inUpdate(
-        present.spec(), mark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced));
+    return RestartLabel.dropIfOutdated(
+        current.spec(),
+        restartMark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced));
   }
 
   /** Returns the encrypted login. Reuses an equal stored one, as a new ciphertext would differ. */
-  private @Nullable Sealed credentials(ServiceSpec declared, @Nullable Service present) {
+  private @Nullable Sealed credentials(ServiceSpec declared, @Nullable Service current) {
     String sent = options.registryAuth().getOrDefault(DeclaredSpec.image(declared), "");
-    Sealed kept = present == null ? null : present.registryAuth();
-    return sent.isEmpty() || (kept != null && tools.box().open(kept).equals(sent))
-        ? kept
-        : tools.box().seal(sent);
+    Sealed stored = current == null ? null : current.registryAuth();
+    return sent.isEmpty() || (stored != null && context.box().decrypt(stored).equals(sent))
+        ? stored
+        : context.box().seal(sent);
   }
 
-  static Version version(SwarmView view, ServiceId id) {
+  static Version currentVersion(SwarmView view, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
     return new Version(
         service.spec(), service.registryAuth(), service.revision(), EndedServices.of(view, id));
@@ -382,7 +394,7 @@ public final class StackDraft {
     return service.spec().label(StackSpec.NAMESPACE).filter(stack.name()::equals).isPresent();
   }
 
-  private void orphan(String name, ServiceId id) {
+  private void planOrphan(String name, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
     if (!isOfStack(service) || visited.contains(name)) {
       return;
@@ -394,36 +406,36 @@ public final class StackDraft {
               id,
               name,
               Action.REMOVE,
-              version(view, id),
+              currentVersion(view, id),
               null,
               List.of(),
-              new ServiceId(tools.ids().get())));
+              new ServiceId(context.ids().get())));
     } else {
-      warnings.add(name + ORPHAN);
+      warnings.add(name + ORPHAN_WARNING);
     }
   }
 
   /** Whether the warning is about a service that is in the stack but not in its files. */
-  static boolean namesOrphan(String warning) {
-    return warning.endsWith(ORPHAN);
+  static boolean isOrphanWarning(String warning) {
+    return warning.endsWith(ORPHAN_WARNING);
   }
 
   /** Whether the step changes nothing, and the service has no failure that calls for a retry. */
-  private boolean isRepetition(ServiceStep step) {
+  private boolean isNoOp(ServiceStep step) {
     Version to = step.to();
-    Service present = view.service(step.id()).map(Versioned::value).orElse(null);
+    Service current = view.service(step.id()).map(Versioned::value).orElse(null);
     return to != null
-        && present != null
-        && AutomatedSpecs.updated(present, new UpdateService(to.spec(), present.revision(), null))
-            .equals(present.spec())
-        && Objects.equals(to.registryAuth(), present.registryAuth())
-        && !isStuck(step.id(), present)
-        && !hasFailedTheLast(step.id())
-        && (!isPlainJob(step) || JobOutcome.isComplete(view, step.id()));
+        && current != null
+        && AutomatedSpecs.updated(current, new UpdateService(to.spec(), current.revision(), null))
+            .equals(current.spec())
+        && Objects.equals(to.registryAuth(), current.registryAuth())
+        && !isStuck(step.id(), current)
+        && !failedLastDeployment(step.id())
+        && (!isUnscheduledJob(step) || JobOutcome.isComplete(view, step.id()));
   }
 
   /** Whether this service failed the last deployment and stayed so; a retry must then watch it. */
-  private boolean hasFailedTheLast(ServiceId id) {
+  private boolean failedLastDeployment(ServiceId id) {
     Deployments all = view.shared().deployments();
     return all.newest(each -> each.spec().stack().equals(stack.name())).stream()
         .findFirst()
@@ -436,16 +448,16 @@ public final class StackDraft {
 
   /** Whether a Compose service has failed or was stopped, and no restart policy will start it. */
   private boolean isDown(ServiceId id, Service service) {
-    if (service.rests()) {
-      return service.hasMessage(UpdateStatus.HAD_FAILED);
+    if (service.runsNoTasks()) {
+      return service.hasUpdateMessage(UpdateStatus.HAD_FAILED);
     }
-    List<Task> current =
+    List<Task> tasks =
         SlotHistory.of(view, id, _ -> true).stream().map(slot -> slot.current().task()).toList();
-    return ComposeService.is(DeclaredSpec.task(service.spec()))
+    return ComposeService.hasComposeBehaviour(DeclaredSpec.task(service.spec()))
         && !service.spec().runsToCompletion()
-        && !current.isEmpty()
-        && (current.stream().anyMatch(task -> task.status().wasStoppedByUser())
-            || current.stream()
+        && !tasks.isEmpty()
+        && (tasks.stream().anyMatch(task -> task.status().wasStoppedByUser())
+            || tasks.stream()
                 .noneMatch(task -> task.isWanted() || task.state() == TaskState.COMPLETE));
   }
 
@@ -460,7 +472,7 @@ public final class StackDraft {
   }
 
   /** Whether it is an unscheduled job, which runs in each deployment that changes a service. */
-  private static boolean isPlainJob(ServiceStep step) {
-    return step.specs().allMatch(spec -> spec.runsToCompletion() && !Schedule.isAsked(spec));
+  private static boolean isUnscheduledJob(ServiceStep step) {
+    return step.specs().allMatch(spec -> spec.runsToCompletion() && !Schedule.isRequested(spec));
   }
 }

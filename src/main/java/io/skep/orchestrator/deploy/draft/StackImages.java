@@ -26,55 +26,60 @@ import org.jspecify.annotations.Nullable;
  * between nodes, or not at all. The caller first runs the node queries and registry lookups that
  * this class lists. {@link ImageChoice} has the rules.
  *
- * @param reach what the permissions of the deployment's author allow for each service
+ * @param access what the permissions of the deployment's author allow for each service
  */
 public record StackImages(
     SwarmView view,
     StackSpec stack,
     StackOptions options,
     ImageHints hints,
-    Function<StackService, Reach> reach,
+    Function<StackService, ImageAccess> access,
     ImageFacts facts) {
-  public enum Reach {
+  public enum ImageAccess {
     /** The author may not change the service, so no node is queried. */
-    NOTHING,
+    NONE,
     /** Nodes are queried, but the author may not have images of this name sent to nodes. */
-    ASK,
+    QUERY,
     PIN
   }
 
   /** A registry query for the nodes to make. The sent login may be empty, the stored one null. */
   public record Lookup(
-      String service, String image, List<NodeId> nodes, String sent, @Nullable Sealed stored) {
+      String service,
+      String image,
+      List<NodeId> nodes,
+      String sentLogin,
+      @Nullable Sealed storedLogin) {
     @Override
     public String toString() {
       return "Lookup[" + image + "]";
     }
   }
 
-  public static Reach reach(SwarmView view, StackService service, Rights rights) {
-    ServiceSpec present = ServiceImage.present(view, service).map(Service::spec).orElse(null);
-    Verb verb = present == null ? Verb.CREATE : Verb.UPDATE;
-    if (!Stream.concat(Stream.of(service.spec()), Stream.ofNullable(present))
+  public static ImageAccess accessFor(SwarmView view, StackService service, Rights rights) {
+    ServiceSpec current =
+        ServiceImage.currentService(view, service).map(Service::spec).orElse(null);
+    Verb verb = current == null ? Verb.CREATE : Verb.UPDATE;
+    if (!Stream.concat(Stream.of(service.spec()), Stream.ofNullable(current))
         .allMatch(
             spec ->
-                rights.allow(
+                rights.allows(
                     new Action(verb, Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels()))))) {
-      return Reach.NOTHING;
+      return ImageAccess.NONE;
     }
     String repository = ImageName.repository(DeclaredSpec.image(service.spec()));
-    return ImageNames.toUse(repository, present).stream().allMatch(rights::allow)
-        ? Reach.PIN
-        : Reach.ASK;
+    return ImageNames.actionsToUse(repository, current).stream().allMatch(rights::allows)
+        ? ImageAccess.PIN
+        : ImageAccess.QUERY;
   }
 
-  public StackImages knowing(ImageFacts more) {
-    return new StackImages(view, stack, options, hints, reach, more);
+  public StackImages withFacts(ImageFacts more) {
+    return new StackImages(view, stack, options, hints, access, more);
   }
 
   /** Returns a copy with more resolved digests, keyed by the image names in the files. */
-  public StackImages resolving(Map<String, StackOptions.Resolved> more) {
-    return new StackImages(view, stack, options.withImages(more), hints, reach, facts);
+  public StackImages withDigests(Map<String, StackOptions.Resolved> more) {
+    return new StackImages(view, stack, options.withImages(more), hints, access, facts);
   }
 
   /**
@@ -84,25 +89,26 @@ public record StackImages(
   public Map<String, Sealed> storedLogins() {
     Map<String, Sealed> logins = new TreeMap<>();
     images()
-        .filter(image -> !image.shunsRegistry() && image.isRefusedToClient())
-        .forEach(image -> image.storedLogin().ifPresent(login -> logins.put(image.written, login)));
+        .filter(image -> !image.skipsRegistry() && image.isRefusedToClient())
+        .forEach(
+            image -> image.storedLogin().ifPresent(login -> logins.put(image.declaredName, login)));
     return logins;
   }
 
   private Stream<ServiceImage> images() {
     return stack.services().stream()
         .map(service -> new ServiceImage(this, service))
-        .filter(ServiceImage::isOpen);
+        .filter(ServiceImage::needsDecision);
   }
 
   /** Returns the image names to look for on the nodes, which is the first step. */
   public List<String> names() {
-    return images().flatMap(ServiceImage::names).distinct().sorted().toList();
+    return images().flatMap(ServiceImage::namesToQuery).distinct().sorted().toList();
   }
 
   /** Returns the nodes to query for {@link #names}. */
   public List<NodeId> nodes() {
-    return images().flatMap(ServiceImage::nodes).distinct().sorted().toList();
+    return images().flatMap(ServiceImage::nodesToQuery).distinct().sorted().toList();
   }
 
   /** Returns the registry lookups to make once the nodes have responded. */
@@ -111,26 +117,26 @@ public record StackImages(
   }
 
   /** Returns the options with the images that are pinned by their IDs. */
-  public StackOptions pinned() {
+  public StackOptions optionsWithPins() {
     Map<String, StackOptions.Pin> pins = new TreeMap<>();
     images()
         .forEach(
             image ->
                 new ImageChoice(image)
-                    .decide(new Remarks(), true)
+                    .decide(new DraftFindings(), true)
                     .ifPresent(pin -> pins.put(image.service(), pin)));
     return options.withPins(pins);
   }
 
-  /** Adds the refusals and warnings to a draft that was planned with {@link #pinned}. */
-  public Draft completed(Draft draft) {
-    Remarks remarks = new Remarks();
+  /** Adds the refusals and warnings to a draft that was planned with {@link #optionsWithPins}. */
+  public Draft addFindings(Draft draft) {
+    DraftFindings findings = new DraftFindings();
     for (ServiceImage image : images().toList()) {
       draft
           .changes()
           .service(image.service())
-          .ifPresent(step -> new ImageChoice(image).decide(remarks, step.changes()));
+          .ifPresent(step -> new ImageChoice(image).decide(findings, step.changesService()));
     }
-    return remarks.addTo(draft, draft.changes());
+    return findings.addTo(draft, draft.changes());
   }
 }

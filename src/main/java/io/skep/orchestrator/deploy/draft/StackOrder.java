@@ -20,7 +20,7 @@ record StackOrder(Map<String, List<Dependency>> dependencies) {
   static final StackOrder NONE = new StackOrder(Map.of());
 
   /** Reads the order; empty if the history has no such deployment. */
-  static Optional<StackOrder> of(SwarmView view, String stack, FormerObjects past) {
+  static Optional<StackOrder> of(SwarmView view, String stack, PlanningHistory history) {
     return view
         .shared()
         .deployments()
@@ -31,7 +31,7 @@ record StackOrder(Map<String, List<Dependency>> dependencies) {
                     && each.state() != DeploymentState.ROLLED_BACK)
         .stream()
         .findFirst()
-        .flatMap(past::changesOf)
+        .flatMap(history::changesOf)
         .map(
             changes ->
                 new StackOrder(
@@ -39,21 +39,21 @@ record StackOrder(Map<String, List<Dependency>> dependencies) {
                         .collect(Collectors.toMap(ServiceStep::name, ServiceStep::dependencies))));
   }
 
-  List<Dependency> direct(String service) {
+  List<Dependency> directDependencies(String service) {
     return dependencies.getOrDefault(service, List.of());
   }
 
   /** Returns the service's selected dependencies, also through unselected services. */
-  List<Dependency> among(Predicate<String> isChosen, String service) {
+  List<Dependency> dependenciesAmong(Predicate<String> isSelected, String service) {
     Set<Dependency> found = new LinkedHashSet<>();
-    Set<String> passed = new HashSet<>();
-    Deque<Dependency> open = new ArrayDeque<>(direct(service));
-    while (!open.isEmpty()) {
-      Dependency next = open.removeFirst();
-      if (isChosen.test(next.service())) {
+    Set<String> visited = new HashSet<>();
+    Deque<Dependency> queue = new ArrayDeque<>(directDependencies(service));
+    while (!queue.isEmpty()) {
+      Dependency next = queue.removeFirst();
+      if (isSelected.test(next.service())) {
         found.add(next);
-      } else if (passed.add(next.service())) {
-        open.addAll(direct(next.service()));
+      } else if (visited.add(next.service())) {
+        queue.addAll(directDependencies(next.service()));
       }
     }
     return List.copyOf(found);

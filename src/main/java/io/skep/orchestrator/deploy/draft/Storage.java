@@ -8,7 +8,7 @@ import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.model.stack.StackSpec;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 /**
  * A volume or a host path that a service mounts, and that a node can check for.
  *
- * @param created whether a node creates it if it is missing
+ * @param autoCreated whether a node creates it if it is missing
  * @param local whether it may be on the disk of a single node, and hold a service's data
  */
-record Storage(String source, String target, boolean writable, boolean created, boolean local) {
+record Storage(String source, String target, boolean writable, boolean autoCreated, boolean local) {
   /** Returns the spec's storage, except sockets (Skep provides them) and unexpanded templates. */
   static List<Storage> of(ServiceSpec spec) {
-    return Holdings.mounts(spec.taskTemplate())
-        .filter(mount -> !mount.namesSocket())
+    return ExclusiveResources.mounts(spec.taskTemplate())
+        .filter(mount -> !mount.hasSocketSource())
         .flatMap(Storage::of)
         .filter(each -> !each.source().isEmpty() && !each.source().contains("{{"))
         .toList();
@@ -56,11 +56,12 @@ record Storage(String source, String target, boolean writable, boolean created, 
   }
 
   private static Stream<Storage> path(
-      String path, String target, boolean writable, boolean created) {
-    String plain = path.replaceFirst("(?<=.)/+$", "");
+      String path, String target, boolean writable, boolean autoCreated) {
+    String trimmed = path.replaceFirst("(?<=.)/+$", "");
     return path.startsWith("/")
         ? Stream.of(
-            new Storage(plain, target, writable, created, !LocalVolumes.isOfEachHost(plain)))
+            new Storage(
+                trimmed, target, writable, autoCreated, !LocalVolumes.isSystemPath(trimmed)))
         : Stream.empty();
   }
 
@@ -75,8 +76,9 @@ record Storage(String source, String target, boolean writable, boolean created, 
                 each ->
                     old.stream()
                         .noneMatch(
-                            was ->
-                                was.source.equals(each.source) && (was.writable || !each.writable)))
+                            previous ->
+                                previous.source.equals(each.source)
+                                    && (previous.writable || !each.writable)))
             .toList();
   }
 
@@ -84,7 +86,7 @@ record Storage(String source, String target, boolean writable, boolean created, 
     return source.startsWith("/");
   }
 
-  String words() {
+  String describe() {
     return isPath() ? source : "the volume " + source;
   }
 }

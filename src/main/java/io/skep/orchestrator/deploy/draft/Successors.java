@@ -20,13 +20,13 @@ import java.util.function.Supplier;
  */
 final class Successors {
   private final SwarmView view;
-  private final FormerObjects past;
+  private final PlanningHistory history;
   private final Supplier<String> ids;
   private final Map<String, NewNetwork> networks = new LinkedHashMap<>();
 
-  Successors(SwarmView view, FormerObjects past, Supplier<String> ids) {
+  Successors(SwarmView view, PlanningHistory history, Supplier<String> ids) {
     this.view = view;
-    this.past = past;
+    this.history = history;
     this.ids = ids;
   }
 
@@ -36,14 +36,14 @@ final class Successors {
   }
 
   /** Returns the repaired spec. Reports each object without a replacement to {@code missing}. */
-  ServiceSpec in(ServiceSpec spec, Consumer<String> missing) {
+  ServiceSpec repair(ServiceSpec spec, Consumer<String> missing) {
     return References.allExist(view, spec)
         ? spec
         : new References()
-            .replaced(
+            .mapIds(
                 spec,
                 (kind, id, name) -> {
-                  Optional<String> next = of(kind, id, name);
+                  Optional<String> next = successorId(kind, id, name);
                   if (next.isEmpty()) {
                     missing.accept(kind + " " + name);
                   }
@@ -51,16 +51,16 @@ final class Successors {
                 });
   }
 
-  private Optional<String> of(EntityKind kind, String id, String name) {
+  private Optional<String> successorId(EntityKind kind, String id, String name) {
     if (!References.isGone(view, kind, id)) {
       return Optional.of(id);
     }
     return kind == EntityKind.NETWORK
-        ? past.network(id).map(this::network)
+        ? history.network(id).map(this::findOrCreateNetwork)
         : view.shared().named(kind, name);
   }
 
-  private String network(NetworkSpec spec) {
+  private String findOrCreateNetwork(NetworkSpec spec) {
     String name = String.valueOf(spec.name());
     return view.shared()
         .named(EntityKind.NETWORK, name)

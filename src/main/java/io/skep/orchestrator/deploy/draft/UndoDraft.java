@@ -17,7 +17,7 @@ import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.orchestrator.deploy.EndedServices;
 import io.skep.orchestrator.deploy.Reversal;
-import io.skep.orchestrator.deploy.SharedSteps;
+import io.skep.orchestrator.deploy.SharedObjectSteps;
 import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -37,36 +37,36 @@ public final class UndoDraft {
   private final List<String> warnings = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private UndoDraft(SwarmView view, StackDraft.Tools tools) {
+  private UndoDraft(SwarmView view, StackDraft.Context context) {
     this.view = view;
-    this.ids = tools.ids();
-    this.successors = new Successors(view, tools.past(), ids);
+    this.ids = context.ids();
+    this.successors = new Successors(view, context.history(), ids);
   }
 
   /** Compares the inverse of the given changes with the swarm. */
   public static Draft of(
-      SwarmView view, DeploymentSpec spec, StackChanges made, StackDraft.Tools tools) {
-    UndoDraft undo = new UndoDraft(view, tools);
-    StackChanges reverse = Reversal.of(made, _ -> true, null);
+      SwarmView view, DeploymentSpec spec, StackChanges applied, StackDraft.Context context) {
+    UndoDraft undo = new UndoDraft(view, context);
+    StackChanges reverse = Reversal.of(applied, _ -> true, null);
     // Undoing an undo repeats the original deployment, so restore its depends_on conditions, which
     // the inverse has lost.
-    Optional<StackChanges> first =
-        Optional.ofNullable(spec.undoes()).flatMap(tools.past()::undoneBy);
+    Optional<StackChanges> original =
+        Optional.ofNullable(spec.undoes()).flatMap(context.history()::undoneBy);
     List<ServiceStep> services =
         reverse.services().stream()
             .map(
                 step ->
-                    first
+                    original
                         .flatMap(changes -> changes.service(step.name()))
-                        .map(then -> step.after(then.dependencies()))
+                        .map(originalStep -> step.withDependencies(originalStep.dependencies()))
                         .orElse(step))
-            .map(undo::step)
+            .map(undo::planStep)
             .toList();
     new VolumeChecks(view, services, undo.warnings, undo.problems).check();
     new ClusterMountChecks(view, services, undo.warnings, undo.problems)
         .check(spec.stack(), "an undo creates none, as it would lack the data");
-    new VolumeSteps(view, made)
-        .existing()
+    new VolumeSteps(view, applied)
+        .existingNames()
         .forEach(name -> undo.warnings.add("volume " + name + " stays; an undo deletes no data"));
     new SecondWriters(services, undo.warnings, undo.problems).check(view, spec.stack());
     StackChanges changes =
@@ -75,51 +75,52 @@ public final class UndoDraft {
                 reverse.payloads().stream()
                     .filter(
                         step ->
-                            SharedSteps.payload(view, step.object())
-                                .filter(held -> held.spec().equals(step.from()))
+                            SharedObjectSteps.payload(view, step.object())
+                                .filter(stored -> stored.spec().equals(step.from()))
                                 .isPresent())
                     .toList(),
                 services,
-                reverse.removals().stream().filter(undo::mustGo).toList())
+                reverse.removals().stream().filter(undo::shouldRemove).toList())
             .withContainers(reverse.stops(), reverse.starts());
     SwarmView prepared =
-        new TrialCreations(changes.networks(), List.of(), List.of())
-            .in(view, tools.meta(), undo.problems::add);
+        new SimulatedCreations(changes.networks(), List.of(), List.of())
+            .applyTo(view, context.meta(), undo.problems::add);
     return new Draft(spec, changes, prepared, List.of(), undo.warnings, undo.problems);
   }
 
   /** Whether to remove the object. New secret and config versions stay, for undoing the undo. */
-  private boolean mustGo(SharedObject object) {
+  private boolean shouldRemove(SharedObject object) {
     return !view.isGone(object.persistenceId())
-        && !VolumeSteps.needs(view, object)
-        && SharedSteps.payload(view, object)
-            .map(held -> held.spec().labels())
-            .filter(labels -> labels.containsKey(PayloadSpec.VERSION_OF))
+        && !VolumeSteps.isDriverSecret(view, object)
+        && SharedObjectSteps.payload(view, object)
+            .map(stored -> stored.spec().labels())
+            .filter(labels -> labels.containsKey(PayloadSpec.VERSION_OF_LABEL))
             .isEmpty();
   }
 
   /** Plans one step. Finds the service by name, because a pruned and restored one has a new ID. */
-  private ServiceStep step(ServiceStep step) {
+  private ServiceStep planStep(ServiceStep step) {
     ServiceId id = view.serviceNamed(step.name()).orElse(step.id());
-    Service present = view.service(id).map(Versioned::value).orElse(null);
-    Optional<ServiceStep> due =
+    Service current = view.service(id).map(Versioned::value).orElse(null);
+    Optional<ServiceStep> planned =
         switch (step.action()) {
           case KEEP -> Optional.empty();
-          case CREATE -> present == null ? creation(step) : Optional.empty();
-          case REMOVE -> present == null ? Optional.empty() : removal(step, id, present);
+          case CREATE -> current == null ? planCreation(step) : Optional.empty();
+          case REMOVE -> current == null ? Optional.empty() : planRemoval(step, id, current);
           case UPDATE, REVERT ->
-              present == null
-                  ? problem(step, "it was removed since")
-                  : reversion(step, id, present);
+              current == null
+                  ? refuse(step, "it was removed since")
+                  : planRevert(step, id, current);
         };
-    return due.map(this::withSuccessors)
+    return planned
+        .map(this::withSuccessors)
         .orElseGet(
             () ->
                 new ServiceStep(
                     id, step.name(), Action.KEEP, null, null, step.dependencies(), null));
   }
 
-  private Optional<ServiceStep> creation(ServiceStep step) {
+  private Optional<ServiceStep> planCreation(ServiceStep step) {
     Schedule.of(requireNonNull(step.to()).spec())
         .flatMap(Schedule::warning)
         .ifPresent(warning -> warnings.add(step.name() + ": " + warning));
@@ -134,41 +135,41 @@ public final class UndoDraft {
             null));
   }
 
-  private Optional<ServiceStep> removal(ServiceStep step, ServiceId id, Service present) {
+  private Optional<ServiceStep> planRemoval(ServiceStep step, ServiceId id, Service current) {
     return ServiceUndo.isUntouched(
-            present.spec(),
-            AnonymousVolumes.keptIn(requireNonNull(step.from()).spec(), present.spec()))
+            current.spec(),
+            AnonymousVolumes.carryOverLabel(requireNonNull(step.from()).spec(), current.spec()))
         ? Optional.of(
             new ServiceStep(
                 id,
                 step.name(),
                 Action.REMOVE,
-                StackDraft.version(view, id),
+                StackDraft.currentVersion(view, id),
                 null,
                 step.dependencies(),
                 new ServiceId(ids.get())))
-        : problem(step, "it was changed since; undo that first");
+        : refuse(step, "it was changed since; undo that first");
   }
 
-  private Optional<ServiceStep> reversion(ServiceStep step, ServiceId id, Service present) {
+  private Optional<ServiceStep> planRevert(ServiceStep step, ServiceId id, Service current) {
     List<String> conflicts =
         ServiceUndo.of(
-                present.spec(),
+                current.spec(),
                 requireNonNull(step.to()).spec(),
                 requireNonNull(step.from()).spec())
             .conflicts();
     if (!conflicts.isEmpty()) {
-      return problem(
+      return refuse(
           step, "it has another " + String.join(", ", conflicts) + " since; undo that first");
     }
-    Version merged = Reversal.target(step, present);
+    Version merged = Reversal.target(step, current);
     Version target =
         new Version(
             merged.spec(),
             merged.registryAuth(),
             merged.revision(),
             EndedServices.afterRevert(view, step, id));
-    if (target.spec().equals(present.spec())) {
+    if (target.spec().equals(current.spec())) {
       return Optional.empty();
     }
     // A re-created service of the same name has no revision to revert to.
@@ -178,7 +179,7 @@ public final class UndoDraft {
             id,
             step.name(),
             action,
-            StackDraft.version(view, id),
+            StackDraft.currentVersion(view, id),
             target,
             step.dependencies(),
             null));
@@ -190,10 +191,10 @@ public final class UndoDraft {
       return step;
     }
     ServiceSpec spec =
-        successors.in(
+        successors.repair(
             to.spec(),
             missing ->
-                problem(
+                refuse(
                     step,
                     "it needs the %s, which was removed; create it again, or deploy the earlier files"
                         .formatted(missing)));
@@ -207,8 +208,8 @@ public final class UndoDraft {
         step.successor());
   }
 
-  private Optional<ServiceStep> problem(ServiceStep step, String words) {
-    problems.add(step.name() + ": " + words);
+  private Optional<ServiceStep> refuse(ServiceStep step, String message) {
+    problems.add(step.name() + ": " + message);
     return Optional.empty();
   }
 }

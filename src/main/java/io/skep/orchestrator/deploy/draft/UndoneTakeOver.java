@@ -22,15 +22,16 @@ final class UndoneTakeOver {
   }
 
   /** Drops removed containers from the undo, with a warning, and refuses it if data are missing. */
-  static Draft completed(Draft undo, NodeFacts nodes) {
+  static Draft check(Draft undo, NodeFacts nodes) {
     List<String> warnings = new ArrayList<>();
     List<ContainerStep> starts = new ArrayList<>();
     for (ContainerStep step : undo.changes().starts()) {
-      Inventory found = nodes.answers().found().get(step.node());
+      Inventory found = nodes.inventories().found().get(step.node());
       if (nodes.view().node(step.node()).isEmpty()
           || (found != null
               && found.containers().stream().noneMatch(it -> it.id().equals(step.id())))) {
-        warnings.add(step.words() + ": removed since, so nothing takes the place of its service");
+        warnings.add(
+            step.stepName() + ": removed since, so nothing takes the place of its service");
       } else {
         starts.add(step);
       }
@@ -41,8 +42,8 @@ final class UndoneTakeOver {
         starts.stream()
             .flatMap(
                 step ->
-                    absentData(data, step, starts)
-                        .map(why -> step.words() + " would start without its data: " + why)
+                    missingDataReason(data, step, starts)
+                        .map(why -> step.stepName() + " would start without its data: " + why)
                         .stream());
     return new Draft(
         undo.spec(),
@@ -57,28 +58,28 @@ final class UndoneTakeOver {
    * Returns why the container would start without its data. Only the slots that replaced containers
    * count, not those added by later scaling.
    */
-  private static Optional<String> absentData(
+  private static Optional<String> missingDataReason(
       LocalData data, ContainerStep step, List<ContainerStep> all) {
     long containers = all.stream().filter(it -> it.service().equals(step.service())).count();
     for (VolumeRecord record : data.of(step.service())) {
       Optional<SlotUse> user =
-          data.needing(record).stream()
+          data.usersInNeed(record).stream()
               .filter(it -> it.service().equals(step.service()) && it.slot() <= containers)
               .filter(it -> it.slot() != SlotUse.GLOBAL)
               .findFirst();
       if (user.isEmpty() || !record.state().needsProtection()) {
         continue;
       }
-      NodeId node = data.node(record.host());
+      NodeId node = data.currentNode(record.host());
       String volume = "volume " + record.name() + " ";
       if (record.state().isLost()) {
         return Optional.of(
             volume
-                + record.state().words(record.content().movedTo())
+                + record.state().describe(record.content().movedTo())
                 + "; see skep why "
                 + step.service());
       }
-      if (data.view().shared().moves().claiming(node, record.name()).isPresent()) {
+      if (data.view().shared().moves().claimingMove(node, record.name()).isPresent()) {
         return Optional.of(volume + "is being moved; see skep data ls");
       }
       if (!node.equals(step.node())) {

@@ -19,7 +19,7 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.data.DataRisks;
-import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.ExclusiveResources;
 import io.skep.state.LocalData;
 import io.skep.state.SwarmView;
 import java.util.Arrays;
@@ -40,13 +40,13 @@ record VolumeChecks(
     SwarmView view, List<ServiceStep> steps, List<String> warnings, List<String> problems) {
   void check() {
     for (ServiceStep step : steps) {
-      for (String volume : local(step.from())) {
+      for (String volume : localVolumes(step.from())) {
         List<ServiceStep> takers =
             steps.stream()
-                .filter(other -> Holdings.passedStorage(step, other).contains(volume))
+                .filter(other -> ExclusiveResources.passedStorage(step, other).contains(volume))
                 .toList();
-        takers.forEach(taker -> passed(volume, step, taker));
-        if (takers.isEmpty() && !local(step.to()).contains(volume)) {
+        takers.forEach(taker -> checkHandover(volume, step, taker));
+        if (takers.isEmpty() && !localVolumes(step.to()).contains(volume)) {
           Set<NodeId> nodes = nodesWith(step.name(), volume);
           warnings.add(
               "%s leaves the volume %s behind%s; it is not deleted"
@@ -55,29 +55,33 @@ record VolumeChecks(
       }
     }
     for (ServiceStep step : steps) {
-      steps.forEach(giver -> passedPaths(giver, step));
-      local(step.to()).stream()
-          .filter(volume -> !local(step.from()).contains(volume) && !volume.contains(".Service."))
-          .forEach(volume -> inherited(volume, step));
+      steps.forEach(giver -> checkPathHandover(giver, step));
+      localVolumes(step.to()).stream()
+          .filter(
+              volume ->
+                  !localVolumes(step.from()).contains(volume) && !volume.contains(".Service."))
+          .forEach(volume -> checkInherited(volume, step));
     }
-    newVolumes().forEach(this::shared);
+    newVolumes().forEach(this::checkSharedWriters);
     steps.stream()
         .filter(step -> step.action() == ServiceStep.Action.REMOVE)
-        .forEach(step -> warnings.addAll(DataRisks.leftAnonymous(view, step.name(), null)));
-    steps.forEach(this::canaries);
-    steps.forEach(this::retargeted);
+        .forEach(
+            step -> warnings.addAll(DataRisks.anonymousVolumeWarnings(view, step.name(), null)));
+    steps.forEach(this::checkCanaries);
+    steps.forEach(this::checkMountPaths);
     steps.stream()
-        .filter(ServiceStep::changes)
+        .filter(ServiceStep::changesService)
         .flatMap(step -> Stream.ofNullable(step.to()))
         .forEach(to -> warnings.addAll(DataRisks.warnings(view, to.spec())));
   }
 
   /** Warns if a volume's mount path changes, because the program may look at the old path. */
-  private void retargeted(ServiceStep step) {
-    for (String volume : local(step.from()).stream().filter(local(step.to())::contains).toList()) {
-      Set<String> now = SecondWriters.targets(requireNonNull(step.to()).spec(), volume);
-      SecondWriters.targets(requireNonNull(step.from()).spec(), volume).stream()
-          .filter(target -> !now.contains(target))
+  private void checkMountPaths(ServiceStep step) {
+    for (String volume :
+        localVolumes(step.from()).stream().filter(localVolumes(step.to())::contains).toList()) {
+      Set<String> newTargets = SecondWriters.mountTargets(requireNonNull(step.to()).spec(), volume);
+      SecondWriters.mountTargets(requireNonNull(step.from()).spec(), volume).stream()
+          .filter(target -> !newTargets.contains(target))
           .sorted()
           .forEach(
               target ->
@@ -91,12 +95,12 @@ record VolumeChecks(
    * Refuses canaries with anonymous volumes, because a canary runs beside its slot's old task.
    * Checks the homes, because the spec does not show the volumes that the image declares.
    */
-  private void canaries(ServiceStep step) {
+  private void checkCanaries(ServiceStep step) {
     ServiceStep.Version to = step.to();
     if (to != null
         && to.spec().label(CanaryPolicy.LABEL).isPresent()
         && AnonymousVolumes.areKept(to.spec().labels())
-        && !isFree(to.spec())
+        && !movesFreely(to.spec())
         && homes(step.name(), AnonymousVolumes.SOURCE).findAny().isPresent()) {
       problems.add(
           "%s: a canary and an old task would both write to its anonymous volumes; label it %s=discard if each task may start with empty ones"
@@ -104,8 +108,8 @@ record VolumeChecks(
     }
   }
 
-  private void passed(String volume, ServiceStep giver, ServiceStep taker) {
-    if (findsData(volume, giver.name(), taker)) {
+  private void checkHandover(String volume, ServiceStep giver, ServiceStep taker) {
+    if (checkFindsData(volume, giver.name(), taker)) {
       warnings.add(
           "%s takes the volume %s over from %s, whose tasks stop first"
               .formatted(taker.name(), volume, giver.name()));
@@ -113,8 +117,8 @@ record VolumeChecks(
   }
 
   /** Only warns, even for another node, because a host path may be on a shared file system. */
-  private void passedPaths(ServiceStep giver, ServiceStep taker) {
-    for (String path : Holdings.passedStorage(giver, taker)) {
+  private void checkPathHandover(ServiceStep giver, ServiceStep taker) {
+    for (String path : ExclusiveResources.passedStorage(giver, taker)) {
       if (path.startsWith("/")) {
         Set<NodeId> nodes =
             view.tasksOf(giver.id()).stream()
@@ -136,7 +140,7 @@ record VolumeChecks(
   }
 
   /** Checks a newly mounted volume whose last writer was a service that no longer mounts it. */
-  private void inherited(String volume, ServiceStep taker) {
+  private void checkInherited(String volume, ServiceStep taker) {
     view.shared().homes().services().keySet().stream()
         .filter(
             name ->
@@ -145,7 +149,7 @@ record VolumeChecks(
                         step ->
                             step.name().equals(name)
                                 && !name.equals(taker.name())
-                                && local(step.to()).contains(volume)))
+                                && localVolumes(step.to()).contains(volume)))
         .flatMap(name -> homes(name, volume).map(home -> Map.entry(home.writer(), name)))
         .max(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue)
@@ -155,20 +159,21 @@ record VolumeChecks(
                     .flatMap(view::service)
                     .filter(
                         it ->
-                            LocalVolumes.of(DeclaredSpec.task(it.value().spec())).contains(volume))
+                            LocalVolumes.writable(DeclaredSpec.task(it.value().spec()))
+                                .contains(volume))
                     .isEmpty())
-        .ifPresent(last -> findsData(volume, last, taker));
+        .ifPresent(last -> checkFindsData(volume, last, taker));
   }
 
   /**
    * Whether the taker is sure to start on a node with the data; adds a problem if not. Homes are
    * recorded by service name, so another service needs constraints to find the data.
    */
-  private boolean findsData(String volume, String giver, ServiceStep taker) {
+  private boolean checkFindsData(String volume, String giver, ServiceStep taker) {
     ServiceSpec spec = requireNonNull(taker.to()).spec();
     Set<NodeId> nodes = nodesWith(giver, volume);
     if (nodes.isEmpty()
-        || isFree(spec)
+        || movesFreely(spec)
         || nodes.containsAll(eligible(spec))
         || nodes.equals(nodesWith(taker.name(), volume))) {
       return true;
@@ -183,30 +188,33 @@ record VolumeChecks(
     return steps.stream()
         .flatMap(
             step ->
-                local(step.to()).stream().filter(volume -> !local(step.from()).contains(volume)))
+                localVolumes(step.to()).stream()
+                    .filter(volume -> !localVolumes(step.from()).contains(volume)))
         .distinct();
   }
 
-  private List<ServiceSpec> users(String volume) {
+  private List<ServiceSpec> specsMounting(String volume) {
     return steps.stream()
         .flatMap(
             step ->
-                (step.changes()
+                (step.changesService()
                         ? Optional.ofNullable(step.to()).map(ServiceStep.Version::spec)
                         : view.service(step.id()).map(each -> each.value().spec()))
                     .stream())
         .filter(
             spec ->
-                Holdings.mounts(spec.taskTemplate())
+                ExclusiveResources.mounts(spec.taskTemplate())
                     .anyMatch(mount -> volume.equals(mount.source())))
         .toList();
   }
 
-  private void shared(String volume) {
+  private void checkSharedWriters(String volume) {
     List<ServiceSpec> writers =
-        users(volume).stream()
+        specsMounting(volume).stream()
             .filter(
-                spec -> LocalVolumes.of(DeclaredSpec.task(spec)).contains(volume) && !isFree(spec))
+                spec ->
+                    LocalVolumes.writable(DeclaredSpec.task(spec)).contains(volume)
+                        && !movesFreely(spec))
             .toList();
     for (int i = 0; i < writers.size(); i++) {
       ServiceSpec one = writers.get(i);
@@ -225,15 +233,15 @@ record VolumeChecks(
    * Returns a warning for each volume whose services may run on different nodes. Call this after
    * {@link DataPlacement}, which usually keeps them together.
    */
-  static Stream<String> splitVolumes(Draft draft) {
+  static Stream<String> splitVolumeWarnings(Draft draft) {
     VolumeChecks checks =
         new VolumeChecks(draft.view(), draft.changes().services(), List.of(), List.of());
-    return checks.newVolumes().flatMap(volume -> checks.split(volume).stream());
+    return checks.newVolumes().flatMap(volume -> checks.splitWarning(volume).stream());
   }
 
-  private Optional<String> split(String volume) {
+  private Optional<String> splitWarning(String volume) {
     List<ServiceSpec> users =
-        users(volume).stream().filter(it -> !BackupLabels.isBackup(it)).toList();
+        specsMounting(volume).stream().filter(it -> !BackupLabels.isBackup(it)).toList();
     return users.size() > 1 && users.stream().flatMap(this::possibleNodes).distinct().count() > 1
         ? Optional.of(
             "%s use the volume %s, but each node has its own; constrain them to one node to share files"
@@ -256,7 +264,7 @@ record VolumeChecks(
     return Arrays.asList(container.image(), container.command(), container.args(), container.env());
   }
 
-  static boolean isFree(ServiceSpec spec) {
+  static boolean movesFreely(ServiceSpec spec) {
     return DataPolicy.of(spec) instanceof DataPolicy.Freely;
   }
 
@@ -266,7 +274,7 @@ record VolumeChecks(
 
   private Stream<SlotData.Home> homes(String service, String volume) {
     return view.shared().homes().of(service).values().stream()
-        .flatMap(slot -> slot.of(List.of(volume)).stream())
+        .flatMap(slot -> slot.homesOf(List.of(volume)).stream())
         .filter(home -> view.node(home.node()).isPresent())
         .filter(
             home ->
@@ -298,7 +306,7 @@ record VolumeChecks(
         .collect(Collectors.joining(", "));
   }
 
-  private static List<String> local(ServiceStep.@Nullable Version version) {
-    return version == null ? List.of() : LocalVolumes.of(DeclaredSpec.task(version.spec()));
+  private static List<String> localVolumes(ServiceStep.@Nullable Version version) {
+    return version == null ? List.of() : LocalVolumes.writable(DeclaredSpec.task(version.spec()));
   }
 }

@@ -17,42 +17,44 @@ final class VolumeDifferences {
   private VolumeDifferences() {}
 
   /** Lists options and labels without their values, which may be confidential. */
-  static List<String> between(VolumeSpec present, VolumeSpec wanted) {
+  static List<String> between(VolumeSpec current, VolumeSpec desired) {
     VolumeDifferences all = new VolumeDifferences();
-    ClusterVolumeSpec one = present.clusterVolumeSpec();
-    ClusterVolumeSpec other = wanted.clusterVolumeSpec();
-    if (!CsiInfo.sameDriver(present.driver(), wanted.driver())) {
-      all.value("driver", present.driver(), wanted.driver());
+    ClusterVolumeSpec one = current.clusterVolumeSpec();
+    ClusterVolumeSpec other = desired.clusterVolumeSpec();
+    if (!CsiInfo.sameDriver(current.driver(), desired.driver())) {
+      all.compareValue("driver", current.driver(), desired.driver());
     }
-    all.keys("driver_opts.", present.driverOpts(), wanted.driverOpts());
-    all.keys("labels.", present.labels(), wanted.labels());
-    all.value(
+    all.compareKeys("driver_opts.", current.driverOpts(), desired.driverOpts());
+    all.compareKeys("labels.", current.labels(), desired.labels());
+    all.compareValue(
         "group", Objects.toString(one.group(), "unset"), Objects.toString(other.group(), "unset"));
-    all.value("scope", present.mode().scope(), wanted.mode().scope());
-    all.value("sharing", present.mode().sharing(), wanted.mode().sharing());
-    all.value("required_bytes", capacity(one).requiredBytes(), capacity(other).requiredBytes());
-    all.value("limit_bytes", capacity(one).limitBytes(), capacity(other).limitBytes());
-    all.value("availability", one.availability(), other.availability());
-    if (!Objects.equals(present.mode().mountVolume(), wanted.mode().mountVolume())) {
+    all.compareValue("scope", current.mode().scope(), desired.mode().scope());
+    all.compareValue("sharing", current.mode().sharing(), desired.mode().sharing());
+    all.compareValue(
+        "required_bytes", capacity(one).requiredBytes(), capacity(other).requiredBytes());
+    all.compareValue("limit_bytes", capacity(one).limitBytes(), capacity(other).limitBytes());
+    all.compareValue("availability", one.availability(), other.availability());
+    if (!Objects.equals(current.mode().mountVolume(), desired.mode().mountVolume())) {
       all.found.add("mount_volume");
     }
-    if (!places(one).equals(places(other))) {
+    if (!topology(one).equals(topology(other))) {
       all.found.add("accessibility_requirements");
     }
-    all.keys("secrets.", secrets(one), secrets(other));
+    all.compareKeys("secrets.", secrets(one), secrets(other));
     return all.found;
   }
 
-  private <T> void value(String key, T present, T wanted) {
-    if (!present.equals(wanted)) {
-      found.add(key + " " + present + " instead of " + wanted);
+  private <T> void compareValue(String key, T current, T desired) {
+    if (!current.equals(desired)) {
+      found.add(key + " " + current + " instead of " + desired);
     }
   }
 
-  private void keys(String prefix, Map<String, String> present, Map<String, String> wanted) {
-    Stream.concat(present.keySet().stream(), wanted.keySet().stream())
+  private void compareKeys(
+      String prefix, Map<String, String> current, Map<String, String> desired) {
+    Stream.concat(current.keySet().stream(), desired.keySet().stream())
         .distinct()
-        .filter(key -> !Objects.equals(present.get(key), wanted.get(key)))
+        .filter(key -> !Objects.equals(current.get(key), desired.get(key)))
         .forEach(key -> found.add(prefix + key));
   }
 
@@ -61,7 +63,7 @@ final class VolumeDifferences {
         spec.capacityRange(), new ClusterVolumeSpec.CapacityRange(0, 0));
   }
 
-  private static ClusterVolumeSpec.Requirements places(ClusterVolumeSpec spec) {
+  private static ClusterVolumeSpec.Requirements topology(ClusterVolumeSpec spec) {
     return Objects.requireNonNullElse(
         spec.accessibilityRequirements(), new ClusterVolumeSpec.Requirements(List.of(), List.of()));
   }

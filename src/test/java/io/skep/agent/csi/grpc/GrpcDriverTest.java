@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.Status;
 import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.DriverPaths;
 import io.skep.agent.csi.VolumeDriver;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.node.CsiInfo;
@@ -50,7 +50,7 @@ final class GrpcDriverTest {
 
   private VolumeDriver open(Path at, Duration limit) {
     return GrpcDriver.at(
-        DriverPlace.ofSocket("store", at, folder), System.nanoTime() + limit.toNanos());
+        DriverPaths.ofSocket("store", at, folder), System.nanoTime() + limit.toNanos());
   }
 
   private VolumeDriver open() {
@@ -146,7 +146,7 @@ final class GrpcDriverTest {
           .isInstanceOfSatisfying(
               DriverException.class,
               e ->
-                  assertThat(e.words(List.of("sesame\n")))
+                  assertThat(e.redactedMessage(List.of("sesame\n")))
                       .isEqualTo(
                           "driver store refused CreateVolume (UNAUTHENTICATED): token *** has expired"));
     }

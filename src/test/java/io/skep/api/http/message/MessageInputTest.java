@@ -23,7 +23,7 @@ final class MessageInputTest {
     Bytes.Collected raw = new Bytes.Collected();
     input.copyBody(new BodyFraming.Chunked(), raw);
     assertThat(raw.text()).isEqualTo(CHUNKS);
-    assertThat(input.readRequest().method()).isEqualTo("GET");
+    assertThat(input.readRequestHead().method()).isEqualTo("GET");
   }
 
   @ParameterizedTest
@@ -58,12 +58,13 @@ final class MessageInputTest {
 
   @Test
   void theNumberOfHeadersAndOfTrailersIsLimited() throws IOException {
-    String most = "a: b\r\n".repeat(MessageInput.MOST_HEADERS);
+    String most = "a: b\r\n".repeat(MessageInput.MAX_HEADERS);
     MessageInput input = new MessageInput(Bytes.of("GET / HTTP/1.1\r\n" + most + "\r\n", 4096));
-    assertThat(input.readRequest().headers().all()).hasSize(1_000);
+    assertThat(input.readRequestHead().headers().all()).hasSize(1_000);
 
     String more = most + "a: b\r\n\r\n";
-    assertThatThrownBy(new MessageInput(Bytes.of("GET / HTTP/1.1\r\n" + more, 4096))::readRequest)
+    assertThatThrownBy(
+            new MessageInput(Bytes.of("GET / HTTP/1.1\r\n" + more, 4096))::readRequestHead)
         .hasMessage("a head has more than 1000 headers");
     MessageInput body = new MessageInput(Bytes.of("0\r\n" + more, 4096));
     assertThatThrownBy(() -> body.copyBody(new BodyFraming.Chunked(), nothing -> {}))
@@ -112,7 +113,7 @@ final class MessageInputTest {
   @Test
   void aHeadIsRenderedAsItWasRead() throws IOException {
     String head = "HTTP/1.1 200 OK\r\nX-Docker: a, b\r\nx-docker: c\r\nEmpty: \r\n\r\n";
-    ResponseHead read = new MessageInput(Bytes.of(head, 7)).readResponse();
+    ResponseHead read = new MessageInput(Bytes.of(head, 7)).readResponseHead();
     assertThat(new String(read.bytes(), java.nio.charset.StandardCharsets.ISO_8859_1))
         .isEqualTo(head);
     assertThat(read.headers().values("X-DOCKER")).containsExactly("a, b", "c");
@@ -120,8 +121,8 @@ final class MessageInputTest {
 
   @Test
   void aHeadBeyondAMebibyteIsRefused() {
-    String head = "GET / HTTP/1.1\r\nX: " + "a".repeat(MessageInput.LARGEST_HEAD) + "\r\n\r\n";
-    assertThatThrownBy(() -> new MessageInput(Bytes.of(head, 4096)).readRequest())
+    String head = "GET / HTTP/1.1\r\nX: " + "a".repeat(MessageInput.MAX_HEAD_BYTES) + "\r\n\r\n";
+    assertThatThrownBy(() -> new MessageInput(Bytes.of(head, 4096)).readRequestHead())
         .isInstanceOf(MalformedMessageException.class)
         .hasMessageContaining("1048576");
   }
@@ -141,7 +142,7 @@ final class MessageInputTest {
         "GET /\ta HTTP/1.1\r\n\r\n"
       })
   void aMalformedHeadIsRefused(String head) {
-    assertThatThrownBy(() -> new MessageInput(Bytes.of(head, 4096)).readRequest())
+    assertThatThrownBy(() -> new MessageInput(Bytes.of(head, 4096)).readRequestHead())
         .isInstanceOf(MalformedMessageException.class);
   }
 }

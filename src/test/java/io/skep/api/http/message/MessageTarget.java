@@ -151,10 +151,10 @@ public final class MessageTarget implements FuzzTarget {
 
   private Head head(MessageInput input) throws IOException {
     if (ofRequests) {
-      RequestHead head = input.readRequest();
+      RequestHead head = input.readRequestHead();
       return new Head(head.method(), head.bytes(), BodyFraming.of(head), true);
     }
-    ResponseHead head = input.readResponse();
+    ResponseHead head = input.readResponseHead();
     int status = head.status();
     return new Head(
         Integer.toString(status),

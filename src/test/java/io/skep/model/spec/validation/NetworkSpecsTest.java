@@ -22,7 +22,7 @@ final class NetworkSpecsTest {
         new NetworkSpec(
             "n", Map.of(), "overlay", null, false, false, false, false, null, null, pools, false,
             null);
-    return NetworkSpecs.invalid(spec).map(SpecFault::message);
+    return NetworkSpecs.validate(spec).map(SpecFault::message);
   }
 
   @ParameterizedTest
@@ -63,7 +63,7 @@ final class NetworkSpecsTest {
         new NetworkSpec(
             "n", Map.of(), "overlay", null, false, false, false, false, "foo", null, null, false,
             null);
-    assertThat(NetworkSpecs.invalid(spec).map(SpecFault::message))
+    assertThat(NetworkSpecs.validate(spec).map(SpecFault::message))
         .hasValue("error during lookup of plugin foo");
   }
 
@@ -79,7 +79,7 @@ final class NetworkSpecsTest {
         new NetworkSpec(
             "n", Map.of(), "overlay", options, false, false, false, false, null, null, null, false,
             null);
-    return NetworkSpecs.invalid(spec).map(SpecFault::message);
+    return NetworkSpecs.validate(spec).map(SpecFault::message);
   }
 
   @ParameterizedTest

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OverlaySettingsTest {
   @Test
   void defaultsAreSwarms() {
-    assertThat(OverlaySettings.fault(0, null, 0)).isEmpty();
+    assertThat(OverlaySettings.validate(0, null, 0)).isEmpty();
     assertThat(OverlaySettings.of(0, null, 0))
         .isEqualTo(new OverlaySettings(4789, List.of("10.0.0.0/8"), 24));
   }
@@ -26,7 +26,7 @@ final class OverlaySettingsTest {
     "0, 10.0.0.0/25, 0, too small for pool: 24"
   })
   void aFaultNamesItsValue(long port, String pool, long size, String end) {
-    assertThat(OverlaySettings.fault(port, List.of(pool), size).map(SpecFault::message))
+    assertThat(OverlaySettings.validate(port, List.of(pool), size).map(SpecFault::message))
         .hasValueSatisfying(words -> assertThat(words).endsWith(end));
   }
 }

@@ -35,7 +35,7 @@ final class KeptImagesTest {
         Map.of(DeclaredSpec.image(declared), new StackOptions.Resolved(digest, List.of()));
     StackOptions options = new StackOptions(false, images, false, Map.of(), true, rule);
     warnings.clear();
-    present = rule.completed(declared, present, options, hasOptions, warnings::add);
+    present = rule.complete(declared, present, options, hasOptions, warnings::add);
     return present;
   }
 
@@ -67,7 +67,7 @@ final class KeptImagesTest {
   @Test
   void anImageThatWasAskedForStaysUntilTheTagChanges() throws IOException {
     deploy(USUAL, DATA, "one");
-    assertThat(warnings).singleElement().matches(KeptImages::isNote);
+    assertThat(warnings).singleElement().matches(KeptImages::isKeptNote);
     ServiceSpec updated = deploy(UPDATE, DATA, "two");
     assertThat(updated.image()).isEqualTo("db:latest@two");
     assertThat(deploy(USUAL, DATA, "three")).isEqualTo(updated);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class NetworkDifferencesTest {
   private static final NetworkSpec IMPORTED =
       network(
-          Map.of(NetworkSpec.VXLANS, "4097"),
+          Map.of(NetworkSpec.VXLANS_OPTION, "4097"),
           "default",
           new IpamPool("10.0.1.0/24", null, "10.0.1.1", null));
 

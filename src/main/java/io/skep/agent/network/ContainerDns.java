@@ -1,0 +1,73 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.network.NameServer.DnsData;
+import io.skep.protocol.OverlayNetwork;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs DNS for this node's containers while the node has overlay networks, and keeps the records of
+ * the {@link StandIn}, which answers while the daemon is down. Not thread-safe.
+ */
+final class ContainerDns implements Closeable {
+  private static final Duration UNKNOWN_CLIENT_TIMEOUT = Duration.ofSeconds(3);
+
+  private final StandIn standIn;
+  private final InnerResolvers resolvers = new InnerResolvers();
+  private @Nullable NameServer server;
+
+  ContainerDns(StandIn standIn) {
+    this.standIn = standIn;
+  }
+
+  /**
+   * Starts a resolver in each new container. Returns the nftables rules that redirect DNS queries
+   * to these resolvers, by container PID.
+   */
+  Map<Long, List<String>> prepare(
+      Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers) {
+    List<String> ids = layout.networks().stream().map(OverlayNetwork::id).toList();
+    return resolvers.open(new NameTable(endpoints, ids), containers, layout.hostNameServers());
+  }
+
+  /**
+   * Replaces the records, and starts or stops the name server as needed.
+   *
+   * @throws IOException if another program has a port, or the host does not have an address
+   */
+  void update(Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers)
+      throws IOException {
+    List<OverlayNetwork> networks = layout.networks();
+    Set<String> addresses = layout.hostNameServers();
+    DnsData dnsData = DnsData.of(endpoints, networks, containers);
+    resolvers.update(dnsData.names(), containers);
+    if (networks.isEmpty() && resolvers.isEmpty()) {
+      if (server != null) {
+        standIn.deleteRecords();
+        close();
+      }
+      return;
+    }
+    NameServer running = server == null ? new NameServer(UNKNOWN_CLIENT_TIMEOUT) : server;
+    server = running;
+    running.update(dnsData);
+    running.listenAtGateways(layout.gateways().pid());
+    running.listen(addresses);
+    standIn.saveRecords(() -> NameRecords.of(endpoints.state(), networks, containers, addresses));
+  }
+
+  @Override
+  public void close() throws IOException {
+    resolvers.close();
+    if (server != null) {
+      server.close();
+      server = null;
+    }
+  }
+}

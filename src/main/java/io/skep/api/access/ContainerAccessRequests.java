@@ -1,0 +1,96 @@
+package io.skep.api.access;
+
+import io.skep.access.Kind;
+import io.skep.access.RequiredActions;
+import io.skep.access.Verb;
+import io.skep.api.exec.ExecConfig;
+import io.skep.api.exec.TaskContainer;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Json;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.run.RunRoutes;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.OneOff;
+import io.skep.model.display.Masking;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.orchestrator.oneoff.RunRequest;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Determines the permissions for requests about a container, and for {@code skep run}. */
+final class ContainerAccessRequests {
+  private ContainerAccessRequests() {}
+
+  static RequestActions container(RequestContext context) {
+    String content = context.rule().method().equals("PUT") ? ", with any content" : "";
+    return context.container() == null
+        ? ofPlainContainer(context)
+        : ofTask(context, context.container(), false)
+            .describedAs(context.request().target().rawQuery() + content);
+  }
+
+  static RequestActions exec(RequestContext context) throws IOException {
+    if (context.container() == null) {
+      return ofPlainContainer(context);
+    }
+    ExecConfig exec = ExecConfig.of(context.request());
+    return ofTask(context, context.container(), exec.privileged())
+        .describedAs(ChangeDescriptions.ofExec(exec));
+  }
+
+  /**
+   * A one-off task needs the same rights as an exec in the service. The service's revision is put
+   * into the query, so that the request fails if the spec changes after authorization.
+   */
+  static RequestActions run(RequestContext context) throws IOException {
+    LabelledObject found = context.pinObject();
+    IncomingRequest request = context.request();
+    RunRequest run = RunRoutes.parseRequest(request.json());
+    Service service = ObjectLookup.service(context.view(), found.id()).value();
+    TaskSpec task = Objects.requireNonNull(service.spec().taskTemplate());
+    request.replaceQuery(
+        request.query().flag("dryRun") ? "dryRun=true" : "version=" + service.revision());
+    ViewReferences references = new ViewReferences(context.view(), context.rights());
+    String details = run.details().isEmpty() ? "" : " " + run.details();
+    return context
+        .on(found)
+        .requiring(RequiredActions.toEnter(service.spec(), task, found.labels(), false, references))
+        .describedAs(Masking.ON.maskCommandLine(run.cmd()) + details)
+        .withApprovalKey(
+            Json.line(List.of(run.cmd(), run.env(), run.details(), task)).utf8String());
+  }
+
+  private static RequestActions ofPlainContainer(RequestContext context) {
+    boolean isExec = context.rule().verbs().contains(Verb.EXEC);
+    return context.onAll().requiring(isExec ? RequiredActions.toEnterPlainContainer() : List.of());
+  }
+
+  private static RequestActions ofTask(
+      RequestContext context, TaskContainer container, boolean isPrivileged) {
+    Task task = container.task();
+    Map<String, String> labels = LabelledObject.task(context.view(), container.id(), task).labels();
+    RequestActions routeActions =
+        RequestActions.forObject(container.name())
+            .requiring(context.rule().actions(Kind.SERVICE, labels), _ -> context.nameOrId());
+    if (!context.rule().verbs().contains(Verb.EXEC)) {
+      return routeActions;
+    }
+    ServiceSpec service =
+        context
+            .view()
+            .service(OneOff.owner(task.serviceId()))
+            .map(each -> each.value().spec())
+            .orElse(null);
+    return routeActions.requiring(
+        RequiredActions.toEnter(
+            service,
+            task.spec(),
+            labels,
+            isPrivileged,
+            new ViewReferences(context.view(), context.rights())));
+  }
+}

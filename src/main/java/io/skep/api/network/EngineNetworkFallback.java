@@ -1,0 +1,57 @@
+package io.skep.api.network;
+
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.proxy.LocalNetworks;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves requests for networks while the swarm's state is not available. The engine's networks can
+ * still be inspected. Requests that need the swarm's state fail: lists, and networks that the
+ * engine does not have.
+ */
+record EngineNetworkFallback(Gate gate, LocalNetworks local) {
+  /** Wraps a handler that needs the swarm's state, and falls back to the engine without it. */
+  Handler orLocal(Handler handler) {
+    return request ->
+        isLocal(request)
+            ? handler.handle(request)
+            : gate.upToDate(request)
+                .handle((ignored, failure) -> respond(handler, request, failure))
+                .thenCompose(response -> response);
+  }
+
+  private CompletionStage<ApiResponse> respond(
+      Handler handler, ApiRequest request, @Nullable Throwable failure) {
+    if (failure == null) {
+      return handler.handle(request);
+    }
+    return isSingleNetwork(request)
+        ? local.forward(request).thenApply(engineResponse -> requireFound(engineResponse, failure))
+        : CompletableFuture.failedFuture(failure);
+  }
+
+  private static ApiResponse requireFound(ApiResponse engineResponse, Throwable failure) {
+    if (engineResponse.status() == 404) {
+      throw new CompletionException(failure);
+    }
+    return engineResponse;
+  }
+
+  private static boolean isSingleNetwork(ApiRequest request) {
+    return !request.path().equals("/networks");
+  }
+
+  /** Whether the client asks only for networks of the engine. */
+  private static boolean isLocal(ApiRequest request) {
+    return isSingleNetwork(request)
+        ? request.query().text("scope").equals("local")
+        : request.filters(400).getOrDefault("scope", List.of()).equals(List.of("local"));
+  }
+}

@@ -1,0 +1,49 @@
+package io.skep.api.record;
+
+import java.util.Arrays;
+
+/** How the requests of a route get into the audit log: a column of {@code routes.txt}. */
+public enum RecordingMode {
+  /** The request changes a swarm object, whose events already name the principal. */
+  EVENTS("events"),
+  /** The request changes something on one node, which records the request and its outcome. */
+  REQUEST("request"),
+  /** Like {@link #EVENTS} for a swarm object, and like {@link #REQUEST} for a node-local one. */
+  EITHER("either"),
+  /** The request reaches into a container: exec, attach, kill or copy. */
+  ENTRY("entry"),
+  /** The request starts a one-off task, which the leader records before creating the task. */
+  RUN("run"),
+  /** The response contains keys, tokens or a copy of data. Recorded if the request succeeds. */
+  HANDOUT("handout"),
+  /** Not recorded, because the request changes nothing and discloses no keys, tokens or data. */
+  READ("no:read"),
+  /** Not recorded, because it is only a step of a recorded exec, attach or sign-in. */
+  STEP("no:step");
+
+  private final String keyword;
+
+  RecordingMode(String keyword) {
+    this.keyword = keyword;
+  }
+
+  /** Parses a value of the column; throws {@link IllegalArgumentException} if it is unknown. */
+  public static RecordingMode parse(String keyword) {
+    return Arrays.stream(values())
+        .filter(each -> each.keyword.equals(keyword))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "record: "
+                        + keyword
+                        + " (expected: one of "
+                        + Arrays.toString(values())
+                        + ")"));
+  }
+
+  @Override
+  public String toString() {
+    return keyword;
+  }
+}

@@ -1,0 +1,160 @@
+package io.skep.api.run;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.task.TaskCommand.CreateTask;
+import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.Approved;
+import io.skep.model.Cause;
+import io.skep.model.Decision;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.Principal;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.oneoff.Leases;
+import io.skep.orchestrator.oneoff.OneOffs;
+import io.skep.orchestrator.oneoff.RunRequest;
+import io.skep.state.SwarmView;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The internal requests ("orders") for a one-off task that the client's manager sends to the
+ * leader: create the task, set its desired state, renew its lease. The client's manager chooses the
+ * task's ID, so that each request can be retried with a new leader.
+ */
+public final class RunLeaderRequests {
+  private static final String CREATE = InternalRequest.PATH_PREFIX + "run/create";
+  private static final String DESIRE = InternalRequest.PATH_PREFIX + "run/desire";
+  private static final String RENEW = InternalRequest.PATH_PREFIX + "run/renew";
+
+  /** The task, and the client request that all of the task's events name as their cause. */
+  record Run(TaskId task, String principal, String cause, @Nullable Approved approved) {
+    static Run of(TaskId task, Meta meta) {
+      return new Run(task, meta.principal().toString(), meta.cause().value(), meta.approved());
+    }
+
+    Meta meta(ApiRequest order) {
+      return new Meta(order.receivedAt(), order.principal(), new Cause(cause), approved);
+    }
+  }
+
+  /** {@code revision} is the service revision that the client was authorized for; 0 for any. */
+  private record Creation(Run run, String service, long revision, RunRequest request) {}
+
+  private record Desire(Run run, TaskState state) {}
+
+  private final Gate gate;
+  private final Supplier<Leases> leases;
+
+  public RunLeaderRequests(Gate gate, Supplier<Leases> leases) {
+    this.gate = gate;
+    this.leases = leases;
+  }
+
+  /** Adds the leader's handlers to the internal routes that other managers call. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .post(CREATE, gate.onLeader(this::onCreate))
+        .post(DESIRE, gate.onLeader(this::onSetDesiredState))
+        .post(RENEW, gate.onLeader(this::onRenew));
+  }
+
+  void create(Run run, String service, long revision, RunRequest request) {
+    send(run, CREATE, new Creation(run, service, revision, request), this::onCreate);
+  }
+
+  void setDesiredState(Run run, TaskState state) {
+    send(run, DESIRE, new Desire(run, state), this::onSetDesiredState);
+  }
+
+  void renewLease(Run run) {
+    send(run, RENEW, run, this::onRenew);
+  }
+
+  private void send(Run run, String path, Record order, Handler localHandler) {
+    ApiException.await(
+        InternalRequest.send(gate, Principal.parse(run.principal()), path, order, localHandler));
+  }
+
+  private CompletionStage<ApiResponse> onCreate(ApiRequest request) {
+    Creation order = InternalRequest.read(request, Creation.class);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          ActiveSwarm swarm = gate.manager();
+          // Serialized, so that concurrent runs cannot together exceed the limit on one-off tasks.
+          synchronized (RunLeaderRequests.class) {
+            if (swarm.view().current().task(order.run().task()).isEmpty()) {
+              write(swarm, order, decide(swarm.view().current(), order), order.run().meta(request));
+            }
+          }
+          return ApiResponse.empty(204);
+        },
+        Thread::startVirtualThread);
+  }
+
+  private static TaskCreated decide(SwarmView view, Creation order) {
+    var service = ObjectLookup.service(view, order.service());
+    if (order.revision() != 0 && order.revision() != service.value().revision()) {
+      throw new ApiException(
+          409, "service " + service.value().name() + " has just changed; try again");
+    }
+    RunRequest runRequest = order.request();
+    NodeId node =
+        runRequest.node().isEmpty() ? null : ObjectLookup.node(view, runRequest.node()).id();
+    return switch (OneOffs.create(view, service.id(), order.run().task(), runRequest, node)) {
+      case Decision.Accepted<TaskCreated>(var events) -> events.getFirst();
+      case Decision.Refused<TaskCreated>(var why) -> throw new ApiException(409, why.message());
+    };
+  }
+
+  /** Writes the audit record before creating the task, as for an exec. */
+  private static void write(ActiveSwarm swarm, Creation order, TaskCreated task, Meta meta) {
+    TaskId id = order.run().task();
+    ContainerEntered entered =
+        new ContainerEntered(
+            "run",
+            task.serviceName() + "." + task.slot() + "." + id,
+            OneOff.owner(task.serviceId()).value(),
+            order.request().cmd(),
+            order.request().details(),
+            id.value(),
+            null,
+            meta.time(),
+            null);
+    ErrorResponses.requireDone(
+        ApiException.await(swarm.commands().exec("run-" + id, entered, meta)));
+    ErrorResponses.requireDone(
+        ApiException.await(swarm.commands().task(id, new CreateTask(task), meta)));
+  }
+
+  private CompletionStage<ApiResponse> onSetDesiredState(ApiRequest request) {
+    Desire order = InternalRequest.read(request, Desire.class);
+    return gate.manager()
+        .commands()
+        .task(order.run().task(), new DesireTaskState(order.state()), order.run().meta(request))
+        .thenAccept(ErrorResponses::requireDone)
+        .thenApply(done -> ApiResponse.empty(204));
+  }
+
+  private CompletionStage<ApiResponse> onRenew(ApiRequest request) {
+    leases
+        .get()
+        .renew(gate.manager().view().current(), InternalRequest.read(request, Run.class).task());
+    return CompletableFuture.completedFuture(ApiResponse.empty(204));
+  }
+}

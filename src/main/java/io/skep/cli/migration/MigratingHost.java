@@ -1,0 +1,147 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.migration.Stage;
+import io.skep.model.SnapEngine;
+import io.skep.model.UrlText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** This host during a migration from Docker Swarm to Skep, with the steps that all hosts share. */
+record MigratingHost(
+    ApiClient engine,
+    EngineMembership docker,
+    SkepMembership skep,
+    DockerContext context,
+    MigrationFiles files,
+    Progress progress) {
+  private static final Duration ATTACH_TIMEOUT = Duration.ofMinutes(2);
+
+  SavedSwarmFile file(HostRecord hostRecord) {
+    return new SavedSwarmFile(Path.of(hostRecord.file()), files.key());
+  }
+
+  /** Returns the steps. Fails if there are none: the host is then returning to Docker Swarm. */
+  static <S> List<S> requireSteps(List<S> steps) {
+    if (steps.isEmpty()) {
+      throw new CommandFailed(
+          "this host is on its way back to Docker Swarm; run 'skep migrate back' to its end first");
+    }
+    return steps;
+  }
+
+  /** Returns the local problems that block this host's migration, each with a remedy. */
+  List<String> refusals() {
+    String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK_ID_LABEL + "\"]}");
+    return Stream.concat(
+            SnapEngine.refusal(engine.get("/info").path("DockerRootDir").asText()).stream(),
+            engine
+                .get("/containers/json?filters=" + filter)
+                .valueStream()
+                .flatMap(this::restartProblems))
+        .distinct()
+        .toList();
+  }
+
+  /** Finds why a task could not restart: its image tag was moved, or a bind source is gone. */
+  private Stream<String> restartProblems(JsonNode container) {
+    String service = container.path("Labels").path("com.docker.swarm.service.name").asText();
+    Stream<String> missingPaths =
+        container
+            .path("Mounts")
+            .valueStream()
+            .filter(mount -> mount.path("Type").asText().equals("bind"))
+            .map(mount -> mount.path("Source").asText())
+            .filter(path -> path.matches("\\p{ASCII}+") && Files.notExists(Path.of(path)))
+            .map(
+                path ->
+                    "service %s mounts %s, which this host no longer has; create it again"
+                        .formatted(service, path));
+    // The container list shows the image ID if the tag no longer points to that image.
+    String id = container.path("ImageID").asText();
+    String name =
+        container.path("Image").asText().equals(id)
+            ? engine
+                .get("/containers/" + container.path("Id").asText() + "/json")
+                .at("/Config/Image")
+                .asText()
+            : "";
+    return name.isEmpty() || name.contains("@") || id.contains(name)
+        ? missingPaths
+        : Stream.concat(
+            missingPaths,
+            Stream.of(
+                "service %s runs an image that %s no longer names on this host; keep it with 'docker tag %s %2$s', or replace it with 'docker service update --force %1$s'"
+                    .formatted(service, name, id)));
+  }
+
+  /** Checks in advance for anything that would otherwise fail while the services are down. */
+  void check() throws IOException {
+    List<String> refusals = refusals();
+    if (!refusals.isEmpty()) {
+      throw new CommandFailed("this host cannot move as it is: " + String.join("; ", refusals));
+    }
+    skep.requireReady();
+    SwarmDirectory directory = docker.directory();
+    directory.deleteLinks();
+    directory.requireComplete();
+    if (directory.node().isManager()) {
+      ControlPort.parse(directory.addresses().path("ListenAddr").asText()).requireFreeRaftPort();
+    }
+    directory.backUp();
+    directory.deleteLinks();
+  }
+
+  /** Records the stage, and the networks of non-task containers, which leaving disconnects. */
+  HostRecord recordLeaving(HostRecord hostRecord) throws IOException {
+    return files.write(
+        hostRecord
+            .withAttachments(new PlainContainers(engine).attachments())
+            .withStage(Stage.LEAVING));
+  }
+
+  void leaveDockerSwarm(HostRecord hostRecord) throws IOException {
+    if (docker.isInSwarm()) {
+      new PlainContainers(engine).detachStopped(hostRecord.attachments());
+      EngineGossip gossip = new EngineGossip(engine, progress);
+      if (!hostRecord.movesFirst()) {
+        gossip.awaitTurnToLeave(hostRecord.membership().path("NodeAddr").asText());
+      }
+      docker.leave();
+      progress.print("This host has left Docker Swarm");
+      if (!gossip.isPortFree()) {
+        progress.print(
+            "warning: the engine keeps port %d until it restarts, so Skep gossips on another"
+                .formatted(EngineGossip.PORT));
+      }
+    }
+  }
+
+  /** Reconnects non-task containers to their networks, through Skep's or the engine's API. */
+  HostRecord attach(ApiClient api, HostRecord hostRecord) throws IOException {
+    if (hostRecord.attachments().isEmpty()) {
+      return hostRecord;
+    }
+    progress.require(
+        ATTACH_TIMEOUT, () -> new PlainContainers(api).attach(hostRecord.attachments()));
+    new PlainContainers(api)
+        .startFailed(hostRecord.attachments())
+        .forEach(line -> progress.print("warning: " + line));
+    return files.write(hostRecord.withAttachments(List.of()));
+  }
+
+  /** Completes this host's migration: reconnects containers, switches context, cleans up. */
+  void complete(HostRecord hostRecord) throws IOException {
+    new PlainContainers(skep.api()).attach(hostRecord.attachments());
+    context.useSkep();
+    attach(skep.api(), hostRecord);
+    docker.directory().storeBackup();
+    new HostPrograms(engine).remove();
+  }
+}

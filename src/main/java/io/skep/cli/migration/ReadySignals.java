@@ -1,0 +1,201 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import io.skep.ca.JoinToken;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.migration.Inventory;
+import io.skep.model.UrlText;
+import io.skep.model.json.PlainJson;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
+
+/**
+ * Lets the hosts tell the manager that leads a migration that they are ready, before any task
+ * stops. A worker cannot write to Docker Swarm, and firewalls allow no other channel, so it signals
+ * by attaching a container to an overlay network, which the manager sees.
+ *
+ * <p>The container exits after seconds unless restarted, so a killed command stops signalling. The
+ * network's name is a hash of token, address and role, so a command that could not join does not
+ * count. The manager replies by creating non-attachable networks: a host detects them from the
+ * error when it tries to attach.
+ */
+record ReadySignals(ApiClient engine) {
+  private static final String PREFIX = "skep-migration-";
+
+  /** Exists while the manager waits, and only when all the hosts' signal networks exist. */
+  private static final String WAITING_NETWORK = PREFIX + "0".repeat(12);
+
+  /** Tells hosts to detach: Docker Swarm may never release an attachment open at its shutdown. */
+  private static final String STOP_NETWORK = PREFIX + "f".repeat(12);
+
+  private static final Duration SIGNAL_DURATION = Duration.ofSeconds(10);
+
+  static boolean isSignalNetwork(String name) {
+    return name.matches(PREFIX + "[0-9a-f]{12}");
+  }
+
+  private static String networkName(String token, ControlPort manager, boolean isManager) {
+    return PREFIX + JoinToken.fingerprint(token + manager + isManager).substring(0, 12);
+  }
+
+  /** On the leading manager: waits until all these nodes are signalling. */
+  void await(SavedSwarm saved, List<Inventory.Node> nodes, Progress progress) {
+    ControlPort manager = ControlPort.parse(saved.firstManager().manager());
+    remove(STOP_NETWORK::equals);
+    Map<String, String> networks = new HashMap<>();
+    for (Inventory.Node node : saved.inventory().nodes()) {
+      if (!node.id().equals(saved.manager())) {
+        networks.put(
+            node.id(),
+            ensureNetwork(
+                networkName(saved.joinToken(node), manager, node.hasManagerRole()), true));
+      }
+    }
+    String _ = ensureNetwork(WAITING_NETWORK, false);
+    Map<String, Long> lastSeenNanos = new HashMap<>();
+    String attachments = "/tasks?filters=" + UrlText.encode("{\"runtime\":[\"attachment\"]}");
+    progress.require(
+        Progress.NO_TIMEOUT,
+        () -> {
+          long now = System.nanoTime();
+          for (JsonNode task : engine.get(attachments)) {
+            String node = task.path("NodeID").asText();
+            if (task.at("/Spec/Networks").findValuesAsText("Target").contains(networks.get(node))) {
+              lastSeenNanos.put(node, now);
+            }
+          }
+          lastSeenNanos.values().removeIf(time -> now - time > SIGNAL_DURATION.toNanos() / 2);
+          List<String> absent =
+              nodes.stream()
+                  .filter(node -> !lastSeenNanos.containsKey(node.id()))
+                  .map(Inventory.Node::hostname)
+                  .toList();
+          return absent.isEmpty()
+              ? absent
+              : List.of("'skep migrate join' on " + String.join(", ", absent));
+        });
+  }
+
+  /** On the leading manager: tells the hosts to stop signalling, and removes the networks. */
+  void stopSignals(Progress progress) {
+    remove(WAITING_NETWORK::equals);
+    String _ = ensureNetwork(STOP_NETWORK, false);
+    Optional<String> _ =
+        progress.await(
+            SIGNAL_DURATION.multipliedBy(3),
+            () -> {
+              try {
+                remove(name -> !name.equals(STOP_NETWORK));
+                return List.of();
+              } catch (CommandFailed inUse) {
+                return List.of("the other hosts to get ready");
+              }
+            });
+    remove(STOP_NETWORK::equals);
+  }
+
+  /** Returns the ID of a network, creating the network if needed. */
+  private String ensureNetwork(String name, boolean attachable) {
+    if (!networks().contains(name)) {
+      engine.post(
+          "/networks/create",
+          PlainJson.MAPPER
+              .createObjectNode()
+              .put("Name", name)
+              .put("Driver", "overlay")
+              .put("Attachable", attachable)
+              .put("Internal", true));
+    }
+    return engine.get("/networks/" + name + "?scope=swarm").path("Id").asText();
+  }
+
+  /** On the leading manager: removes the networks that an interrupted command left behind. */
+  void removeNetworks() {
+    remove(WAITING_NETWORK::equals);
+    remove(_ -> true);
+  }
+
+  private void remove(Predicate<String> which) {
+    networks().stream()
+        .filter(which)
+        .forEach(name -> engine.call(Method.DELETE, "/networks/" + name + "?scope=swarm", ""));
+  }
+
+  private List<String> networks() {
+    return engine
+        .get("/networks")
+        .valueStream()
+        .map(network -> network.path("Name").asText())
+        .filter(ReadySignals::isSignalNetwork)
+        .toList();
+  }
+
+  /**
+   * On any other host: signals until the future is cancelled. The future completes only if the
+   * manager is waiting but has no network for this token, address and role.
+   */
+  Future<?> signal(String token, ControlPort manager, boolean isManager) {
+    new HostPrograms(engine).remove();
+    String own = createContainer(networkName(token, manager, isManager));
+    String waiting = createContainer(WAITING_NETWORK);
+    String stop = createContainer(STOP_NETWORK);
+    FutureTask<?> signal =
+        new FutureTask<>(
+            () -> {
+              while (true) {
+                Progress.sleep(Duration.ofSeconds(1));
+                if (networkExists(stop)) {
+                  String _ = tryAction(own, "stop");
+                } else if (isNetworkMissing(own)
+                    && networkExists(waiting)
+                    && isNetworkMissing(own)) {
+                  return true;
+                }
+              }
+            });
+    Thread.ofPlatform().daemon().start(signal);
+    return signal;
+  }
+
+  private String createContainer(String network) {
+    ObjectNode request =
+        PlainJson.MAPPER
+            .createObjectNode()
+            .put("Image", new HostPrograms(engine).image())
+            .put("StopSignal", "KILL");
+    request.putArray("Cmd").add("sleep").add(Long.toString(SIGNAL_DURATION.toSeconds()));
+    request
+        .withObject("/HostConfig")
+        .put("NetworkMode", network)
+        .set("Mounts", HostPrograms.mounts());
+    return engine.post("/containers/create", request).path("Id").asText();
+  }
+
+  private boolean networkExists(String container) {
+    return tryAction(container, "start").contains("not manually attachable");
+  }
+
+  /** Matches only the swarm's "not found", not that of an engine cut off from its managers. */
+  private boolean isNetworkMissing(String container) {
+    return tryAction(container, "start").contains("code = NotFound");
+  }
+
+  /** Starts or stops a container; returns the engine's error message, or "" on success. */
+  private String tryAction(String container, String action) {
+    try {
+      engine.call(Method.POST, "/containers/" + container + "/" + action, "");
+      return "";
+    } catch (CommandFailed e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.skep.command;
+
+import io.skep.entity.CommandResult;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.service.ServiceDecider;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.model.Decision;
+import io.skep.model.Recorded;
+import io.skep.model.ServiceId;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fast path that creates services on the caller's thread, because starting an actor and
+ * recovering it from no events costs more than the write. The next command starts the actor.
+ * Thread-safe.
+ */
+public final class CreationFastPath {
+  /** The one journal operation that the fast path needs. */
+  @FunctionalInterface
+  public interface Journal {
+    /** Writes the first events of an entity; empty if that must be left to the entity's actor. */
+    Optional<CompletionStage<?>> begin(
+        String persistenceId, List<?> events, BooleanSupplier hasNoActor);
+  }
+
+  private final Journal journal;
+
+  /** The persistence ids of entities with an actor, which must remain their only writer. */
+  private final Set<String> running = ConcurrentHashMap.newKeySet();
+
+  public CreationFastPath(Journal journal) {
+    this.journal = journal;
+  }
+
+  /** Must be called before the actor of an entity starts. */
+  void onActorStarting(String persistenceId) {
+    running.add(persistenceId);
+  }
+
+  void onActorStopped(String persistenceId) {
+    running.remove(persistenceId);
+  }
+
+  /** Executes the command if it creates a service; returns false if the router must handle it. */
+  boolean tryCreate(SwarmView view, EntityRouter.Route route) {
+    if (!(route.command() instanceof ServiceCommand command)
+        || route.answer().isDone()
+        || view.service(new ServiceId(route.id())).isPresent()
+        || !(new ServiceDecider(route.id()).decide(null, command)
+            instanceof Decision.Accepted<ServiceEvent> accepted)
+        || accepted.events().isEmpty()) {
+      return false;
+    }
+    String key = route.kind().persistenceId(route.id());
+    List<?> events =
+        accepted.events().stream().map(event -> new Recorded<>(route.meta(), event)).toList();
+    Optional<CompletionStage<?>> write = journal.begin(key, events, () -> !running.contains(key));
+    write.ifPresent(
+        stage -> stage.whenComplete((done, failure) -> route.answer().complete(outcome(failure))));
+    return write.isPresent();
+  }
+
+  private static CommandResult outcome(@Nullable Throwable failure) {
+    return failure == null
+        ? new CommandResult.Done(true)
+        : EntityRouter.resultOfFailedWrite(failure);
+  }
+}

@@ -1,0 +1,31 @@
+package io.skep.daemon.manager;
+
+import io.skep.api.control.AddressChangeRoute;
+import io.skep.api.control.LocalManager;
+import io.skep.api.control.ManagerSearchRoute;
+import io.skep.daemon.peers.ManagerConnections;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.dispatcher.SessionServer;
+import io.skep.model.IdSource;
+import io.skep.transport.ControlRoutes;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The control port routes used when a node or a manager has changed its address. */
+final class AddressChangeRoutes {
+  private AddressChangeRoutes() {}
+
+  static ControlRoutes routes(
+      NodeContext context,
+      LocalManager manager,
+      ManagerConnections connections,
+      ActorSystem<?> actors,
+      ActorRef<SessionServer.Message> sessions,
+      IdSource ids) {
+    AddressChangeRoute.HostVerifier hostCheck =
+        (node, from) -> SessionServer.checkSession(actors, sessions, node, from);
+    return new AddressChangeRoute(manager, context.state(), hostCheck, context.clock(), ids)
+        .routes()
+        .and(new ManagerSearchRoute(context.state(), connections.hints()).routes());
+  }
+}

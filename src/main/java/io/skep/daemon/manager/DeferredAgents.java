@@ -1,0 +1,42 @@
+package io.skep.daemon.manager;
+
+import io.skep.leader.Agents;
+import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.Frame;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Queues the leader's messages to the agents until this node can serve them. A manager may be
+ * elected while it is still starting, and a new swarm must first store its own node.
+ */
+final class DeferredAgents implements Agents {
+  private CompletionStage<Agents> queueTail;
+
+  DeferredAgents(CompletionStage<Agents> ready) {
+    this.queueTail = ready;
+  }
+
+  @Override
+  public void lead(ActorRef<DispatcherMessage> dispatcher) {
+    enqueue(agents -> agents.lead(dispatcher));
+  }
+
+  @Override
+  public void broadcastWrongClocks(List<Frame.Clock> clocks) {
+    enqueue(agents -> agents.broadcastWrongClocks(clocks));
+  }
+
+  @Override
+  public void follow() {
+    enqueue(Agents::follow);
+  }
+
+  private synchronized void enqueue(Consumer<Agents> message) {
+    CompletionStage<Agents> previous = queueTail;
+    queueTail =
+        previous.thenAccept(message).handle((done, failure) -> previous).thenCompose(same -> same);
+  }
+}

@@ -1,0 +1,124 @@
+package io.skep.daemon.manager;
+
+import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.output.LastOutput;
+import io.skep.audit.retention.HistoryArchiver;
+import io.skep.audit.retention.RetentionSettings;
+import io.skep.audit.trail.TrailConfig;
+import io.skep.command.RateLimitedRefusalLog;
+import io.skep.command.SwarmClock;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.daemon.settings.Settings;
+import io.skep.diagnosis.network.PacketSizeWatch;
+import io.skep.dispatcher.NodeClocks;
+import io.skep.dispatcher.NodeMonitoring;
+import io.skep.entity.CommandResult;
+import io.skep.entity.refusal.CommandRefused;
+import io.skep.files.Directories;
+import io.skep.journal.SwarmJournal;
+import io.skep.leader.Agents;
+import io.skep.leader.Duties;
+import io.skep.leader.TermActors;
+import io.skep.model.IdSource;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.node.SwarmSecretBox;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.TransferProgress;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The components of this manager that the leader's control loops ({@link Duties}) use. A manager
+ * may be elected as soon as its journal is open, so components that start later are futures, which
+ * are completed during start-up.
+ */
+final class LeaderComponents {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderComponents.class);
+
+  final CompletableFuture<AgentQuestions> questions = new CompletableFuture<>();
+  final CompletableFuture<LastOutput> output = new CompletableFuture<>();
+  final CompletableFuture<Agents> announcer = new CompletableFuture<>();
+  final CompletableFuture<EventTree> tree = new CompletableFuture<>();
+  final NodeClocks clocks = new NodeClocks();
+  final TransferProgress progress = new TransferProgress();
+  final RateLimitedRefusalLog refusals = new RateLimitedRefusalLog(this::recordRefusal);
+
+  private final Settings settings;
+  private final Path dataDir;
+  private final Duties.DaemonContext daemonDependencies;
+  private final Agents agents;
+  private final IdSource ids;
+  private final Supplier<ManagerSystem> system;
+
+  LeaderComponents(
+      NodeContext context,
+      Duties.DaemonContext daemonDependencies,
+      IdSource ids,
+      Supplier<ManagerSystem> system) {
+    this.settings = context.settings();
+    this.dataDir = Directories.parent(context.directory());
+    this.daemonDependencies = daemonDependencies;
+    this.agents =
+        new DeferredAgents(announcer.thenCombine(context.registered(), (ready, _) -> ready));
+    this.ids = ids;
+    this.system = system;
+  }
+
+  /** Returns the dependencies of the actors that run for one Raft term as the leader. */
+  TermActors.Dependencies termDependencies(
+      SwarmJournal journal,
+      SwarmClock clock,
+      SwarmSecretBox secretBox,
+      Supplier<Set<NodeId>> unreachable) {
+    Duties.ManagerContext manager =
+        new Duties.ManagerContext(
+            journal,
+            NodeMonitoring.withGossip(unreachable, settings.membership().failureDetector(), clocks),
+            agents,
+            clocks,
+            refusals,
+            RetentionSettings.of(settings.all().getConfig("skep")),
+            new HistoryArchiver.LocalContext(
+                tree, dataDir, TrailConfig.of(settings.all()).isPresent()),
+            TrailConfig.of(settings.all()),
+            settings.discovery(),
+            output,
+            agentQuestions(),
+            view -> new PacketSizeWatch(view, agentQuestions()),
+            progress);
+    return new TermActors.Dependencies(
+        settings.leader(),
+        journal,
+        clock,
+        ids,
+        secretBox,
+        term -> Duties.all(term, manager, daemonDependencies));
+  }
+
+  /** Returns a client for queries to agents. A query waits until the session server has started. */
+  AgentQuestions agentQuestions() {
+    return (node, question, timeout) ->
+        questions.thenCompose(it -> it.ask(node, question, timeout));
+  }
+
+  private void recordRefusal(CommandRefused refused, Meta meta) {
+    system
+        .get()
+        .commands()
+        .refusal(ids.next(), refused, meta)
+        .thenAccept(
+            commandResult -> {
+              if (!(commandResult instanceof CommandResult.Done)) {
+                LOG.warn(
+                    "could not record a refused command of {}: {}",
+                    meta.principal(),
+                    commandResult);
+              }
+            });
+  }
+}

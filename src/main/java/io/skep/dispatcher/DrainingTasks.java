@@ -1,0 +1,110 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * Holds back the stop order of a task until all nodes that know the task send new connections
+ * elsewhere, so that a service update loses no request. A task does not wait if no other task of
+ * its service is serving, because that would only prolong the outage.
+ */
+final class DrainingTasks {
+  private static final Duration MIN_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
+
+  /** Tells whether a node has applied all network updates up to a version. */
+  interface Confirmations {
+    boolean hasApplied(NodeId node, long version);
+  }
+
+  private record Waiting(long version, Instant deadline, Queue<NodeId> senders) {
+    /** Whether all senders have applied the version; removes the senders that have. */
+    boolean isConfirmed(Confirmations nodes) {
+      while (!senders.isEmpty() && nodes.hasApplied(senders.element(), version)) {
+        senders.remove();
+      }
+      return senders.isEmpty();
+    }
+  }
+
+  private final Map<TaskId, Waiting> waiting = new LinkedHashMap<>();
+
+  /** How long to wait for nodes that do not confirm. */
+  private final Duration timeout;
+
+  /** Waits at least for as long as an unresponsive node may stay in load balancers. */
+  DrainingTasks(Duration silenceTimeout) {
+    timeout = Collections.max(List.of(MIN_CONFIRMATION_TIMEOUT, silenceTimeout));
+  }
+
+  /**
+   * Whether the task must drain first: it was taking connections and should now stop. Tasks of a
+   * removed service do not drain.
+   */
+  static boolean mustWait(SwarmView before, SwarmView after, TaskId id) {
+    Task old = before.task(id).map(Versioned::value).orElse(null);
+    Task now = after.task(id).map(Versioned::value).orElse(null);
+    return old != null
+        && now != null
+        && old.isRunning()
+        && !old.heldAddresses().isEmpty()
+        && !now.isWanted()
+        && after.services().containsKey(now.serviceId());
+  }
+
+  /** Holds the task until {@code senders}, its possible clients, apply this network version. */
+  void add(TaskId task, long version, Collection<NodeId> senders, Instant now) {
+    waiting.put(task, new Waiting(version, now.plus(timeout), new ArrayDeque<>(senders)));
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  boolean contains(TaskId task) {
+    return waiting.containsKey(task);
+  }
+
+  /** Removes and returns the tasks that need not wait any longer. */
+  List<TaskId> release(SwarmView view, Confirmations nodes, Instant now) {
+    Map<ServiceId, Boolean> served = new HashMap<>();
+    List<TaskId> released = new ArrayList<>();
+    waiting.forEach(
+        (task, each) -> {
+          boolean servedElsewhere =
+              view.task(task)
+                  .map(it -> it.value().serviceId())
+                  .map(service -> served.computeIfAbsent(service, id -> isServed(view, id)))
+                  .orElse(false);
+          if (!servedElsewhere || each.isConfirmed(nodes) || !now.isBefore(each.deadline())) {
+            released.add(task);
+          }
+        });
+    released.forEach(waiting::remove);
+    return released;
+  }
+
+  private static boolean isServed(SwarmView view, ServiceId service) {
+    return view.tasksOf(service).stream()
+        .flatMap(id -> view.task(id).stream())
+        .map(Versioned::value)
+        .filter(Task::isServing)
+        .flatMap(task -> Optional.ofNullable(task.nodeId()).flatMap(view::node).stream())
+        .anyMatch(node -> !node.value().isDown() && !node.value().isSilent());
+  }
+}

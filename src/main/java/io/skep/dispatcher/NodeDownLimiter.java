@@ -1,0 +1,62 @@
+package io.skep.dispatcher;
+
+import io.skep.model.NodeId;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Limits the rate at which nodes are marked down while most nodes are silent. The fault is then
+ * more likely near the leader than in the nodes, and the remaining nodes could not take all tasks.
+ * Times are nanoseconds of a monotonic clock.
+ */
+final class NodeDownLimiter {
+  /** At most 1 in this many nodes may be marked down per interval. */
+  private static final int DOWN_RATIO = 10;
+
+  private final long interval;
+
+  /** The nodes marked down in the current outage that have not come back. */
+  private final Set<NodeId> markedDown = new HashSet<>();
+
+  private long intervalEnd;
+  private int remainingQuota;
+
+  NodeDownLimiter(Duration interval, long now) {
+    this.interval = interval.toNanos();
+    this.intervalEnd = now;
+  }
+
+  /** Records that a node is back, or was removed. */
+  void forget(NodeId node) {
+    markedDown.remove(node);
+  }
+
+  /**
+   * Returns the nodes that may be marked down now.
+   *
+   * @param due the nodes whose timeout has expired
+   * @param silent how many nodes are silent, including the due ones
+   * @param watched how many nodes are not down
+   */
+  List<NodeId> admit(List<NodeId> due, int silent, int watched, long now) {
+    if (silent == 0) {
+      markedDown.clear();
+      intervalEnd = now;
+    }
+    int all = watched + markedDown.size();
+    int count = due.size();
+    if (count > 0 && interval > 0 && 2 * (silent + markedDown.size()) > all) {
+      if (now - intervalEnd >= 0) {
+        intervalEnd = now + interval;
+        remainingQuota = Math.max(1, all / DOWN_RATIO);
+      }
+      count = Math.min(count, remainingQuota);
+      remainingQuota -= count;
+    }
+    List<NodeId> admitted = due.stream().sorted().limit(count).toList();
+    markedDown.addAll(admitted);
+    return admitted;
+  }
+}

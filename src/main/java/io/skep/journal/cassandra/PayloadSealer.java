@@ -1,0 +1,72 @@
+package io.skep.journal.cassandra;
+
+import io.skep.journal.PayloadCipher;
+import io.skep.journal.PayloadCodec;
+import io.skep.model.Sha256;
+
+/**
+ * Serializes and encrypts ("seals") payloads, and reverses that. The cipher binds each payload to
+ * its entity and sequence number, so that payloads cannot be swapped.
+ */
+final class PayloadSealer {
+  private final PayloadCipher cipher;
+  private final PayloadCodec codec;
+
+  PayloadSealer(PayloadCipher cipher, PayloadCodec codec) {
+    this.cipher = cipher;
+    this.codec = codec;
+  }
+
+  EncryptedBlob sealEvent(Object payload, String persistenceId, long sequenceNr) {
+    return seal(payload, eventContext(persistenceId, sequenceNr));
+  }
+
+  byte[] decryptEvent(EncryptedBlob encryptedBlob, String persistenceId, long sequenceNr) {
+    return cipher.open(encryptedBlob.bytes(), eventContext(persistenceId, sequenceNr));
+  }
+
+  /** Returns the row with its payload replaced by the SHA-256, as history retention leaves it. */
+  static LogRow emptied(PayloadCipher cipher, LogRow row) {
+    var plaintext =
+        cipher.open(row.payload().bytes(), eventContext(row.persistenceId(), row.sequenceNr()));
+    return row.emptied(Sha256.of(plaintext));
+  }
+
+  Object readEvent(EncryptedBlob encryptedBlob, String persistenceId, long sequenceNr) {
+    return decode(encryptedBlob, decryptEvent(encryptedBlob, persistenceId, sequenceNr));
+  }
+
+  EncryptedBlob sealSnapshot(Object payload, String persistenceId, long sequenceNr) {
+    return seal(payload, snapshotContext(persistenceId, sequenceNr));
+  }
+
+  Object readSnapshot(EncryptedBlob encryptedBlob, String persistenceId, long sequenceNr) {
+    return decode(
+        encryptedBlob,
+        cipher.open(encryptedBlob.bytes(), snapshotContext(persistenceId, sequenceNr)));
+  }
+
+  Object decode(EncryptedBlob encryptedBlob, byte[] plaintext) {
+    return codec.decode(
+        new PayloadCodec.Encoded(
+            encryptedBlob.serializerId(), encryptedBlob.manifest(), plaintext));
+  }
+
+  KeyCheck keyCheck() {
+    return new KeyCheck(cipher);
+  }
+
+  private EncryptedBlob seal(Object payload, String context) {
+    var encoded = codec.encode(payload);
+    return new EncryptedBlob(
+        encoded.serializerId(), encoded.manifest(), cipher.seal(encoded.bytes(), context));
+  }
+
+  private static String eventContext(String persistenceId, long sequenceNr) {
+    return persistenceId + '#' + sequenceNr;
+  }
+
+  private static String snapshotContext(String persistenceId, long sequenceNr) {
+    return persistenceId + "#snapshot#" + sequenceNr;
+  }
+}

@@ -1,0 +1,32 @@
+package io.skep.journal.cassandra;
+
+import java.util.Optional;
+
+/** Checks that a read of an entity's rows returns each sequence number of a range. */
+final class SequenceGapCheck {
+  private final String entity;
+  private final long to;
+  private long nextExpected;
+
+  /** Both bounds are inclusive. */
+  SequenceGapCheck(String entity, long from, long to) {
+    this.entity = entity;
+    this.nextExpected = from;
+    this.to = to;
+  }
+
+  /** Records a row that was read; returns false if an earlier row is missing. */
+  boolean accept(long sequenceNr) {
+    if (sequenceNr == nextExpected) {
+      nextExpected++;
+    }
+    return sequenceNr < nextExpected || nextExpected > to;
+  }
+
+  /** Returns the range that was not read, unless those events were deleted in the meantime. */
+  Optional<Loss> missing(EntityTable table) {
+    return nextExpected > to || table.deletedTo(entity) >= nextExpected
+        ? Optional.empty()
+        : Optional.of(Loss.ofEntity(entity, nextExpected, to));
+  }
+}

@@ -1,0 +1,49 @@
+package io.skep.journal.raft;
+
+import io.skep.raft.GroupConfig;
+import io.skep.raft.group.ManagerGroup;
+import io.skep.raft.ratis.RequestGuard;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Starts the Raft member of a journal, initially and after a full disk has stopped it.
+ *
+ * @param listener is notified about the member's state
+ * @param mayLead whether the member accepts a leadership transfer
+ */
+record MemberStarter(
+    RaftJournalConfig config,
+    Applier applier,
+    Checkpoints checkpoints,
+    JournalStateMachine.Listener listener,
+    BooleanSupplier mayLead) {
+
+  /**
+   * Starts the member, after installing the latest checkpoint if it is ahead of the store.
+   *
+   * @param term the latest term that this process has seen, -1 if it has just started
+   * @param isRestart whether the member has run before in this process
+   */
+  ManagerGroup start(long term, boolean isRestart) throws IOException {
+    var settings = config.group();
+    if (isRestart && settings.start() == GroupConfig.Start.FORCE_NEW_GROUP) {
+      // Do not force a new group twice: managers that have joined since would be split off.
+      settings =
+          settings.with(GroupConfig.Start.FOUND, settings.listen(), settings.electionTimeout());
+    }
+    checkpoints.load(settings.groupDir().resolve("sm"));
+    var newest = checkpoints.newest();
+    if (newest != null && newest.getIndex() > applier.state().appliedIndex()) {
+      // The checkpoint came from the leader, or the store was lost.
+      applier.install(newest.directory());
+    }
+    var machine = new JournalStateMachine(applier, checkpoints, listener);
+    return ManagerGroup.start(
+        settings,
+        machine,
+        new ManagerGroup.StateMachineProgress(
+            applier.state().appliedIndex(), newest == null ? -1 : newest.getIndex(), term),
+        new RequestGuard(mayLead, machine::mayAppend));
+  }
+}

@@ -1,0 +1,39 @@
+package io.skep.model.socket;
+
+import io.skep.model.spec.SocketLabels;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Detects standalone containers that mount the engine's own socket instead of Skep's. They see an
+ * engine that is not in a swarm, and most programs then silently behave differently.
+ */
+public final class EngineSocketMounts {
+  private static final String TASK_ID_LABEL = "com.docker.swarm.task.id";
+
+  private EngineSocketMounts() {}
+
+  /** Checks a container on a host whose engine listens at Docker's default socket path. */
+  public static boolean mountsEngineSocket(Map<String, String> labels, Collection<String> sources) {
+    return mountsEngineSocket(labels, sources, List.of(SocketPaths.DEFAULT));
+  }
+
+  /**
+   * Whether a container mounts the engine's socket without having opted in by label. Tasks do not
+   * count, because their service decides which socket they get.
+   *
+   * @param sources the sources of the container's mounts, as the engine itself lists them
+   */
+  public static boolean mountsEngineSocket(
+      Map<String, String> labels, Collection<String> sources, Collection<String> enginePaths) {
+    return !labels.containsKey(TASK_ID_LABEL)
+        && !"engine".equals(labels.get(SocketLabels.SOCKET))
+        && sources.stream()
+            .anyMatch(source -> enginePaths.stream().anyMatch(socket -> exposes(source, socket)));
+  }
+
+  private static boolean exposes(String source, String socket) {
+    return SocketPaths.same(source, socket) || SocketPaths.same(source + "/docker.sock", socket);
+  }
+}

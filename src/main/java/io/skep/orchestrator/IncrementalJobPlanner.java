@@ -1,0 +1,62 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.task.Task;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ReplicatedJob;
+import io.skep.model.spec.TaskState;
+import io.skep.state.Slot;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Plans a replicated job incrementally, by skipping the leading slots that have completed. */
+final class IncrementalJobPlanner implements IncrementalPlanner {
+  private final ReplicatedJob job;
+  private final long iteration;
+  private final NavigableMap<Long, Set<TaskId>> openSlots = new TreeMap<>();
+  private long completedSlots;
+
+  /** Must be created after a full plan has stopped the tasks of other iterations. */
+  IncrementalJobPlanner(ServiceContext service, ReplicatedJob job) {
+    this.job = job;
+    this.iteration = service.service().revision();
+    for (TaskId id : service.view().tasksOf(service.id())) {
+      service.view().task(id).ifPresent(entry -> onTaskChanged(id, entry.value()));
+    }
+  }
+
+  @Override
+  public boolean onTaskChanged(TaskId id, Task task) {
+    if (task.revision() != iteration || task.desired() == TaskState.REMOVE) {
+      return true;
+    }
+    openSlots.computeIfAbsent(task.slot(), number -> new HashSet<>()).add(id);
+    return task.slot() >= completedSlots;
+  }
+
+  @Override
+  public boolean planNextStep(ServiceContext service) {
+    while (openSlots.containsKey(completedSlots) && isDone(readSlot(service, completedSlots))) {
+      openSlots.remove(completedSlots++);
+    }
+    List<SlotTasks> slots =
+        openSlots.keySet().stream().map(number -> readSlot(service, number)).toList();
+    new JobPlan(service).plan(job, slots, completedSlots);
+    return true;
+  }
+
+  private SlotTasks readSlot(ServiceContext service, long number) {
+    return SlotTasks.of(
+        service.view(),
+        new Slot(service.id(), number, null),
+        Objects.requireNonNull(openSlots.get(number)));
+  }
+
+  private static boolean isDone(SlotTasks slot) {
+    return slot.tasks().stream().allMatch(SlotTask::hasEnded)
+        && slot.desiredTasks().stream().allMatch(task -> task.task().state() == TaskState.COMPLETE);
+  }
+}

@@ -1,0 +1,63 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.task.Task;
+import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the tasks that may still write to storage which their service no longer mounts, such as the
+ * stopping tasks of a removed service. Their service need not be part of the deployment.
+ */
+record LingeringWriters(SwarmView view, StackChanges changes) {
+  /** Returns such tasks of all removed services, and of the deployment's own services. */
+  Stream<TaskId> all() {
+    Set<ServiceId> own =
+        changes.services().stream().map(ServiceStep::id).collect(Collectors.toSet());
+    return view.tasksByService().keySet().stream()
+        .filter(id -> own.contains(OneOff.owner(id)) || view.service(OneOff.owner(id)).isEmpty())
+        .flatMap(id -> view.tasksOf(id).stream())
+        .filter(
+            id ->
+                ExclusiveResources.isAlive(view, task(id))
+                    && releasedStorage(task(id)).findAny().isPresent());
+  }
+
+  /** Returns the names of the services whose tasks still use storage that this step acquires. */
+  List<String> servicesBlocking(ServiceStep step) {
+    Set<String> acquired = ExclusiveResources.acquiredStorage(step);
+    return acquired.isEmpty()
+        ? List.of()
+        : all()
+            .map(this::task)
+            .filter(task -> !OneOff.owner(task.serviceId()).equals(step.id()))
+            .filter(task -> releasedStorage(task).anyMatch(acquired::contains))
+            .map(task -> OneOff.ownerName(task.serviceName()))
+            .distinct()
+            .sorted()
+            .toList();
+  }
+
+  private Task task(TaskId id) {
+    return view.task(id).orElseThrow().value();
+  }
+
+  private Stream<String> releasedStorage(Task task) {
+    return ExclusiveResources.writableStorage(task.spec())
+        .filter(
+            storage ->
+                view.service(OneOff.owner(task.serviceId())).stream()
+                    .flatMap(
+                        service ->
+                            ExclusiveResources.writableStorage(
+                                service.value().spec().taskTemplate()))
+                    .noneMatch(storage::equals));
+  }
+}

@@ -1,0 +1,108 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.command.admission.AdmissionRule;
+import io.skep.command.admission.DeploymentRules;
+import io.skep.command.admission.NetworkRules;
+import io.skep.command.admission.PayloadUseRules;
+import io.skep.command.admission.ServiceRules;
+import io.skep.command.admission.VolumeRules;
+import io.skep.entity.config.ConfigDecider;
+import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.network.Network;
+import io.skep.entity.network.NetworkDecider;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.secret.SecretDecider;
+import io.skep.entity.service.ServiceDecider;
+import io.skep.entity.volume.VolumeDecider;
+import io.skep.model.ConfigId;
+import io.skep.model.Decision;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.NetworkId;
+import io.skep.model.Rejection;
+import io.skep.model.SecretId;
+import io.skep.model.VolumeId;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.DryRunSwarm;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import org.jspecify.annotations.Nullable;
+
+/** Simulates a deployment's command on a copy of the view, with the real rules and deciders. */
+public final class OrderSimulator {
+  private OrderSimulator() {}
+
+  /** The view after the command, and the rejection, which is null if the command was accepted. */
+  public record Result(SwarmView view, @Nullable Rejection refusal) {}
+
+  public static Result simulate(SwarmView view, DeploymentId id, DeploymentOrder order, Meta meta) {
+    return switch (order) {
+      case DeploymentOrder.ToDeployment to ->
+          applyDecision(
+              view,
+              EntityKind.DEPLOYMENT.persistenceId(id.value()),
+              DeploymentRules.of(id, to.command()),
+              new DeploymentDecider(id.value())
+                  .decide(view.shared().deployments().get(id).orElse(null), to.command()),
+              meta);
+      case DeploymentOrder.ToService to ->
+          applyDecision(
+              view,
+              EntityKind.SERVICE.persistenceId(to.id().value()),
+              ServiceRules.of(view, to.id(), to.command()),
+              new ServiceDecider(to.id().value())
+                  .decide(view.service(to.id()).map(Versioned::value).orElse(null), to.command()),
+              meta);
+      case DeploymentOrder.ToVolume to -> {
+        VolumeId volume = to.volume().id();
+        yield applyDecision(
+            view,
+            to.volume().object().persistenceId(),
+            VolumeRules.of(volume, to.command()),
+            new VolumeDecider(volume.value())
+                .decide(view.shared().volumes().get(volume).orElse(null), to.command()),
+            meta);
+      }
+      case DeploymentOrder.ToNetwork to -> {
+        NetworkId network = new NetworkId(to.object().id());
+        Versioned<Network> stored = view.shared().networks().get(network);
+        yield applyDecision(
+            view,
+            to.object().persistenceId(),
+            NetworkRules.of(view, network, to.command()),
+            new NetworkDecider(network.value())
+                .decide(stored == null ? null : stored.value(), to.command()),
+            meta);
+      }
+      case DeploymentOrder.ToPayload(var object, var command) -> {
+        SealedPayload stored = SharedObjectSteps.payload(view, object).orElse(null);
+        yield object.kind() == EntityKind.SECRET
+            ? applyDecision(
+                view,
+                object.persistenceId(),
+                PayloadUseRules.of(new SecretId(object.id()), command),
+                new SecretDecider(object.id()).decide(stored, command),
+                meta)
+            : applyDecision(
+                view,
+                object.persistenceId(),
+                PayloadUseRules.of(new ConfigId(object.id()), command),
+                new ConfigDecider(object.id()).decide(stored, command),
+                meta);
+      }
+    };
+  }
+
+  private static <E> Result applyDecision(
+      SwarmView view, String persistenceId, AdmissionRule rule, Decision<E> decision, Meta meta) {
+    return switch (rule.check(view).map(Decision::<E>refuse).orElse(decision)) {
+      case Decision.Refused<E> refused -> new Result(view, refused.why());
+      case Decision.Accepted<E> accepted -> {
+        DryRunSwarm swarm = new DryRunSwarm(view, (before, after, event) -> {});
+        accepted.events().forEach(event -> swarm.append(persistenceId, event, meta));
+        yield new Result(swarm.view(), null);
+      }
+    };
+  }
+}

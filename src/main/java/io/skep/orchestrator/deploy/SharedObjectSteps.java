@@ -1,0 +1,88 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.PayloadStep;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.entity.network.NetworkCommand.CreateNetwork;
+import io.skep.entity.network.NetworkCommand.RemoveNetwork;
+import io.skep.entity.payload.PayloadCommand;
+import io.skep.entity.payload.PayloadCommand.CreatePayload;
+import io.skep.entity.payload.PayloadCommand.RemovePayload;
+import io.skep.entity.payload.PayloadCommand.UpdatePayload;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.model.EntityKind;
+import io.skep.model.SealedBytes;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds a deployment's outstanding commands for networks and payloads (secrets and configs). */
+public final class SharedObjectSteps {
+  private SharedObjectSteps() {}
+
+  /** Returns the creations and label updates, which come before the services. */
+  public static List<DeploymentOrder> beforeServices(
+      SwarmView view, StackChanges changes, Predicate<String> isSkipped) {
+    return Stream.concat(
+            changes.networks().stream()
+                .filter(each -> !exists(view, each.object()))
+                .map(
+                    each ->
+                        new DeploymentOrder.ToNetwork(
+                            each.object(), new CreateNetwork(each.spec()))),
+            changes.payloads().stream()
+                .filter(step -> !isSkipped.test(step.object().stepName()))
+                .<DeploymentOrder>flatMap(
+                    step ->
+                        command(view, step)
+                            .map(command -> new DeploymentOrder.ToPayload(step.object(), command))
+                            .stream()))
+        .toList();
+  }
+
+  private static Optional<PayloadCommand> command(SwarmView view, PayloadStep step) {
+    SealedBytes content = step.content();
+    if (content != null) {
+      return exists(view, step.object())
+          ? Optional.empty()
+          : Optional.of(new CreatePayload(step.to(), content));
+    }
+    return payload(view, step.object())
+        .filter(stored -> stored.spec().equals(step.from()))
+        .map(stored -> new UpdatePayload(step.to(), stored.revision()));
+  }
+
+  /** Returns the removals, which come after the services. */
+  static List<DeploymentOrder> afterServices(
+      SwarmView view, StackChanges changes, Predicate<String> isSkipped) {
+    return changes.removals().stream()
+        .filter(object -> exists(view, object) && !isSkipped.test(object.stepName()))
+        .filter(object -> !VolumeSteps.isDriverSecret(view, object))
+        .<DeploymentOrder>map(
+            object ->
+                object.kind() == EntityKind.NETWORK
+                    ? new DeploymentOrder.ToNetwork(object, new RemoveNetwork())
+                    : new DeploymentOrder.ToPayload(object, new RemovePayload()))
+        .toList();
+  }
+
+  /** Returns the persistence IDs of absent new payloads, so that their keys are destroyed. */
+  static List<String> discarded(SwarmView view, StackChanges changes) {
+    return changes.created().stream()
+        .filter(object -> object.kind() != EntityKind.NETWORK && !exists(view, object))
+        .map(SharedObject::persistenceId)
+        .toList();
+  }
+
+  private static boolean exists(SwarmView view, SharedObject object) {
+    return !view.isGone(object.persistenceId());
+  }
+
+  /** Returns the secret or config; empty if it does not exist, or the object is of another kind. */
+  public static Optional<SealedPayload> payload(SwarmView view, SharedObject object) {
+    return view.shared().payload(object.kind(), object.id());
+  }
+}

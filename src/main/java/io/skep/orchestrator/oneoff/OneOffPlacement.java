@@ -1,0 +1,142 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.volume.ClusterMount;
+import io.skep.orchestrator.Eligibility;
+import io.skep.state.LocalData;
+import io.skep.state.SickNodes;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the slot and the node of a one-off task ({@code skep run}). Prefers the node with the
+ * slot's local volumes (its <em>home</em>), then a node that has run a task of the service, because
+ * that node has the image and the bind-mounted directories.
+ */
+record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec template) {
+  sealed interface Choice {}
+
+  /** A null node leaves the choice to the scheduler. */
+  record Placed(long slot, @Nullable NodeId node) implements Choice {}
+
+  /** The task cannot run at the moment, for the given reason. */
+  record Refused(String why) implements Choice {}
+
+  /** Chooses a placement. The slot and the node are null unless the client requested them. */
+  Choice choose(@Nullable Long slot, @Nullable NodeId node) {
+    long first = spec.replicas().isPresent() ? 1 : 0;
+    long last = Math.max(first, spec.replicas().orElse(0L));
+    if (slot != null && (slot < first || slot > last)) {
+      return new Refused(
+          "slot: %d (expected: %s)"
+              .formatted(slot, first == 0 ? "none for a job or a global service" : "1 to " + last));
+    }
+    Optional<String> obstacle = Optional.ofNullable(node).flatMap(this::obstacle);
+    if (obstacle.isPresent()) {
+      return new Refused("the node " + obstacle.get());
+    }
+    long chosen = slot != null ? slot : node == null ? first : slotOn(node, first, last);
+    return home(chosen)
+        .map(home -> atHome(chosen, home, node))
+        .orElseGet(() -> new Placed(chosen, node == null ? nodeOfSiblingTask(chosen) : node));
+  }
+
+  private long slotOn(NodeId node, long first, long last) {
+    return LongStream.rangeClosed(first, last)
+        .filter(slot -> home(slot).map(this::host).filter(node::equals).isPresent())
+        .findFirst()
+        .orElse(first);
+  }
+
+  private Optional<SlotData.Home> home(long slot) {
+    return view
+        .shared()
+        .homes()
+        .of(String.valueOf(spec.name()))
+        .getOrDefault(slot, SlotData.NONE)
+        .homesOf(LocalVolumes.allDataSources(template))
+        .stream()
+        .findFirst();
+  }
+
+  private Choice atHome(long slot, SlotData.Home home, @Nullable NodeId requestedNode) {
+    NodeId host = host(home);
+    Optional<String> obstacle =
+        requestedNode == null || requestedNode.equals(host)
+            ? obstacle(host)
+            : Optional.of("is not the chosen node");
+    if (obstacle.isEmpty()) {
+      return new Placed(slot, host);
+    }
+    return DataPolicy.of(spec) instanceof DataPolicy.Freely
+        ? new Placed(slot, requestedNode)
+        : new Refused(
+            "volume %s is on %s, which %s"
+                .formatted(home.volume(), home.hostname(), obstacle.get()));
+  }
+
+  private NodeId host(SlotData.Home home) {
+    return new LocalData(view).currentNode(home);
+  }
+
+  /**
+   * Returns a node that has run a task of the service, or null to let the scheduler choose.
+   *
+   * <p>Skips tasks that hold devices, which may be all that their node has, unless the service
+   * writes to storage. With cluster volumes, only active tasks count, because other nodes may be
+   * unable to reach the volumes.
+   */
+  private @Nullable NodeId nodeOfSiblingTask(long slot) {
+    List<ClusterMount> mounts = ClusterMount.of(template);
+    if (mounts.stream().anyMatch(mount -> mount.group().isPresent())) {
+      return null;
+    }
+    return view.tasksOf(id).stream()
+        .sorted()
+        .map(task -> view.task(task).orElseThrow().value())
+        .filter(task -> task.nodeId() != null && obstacle(task.nodeId()).isEmpty())
+        .filter(
+            task ->
+                task.resources() == null || task.resources().isEmpty() || spec.writesToStorage())
+        .filter(task -> mounts.isEmpty() || task.isRunnable())
+        .filter(task -> task.runningAt() != null || task.state() == TaskState.FAILED)
+        .max(
+            Comparator.comparing((Task task) -> task.slot() == slot)
+                .thenComparing(task -> task.state() == TaskState.RUNNING)
+                .thenComparing(Task::createdAt))
+        .map(Task::nodeId)
+        .orElse(null);
+  }
+
+  private Optional<String> obstacle(NodeId candidate) {
+    Node node = view.node(candidate).map(Versioned::value).orElse(null);
+    if (node == null) {
+      return Optional.of("has left the swarm");
+    }
+    if (!node.isReady()) {
+      return Optional.of(node.isDown() ? "is down" : "is not ready");
+    }
+    if (!node.isActive()) {
+      return Optional.of(node.isDrained() ? "is drained" : "is paused");
+    }
+    return Eligibility.meets(candidate, node, template.placement())
+        ? new SickNodes(view)
+            .blockingCondition(node, SickNodes.usesNetworks(template, null))
+            .map(condition -> "cannot start tasks (" + condition.summary() + ")")
+        : Optional.of("does not meet the service's constraints");
+  }
+}

@@ -1,0 +1,54 @@
+package io.skep.orchestrator.volume;
+
+import io.skep.entity.volume.Volume;
+import io.skep.model.spec.TaskStatus;
+import io.skep.orchestrator.volume.VolumeContext.User;
+import java.time.Duration;
+
+/** Plans the status changes of tasks that wait for a cluster volume or cannot have it. */
+record TaskStatusPlan(VolumeContext context, VolumePlanBuilder builder) {
+  /**
+   * How long a volume may fail on a task's node before the task is rejected, as in Swarm. The
+   * restart policy then applies, and the scheduler prefers another node.
+   */
+  private static final Duration FAILURE_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Ends a task that has lost the volume, or will never get it. */
+  void stopIfVolumeLost(User user) {
+    Volume volume = context.volume();
+    long cause = context.entry().index();
+    if (volume.availability().equals("drain")) {
+      builder.reject(
+          user,
+          TaskStatus.VOLUME_DRAINED,
+          "attached to volume which is being drained",
+          context.entry().desiredIndex());
+    } else if (!context.hasGrant(user) && volume.stage() != Volume.Stage.PRESENT) {
+      builder.interrupt(user, "volume " + volume.name() + " was removed", cause);
+    } else if (!context.hasGrant(user) && user.hasContainer()) {
+      builder.interrupt(user, "volume " + volume.name() + " was released from its node", cause);
+    }
+  }
+
+  void reportWait(User user) {
+    TaskStatus status = user.task().status();
+    String why = user.isWaitingForVolumes() ? VolumeWaits.of(context, user).orElse(null) : null;
+    if (why != null
+        && why.equals(status.err())
+        && VolumeWaits.failsOnItsNode(context, user)
+        && builder.isDueOrWakeAt(user.task().updatedAt().plus(FAILURE_TIMEOUT))) {
+      builder.reject(
+          user,
+          TaskStatus.NO_VOLUME,
+          why.replaceFirst("^waiting for ", ""),
+          context.entry().index());
+    } else if (why != null
+        && !why.equals(status.err())
+        && !builder.endsTask(user.id())
+        && (status.err() != null
+            || builder.isDueOrWakeAt(
+                user.task().updatedAt().plus(VolumePlanBuilder.GRACE_PERIOD)))) {
+      builder.setStatus(user, user.task().state(), status.message(), why, context.entry().index());
+    }
+  }
+}

@@ -1,0 +1,337 @@
+package io.skep.scheduler;
+
+import io.skep.entity.move.MoveSpec;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.LeftData;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.SlotData.Home;
+import io.skep.model.TaskId;
+import io.skep.model.data.SlotUse;
+import io.skep.model.spec.BackupLabels;
+import io.skep.model.spec.DataHosts;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.state.LocalData;
+import io.skep.state.Moves;
+import io.skep.state.NamedHomes;
+import io.skep.state.RecordUsers;
+import io.skep.state.SwarmView;
+import io.skep.state.VolumeBackups;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a pending task returns to its <em>home</em> (the node that has its slot's local
+ * volumes), waits for that node, or starts elsewhere without the data. The service's {@link
+ * DataPolicy} says whether the task may leave: never, after a timeout, or freely.
+ *
+ * @param leaderSince when this leader began to schedule
+ */
+record DataLocality(
+    SwarmView view,
+    Map<NodeId, NodeInfo> nodes,
+    Map<TaskId, Claim> claims,
+    VolumeUses volumes,
+    Instant leaderSince,
+    Instant now) {
+  static final String WAITING_FOR_MOVE = "waiting for the move of a volume that it mounts";
+
+  sealed interface Choice {}
+
+  /** The task goes to its home. */
+  record Return(NodeInfo node) implements Choice {}
+
+  /** The task stays pending, until the given time or, if that is null, until an event. */
+  record Wait(NodeId node, String error, @Nullable Instant until) implements Choice {}
+
+  /** The task may go to any node, for the given reason. */
+  record Leave(String why) implements Choice {}
+
+  /** Returns the choice for a task; empty if nothing ties it to a node. */
+  Optional<Choice> choose(Task task) {
+    Optional<Choice> baseChoice = withoutMoves(task);
+    return view.shared().moves().underWay().isEmpty()
+        ? baseChoice
+        : duringMoves(task, baseChoice).or(() -> baseChoice);
+  }
+
+  /**
+   * Makes a task wait while its volumes move to another node, or while a node that it could go to
+   * has a copy that the move has made unusable. Empty if no move affects the task.
+   */
+  private Optional<Choice> duringMoves(Task task, Optional<Choice> baseChoice) {
+    MoveSpec.Host to = Moves.destination(view, task).orElse(null);
+    boolean mayLeaveFreely =
+        view.service(task.serviceId())
+            .filter(service -> DataPolicy.of(service.value().spec()) instanceof DataPolicy.Freely)
+            .isPresent();
+    if (to != null
+        && (Moves.moveStopping(view, task).isPresent()
+            || (!mayLeaveFreely && baseChoice.orElse(null) instanceof Leave))) {
+      return Optional.of(
+          new Wait(to.id(), "waiting for its data to move to " + to.hostname(), null));
+    }
+    Pipeline pipeline = Pipeline.of(TaskGroup.of(task));
+    return Moves.excludedNodes(view, task).stream()
+        .map(nodes::get)
+        .filter(Objects::nonNull)
+        .filter(
+            node ->
+                switch (baseChoice.orElse(null)) {
+                  case Return(NodeInfo home) -> home.equals(node);
+                  case Wait _ -> false;
+                  case null, default -> pipeline.fits(node);
+                })
+        .findFirst()
+        .map(node -> new Wait(node.id(), WAITING_FOR_MOVE, null));
+  }
+
+  private Optional<Choice> withoutMoves(Task task) {
+    return ofBackup(task)
+        .or(() -> ofJob(task))
+        .or(
+            () ->
+                homes(task).stream()
+                    .findFirst()
+                    .or(() -> NamedHomes.homeWithoutMounts(view, task))
+                    .flatMap(
+                        home ->
+                            view.service(task.serviceId())
+                                .map(
+                                    service ->
+                                        choose(
+                                            task,
+                                            service.value(),
+                                            home,
+                                            view.dataPolicy(
+                                                service.value().spec(),
+                                                new LocalData(view).currentNode(home))))));
+  }
+
+  /**
+   * Sends a backup job to the node with the data. The job waits while the backed-up slot runs
+   * without its earlier data, so that an empty database does not become the latest backup.
+   */
+  private Optional<Choice> ofBackup(Task task) {
+    Service job = view.service(task.serviceId()).map(it -> it.value()).orElse(null);
+    if (job == null || !BackupLabels.isBackup(job.spec())) {
+      return Optional.empty();
+    }
+    LocalData data = new LocalData(view);
+    SlotUse user =
+        new VolumeBackups(data).sourceOf(task).map(VolumeBackups.Source::user).orElse(null);
+    if (user == null) {
+      return Optional.empty();
+    }
+    String lost =
+        "waiting until %s has its data; see skep why %s".formatted(user.slotName(), user.service());
+    return data.home(user)
+        .map(
+            home ->
+                data.hasUnresolvedLoss(user)
+                    ? new Wait(home.node(), lost, null)
+                    : choose(task, job, home, new DataPolicy.Never()));
+  }
+
+  /**
+   * Ties a job without data of its own to a node on which a service has the job's volume, so that
+   * the job does not back up an empty volume of the same name on another node.
+   */
+  private Optional<Choice> ofJob(Task task) {
+    Service job =
+        view.service(task.serviceId())
+            .map(it -> it.value())
+            .filter(
+                it ->
+                    it.spec().runsToCompletion()
+                        && !(DataPolicy.of(it.spec()) instanceof DataPolicy.Freely))
+            .orElse(null);
+    RecordUsers users = new LocalData(view).users();
+    if (job == null || homes(task).stream().anyMatch(users::hasFilesOfJobs)) {
+      return Optional.empty();
+    }
+    return users.homesWithFiles(task.spec()).stream()
+        .filter(
+            home ->
+                Optional.ofNullable(nodeOf(home))
+                    .flatMap(Pipeline.of(TaskGroup.of(task))::exclusion)
+                    .isEmpty())
+        .findFirst()
+        .map(home -> choose(task, job, home, new DataPolicy.Never()));
+  }
+
+  private Choice choose(Task task, Service service, Home home, DataPolicy given) {
+    DataPolicy policy = given;
+    if (policy instanceof DataPolicy.Freely) {
+      return new Leave(DataPolicy.LABEL + "=freely");
+    }
+    if (home.isNamed()) {
+      policy = new DataPolicy.Never(); // A label names this home, so never leave it.
+    }
+    NodeInfo node = nodeOf(home);
+    if (node == null) {
+      return waitOrLeave(
+          service, policy, home, home.isNamed() ? "not joined yet" : "removed from the swarm");
+    }
+    Pipeline pipeline = Pipeline.of(TaskGroup.of(task)).and(VolumeFilter.of(volumes, task));
+    Optional<String> exclusion =
+        node.node().isDrained() ? Optional.of("drained") : pipeline.exclusion(node);
+    Optional<NodeInfo> previousHome = exclusion.flatMap(_ -> movedFrom(home, node, pipeline));
+    if (previousHome.isPresent()) {
+      // The spec still requires the node that the data have left, as after a rollback.
+      String advice =
+          "they have moved from %s; allow %s, or move them back with skep data move"
+              .formatted(previousHome.get().facts().hostname(), home.hostname());
+      return new Wait(node.id(), waitPrefix(home, exclusion.get()) + advice, null);
+    }
+    if (exclusion.isPresent()) {
+      return waitOrLeave(service, policy, home, exclusion.get());
+    }
+    if (!(policy instanceof DataPolicy.Never)
+        && task.isMadeByUpdate()
+        && RebalanceLabel.revision(service.spec(), task.slot()) == task.revision()) {
+      return new Leave("moved by skep rebalance");
+    }
+    List<Claim> slotClaims = slotClaims(task, node);
+    Optional<String> refusal = refusalIgnoring(slotClaims, pipeline, node);
+    if (refusal.isPresent()
+        && node.node().isReady()
+        && slotClaims.stream().anyMatch(Claim::active)) {
+      // The previous task still serves, so leaving the data behind would gain nothing.
+      return new Wait(
+          node.id(), waitPrefix(home, refusal.get()) + "the previous task runs on", null);
+    }
+    if (refusal.isPresent()
+        && node.node().isReady()
+        && !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node)) {
+      // The data are intact, and the node's condition says how to repair the node.
+      return new Wait(
+          node.id(), waitPrefix(home, refusal.get()) + "see skep why " + home.hostname(), null);
+    }
+    if (refusal.isPresent()) {
+      return policy instanceof DataPolicy.After(Duration timeout)
+          ? waitWithTimeout(timeout, task, pipeline, node, home, refusal.get())
+          : waitOrLeave(service, policy, home, refusal.get());
+    }
+    // Wait for the old container, which may still run on a node that was down, because two must not
+    // open one database. The new task of a stop-first update need not wait here: its desired state
+    // holds it back, and it can pull its image in the meantime.
+    boolean isHeldBack =
+        task.isMadeByUpdate() && task.desired() == TaskState.READY && !view.startsFirst(service);
+    boolean stopping = slotClaims.stream().anyMatch(claim -> !claim.active());
+    if (pipeline.fits(node) && (isHeldBack || !stopping)) {
+      return new Return(node);
+    }
+    String stop = "waiting for the previous task to stop on " + home.hostname();
+    return new Wait(node.id(), stopping ? stop : TaskStatus.NEEDS_RESOURCES, null);
+  }
+
+  /** If the spec excludes the home, returns an allowed node from which the data were moved. */
+  private Optional<NodeInfo> movedFrom(Home home, NodeInfo homeNode, Pipeline pipeline) {
+    return home.movedFrom().isEmpty() || pipeline.exclusion(homeNode).isEmpty()
+        ? Optional.empty()
+        : nodes.values().stream()
+            .filter(node -> home.movedFrom().contains(node.facts().hostname()))
+            .filter(node -> pipeline.exclusion(node).isEmpty())
+            .findFirst();
+  }
+
+  /** Returns the volumes that the task would leave behind if it ran on the given node. */
+  List<LeftData> leftBehind(Task task, NodeInfo target, String why) {
+    return homes(task).stream()
+        .filter(home -> !target.equals(nodeOf(home)))
+        .map(
+            home ->
+                new LeftData(
+                    home.volume(),
+                    home.node(),
+                    home.hostname(),
+                    why,
+                    home.earlier().contains(target.id())))
+        .toList();
+  }
+
+  private List<Home> homes(Task task) {
+    SlotData data = view.shared().homes().of(task);
+    return data.homes().isEmpty() || task.nodeId() != null
+        ? List.of()
+        : data.homesOf(LocalVolumes.allDataSources(task.spec()));
+  }
+
+  /** Returns the home's node, whose ID changes when the host rejoins or the swarm is restored. */
+  private @Nullable NodeInfo nodeOf(Home home) {
+    return nodes.get(new LocalData(view).currentNode(home));
+  }
+
+  /** Returns the slot's claims on the node, including those of a removed same-named service. */
+  private List<Claim> slotClaims(Task task, NodeInfo node) {
+    List<Claim> slotClaims = new ArrayList<>();
+    for (TaskId id : view.tasksOn(node.id())) {
+      Task other = view.task(id).orElseThrow().value();
+      Claim claim = claims.get(id);
+      if (claim != null
+          && other.slot() == task.slot()
+          && other.serviceName().equals(task.serviceName())) {
+        slotClaims.add(claim);
+      }
+    }
+    return slotClaims;
+  }
+
+  private static Optional<String> refusalIgnoring(
+      List<Claim> claims, Pipeline pipeline, NodeInfo node) {
+    claims.forEach(node::remove);
+    Optional<String> refusal = pipeline.refusal(node);
+    claims.forEach(node::add);
+    return refusal;
+  }
+
+  private static Choice waitOrLeave(Service service, DataPolicy policy, Home home, String why) {
+    boolean isImplied = service.spec().label(DataPolicy.LABEL).isEmpty();
+    String rule =
+        home.isNamed() || isImplied
+            ? "see the label " + (home.isNamed() ? DataHosts.LABEL : DataPolicy.LABEL)
+            : DataPolicy.LABEL + "=never";
+    return policy instanceof DataPolicy.Never
+        ? new Wait(home.node(), waitPrefix(home, why) + rule, null)
+        : new Leave(why);
+  }
+
+  private Choice waitWithTimeout(
+      Duration timeout, Task task, Pipeline pipeline, NodeInfo node, Home home, String why) {
+    // Read the time from the view, because only the view is corrected when the clock jumps.
+    Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
+    // Time spent ready but unhealthy does not count, so that a reboot does not cost the data.
+    boolean isUnhealthy = !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node);
+    boolean countsFromChange =
+        changed.isBefore(task.createdAt()) ? node.node().isDown() : isUnhealthy;
+    Instant since = countsFromChange ? changed : task.createdAt();
+    // Restart a timeout that expired without a leader: after a power cut the node may be booting.
+    Instant until = (since.plus(timeout).isBefore(leaderSince) ? leaderSince : since).plus(timeout);
+    String end =
+        nodes.values().stream().anyMatch(pipeline::fits)
+            ? "starts elsewhere without it at " + until.truncatedTo(ChronoUnit.SECONDS)
+            : "no other node can take the task now";
+    return now.isBefore(until)
+        ? new Wait(node.id(), waitPrefix(home, why) + end, until)
+        : new Leave(why);
+  }
+
+  private static String waitPrefix(Home home, String why) {
+    String volume = (home.volume().startsWith("/") ? "" : "volume ") + home.volume();
+    return "waiting for %s (%s)%s; "
+        .formatted(home.hostname(), why, home.volume().isEmpty() ? "" : ", which has " + volume);
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.whatif;
+
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lifecycle of a recorded task, which a what-if replay imitates: how long each phase took, how
+ * the task ended, and when the managers made their decisions on it. A phase occurs several times if
+ * the node was disconnected in between. Mutable during the recording.
+ */
+final class TaskLifecycle {
+  /**
+   * One occurrence of a phase.
+   *
+   * @param endedByReport whether a report from the node ended it, rather than a decision of the
+   *     managers, the loss of the node, or the end of the recording
+   * @param end the node's report if the task ended with this phase; otherwise null
+   */
+  record Span(Instant from, Instant until, boolean endedByReport, @Nullable TaskStatus end) {
+    Duration length() {
+      return Duration.between(from, until);
+    }
+
+    Span startingAt(Instant other) {
+      return new Span(other, other.plus(length()), endedByReport, end);
+    }
+  }
+
+  private final Map<Phase, List<Span>> spans = new EnumMap<>(Phase.class);
+
+  private final Map<TaskState, Instant> desired = new EnumMap<>(TaskState.class);
+  private @Nullable Instant created;
+  private @Nullable Instant scheduled;
+  private long revision;
+
+  /** Records the time of the managers' decision on the task. */
+  void recordDecision(TaskEvent event, Instant now) {
+    switch (event) {
+      case TaskEvent.TaskCreated first -> {
+        created = now;
+        revision = first.revision();
+      }
+      case TaskEvent.TaskAssigned placed -> scheduled = scheduled == null ? now : scheduled;
+      case TaskEvent.TaskDesired next -> desired.put(next.desired(), now);
+      case TaskEvent.TaskStatusChanged other -> {
+        if (scheduled == null && other.status().state() == TaskState.PENDING) {
+          scheduled = now;
+        }
+      }
+      case TaskEvent.TaskRemoved last -> {}
+    }
+  }
+
+  /** Returns the task's service revision; 0 if it was created before the recording. */
+  long revision() {
+    return revision;
+  }
+
+  /** Null if the task was created before the recording. */
+  @Nullable Instant createdAt() {
+    return created;
+  }
+
+  /** Returns when the scheduler first tried to place the task; null if not during the recording. */
+  @Nullable Instant scheduledAt() {
+    return scheduled;
+  }
+
+  /** Returns when the state became the desired state; null if not during the recording. */
+  @Nullable Instant desiredAt(TaskState state) {
+    return desired.get(state);
+  }
+
+  void add(Phase phase, Span span) {
+    spans.computeIfAbsent(phase, first -> new ArrayList<>()).add(span);
+  }
+
+  /** Returns the given occurrence of a phase, counted from 0. */
+  Optional<Span> span(Phase phase, int occurrence) {
+    List<Span> all = spans.getOrDefault(phase, List.of());
+    return occurrence < all.size() ? Optional.of(all.get(occurrence)) : Optional.empty();
+  }
+
+  /** Returns the running phase in which the task exited on its own; empty if it did not. */
+  Optional<Span> runUntilExit() {
+    return spans.getOrDefault(Phase.RUNNING, List.of()).stream()
+        .filter(span -> span.end() != null)
+        .findFirst();
+  }
+}
