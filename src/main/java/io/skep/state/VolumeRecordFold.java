@@ -2,7 +2,6 @@ package io.skep.state;
 
 import io.skep.entity.data.DataEvent;
 import io.skep.entity.move.MoveEvent;
-import io.skep.entity.move.MoveSpec;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
@@ -79,7 +78,10 @@ final class VolumeRecordFold {
               .shared()
               .moves()
               .get(new MoveId(logged.id()))
-              .ifPresent(move -> fold.onMoveStep(move.value().spec(), step));
+              .ifPresent(
+                  move ->
+                      new MovedVolumeRecords(fold, logged.index())
+                          .apply(move.value().spec(), step));
       case ServiceEvent.ServiceRemoved _ -> {
         before
             .service(new ServiceId(logged.id()))
@@ -94,7 +96,7 @@ final class VolumeRecordFold {
     return fold.view;
   }
 
-  private LocalData data() {
+  LocalData data() {
     return new LocalData(view);
   }
 
@@ -105,7 +107,7 @@ final class VolumeRecordFold {
             view.shared().withLocalVolumes(change.apply(view.shared().localVolumes())));
   }
 
-  private void put(VolumeRecord record) {
+  void put(VolumeRecord record) {
     if (!record.equals(view.shared().localVolumes().named(record.name()).get(record.host().id()))) {
       updateRecords(
           records ->
@@ -240,94 +242,8 @@ final class VolumeRecordFold {
     }
   }
 
-  private void onMoveStep(MoveSpec move, MoveEvent.Step step) {
-    switch (step) {
-      case MoveEvent.DataMoved moved -> {
-        DataHost to = LocalData.host(moved.to());
-        for (String name : moved.volumes()) {
-          Optional<VolumeRecord> overwritten =
-              data()
-                  .find(to.id(), name)
-                  .filter(
-                      it -> it.state().needsProtection() && !moved.replaced().containsKey(name));
-          setAside(to, name, moved.replaced().get(name));
-          data().find(moved.from().id(), name).ifPresent(old -> recordArrival(old, to));
-          overwritten.ifPresent(
-              lost -> data().find(to.id(), name).ifPresent(next -> carryOverLoss(lost, next)));
-        }
-      }
-      case MoveEvent.OldCopyKept kept ->
-          move.parts().get(kept.part()).volumes().stream()
-              .flatMap(name -> data().find(move.from().id(), name).stream())
-              // Skips volumes that a later move has brought back, because the node does not rename
-              // those.
-              .filter(
-                  old ->
-                      data().currentUsers(old).stream().allMatch(it -> it.slot() == SlotUse.GLOBAL))
-              .toList()
-              .forEach(old -> setAside(old.host(), old.name(), kept.names().get(old.name())));
-      case MoveEvent.CopyDiscarded discarded ->
-          discarded
-              .kept()
-              .forEach(
-                  (name, copy) ->
-                      data()
-                          .find(data().currentNode(LocalData.host(move.from())), name)
-                          .ifPresent(
-                              source ->
-                                  recordAbandonedCopy(
-                                      source,
-                                      LocalData.host(move.parts().get(discarded.part()).to()),
-                                      copy)));
-      default -> {}
-    }
-  }
-
-  /**
-   * Records the new copy of a moved volume, which gets its own ID. A slot that had left the old
-   * copy now counts as having left the new one.
-   */
-  private void recordArrival(VolumeRecord old, DataHost to) {
-    List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
-    if (!slots.isEmpty()) {
-      put(
-          old.withHost(to)
-              .with(VolumeRecord.Content.of(old.state()))
-              .withUsers(slots)
-              .withCurrentSince(index));
-    }
-    put(withoutLoss(old));
-  }
-
-  /** Keeps the loss of slots that had left a lost copy, when a move overwrites that copy. */
-  private void carryOverLoss(VolumeRecord lost, VolumeRecord next) {
-    VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
-    put(
-        next.with(after.with("", next.state(), ""))
-            .mapUsers(
-                user ->
-                    lost.users().stream().anyMatch(it -> it.sameAs(user) && it.loss() == Loss.LEFT)
-                        ? user.withLoss(Loss.STARTED_EMPTY)
-                        : user));
-  }
-
-  /**
-   * Records the copy that an aborted move has kept. The source's state becomes unknown, because a
-   * move keeps its copy when that may be the last one.
-   */
-  private void recordAbandonedCopy(VolumeRecord source, DataHost to, String copy) {
-    put(withoutLoss(source).withHost(to).renamedTo(copy));
-    if (source.state() == CopyState.FILLED) {
-      put(source.with(source.content().with(source.content().id(), CopyState.UNKNOWN, "")));
-    }
-  }
-
-  private static VolumeRecord withoutLoss(VolumeRecord record) {
-    return record.mapUsers(user -> user.withLoss(Loss.NONE));
-  }
-
   /** Renames a record to {@code copy}, or drops it if that is null because there were no files. */
-  private void setAside(DataHost host, String name, @Nullable String copy) {
+  void setAside(DataHost host, String name, @Nullable String copy) {
     data()
         .find(host.id(), name)
         .ifPresent(

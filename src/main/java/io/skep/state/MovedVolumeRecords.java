@@ -1,0 +1,106 @@
+package io.skep.state;
+
+import io.skep.entity.move.MoveEvent;
+import io.skep.entity.move.MoveSpec;
+import io.skep.model.DataHost;
+import io.skep.model.data.CopyState;
+import io.skep.model.data.SlotUse;
+import io.skep.model.data.SlotUse.Loss;
+import io.skep.model.data.VolumeRecord;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Updates the records of local volumes for one step of a move of volumes between nodes. A slot's
+ * {@link Loss} says how it has lost data, and follows the data to the new node.
+ *
+ * @param index the log index of the step's event
+ */
+record MovedVolumeRecords(VolumeRecordFold fold, long index) {
+  void apply(MoveSpec move, MoveEvent.Step step) {
+    switch (step) {
+      case MoveEvent.DataMoved moved -> {
+        DataHost to = LocalData.host(moved.to());
+        for (String name : moved.volumes()) {
+          Optional<VolumeRecord> overwritten =
+              fold.data()
+                  .find(to.id(), name)
+                  .filter(
+                      it -> it.state().needsProtection() && !moved.replaced().containsKey(name));
+          fold.setAside(to, name, moved.replaced().get(name));
+          fold.data().find(moved.from().id(), name).ifPresent(old -> recordArrival(old, to));
+          overwritten.ifPresent(
+              lost -> fold.data().find(to.id(), name).ifPresent(next -> carryOverLoss(lost, next)));
+        }
+      }
+      case MoveEvent.OldCopyKept kept ->
+          move.parts().get(kept.part()).volumes().stream()
+              .flatMap(name -> fold.data().find(move.from().id(), name).stream())
+              // Skips volumes that a later move has brought back, because the node does not rename
+              // those.
+              .filter(
+                  old ->
+                      fold.data().currentUsers(old).stream()
+                          .allMatch(it -> it.slot() == SlotUse.GLOBAL))
+              .toList()
+              .forEach(old -> fold.setAside(old.host(), old.name(), kept.names().get(old.name())));
+      case MoveEvent.CopyDiscarded discarded ->
+          discarded
+              .kept()
+              .forEach(
+                  (name, copy) ->
+                      fold.data()
+                          .find(fold.data().currentNode(LocalData.host(move.from())), name)
+                          .ifPresent(
+                              source ->
+                                  recordAbandonedCopy(
+                                      source,
+                                      LocalData.host(move.parts().get(discarded.part()).to()),
+                                      copy)));
+      default -> {}
+    }
+  }
+
+  /**
+   * Records the new copy of a moved volume, which gets its own ID. A slot that had left the old
+   * copy now counts as having left the new one.
+   */
+  private void recordArrival(VolumeRecord old, DataHost to) {
+    List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
+    if (!slots.isEmpty()) {
+      fold.put(
+          old.withHost(to)
+              .with(VolumeRecord.Content.of(old.state()))
+              .withUsers(slots)
+              .withCurrentSince(index));
+    }
+    fold.put(withoutLoss(old));
+  }
+
+  /** Keeps the loss of slots that had left a lost copy, when a move overwrites that copy. */
+  private void carryOverLoss(VolumeRecord lost, VolumeRecord next) {
+    VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
+    fold.put(
+        next.with(after.with("", next.state(), ""))
+            .mapUsers(
+                user ->
+                    lost.users().stream().anyMatch(it -> it.sameAs(user) && it.loss() == Loss.LEFT)
+                        ? user.withLoss(Loss.STARTED_EMPTY)
+                        : user));
+  }
+
+  /**
+   * Records the copy that an aborted move has kept. The source's state becomes unknown, because a
+   * move keeps its copy when that may be the last one.
+   */
+  private void recordAbandonedCopy(VolumeRecord source, DataHost to, String copy) {
+    fold.put(withoutLoss(source).withHost(to).renamedTo(copy));
+    if (source.state() == CopyState.FILLED) {
+      fold.put(source.with(source.content().with(source.content().id(), CopyState.UNKNOWN, "")));
+    }
+  }
+
+  private static VolumeRecord withoutLoss(VolumeRecord record) {
+    return record.mapUsers(user -> user.withLoss(Loss.NONE));
+  }
+}
