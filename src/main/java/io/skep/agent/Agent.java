@@ -2,11 +2,7 @@ package io.skep.agent;
 
 import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Signal;
-import io.skep.agent.data.ExpectedVolumeStore;
-import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
-import io.skep.agent.move.VolumeMoves;
-import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
@@ -20,7 +16,6 @@ import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.protocol.TaskReport;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,7 +32,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +67,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final InstantSource clock;
   private final ActorRef<EngineMonitor.Command> monitor;
   private final DispatcherSession session;
+  private final TaskSteps steps;
   private final TaskControllers tasks;
   private final AssignmentFence fence;
   private final ContainerNetworks networks;
@@ -84,122 +79,38 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final OwnConditions conditions;
   private final LastDescription description;
 
-  private Agent(
-      ActorContext<AgentMessage> context,
-      NodeId node,
-      AgentSettings settings,
-      EngineCalls calls,
-      InstantSource clock,
-      TaskSteps steps,
-      TaskStore store,
-      ContainerNetworks networks,
-      UsageSampler usage,
-      NodeVolumes volumes,
-      NodeTransfers transfers,
-      @Nullable VolumeMoves moves,
-      HostCheck hostCheck,
-      Path migrationDir,
-      ActorRef<EngineMonitor.Command> monitor) {
+  private Agent(ActorContext<AgentMessage> context, AgentParts parts, TaskStore store) {
     super(context);
-    this.conditions = new OwnConditions(context, calls, hostCheck);
+    ActorRef<AgentMessage> self = context.getSelf();
+    this.node = parts.node();
+    this.settings = parts.settings();
+    this.clock = parts.clock();
+    this.networks = parts.networks();
+    this.usage = parts.usage();
+    this.volumes = parts.volumes();
+    this.calls = new EngineCalls(settings.maxCalls(), settings.maxLongCalls());
+    this.steps = parts.taskSteps(calls, store);
+    this.monitor =
+        context.spawn(
+            EngineMonitor.create(node, parts.engine(), volumes, calls, settings, self), "engine");
+    this.conditions = new OwnConditions(context, calls, parts.hostCheck());
     this.description = new LastDescription(calls, store);
-    this.volumes = volumes;
-    this.usage = usage;
-    this.networks = networks;
-    this.processes = ProcessWatch.start(calls, clock, networks, context.getSelf());
-    networks.setListener(state -> context.getSelf().tell(new AgentEvent.NetworksApplied(state)));
-    this.node = node;
-    this.settings = settings;
-    this.calls = calls;
-    this.clock = clock;
+    this.processes = ProcessWatch.start(calls, clock, networks, self);
+    networks.setListener(state -> self.tell(new AgentEvent.NetworksApplied(state)));
     this.tasks = new TaskControllers(context, steps, monitor);
-    this.queries =
-        new LeaderRequestRouter(
-            node,
-            context.getSelf(),
-            calls,
-            tasks,
-            steps,
-            volumes,
-            transfers,
-            moves,
-            usage,
-            hostCheck,
-            networks,
-            migrationDir);
+    this.queries = new LeaderRequestRouter(parts, self, calls, tasks, steps);
     this.fence = new AssignmentFence(context, calls, store);
-    this.monitor = monitor;
     // Random, so that batch numbers differ from those before a restart of the daemon.
     long batchOffset = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
-    this.session =
-        new DispatcherSession(node, context.getSelf(), settings.maxBatchSize(), batchOffset);
+    this.session = new DispatcherSession(node, self, settings.maxBatchSize(), batchOffset);
   }
 
-  /**
-   * Creates an agent.
-   *
-   * @param networks is not closed by the agent
-   * @param api null if the engine cannot mount files of this host
-   * @param moves null if no local volume can be moved to or from this node
-   * @param storeDir where the agent stores its tasks, used by nothing else; created if missing
-   * @param migrationDir where {@code skep migrate} keeps its data for a rollback to Docker Swarm
-   */
-  public static Behavior<AgentMessage> create(
-      NodeId node,
-      AgentSettings settings,
-      Engine engine,
-      ContainerNetworks networks,
-      @Nullable ApiSockets api,
-      UsageSampler usage,
-      NodeVolumes volumes,
-      NodeTransfers transfers,
-      @Nullable VolumeMoves moves,
-      HostCheck hostCheck,
-      Path storeDir,
-      Path migrationDir,
-      InstantSource clock) {
-    TaskStore store = new TaskStore(storeDir);
+  public static Behavior<AgentMessage> create(AgentParts parts) {
+    TaskStore store = new TaskStore(parts.storeDir());
     return Behaviors.setup(
         context -> {
-          EngineCalls calls = new EngineCalls(settings.maxCalls(), settings.maxLongCalls());
-          TmpfsDirectory memory = TmpfsDirectory.find(node.value());
-          TaskSockets sockets =
-              new TaskSockets(TmpfsDirectory.find(node.value() + ".sockets"), api);
-          TaskSteps steps =
-              new TaskSteps(
-                  node,
-                  engine,
-                  networks,
-                  clock,
-                  calls,
-                  store,
-                  memory,
-                  sockets,
-                  volumes,
-                  moves == null ? new ExpectedVolumeStore(engine, storeDir) : moves.data(),
-                  settings);
-          ActorRef<EngineMonitor.Command> monitor =
-              context.spawn(
-                  EngineMonitor.create(node, engine, volumes, calls, settings, context.getSelf()),
-                  "engine");
-          Agent agent =
-              new Agent(
-                  context,
-                  node,
-                  settings,
-                  calls,
-                  clock,
-                  steps,
-                  store,
-                  networks,
-                  usage,
-                  volumes,
-                  transfers,
-                  moves,
-                  hostCheck,
-                  migrationDir,
-                  monitor);
-          return StoreLoading.create(steps.load(), agent::start, calls::close);
+          Agent agent = new Agent(context, parts, store);
+          return StoreLoading.create(agent.steps.load(), agent::start, agent.calls::close);
         });
   }
 
@@ -273,7 +184,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onPostStop() {
-    queries.transfers().close();
+    queries.parts().transfers().close();
     calls.close();
     return Behaviors.same();
   }

@@ -25,18 +25,19 @@ public final class PlainAgent {
       Path folder,
       InstantSource clock) {
     return Agent.create(
-        node,
-        settings,
-        engine,
-        networks,
-        null,
-        new UsageSampler(UsageSettings.OFF, engine::usage, clock),
-        new NodeVolumes(VolumeDrivers.NONE, engine, clock),
-        NodeTransfers.none(),
-        null,
-        List::of,
-        folder,
-        folder.resolve("migration"),
-        clock);
+        new AgentParts(
+            node,
+            settings,
+            engine,
+            networks,
+            null,
+            new UsageSampler(UsageSettings.OFF, engine::usage, clock),
+            new NodeVolumes(VolumeDrivers.NONE, engine, clock),
+            NodeTransfers.none(),
+            null,
+            List::of,
+            folder,
+            folder.resolve("migration"),
+            clock));
   }
 }

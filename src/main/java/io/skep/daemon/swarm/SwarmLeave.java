@@ -1,6 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
+import io.skep.agent.AgentParts;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.EngineException;
@@ -147,25 +148,26 @@ final class SwarmLeave {
       ActorRef<AgentMessage> agent =
           node.spawnAgent(
               Agent.create(
-                  state.nodeId(),
-                  settings.agent(),
-                  dependencies.options().containers(),
-                  networks,
-                  dependencies.sockets(),
-                  new UsageSampler(
-                      UsageSettings.OFF,
-                      dependencies.options().containers()::usage,
-                      dependencies.clock()),
-                  new NodeVolumes(
-                      VolumeDrivers.NONE,
+                  new AgentParts(
+                      state.nodeId(),
+                      settings.agent(),
                       dependencies.options().containers(),
-                      dependencies.clock()),
-                  NodeTransfers.none(),
-                  null,
-                  List::of,
-                  dependencies.directory().resolve("agent"),
-                  dependencies.migrationDirectory(),
-                  dependencies.clock()));
+                      networks,
+                      dependencies.sockets(),
+                      new UsageSampler(
+                          UsageSettings.OFF,
+                          dependencies.options().containers()::usage,
+                          dependencies.clock()),
+                      new NodeVolumes(
+                          VolumeDrivers.NONE,
+                          dependencies.options().containers(),
+                          dependencies.clock()),
+                      NodeTransfers.none(),
+                      null,
+                      List::of,
+                      dependencies.directory().resolve("agent"),
+                      dependencies.migrationDirectory(),
+                      dependencies.clock())));
       // No engine check, because at boot the engine may start later than the daemon.
       removeContainers(agent, node.actors(), () -> {});
     }

@@ -1,6 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
+import io.skep.agent.AgentParts;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.ContainerLogs;
@@ -101,19 +102,21 @@ public final class SwarmNode implements AutoCloseable {
       ActorRef<AgentMessage> agent =
           nodeSystem.spawnAgent(
               Agent.create(
-                  state.nodeId(),
-                  settings.agent(),
-                  nodeEngine,
-                  networks,
-                  daemon.sockets(),
-                  new UsageSampler(UsageSettings.of(settings.all()), engine::usage, daemon.clock()),
-                  volumes,
-                  new NodeTransfers(ticket -> relay.dial(ticket, client), carriers),
-                  moves,
-                  hostCheck,
-                  daemon.directory().resolve("agent"),
-                  daemon.migrationDirectory(),
-                  daemon.clock()));
+                  new AgentParts(
+                      state.nodeId(),
+                      settings.agent(),
+                      nodeEngine,
+                      networks,
+                      daemon.sockets(),
+                      new UsageSampler(
+                          UsageSettings.of(settings.all()), engine::usage, daemon.clock()),
+                      volumes,
+                      new NodeTransfers(ticket -> relay.dial(ticket, client), carriers),
+                      moves,
+                      hostCheck,
+                      daemon.directory().resolve("agent"),
+                      daemon.migrationDirectory(),
+                      daemon.clock())));
       this.context =
           new NodeContext(
               state,

@@ -1,0 +1,52 @@
+package io.skep.agent;
+
+import io.skep.agent.data.ExpectedVolumeStore;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.move.VolumeMoves;
+import io.skep.agent.transfer.NodeTransfers;
+import io.skep.agent.usage.UsageSampler;
+import io.skep.agent.volume.NodeVolumes;
+import io.skep.model.NodeId;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of the daemon with which a node's {@link Agent} runs its tasks.
+ *
+ * @param networks is not closed by the agent
+ * @param api null if the engine cannot mount files of this host
+ * @param moves null if no local volume can be moved to or from this node
+ * @param storeDir where the agent stores its tasks, used by nothing else; created if missing
+ * @param migrationDir where {@code skep migrate} keeps its data for a rollback to Docker Swarm
+ */
+public record AgentParts(
+    NodeId node,
+    AgentSettings settings,
+    Engine engine,
+    ContainerNetworks networks,
+    @Nullable ApiSockets api,
+    UsageSampler usage,
+    NodeVolumes volumes,
+    NodeTransfers transfers,
+    @Nullable VolumeMoves moves,
+    HostCheck hostCheck,
+    Path storeDir,
+    Path migrationDir,
+    InstantSource clock) {
+  TaskSteps taskSteps(EngineCalls calls, TaskStore store) {
+    return new TaskSteps(
+        node,
+        engine,
+        networks,
+        clock,
+        calls,
+        store,
+        TmpfsDirectory.find(node.value()),
+        new TaskSockets(TmpfsDirectory.find(node.value() + ".sockets"), api),
+        volumes,
+        moves == null ? new ExpectedVolumeStore(engine, storeDir) : moves.data(),
+        settings);
+  }
+}
