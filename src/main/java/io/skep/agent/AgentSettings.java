@@ -33,6 +33,12 @@ public record AgentSettings(
     int maxCalls,
     int maxLongCalls,
     Duration waitReportDelay) {
+  /**
+   * The engine counts as hung if it neither describes itself nor sends an event for this long.
+   * Describing needs containerd too, and an engine that is merely busy still sends events.
+   */
+  static final Duration ENGINE_HANG_TIMEOUT = Duration.ofSeconds(20);
+
   /** Uses a default delay with which the managers learn why a task waits within 30 seconds. */
   public AgentSettings(
       Duration heartbeatInterval,

@@ -42,12 +42,6 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   /** The retry delay for a volume driver that has not responded yet. */
   private static final Duration DRIVER_RETRY_DELAY = Duration.ofSeconds(2);
 
-  /**
-   * The engine counts as hung if it neither describes itself nor sends an event for this long.
-   * Describing needs containerd too, and an engine that is merely busy still sends events.
-   */
-  static final Duration HANG_TIMEOUT = Duration.ofSeconds(20);
-
   /** How soon the engine is checked after new assignments or after a failed check. */
   private static final Duration CHECK_DELAY = Duration.ofSeconds(5);
 
@@ -219,7 +213,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
 
   private Behavior<Command> onEvent(EventReceived message) {
     if (timers.isTimerActive(Tick.HUNG)) {
-      timers.startSingleTimer(Tick.HUNG, HANG_TIMEOUT);
+      timers.startSingleTimer(Tick.HUNG, AgentSettings.ENGINE_HANG_TIMEOUT);
     }
     String task = message.event().task();
     if (!task.isEmpty()) {
@@ -255,7 +249,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   /** Uses the queue for long calls, so that a backlog of short ones does not look like a hang. */
   private Behavior<Command> describe() {
     if (pendingDescribes++ == 0) {
-      timers.startSingleTimer(Tick.HUNG, HANG_TIMEOUT);
+      timers.startSingleTimer(Tick.HUNG, AgentSettings.ENGINE_HANG_TIMEOUT);
     }
     ActorRef<Command> self = getContext().getSelf();
     CompletableFuture<NodeDescription> described =
@@ -292,7 +286,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
         unavailable(
             "The Docker Engine takes connections, but does not answer. Run \"systemctl restart"
                 + " docker\" on the node."),
-        HANG_TIMEOUT);
+        AgentSettings.ENGINE_HANG_TIMEOUT);
   }
 
   private static String unreachableMessage(Throwable failure) {

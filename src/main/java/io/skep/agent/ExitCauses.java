@@ -23,7 +23,7 @@ record ExitCauses(Engine engine) {
    * Long, because the engine is slow after a reboot, and a timeout would let exit code 0 mark a
    * stopped task as complete.
    */
-  private static final Duration TIMEOUT = EngineMonitor.HANG_TIMEOUT;
+  private static final Duration TIMEOUT = AgentSettings.ENGINE_HANG_TIMEOUT;
 
   /**
    * Returns why the container exited; empty if its program exited on its own, or if unknown.

@@ -1,5 +1,8 @@
 package io.skep.agent.network;
 
+import static io.skep.agent.network.VirtualIps.ENGINE_RESOLVER;
+import static io.skep.agent.network.VirtualIps.FORWARD_SOURCE;
+
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.netlink.ContainerSockets;
 import io.skep.agent.network.TrackedConnections.Connection;
@@ -29,11 +32,6 @@ import org.xbill.DNS.Rcode;
  * engine forwards, a second port here receives those queries.
  */
 final class InnerResolver implements Closeable {
-  private static final String ENGINE_RESOLVER = "127.0.0.11";
-
-  /** The source address of forwarded queries, which are not redirected and reach the engine. */
-  private static final String FORWARD_SOURCE = "127.0.0.12";
-
   /** Above the kernel's range of ephemeral ports. */
   private static final int PORT = 61_953;
 
@@ -41,11 +39,6 @@ final class InnerResolver implements Closeable {
   private static final String REDIRECT_RULE =
       "ip daddr %s ip saddr != %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
           .formatted(ENGINE_RESOLVER, FORWARD_SOURCE, ENGINE_RESOLVER, PORT);
-
-  /** Hides ICMP errors while no process has the port, so that clients retry rather than fail. */
-  static final String DROP_UNREACHABLE_RULE =
-      "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
-          .formatted(ENGINE_RESOLVER, FORWARD_SOURCE);
 
   /** By this time the engine has answered the queries sent before the redirect existed. */
   private static final Duration STARTUP_PERIOD = Duration.ofSeconds(5);

@@ -15,6 +15,9 @@ final class MeshAddresses {
   /** The mesh's VXLAN device on each node. */
   static final String DEVICE = "vxm";
 
+  /** The address of the simulated client that probes the mesh; from a documentation range. */
+  static final String PROBE_CLIENT = "198.51.100.253";
+
   /** The bridges through which the mesh reaches this node's containers. */
   static final List<String> BRIDGES =
       List.of(OverlayNames.MESH_BRIDGE, OverlayNames.GATEWAY_BRIDGE);

@@ -188,7 +188,7 @@ final class MeshBaseChains {
         .replace("SMALL\n", meshMtu < PacketSizes.IPV6_MIN_MTU ? SMALL_MTU_CLAMP : "")
         .replace("SEGMENT", String.valueOf(meshMtu - IPV6_TCP_HEADER_BYTES))
         .replace("SOURCE", tunnelAddress)
-        .replace("PROBER", MeshProbeClient.ADDRESS)
+        .replace("PROBER", MeshAddresses.PROBE_CLIENT)
         .replace("NAMES", OverlayNames.NAME_SERVER)
         .replace("PORT", String.valueOf(vxlanPort))
         .replace("TUNNEL", Tunnel.DEVICE)

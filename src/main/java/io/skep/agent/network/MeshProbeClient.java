@@ -25,8 +25,6 @@ import java.util.Optional;
  * rewrite the port to that of the check's own socket, so that no probe reaches a service.
  */
 final class MeshProbeClient implements AutoCloseable {
-  /** The client's address on every node, from a documentation range. */
-  static final String ADDRESS = "198.51.100.253";
 
   private static final String TABLE = "inet skep_probe_mesh";
   private static final String DEVICE = "skepprobe";
@@ -38,7 +36,7 @@ final class MeshProbeClient implements AutoCloseable {
 
   /** Ranks after the rules for replies to other nodes, and before the default route of a VPN. */
   private static final RoutingRule REPLY_RULE =
-      RoutingRule.forDestination(101, Address.of(ADDRESS), Route.RT_TABLE_MAIN);
+      RoutingRule.forDestination(101, Address.of(MeshAddresses.PROBE_CLIENT), Route.RT_TABLE_MAIN);
 
   private static final String BASE_CHAINS =
       """
@@ -56,7 +54,7 @@ final class MeshProbeClient implements AutoCloseable {
       ip saddr CLIENT goto to_sockets
       }
       """
-          .replace("CLIENT", ADDRESS)
+          .replace("CLIENT", MeshAddresses.PROBE_CLIENT)
           .replace("DEVICE", DEVICE)
           .replace("MESH", MeshAddresses.BLOCK.withoutPrefix());
 
@@ -103,10 +101,13 @@ final class MeshProbeClient implements AutoCloseable {
       host.change(LinkChanges.setUp(hostEnd));
       inside.change(LinkChanges.setUp(clientEnd));
       host.change(
-          new Neighbour(Neighbour.Table.ADDRESSES, hostEnd, CLIENT_MAC, ADDRESS).addRequest());
-      host.change(Route.of(Route.RT_TABLE_MAIN, Address.of(ADDRESS), hostEnd, "").addRequest());
+          new Neighbour(Neighbour.Table.ADDRESSES, hostEnd, CLIENT_MAC, MeshAddresses.PROBE_CLIENT)
+              .addRequest());
+      host.change(
+          Route.of(Route.RT_TABLE_MAIN, Address.of(MeshAddresses.PROBE_CLIENT), hostEnd, "")
+              .addRequest());
       host.change(REPLY_RULE.addRequest());
-      inside.change(LinkChanges.addAddress(clientEnd, Address.of(ADDRESS)));
+      inside.change(LinkChanges.addAddress(clientEnd, Address.of(MeshAddresses.PROBE_CLIENT)));
       inside.change(
           new Neighbour(Neighbour.Table.ADDRESSES, clientEnd, HOST_MAC, router).addRequest());
       inside.change(

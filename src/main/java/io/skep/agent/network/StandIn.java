@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Prepares the stand-in: a small process that serves DNS and watches this node's tasks while the
  * daemon is down. This class writes the files that it needs, and starts a shell that waits for the
- * daemon to exit and then runs {@link StandInNameServer}. The next daemon stops it. Thread-safe.
+ * daemon to exit and then runs {@link #MAIN_CLASS}. The next daemon stops it. Thread-safe.
  */
 final class StandIn {
   private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
@@ -33,6 +33,11 @@ final class StandIn {
 
   /** The system property that says that the daemon's release writes a {@link StandInState}. */
   static final String WATCHES_PROPERTY = "standin.watches";
+
+  /**
+   * Must not change, because daemons of other releases start and find the stand-in by this name.
+   */
+  static final String MAIN_CLASS = "io.skep.agent.network.StandInNameServer";
 
   private static final Path PID_FILE = Path.of("/run/skep-names.pid");
   private static final long EXIT_TIMEOUT_SECONDS = 3;
@@ -168,7 +173,7 @@ final class StandIn {
     command.add("-D" + WATCHES_PROPERTY + "=true");
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-Xlog:disable", "-cp", System.getProperty("java.class.path")));
-    command.add(StandInNameServer.class.getName());
+    command.add(MAIN_CLASS);
     return command;
   }
 
@@ -201,7 +206,7 @@ final class StandIn {
     Path proc = Path.of("/proc/" + process.pid());
     try {
       return Files.readString(proc.resolve("cmdline"), StandardCharsets.ISO_8859_1)
-              .endsWith("\0" + StandInNameServer.class.getName() + "\0")
+              .endsWith("\0" + MAIN_CLASS + "\0")
           && Files.isSameFile(proc.resolve("ns/net"), Path.of("/proc/self/ns/net"))
           && process.parent().filter(ProcessHandle.current()::equals).isEmpty();
     } catch (IOException gone) {

@@ -182,7 +182,7 @@ final class TaskProbes implements AutoCloseable {
         && node != null
         && !Tunnel.underlayAddress(node, encrypted).isEmpty()) {
       InetSocketAddress to = MeshProbeClient.nodeAddress(node.number(), endpoint.port());
-      return attempt(endpoint, "", mesh.pid(), MeshProbeClient.ADDRESS, to, Mesh.mtu(state));
+      return attempt(endpoint, "", mesh.pid(), MeshAddresses.PROBE_CLIENT, to, Mesh.mtu(state));
     }
     if (client == null || network == null) {
       return Optional.empty();

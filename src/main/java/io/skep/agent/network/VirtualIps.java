@@ -16,6 +16,19 @@ import java.util.Set;
  * would make changes slow, because {@code nft} reads all chains and maps before each change.
  */
 final class VirtualIps {
+  /** The address of the engine's DNS server in each container. */
+  static final String ENGINE_RESOLVER = "127.0.0.11";
+
+  /** The source address of the DNS queries that Skep's resolver forwards to the engine's. */
+  static final String FORWARD_SOURCE = "127.0.0.12";
+
+  /**
+   * Hides ICMP errors while Skep's resolver is down, so that DNS clients retry rather than fail.
+   */
+  private static final String DROP_UNREACHABLE_RULE =
+      "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
+          .formatted(ENGINE_RESOLVER, FORWARD_SOURCE);
+
   /** The table in each container, and in the {@link GatewayNamespace}. */
   static final String TABLE = "inet skep";
 
@@ -90,7 +103,7 @@ final class VirtualIps {
           ct state new jump unserved
           }
           """
-              .formatted(InnerResolver.DROP_UNREACHABLE_RULE);
+              .formatted(DROP_UNREACHABLE_RULE);
 
   private static final String GATEWAY_CHAINS =
       COMMON_CHAINS
