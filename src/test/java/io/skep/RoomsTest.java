@@ -291,8 +291,8 @@ final class RoomsTest {
             "model.json.StoredJson",
             // Stored forms
             "agent.TaskStore",
-            "agent.network.NameRecords",
-            "agent.network.StandInState",
+            "agent.network.standin.NameRecords",
+            "agent.network.standin.StandInState",
             "audit.proof.Gaps",
             "backup.Backup",
             "backup.SwarmRestore",

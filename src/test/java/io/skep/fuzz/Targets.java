@@ -1,7 +1,7 @@
 package io.skep.fuzz;
 
 import io.skep.agent.docker.EngineLogTarget;
-import io.skep.agent.network.DnsTarget;
+import io.skep.agent.network.dns.DnsTarget;
 import io.skep.api.event.EventSpanTarget;
 import io.skep.api.http.SpecTarget;
 import io.skep.api.http.UrlTarget;

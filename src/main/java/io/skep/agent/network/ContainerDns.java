@@ -1,7 +1,14 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.NameServer.DnsData;
+import io.skep.agent.network.datapath.NodeLayout;
+import io.skep.agent.network.dns.InnerResolvers;
+import io.skep.agent.network.dns.NameServer;
+import io.skep.agent.network.dns.NameServer.DnsData;
+import io.skep.agent.network.dns.NameTable;
+import io.skep.agent.network.standin.NameRecords;
+import io.skep.agent.network.standin.StandIn;
+import io.skep.agent.network.state.Endpoints;
 import io.skep.protocol.OverlayNetwork;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package io.skep.agent.network;
 
 import io.skep.agent.netlink.TcpSocket;
+import io.skep.agent.network.dns.DnsResponses;
+import io.skep.agent.network.state.NetworkState;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;

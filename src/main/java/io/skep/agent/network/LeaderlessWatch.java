@@ -1,6 +1,11 @@
 package io.skep.agent.network;
 
 import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.network.datapath.Overlays;
+import io.skep.agent.network.standin.PeerProbes;
+import io.skep.agent.network.standin.ProbeResponder;
+import io.skep.agent.network.state.DetectedFailures;
+import io.skep.agent.network.state.NetworkState;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.probe.UdpTaskProber;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.HostAddresses;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.Mesh.PublishedPort;
+import io.skep.agent.network.datapath.Mesh.PublishedPort;
 import io.skep.model.address.PublishScope;
 import io.skep.model.spec.IpBlock;
 import java.io.Closeable;

@@ -1,6 +1,6 @@
 package io.skep.diagnosis.doctor;
 
-import io.skep.agent.network.Requirements;
+import io.skep.agent.network.datapath.Requirements;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.node.ManagerHints;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.network.Drain.Awaited;
+import io.skep.agent.network.state.ToldSwarm;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -5,6 +5,7 @@ import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.network.datapath.Shell;
 import io.skep.model.NodeId;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.PortConfig;

@@ -1,7 +1,17 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.RulesSnapshot.TableRef;
+import io.skep.agent.network.datapath.BareHost;
+import io.skep.agent.network.datapath.DesiredNetworks;
+import io.skep.agent.network.datapath.Gateways;
+import io.skep.agent.network.datapath.KernelReconciler;
+import io.skep.agent.network.datapath.Mesh;
+import io.skep.agent.network.datapath.NodeLayout;
+import io.skep.agent.network.datapath.RulesSnapshot.TableRef;
+import io.skep.agent.network.datapath.Tunnel;
+import io.skep.agent.network.datapath.TunnelKeys;
+import io.skep.agent.network.state.Endpoints;
+import io.skep.agent.network.state.NetworkState;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.io.IOException;
 import java.util.HashMap;
@@ -11,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The routing mesh of one node, in a namespace whose firewall is like that of an engine. */
-final class MeshNode implements AutoCloseable {
-  final BareHost host = new BareHost();
+public final class MeshNode implements AutoCloseable {
+  public final BareHost host = new BareHost();
   final PublishedPorts ports = new PublishedPorts();
   final Map<String, NetworkedContainer> containers = new HashMap<>();
 
@@ -20,7 +30,7 @@ final class MeshNode implements AutoCloseable {
   private KernelReconciler settings = new KernelReconciler();
   private @Nullable DesiredNetworks before;
 
-  MeshNode(String id) throws Exception {
+  public MeshNode(String id) throws Exception {
     this.id = id;
     host.run(
         """
@@ -34,7 +44,7 @@ final class MeshNode implements AutoCloseable {
   }
 
   /** Brings the kernel in line with a swarm, and returns the differences that there were. */
-  List<String> align(NetworkState state) throws Exception {
+  public List<String> align(NetworkState state) throws Exception {
     return host.call(
         () -> {
           ports.reserve(Mesh.publishedPorts(state));
@@ -67,7 +77,7 @@ final class MeshNode implements AutoCloseable {
     before = null;
   }
 
-  void leave() throws Exception {
+  public void leave() throws Exception {
     ports.close();
     host.call(() -> write(DesiredNetworks.NONE));
   }

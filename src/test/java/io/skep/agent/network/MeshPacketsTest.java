@@ -1,11 +1,17 @@
 package io.skep.agent.network;
 
-import static io.skep.agent.network.MeshSwarm.port;
-import static io.skep.agent.network.MeshSwarm.range;
+import static io.skep.agent.network.state.MeshSwarm.port;
+import static io.skep.agent.network.state.MeshSwarm.range;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.agent.network.datapath.BareHost;
+import io.skep.agent.network.datapath.ContainerInterfaces;
+import io.skep.agent.network.datapath.MeshAddresses;
+import io.skep.agent.network.probe.RouteInspector;
+import io.skep.agent.network.state.MeshSwarm;
+import io.skep.agent.network.state.NetworkState;
 import io.skep.model.spec.IpBlock;
 import io.skep.model.spec.NetworkMtu;
 import io.skep.model.spec.PortConfig;

@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.agent.network.state.NetworkState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,8 +1,0 @@
-package io.skep.agent.network;
-
-/**
- * A shell command that repairs a network setting.
- *
- * @param description what was wrong, for the log; empty for a routine change that is not reported
- */
-record RepairCommand(String description, String command) {}

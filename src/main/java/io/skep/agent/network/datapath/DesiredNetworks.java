@@ -1,0 +1,174 @@
+package io.skep.agent.network.datapath;
+
+import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.PacketSizes;
+import io.skep.agent.network.datapath.Mesh.PublishedPort;
+import io.skep.agent.network.datapath.RulesSnapshot.TableRef;
+import io.skep.agent.network.state.Endpoints;
+import io.skep.agent.network.state.NetworkState;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.protocol.OverlayNetwork;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * The network settings that this node's kernel should have.
+ *
+ * @param tables the nftables tables, on the host and in containers
+ * @param interfaces the settings to apply once in each container, by PID
+ * @param mesh whether the node takes part in the routing mesh
+ * @param dnsAddresses the host's addresses at which containers send DNS queries
+ * @param bridgedPids the PIDs of the containers in a bridge of the routing mesh
+ * @param addresses the addresses of the node's running and starting containers, by network ID
+ */
+public record DesiredNetworks(
+    Tunnel tunnel,
+    List<VxlanDevice> devices,
+    Map<TableRef, Ruleset> tables,
+    Map<Long, ContainerInterfaces> interfaces,
+    boolean mesh,
+    Set<String> dnsAddresses,
+    Gateways gateways,
+    Set<Long> bridgedPids,
+    Map<String, Set<String>> addresses) {
+
+  public static final DesiredNetworks NONE =
+      new DesiredNetworks(
+          Tunnel.NONE,
+          List.of(),
+          Map.of(),
+          Map.of(),
+          false,
+          Set.of(),
+          Gateways.NONE,
+          Set.of(),
+          Map.of());
+
+  /**
+   * Computes the settings.
+   *
+   * @param sourceAddress the source address of packets to other nodes; empty for any
+   * @param dnsRules the rules that redirect each container's DNS queries, by PID
+   * @param isPortFree whether a port is not used by another program on this node
+   */
+  public static DesiredNetworks of(
+      Endpoints endpoints,
+      Peer self,
+      String sourceAddress,
+      NodeLayout layout,
+      List<NetworkedContainer> containers,
+      Map<Long, List<String>> dnsRules,
+      Predicate<PublishedPort> isPortFree) {
+    NetworkState state = endpoints.state();
+    List<OverlayNetwork> networks = layout.networks();
+    Gateways gateways = layout.gateways();
+    List<VxlanDevice> devices = new ArrayList<>();
+    String tunnelAddress = MeshAddresses.tunnel(self.number());
+    PacketSizes sizes = state.packetSizes();
+    for (OverlayNetwork network : networks) {
+      String from = network.isEncrypted() ? tunnelAddress : sourceAddress;
+      devices.add(
+          Overlays.device(
+              state,
+              self,
+              from,
+              network,
+              sizes.containerMtu(network),
+              gateways.networks().contains(network)));
+    }
+    Map<TableRef, Ruleset> tables = new LinkedHashMap<>();
+    boolean published = !Mesh.publishedPorts(state).isEmpty();
+    boolean meshEncrypted = Tunnel.carriesMesh(state.networks().values());
+    // Also needed without published ports: its table drops VXLAN packets from non-members.
+    boolean mesh = published || !networks.isEmpty();
+    if (mesh) {
+      Map<String, NetworkedContainer> byTask = new HashMap<>();
+      containers.forEach(each -> byTask.put(each.task().isEmpty() ? each.id() : each.task(), each));
+      Mesh routingMesh = new Mesh(endpoints, self, byTask, isPortFree);
+      devices.add(routingMesh.device(meshEncrypted ? tunnelAddress : sourceAddress));
+      tables.put(new TableRef(0, Mesh.TABLE), routingMesh.table(layout, state.port()));
+    }
+    VirtualIps virtualIps = new VirtualIps(endpoints);
+    if (!gateways.networks().isEmpty()) {
+      tables.put(new TableRef(gateways.pid(), VirtualIps.TABLE), virtualIps.gatewayTable(gateways));
+    }
+    Map<Long, ContainerInterfaces> interfaces = new HashMap<>();
+    Set<Long> bridgedPids = new HashSet<>();
+    Map<String, Set<String>> addresses = new HashMap<>();
+    BiConsumer<String, String> addAddress =
+        (network, address) -> addresses.computeIfAbsent(network, _ -> new TreeSet<>()).add(address);
+    for (TaskEndpoint task : state.tasks().values()) {
+      if (task.node().equals(self.id())) {
+        task.addresses().forEach(addAddress);
+      }
+    }
+    for (NetworkedContainer container : containers) {
+      container.addresses().forEach(addAddress);
+      if (container.addresses().containsKey(NetworkEngine.MESH)) {
+        bridgedPids.add(container.pid());
+      }
+      Set<String> joined = Overlays.networkIds(container);
+      List<String> rules = dnsRules.getOrDefault(container.pid(), List.of());
+      TableRef tableRef = new TableRef(container.pid(), VirtualIps.TABLE);
+      if (!joined.isEmpty() || !rules.isEmpty()) {
+        tables.put(tableRef, virtualIps.containerTable(joined, rules));
+      }
+      interfaces.put(
+          container.pid(), ContainerInterfaces.of(container, state, sizes, layout.host()));
+    }
+    OptionalInt tunnelMtu =
+        state.networks().values().stream()
+            .filter(network -> network.ingress() ? published : networks.contains(network))
+            .filter(OverlayNetwork::isEncrypted)
+            .mapToInt(network -> sizes.underlayMtu(network) - PacketSizes.WIREGUARD_OVERHEAD)
+            .max();
+    Tunnel tunnel =
+        tunnelMtu.isPresent() && !self.tunnelKey().isEmpty()
+            ? Tunnel.of(
+                state.nodes().values(),
+                self,
+                state.port(),
+                tunnelMtu.getAsInt(),
+                sourceAddress.isEmpty())
+            : Tunnel.NONE;
+    return new DesiredNetworks(
+        tunnel,
+        devices,
+        tables,
+        interfaces,
+        mesh,
+        layout.hostNameServers(),
+        gateways,
+        bridgedPids,
+        addresses);
+  }
+
+  Optional<VxlanDevice> meshDevice() {
+    return devices.stream().filter(each -> each.name().equals(MeshAddresses.DEVICE)).findFirst();
+  }
+
+  /** Whether the settings differ at most in their containers, nftables tables and VXLAN entries. */
+  boolean hasSameStructure(DesiredNetworks other) {
+    boolean same =
+        mesh == other.mesh
+            && dnsAddresses.equals(other.dnsAddresses)
+            && tunnel.equals(other.tunnel)
+            && devices.size() == other.devices.size();
+    for (int i = 0; same && i < devices.size(); i++) {
+      same = devices.get(i).equalsIgnoringEntries(other.devices.get(i));
+    }
+    return same;
+  }
+}

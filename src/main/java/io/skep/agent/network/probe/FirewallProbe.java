@@ -1,0 +1,68 @@
+package io.skep.agent.network.probe;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+
+/**
+ * A test connection that a host's firewalls must let pass.
+ *
+ * @param protocol {@code tcp} or {@code udp}
+ * @param from the client; its port is chosen for each attempt
+ * @param to the destination that the client sends to
+ * @param target the destination after DNAT; differs from {@code to} for published ports
+ */
+record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End target) {
+  enum TrafficKind {
+    /** From a new container to the name server of its overlay network. */
+    OVERLAY,
+    /** From a container to an external host that has a route back to the container. */
+    OUTBOUND,
+    /** From a container to an external host that can reply only to this host's address. */
+    MASQUERADED,
+    /** From a client to a published port, and on to a task or another node. */
+    MESH,
+    /** From another node, which has accepted a client's connection, to a task. */
+    MESH_ARRIVING,
+    /** The VXLAN packets of encrypted networks, as they leave the WireGuard tunnel. */
+    FROM_TUNNEL,
+    /** The same packets as they enter the tunnel. */
+    INTO_TUNNEL,
+    /** The packets of another node, on the network between the hosts. */
+    UNDERLAY
+  }
+
+  /** One end of the connection, behind a device of the host; the host itself if that is empty. */
+  record End(String device, String address, int port) {
+    boolean isHost() {
+      return device.isEmpty();
+    }
+
+    boolean isIpv6() {
+      return address.contains(":");
+    }
+
+    InetSocketAddress socketAddress(int socketPort) {
+      return new InetSocketAddress(InetAddress.ofLiteral(address), socketPort);
+    }
+  }
+
+  /** Returns a probe without DNAT. */
+  static FirewallProbe direct(TrafficKind kind, String protocol, End from, End to) {
+    return new FirewallProbe(kind, protocol, from, to, to);
+  }
+
+  /** Whether no reply is expected, because VXLAN never replies to a packet's source port. */
+  boolean isOneWay() {
+    return kind == TrafficKind.FROM_TUNNEL
+        || kind == TrafficKind.INTO_TUNNEL
+        || kind == TrafficKind.UNDERLAY;
+  }
+
+  boolean isMeshTraffic() {
+    return kind == TrafficKind.MESH || kind == TrafficKind.MESH_ARRIVING;
+  }
+
+  String portAndProtocol() {
+    return to.port() + "/" + protocol;
+  }
+}

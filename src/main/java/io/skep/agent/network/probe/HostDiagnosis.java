@@ -1,0 +1,175 @@
+package io.skep.agent.network.probe;
+
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.datapath.Shell;
+import io.skep.agent.network.datapath.Sysctl;
+import io.skep.agent.network.probe.FirewallProbe.TrafficKind;
+import io.skep.agent.network.state.LocalContainers;
+import io.skep.agent.network.state.NetworkState;
+import io.skep.model.NodeId;
+import io.skep.protocol.AgentQuestion.ReadHost;
+import io.skep.protocol.HostReport;
+import io.skep.protocol.HostReport.Blocked;
+import io.skep.protocol.HostReport.OldNetwork;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayNetwork;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * Diagnoses what on this host blocks the swarm's networks: firewalls, sysctls, routing rules,
+ * occupied ports and networks that release 0.2.0 created. Thread-safe.
+ */
+final class HostDiagnosis {
+  /** Longer than the node needs to retry a reconciliation, or to add its rules for a new bridge. */
+  private static final Duration RECHECK_DELAY = Duration.ofMillis(1500);
+
+  private final ReentrantLock lock = new ReentrantLock(true);
+  private final NodeId self;
+  private final LocalContainers containers;
+  private final Supplier<String> problem;
+  private final Supplier<NetworkState> state;
+  private final Supplier<List<String>> heldPorts;
+
+  /** The input of a firewall check. Equal inputs have equal results. */
+  private record CheckInput(
+      HostDevices devices, List<Firewall> firewalls, List<FirewallProbe> probes) {}
+
+  /** See {@link FaultFinder#setStatusSources} for the suppliers. */
+  HostDiagnosis(
+      NodeId self,
+      LocalContainers containers,
+      Supplier<String> problem,
+      Supplier<NetworkState> state,
+      Supplier<List<String>> heldPorts) {
+    this.self = self;
+    this.containers = containers;
+    this.problem = problem;
+    this.state = state;
+    this.heldPorts = heldPorts;
+  }
+
+  /** Inspects the host. Rechecks after a delay if it finds problems, as they may be transient. */
+  HostReport report(ReadHost request) throws IOException, InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      CheckInput input = readInput(request);
+      FirewallResults results = probe(input);
+      String failure = problem.get();
+      if (!failure.isEmpty()
+          || !results.blocked().isEmpty()
+          || !results.unmasqueraded().isEmpty()
+          || !results.unchecked().isEmpty()) {
+        Thread.sleep(RECHECK_DELAY);
+        failure = problem.get();
+        CheckInput later = readInput(request);
+        if (!later.firewalls().equals(input.firewalls())
+            || !later.probes().equals(input.probes())) {
+          input = later;
+          results = probe(later);
+        }
+      }
+      FirewallCommands commands = new FirewallCommands(input.devices());
+      List<Blocked> blocked = new ArrayList<>(forwardingProblems(input));
+      List<String> unchecked = new ArrayList<>(results.unchecked());
+      PolicyRoutes routes = PolicyRoutes.check(blocked.isEmpty() ? input.probes() : List.of());
+      for (String diverted : routes.problems()) {
+        if (routes.certain()) {
+          blocked.add(new Blocked(diverted, ""));
+        } else {
+          unchecked.add(diverted + ", unless a firewall marks them");
+        }
+      }
+      blocked.addAll(results.findings(commands));
+      return new HostReport(
+          failure,
+          heldPorts.get(),
+          blocked,
+          results.closedPorts(commands),
+          unchecked,
+          oldNetworks(input.devices(), state.get().networks().values(), containers.cached()),
+          results.restricted());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private CheckInput readInput(ReadHost request) throws IOException, InterruptedException {
+    NetworkState now = state.get();
+    // In a swarm without networks, managers send a node no state, not even its own entry.
+    Peer selfPeer =
+        now.node(self.value()).orElse(new Peer(self.value(), "", request.address(), 0, false, ""));
+    HostDevices devices = HostDevices.read();
+    List<Firewall> firewalls = Firewall.parse(Shell.run(Firewall.DUMP_SCRIPT).text());
+    return new CheckInput(
+        devices,
+        firewalls,
+        FirewallProbePlan.of(devices, now, selfPeer, request.unheard(), firewalls));
+  }
+
+  /** Each device has its own forwarding sysctl, which {@code ip_forward} sets only on a change. */
+  private static List<Blocked> forwardingProblems(CheckInput input) {
+    return input.probes().stream()
+        .filter(probe -> probe.kind() == TrafficKind.MESH || probe.kind() == TrafficKind.OUTBOUND)
+        .map(
+            probe -> probe.kind() == TrafficKind.MESH ? probe.from().device() : probe.to().device())
+        .distinct()
+        .filter(device -> new Sysctl(Sysctl.ipv4File(device, "forwarding"), "1").differs())
+        .map(
+            device ->
+                new Blocked(
+                    "forwarding is off on "
+                        + device
+                        + ", so nothing passes from there to containers",
+                    "sysctl -w "
+                        + AllowRule.shellQuoted("net/ipv4/conf/" + device + "/forwarding=1")))
+        .toList();
+  }
+
+  private static FirewallResults probe(CheckInput input) throws InterruptedException {
+    try {
+      return input.probes().isEmpty()
+          ? FirewallResults.none(List.of())
+          : FirewallCheck.run(input.firewalls(), input.probes());
+    } catch (IOException e) {
+      return FirewallResults.none(List.of("its firewalls were not checked: " + e.getMessage()));
+    }
+  }
+
+  /** Returns the networks whose bridge has an IPv4 address on the host, as in release 0.2.0. */
+  static List<OldNetwork> oldNetworks(
+      HostDevices devices, Collection<OverlayNetwork> networks, List<NetworkedContainer> running) {
+    return networks.stream()
+        .filter(
+            network ->
+                devices
+                    .named(OverlayNames.bridge(network.vxlan()))
+                    .flatMap(bridge -> bridge.address(false))
+                    .isPresent())
+        .sorted(Comparator.comparing(OverlayNetwork::name))
+        .map(
+            network ->
+                new OldNetwork(
+                    network.name(),
+                    containerNames(running, network, false),
+                    containerNames(running, network, true)))
+        .toList();
+  }
+
+  private static List<String> containerNames(
+      List<NetworkedContainer> running, OverlayNetwork network, boolean nonTasks) {
+    return running.stream()
+        .filter(
+            each -> each.addresses().containsKey(network.id()) && each.task().isEmpty() == nonTasks)
+        .map(each -> nonTasks ? each.name() : each.name().replace("." + each.task(), ""))
+        .sorted()
+        .toList();
+  }
+}

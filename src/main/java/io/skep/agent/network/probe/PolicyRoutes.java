@@ -1,0 +1,79 @@
+package io.skep.agent.network.probe;
+
+import io.skep.agent.netlink.Address;
+import io.skep.agent.netlink.Links;
+import io.skep.agent.netlink.Links.Link;
+import io.skep.agent.netlink.Netlink;
+import io.skep.agent.netlink.Route;
+import io.skep.agent.netlink.RoutingRule;
+import io.skep.agent.network.datapath.HostRouting;
+import io.skep.agent.network.probe.FirewallProbe.End;
+import io.skep.agent.network.probe.FirewallProbe.TrafficKind;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds other programs' routing rules that divert packets between external clients and tasks. No
+ * node can send as such a client, so the kernel is asked how it would route the packets.
+ *
+ * @param problems messages for the operator
+ * @param certain false if the result may depend on firewall marks, which only real packets get
+ */
+record PolicyRoutes(List<String> problems, boolean certain) {
+  /** Checks the IPv4 probes that go from an internet client to a task on this host. */
+  static PolicyRoutes check(List<FirewallProbe> probes) throws IOException {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
+      List<RoutingRule> foreign =
+          RoutingRule.read(kernel).stream().filter(rule -> !HostRouting.isOurs(rule)).toList();
+      Links host = Links.read(kernel);
+      Set<String> problems = new LinkedHashSet<>();
+      for (FirewallProbe probe : probes) {
+        if (probe.kind() == TrafficKind.MESH
+            && FirewallProbePlan.isInternetClient(probe.from())
+            && !probe.from().isIpv6()
+            && FirewallProbePlan.BRIDGES.contains(probe.target().device())) {
+          problem(kernel, host, probe).ifPresent(problems::add);
+        }
+      }
+      return new PolicyRoutes(
+          List.copyOf(problems), foreign.stream().allMatch(rule -> rule.mask() == 0));
+    }
+  }
+
+  private static Optional<String> problem(Netlink kernel, Links host, FirewallProbe probe)
+      throws IOException {
+    End client = probe.from();
+    End task = probe.target();
+    Route hostRoute = route(kernel, host, probe.to(), client).orElse(null);
+    if (hostRoute == null || hostRoute.device() != index(host, client)) {
+      return Optional.empty(); // The host itself cannot reply there, as with a full-tunnel VPN.
+    }
+    boolean arrives =
+        route(kernel, host, client, task)
+            .filter(it -> it.device() == index(host, task))
+            .isPresent();
+    // The same table also counts, because a multipath route has several devices.
+    boolean returns =
+        route(kernel, host, task, client)
+            .filter(it -> it.device() == hostRoute.device() || it.table() == hostRoute.table())
+            .isPresent();
+    return arrives && returns
+        ? Optional.empty()
+        : Optional.of(
+            "its routing rules (ip rule) divert the packets between clients on %s and tasks in %s"
+                .formatted(client.device(), task.device()));
+  }
+
+  private static Optional<Route> route(Netlink kernel, Links host, End from, End to)
+      throws IOException {
+    return Route.lookUp(
+        kernel, Address.of(from.address()), index(host, from), Address.of(to.address()));
+  }
+
+  private static int index(Links host, End end) {
+    return host.named(end.device()).map(Link::index).orElse(0);
+  }
+}

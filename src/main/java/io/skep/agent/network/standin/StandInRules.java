@@ -1,0 +1,109 @@
+package io.skep.agent.network.standin;
+
+import io.skep.agent.ContainerProcesses;
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.network.datapath.ConnectionTargets;
+import io.skep.agent.network.datapath.DesiredNetworks;
+import io.skep.agent.network.datapath.Mesh;
+import io.skep.agent.network.datapath.Mesh.PublishedPort;
+import io.skep.agent.network.datapath.NodeLayout;
+import io.skep.agent.network.datapath.Overlays;
+import io.skep.agent.network.datapath.RulesSnapshot.TableRef;
+import io.skep.agent.network.datapath.Ruleset;
+import io.skep.agent.network.datapath.Shell;
+import io.skep.agent.network.datapath.StaleConnections;
+import io.skep.agent.network.state.Endpoints;
+import io.skep.agent.network.state.NetworkState;
+import io.skep.protocol.NetworkUpdate.Peer;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Removes failed tasks and nodes from this host's published ports and virtual IPs while the daemon
+ * is down. Changes only nftables tables, and only after a failure. Not thread-safe.
+ */
+final class StandInRules {
+  private final StandInState saved;
+  private final Map<Long, List<String>> dnsRules;
+  private final StaleConnections stale = new StaleConnections();
+  private NetworkState applied;
+
+  /**
+   * Starts from the rules that the daemon left.
+   *
+   * @param state the state that those rules reflect
+   * @param dnsRules the rules that redirect each container's DNS queries, by PID
+   */
+  StandInRules(StandInState saved, NetworkState state, Map<Long, List<String>> dnsRules) {
+    this.saved = saved;
+    this.dnsRules = dnsRules;
+    this.applied = state;
+  }
+
+  /**
+   * Replaces the tables that differ in this state.
+   *
+   * @throws IOException with the error of {@code nft} if the host's table could not be written
+   */
+  void write(NetworkState state) throws IOException, InterruptedException {
+    Peer self = state.nodes().get(saved.self());
+    if (self == null || self.address().isEmpty()) {
+      return;
+    }
+    NodeLayout layout =
+        NodeLayout.find(state, network -> !network.isEncrypted() || !self.tunnelKey().isEmpty());
+    Endpoints before = new Endpoints(applied);
+    Endpoints after = new Endpoints(state);
+    Map<TableRef, Ruleset> old = tables(before, self, layout);
+    Map<Long, Set<String>> namespaces = namespaces(layout);
+    StringBuilder containerScript = new StringBuilder();
+    for (Map.Entry<TableRef, Ruleset> each : tables(after, self, layout).entrySet()) {
+      TableRef ref = each.getKey();
+      if (each.getValue().equals(old.get(ref))) {
+        continue;
+      }
+      String script = ref.loadCommand(each.getValue().replaceScript()) + "\n";
+      if (ref.pid() == 0) {
+        String errors = Shell.run(script).errors();
+        if (!errors.isEmpty()) {
+          throw new IOException(errors);
+        }
+      } else if (namespaces.containsKey(ref.pid())) {
+        containerScript.append(script);
+      }
+    }
+    var _ = Shell.run(containerScript.toString()); // Errors are ignored: containers may exit.
+    ConnectionTargets earlier = ConnectionTargets.NONE.next(before, saved.containers());
+    earlier.next(after, saved.containers()).flushStale(earlier, namespaces, stale);
+    applied = state;
+  }
+
+  private Map<TableRef, Ruleset> tables(Endpoints endpoints, Peer self, NodeLayout layout) {
+    Set<PublishedPort> ports = Mesh.publishedPorts(endpoints.state());
+    return DesiredNetworks.of(
+            endpoints,
+            self,
+            "",
+            layout,
+            saved.containers(),
+            dnsRules,
+            port -> ports.contains(port) && saved.canUsePort(port))
+        .tables();
+  }
+
+  /** Returns the overlay networks by PID, skipping PIDs that other processes may have reused. */
+  private Map<Long, Set<String>> namespaces(NodeLayout layout) {
+    ContainerProcesses processes = new ContainerProcesses();
+    Map<Long, Set<String>> namespaces = new HashMap<>();
+    for (NetworkedContainer each : saved.containers()) {
+      if (processes.find(each.id(), each.pid()).isPresent()) {
+        namespaces.put(each.pid(), Overlays.networkIds(each));
+      }
+    }
+    namespaces.put(layout.gateways().pid(), layout.gateways().ids());
+    return namespaces;
+  }
+}

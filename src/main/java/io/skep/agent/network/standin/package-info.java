@@ -1,0 +1,5 @@
+/** The stand-in, a process that keeps DNS and load balancing current while the daemon is down. */
+@NullMarked
+package io.skep.agent.network.standin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package io.skep.agent.network.state;
+
+import io.skep.agent.engine.NetworkEngine.ListedContainer;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds this node's plain containers (those that are not tasks) that have started, stopped or been
+ * renamed without the managers knowing. Not thread-safe.
+ */
+final class ChangedContainers {
+  /** A change that the managers have not confirmed after this time is reported again. */
+  static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+
+  private record Change(TaskEndpoint expected, ListedContainer actual) {}
+
+  private Map<Change, Long> reportAtNanos = Map.of();
+
+  /** The changes whose first report is being delayed. */
+  private final Set<Change> delayed = new HashSet<>();
+
+  /** Whether the report of a new container that has not started yet is still to come. */
+  boolean hasDelayedReport() {
+    return !delayed.isEmpty();
+  }
+
+  /**
+   * Returns the containers whose changes should be reported now.
+   *
+   * @param known this node's plain containers as the managers know them
+   * @param current the containers on the engine, by each name under which managers may know them
+   */
+  Map<TaskEndpoint, ListedContainer> findChanged(
+      List<TaskEndpoint> known, Map<String, ListedContainer> current, long nowNanos) {
+    Map<TaskEndpoint, ListedContainer> changed = new HashMap<>();
+    Map<Change, Long> next = new HashMap<>();
+    long nextReport = nowNanos + REPORT_INTERVAL.toNanos();
+    for (TaskEndpoint expected : known) {
+      ListedContainer actual = current.get(expected.container());
+      if (actual == null) {
+        continue;
+      }
+      boolean reported = expected.aliases().contains(TaskEndpoint.shortId(actual.id()));
+      if (!reported
+          || expected.ready() != actual.running()
+          || !expected.name().equals(actual.name())) {
+        Change change = new Change(expected, actual);
+        // Delays reporting a new, stopped container: it usually starts soon, and should keep its
+        // DNS name in the meantime.
+        long time =
+            reportAtNanos.getOrDefault(
+                change, reported || actual.running() ? nowNanos : nextReport);
+        if (nowNanos - time >= 0) {
+          changed.put(expected, actual);
+          delayed.remove(change);
+          time = nextReport;
+        } else if (!reportAtNanos.containsKey(change)) {
+          delayed.add(change);
+        }
+        next.put(change, time);
+      }
+    }
+    reportAtNanos = next;
+    delayed.retainAll(next.keySet());
+    return changed;
+  }
+}

@@ -1,0 +1,54 @@
+package io.skep.agent.network.state;
+
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds this node's plain containers (those that are not tasks) that still have an overlay address
+ * but no longer exist. A container gets its address before it is created, so one that was never
+ * seen counts as removed only after a timeout.
+ */
+final class RemovedContainers {
+  private static final long CREATE_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private final String selfId;
+  private final Map<String, Long> firstMissedNanos = new HashMap<>();
+  private final Set<String> seen = new HashSet<>();
+
+  RemovedContainers(String selfId) {
+    this.selfId = selfId;
+  }
+
+  /** Returns this node's plain containers that have an address in the managers' state. */
+  List<TaskEndpoint> known(NetworkState state) {
+    return state.tasks().values().stream()
+        .filter(task -> task.service().isEmpty() && task.node().equals(selfId))
+        .toList();
+  }
+
+  /** Returns the known containers that are not among the engine's current ones. */
+  List<TaskEndpoint> findRemoved(List<TaskEndpoint> known, Set<String> current, long nowNanos) {
+    List<TaskEndpoint> gone = new ArrayList<>();
+    for (TaskEndpoint each : known) {
+      String container = each.container();
+      if (current.contains(container)) {
+        seen.add(container);
+      } else if (seen.contains(container)
+          || nowNanos - firstMissedNanos.computeIfAbsent(container, key -> nowNanos)
+              > CREATE_TIMEOUT_NANOS) {
+        gone.add(each);
+      }
+    }
+    Set<String> keys = new HashSet<>();
+    known.forEach(each -> keys.add(each.container()));
+    seen.retainAll(keys);
+    firstMissedNanos.keySet().retainAll(keys);
+    return gone;
+  }
+}
