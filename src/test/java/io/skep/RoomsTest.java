@@ -290,7 +290,7 @@ final class RoomsTest {
             "model.json.PlainJson",
             "model.json.StoredJson",
             // Stored forms
-            "agent.TaskStore",
+            "agent.store.TaskStore",
             "agent.network.standin.NameRecords",
             "agent.network.standin.StandInState",
             "audit.proof.Gaps",

@@ -1,8 +1,17 @@
 package io.skep.agent;
 
-import io.skep.agent.AgentEvent.Tick;
-import io.skep.agent.TaskMessage.Signal;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.host.AgentSettings;
+import io.skep.agent.host.ContainerNetworks;
+import io.skep.agent.store.LastDescription;
+import io.skep.agent.store.StoredTask;
+import io.skep.agent.store.TaskStore;
+import io.skep.agent.task.AgentEvent;
+import io.skep.agent.task.AgentEvent.Tick;
+import io.skep.agent.task.EngineMonitor;
+import io.skep.agent.task.TaskControllers;
+import io.skep.agent.task.TaskMessage.Signal;
+import io.skep.agent.task.TaskSteps;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
@@ -36,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor that runs a node's tasks for the leader. It has one {@link TaskController} per task,
+ * The actor that runs a node's tasks for the leader. It has one {@code TaskController} per task,
  * reports task states until the managers have stored them, and sends heartbeats. On {@link
  * DispatcherChanged} it registers with the dispatcher, the leader's side of the session. While no
  * manager responds, the tasks keep running. Assignments that are out of order or of an older Raft

@@ -1,9 +1,17 @@
 package io.skep.agent;
 
+import io.skep.agent.container.TaskSockets;
 import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.host.AgentSettings;
+import io.skep.agent.host.ApiSockets;
+import io.skep.agent.host.ContainerNetworks;
+import io.skep.agent.host.HostCheck;
+import io.skep.agent.host.TmpfsDirectory;
 import io.skep.agent.move.VolumeMoves;
+import io.skep.agent.store.TaskStore;
+import io.skep.agent.task.TaskSteps;
 import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.volume.NodeVolumes;

@@ -1,6 +1,9 @@
 package io.skep.agent;
 
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.store.AcceptedLogPosition;
+import io.skep.agent.store.TaskStore;
+import io.skep.agent.task.AgentEvent;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;

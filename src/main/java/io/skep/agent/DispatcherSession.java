@@ -1,5 +1,7 @@
 package io.skep.agent;
 
+import io.skep.agent.host.ContainerNetworks;
+import io.skep.agent.store.TaskStore;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeCondition;

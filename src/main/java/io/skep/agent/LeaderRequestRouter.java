@@ -1,9 +1,12 @@
 package io.skep.agent;
 
-import io.skep.agent.TaskMessage.Signal;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.move.VolumeMoves;
+import io.skep.agent.task.AgentEvent;
+import io.skep.agent.task.TaskControllers;
+import io.skep.agent.task.TaskMessage.Signal;
+import io.skep.agent.task.TaskSteps;
 import io.skep.files.Directories;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;

@@ -1,6 +1,8 @@
 package io.skep.agent;
 
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.host.HostCheck;
+import io.skep.agent.task.AgentEvent;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentMessage;
 import java.time.Duration;

@@ -1,7 +1,10 @@
 package io.skep.agent;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.host.ContainerNetworks;
+import io.skep.agent.host.ContainerProcesses;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
+import io.skep.agent.store.StoredTask;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;

@@ -1,5 +1,7 @@
 package io.skep.agent;
 
+import io.skep.agent.store.TaskStore;
+import io.skep.agent.task.AgentEvent;
 import io.skep.protocol.AgentMessage;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;

@@ -1,6 +1,7 @@
 package io.skep.agent;
 
 import io.skep.agent.engine.ContainerView;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.agent.memory.Call;
 import io.skep.agent.memory.Call.Operation;
 import io.skep.agent.memory.InMemoryEngine;
@@ -13,15 +14,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Base of tests with one agent, an engine in memory, a manual clock and a task to run. */
-abstract class AgentBench {
-  final ManualClock clock = new ManualClock();
-  final InMemoryEngine engine =
+public abstract class AgentBench {
+  public final ManualClock clock = new ManualClock();
+  public final InMemoryEngine engine =
       new InMemoryEngine(clock).withImage("app", Program.runsUntilStopped());
-  final AssignedTask task = Tasks.of("t1");
+  public final AssignedTask task = Tasks.of("t1");
 
-  @TempDir Path folder;
+  @TempDir public Path folder;
 
-  static ActorTestKit kit;
+  public static ActorTestKit kit;
 
   @BeforeAll
   static void startActors() {
@@ -33,15 +34,15 @@ abstract class AgentBench {
     kit.shutdownTestKit();
   }
 
-  final TestDispatcher dispatcher() {
+  public final TestDispatcher dispatcher() {
     return new TestDispatcher(kit, engine, folder, clock);
   }
 
-  final long heard(Operation operation, AssignedTask of) {
+  public final long heard(Operation operation, AssignedTask of) {
     return engine.calls().stream().filter(new Call(operation, of.name())::equals).count();
   }
 
-  final ContainerView container(AssignedTask of) {
+  public final ContainerView container(AssignedTask of) {
     return engine.containers().stream()
         .filter(each -> each.name().equals(of.name()))
         .findFirst()

@@ -5,8 +5,10 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.ContainerView.Phase;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.agent.memory.Call.Operation;
 import io.skep.agent.memory.Fault;
+import io.skep.agent.store.TaskStore;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;

@@ -2,6 +2,8 @@ package io.skep.agent;
 
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Engine;
+import io.skep.agent.host.AgentSettings;
+import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;

@@ -2,7 +2,8 @@ package io.skep.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.host.ContainerProcesses;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;

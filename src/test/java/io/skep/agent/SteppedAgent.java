@@ -1,5 +1,14 @@
 package io.skep.agent;
 
+import io.skep.agent.container.PayloadFiles;
+import io.skep.agent.container.SingleWriterRule;
+import io.skep.agent.container.StepResult;
+import io.skep.agent.container.TaskPlan;
+import io.skep.agent.container.TaskRecord;
+import io.skep.agent.container.TaskSockets;
+import io.skep.agent.container.TaskValidation;
+import io.skep.agent.container.TaskVolumeCheck;
+import io.skep.agent.container.TaskWork;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.data.VolumeDisk;
 import io.skep.agent.data.VolumeGate;
@@ -7,7 +16,10 @@ import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.agent.host.ContainerNetworks;
+import io.skep.agent.host.TmpfsDirectory;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.agent.store.StoredTask;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;

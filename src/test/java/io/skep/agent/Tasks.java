@@ -35,7 +35,7 @@ public final class Tasks {
   }
 
   /** Returns such a task on another node. */
-  static AssignedTask on(NodeId node, String id, String taskSpec, List<PortConfig> ports) {
+  public static AssignedTask on(NodeId node, String id, String taskSpec, List<PortConfig> ports) {
     try {
       return new AssignedTask(
           new TaskId(id),

@@ -1,8 +1,8 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import io.skep.agent.netlink.Links;
 import io.skep.agent.network.datapath.ConnectionTargets;
 import io.skep.agent.network.datapath.DesiredNetworks;

@@ -1,6 +1,6 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import io.skep.agent.network.datapath.Overlays;
 import io.skep.agent.network.standin.PeerProbes;
 import io.skep.agent.network.standin.ProbeResponder;

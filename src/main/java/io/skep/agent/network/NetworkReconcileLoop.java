@@ -1,7 +1,7 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerNetworks.AppliedState;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.host.ContainerNetworks.AppliedState;
 import io.skep.agent.network.state.NetworkState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.NetworkUpdate;

@@ -1,13 +1,13 @@
 package io.skep.agent.network;
 
-import io.skep.agent.ContainerNetworks;
-import io.skep.agent.ContainerNetworks.AppliedState;
-import io.skep.agent.ContainerNetworks.ContainerReporter;
-import io.skep.agent.ContainerProcesses.ContainerProcess;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.host.ContainerNetworks;
+import io.skep.agent.host.ContainerNetworks.AppliedState;
+import io.skep.agent.host.ContainerNetworks.ContainerReporter;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import io.skep.agent.netlink.Links.Link;
 import io.skep.agent.network.datapath.Requirements;
 import io.skep.agent.network.datapath.RouterSolicitations;

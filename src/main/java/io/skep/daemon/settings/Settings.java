@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
-import io.skep.agent.AgentSettings;
+import io.skep.agent.host.AgentSettings;
 import io.skep.agent.image.CleanupSettings;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.VolumeSettings;

@@ -1,7 +1,7 @@
 package io.skep.daemon.socket;
 
-import io.skep.agent.ApiSockets;
-import io.skep.agent.HostSockets;
+import io.skep.agent.host.ApiSockets;
+import io.skep.agent.host.HostSockets;
 import io.skep.api.access.Identities;
 import io.skep.api.http.ApiServer;
 import io.skep.api.http.Handler;

@@ -1,7 +1,7 @@
 package io.skep.daemon.socket;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.agent.TmpfsDirectory;
+import io.skep.agent.host.TmpfsDirectory;
 import io.skep.api.http.ApiException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

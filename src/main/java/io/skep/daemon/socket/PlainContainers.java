@@ -2,7 +2,7 @@ package io.skep.daemon.socket;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.agent.HostSockets;
+import io.skep.agent.host.HostSockets;
 import io.skep.api.access.AccessControl;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;

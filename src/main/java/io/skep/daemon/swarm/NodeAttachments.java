@@ -1,10 +1,10 @@
 package io.skep.daemon.swarm;
 
-import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.host.ContainerNetworks;
 import io.skep.api.control.ContainerAttachmentRoute;
 import io.skep.api.control.ContainerAttachmentRoute.Attach;
 import io.skep.api.control.ContainerAttachmentRoute.Detach;

@@ -1,6 +1,6 @@
 package io.skep.daemon.swarm;
 
-import io.skep.agent.ApiSockets;
+import io.skep.agent.host.ApiSockets;
 import io.skep.agent.image.NodeImages;
 import io.skep.api.http.ForwardedApi;
 import io.skep.daemon.settings.DaemonOptions;

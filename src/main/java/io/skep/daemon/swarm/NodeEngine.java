@@ -1,6 +1,5 @@
 package io.skep.daemon.swarm;
 
-import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
@@ -13,6 +12,7 @@ import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.VolumeStore;
+import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.image.LoggedInPull;
 import io.skep.agent.image.NodeImages;
 import io.skep.ca.Credentials;

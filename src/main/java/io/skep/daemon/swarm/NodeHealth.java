@@ -1,7 +1,7 @@
 package io.skep.daemon.swarm;
 
-import io.skep.agent.ContainerNetworks;
 import io.skep.agent.csi.DriverPaths;
+import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.SwarmManager;

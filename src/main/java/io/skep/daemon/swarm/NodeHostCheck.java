@@ -1,6 +1,6 @@
 package io.skep.daemon.swarm;
 
-import io.skep.agent.HostCheck;
+import io.skep.agent.host.HostCheck;
 import io.skep.agent.usage.HostMeter;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.model.spec.node.NodeCondition;

@@ -1,8 +1,8 @@
 package io.skep.daemon.swarm;
 
-import io.skep.agent.ApiSockets;
 import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.host.ApiSockets;
 import io.skep.agent.image.NodeImages;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ContainerAttachments;

@@ -2,9 +2,9 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
 import io.skep.agent.AgentParts;
-import io.skep.agent.ContainerNetworks;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;

@@ -2,11 +2,11 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
 import io.skep.agent.AgentParts;
-import io.skep.agent.ContainerNetworks;
 import io.skep.agent.data.ExpectedVolumeStore;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.image.ImageCarrier;
 import io.skep.agent.move.VolumeMoves;
 import io.skep.agent.network.NodeNetworks;

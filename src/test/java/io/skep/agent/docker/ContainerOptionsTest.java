@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.agent.Tasks;
-import io.skep.agent.TestDispatcher;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;

@@ -6,7 +6,7 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.Tasks;
-import io.skep.agent.TestDispatcher;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.daemon.settings.DefaultSettings;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.Ending.Kind;

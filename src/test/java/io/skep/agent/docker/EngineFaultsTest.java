@@ -5,9 +5,9 @@ import static io.skep.model.spec.TaskState.RUNNING;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.AgentSettings;
 import io.skep.agent.Tasks;
-import io.skep.agent.TestDispatcher;
+import io.skep.agent.host.AgentSettings;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.daemon.settings.DefaultSettings;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;

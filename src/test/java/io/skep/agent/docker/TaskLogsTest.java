@@ -6,9 +6,9 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.Tasks;
-import io.skep.agent.TestDispatcher;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.model.TaskId;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.LogLine;

@@ -4,7 +4,7 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.agent.TestDispatcher;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.testbed.Wait;
 import java.time.Duration;
 import java.util.ArrayList;

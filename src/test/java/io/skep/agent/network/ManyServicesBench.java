@@ -1,10 +1,10 @@
 package io.skep.agent.network;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.network.datapath.Shell;
 import io.skep.model.NodeId;
 import io.skep.model.spec.NetworkSpec.IpamPool;

@@ -2,12 +2,12 @@ package io.skep.daemon.manager;
 
 import static io.skep.testbed.Wait.await;
 
-import io.skep.agent.ContainerNetworks;
 import io.skep.agent.ManualClock;
 import io.skep.agent.PlainAgent;
-import io.skep.agent.TestDispatcher;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.host.ContainerNetworks;
+import io.skep.agent.host.TestDispatcher;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.agent.session.AgentLink;

@@ -1,6 +1,6 @@
 package io.skep.daemon.settings;
 
-import io.skep.agent.AgentSettings;
+import io.skep.agent.host.AgentSettings;
 import io.skep.agent.session.LinkSettings;
 import io.skep.dispatcher.SessionSettings;
 import io.skep.membership.GossipSettings;

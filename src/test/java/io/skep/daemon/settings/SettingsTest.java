@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.skep.agent.AgentSettings;
+import io.skep.agent.host.AgentSettings;
 import io.skep.node.JournalKind;
 import io.skep.node.StartupException;
 import io.skep.transport.ControlSettings;

@@ -1,6 +1,6 @@
 package io.skep.agent.network.standin;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import io.skep.agent.network.state.DetectedFailures;
 import io.skep.agent.network.state.NetworkState;
 import io.skep.protocol.NetworkUpdate.Peer;

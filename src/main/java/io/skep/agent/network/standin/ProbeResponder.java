@@ -1,6 +1,6 @@
 package io.skep.agent.network.standin;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import io.skep.agent.network.datapath.Shell;
 import io.skep.protocol.probe.TaskProbe;
 import io.skep.protocol.probe.TaskProbe.Liveness;

@@ -1,6 +1,6 @@
 package io.skep.agent.network.standin;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

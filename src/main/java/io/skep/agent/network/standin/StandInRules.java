@@ -1,7 +1,7 @@
 package io.skep.agent.network.standin;
 
-import io.skep.agent.ContainerProcesses;
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.host.ContainerProcesses;
 import io.skep.agent.network.datapath.ConnectionTargets;
 import io.skep.agent.network.datapath.DesiredNetworks;
 import io.skep.agent.network.datapath.Mesh;

@@ -1,7 +1,7 @@
 package io.skep.agent.network.standin;
 
-import io.skep.agent.ContainerProcesses;
-import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.host.ContainerProcesses;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

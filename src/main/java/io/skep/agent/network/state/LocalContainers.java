@@ -1,9 +1,9 @@
 package io.skep.agent.network.state;
 
-import io.skep.agent.ContainerNetworks.ContainerReporter;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.host.ContainerNetworks.ContainerReporter;
 import io.skep.model.NodeId;
 import io.skep.model.ObservedContainer;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;

@@ -2,7 +2,7 @@ package io.skep.agent.network.standin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.ContainerProcesses.ContainerProcess;
+import io.skep.agent.host.ContainerProcesses.ContainerProcess;
 import io.skep.agent.network.state.Endpoints;
 import io.skep.agent.network.state.NetworkState;
 import io.skep.agent.network.state.ToldSwarm;

@@ -1,0 +1,51 @@
+package io.skep.agent.task;
+
+import io.skep.agent.container.StepResult;
+import io.skep.protocol.AssignedTask;
+import io.skep.protocol.TaskReport;
+import java.util.List;
+import java.util.Optional;
+
+/** Messages to the actor that controls a task, from the agent and from the task's own steps. */
+public sealed interface TaskMessage {
+  /** The task was assigned, or its desired state has changed. */
+  record Assign(AssignedTask task) implements TaskMessage {}
+
+  /** The managers have stored this report. */
+  record ReportStored(TaskReport report) implements TaskMessage {}
+
+  enum Signal implements TaskMessage {
+    /** Inspect the container, because it may have changed. */
+    INSPECT,
+    RUNNING,
+    /** The container has just been started, perhaps by a user. */
+    STARTED,
+    /** The task has no container. */
+    ABSENT,
+    /** The managers have deleted the task: stop its container and remove everything. */
+    DELETE,
+    /** The backoff after a failed step is over. */
+    RETRY,
+    /** A timer: if the task still waits for its secret drivers, report that. */
+    SECRET_DRIVERS_SLOW,
+    /** Everything that belonged to a deleted task has been removed. */
+    REMOVED
+  }
+
+  /** These reports are in the local store; {@code error} is set if they are only in memory yet. */
+  record Persisted(List<TaskReport> reports, Optional<String> error) implements TaskMessage {}
+
+  /** The attempt to pull the image is over; {@code error} is set if it failed. */
+  record Pulled(Optional<String> error) implements TaskMessage {}
+
+  /** The task cannot start yet, and must retry. */
+  record Blocked(String reason) implements TaskMessage {}
+
+  /** A step is taking long: report what the task waits for. */
+  record Overdue() implements TaskMessage {}
+
+  record StepDone(StepResult result) implements TaskMessage {}
+
+  /** A step failed or timed out. */
+  record StepFailed(Throwable cause) implements TaskMessage {}
+}
