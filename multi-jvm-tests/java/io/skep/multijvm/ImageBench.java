@@ -1,7 +1,7 @@
 package io.skep.multijvm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;

@@ -74,7 +74,7 @@ final class Rooms {
   static boolean mayUse(String room, String other) {
     return room.equals(other)
         || matches("model.*", other)
-        || other.equals("files")
+        || other.equals("external.files")
         || ROWS.getOrDefault(room, List.of()).stream().anyMatch(name -> matches(name, other));
   }
 

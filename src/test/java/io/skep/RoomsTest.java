@@ -70,7 +70,7 @@ final class RoomsTest {
               + "|java\\.util\\.concurrent\\.(\\w*(Executor|Future|Stage|Pool|Latch|Semaphore|Queue|Random)|locks\\.).*"
               + "|java\\.nio\\.(file|channels)\\..*|java\\.io\\.(File|RandomAccess|Console).*"
               + "|java\\.net\\.(\\w*Socket|http\\.|URL\\.|\\w*URLConnection|InetAddress\\.get(All)?ByName).*"
-              + "|java\\.lang\\.Class\\.getResource.*|org\\.slf4j\\..*|io\\.skep\\.files\\..*");
+              + "|java\\.lang\\.Class\\.getResource.*|org\\.slf4j\\..*|io\\.skep\\.external\\..*");
 
   private static final Pattern TREES =
       Pattern.compile("com\\.fasterxml\\.jackson\\.databind\\.(JsonNode|node\\.).*");
@@ -145,7 +145,7 @@ final class RoomsTest {
   @Test
   void onlyTheClientOfCsiDriversUsesGrpc() {
     Pattern grpc = Pattern.compile("(io\\.grpc|com\\.google\\.protobuf)\\..*");
-    assertThat(using(grpc, in("agent.csi.grpc").negate())).isEmpty();
+    assertThat(using(grpc, in("external.csi.grpc").negate())).isEmpty();
   }
 
   @Test
@@ -274,8 +274,8 @@ final class RoomsTest {
     Pattern own = Pattern.compile(".*\\.(ATOMIC_MOVE|File\\.renameTo\\(.*|createTempFile\\(.*)");
     assertThat(using(own, type -> true))
         .containsOnly(
-            "files.AtomicFile",
-            "files.Directories",
+            "external.files.AtomicFile",
+            "external.files.Directories",
             // Its temporary files replace nothing.
             "cli.logs.SortedLines");
   }
@@ -321,7 +321,7 @@ final class RoomsTest {
   @Test
   void thereAreFourHttpClients() {
     assertThat(using(Pattern.compile("java\\.net\\.http\\.HttpClient\\.new.*"), type -> true))
-        .containsOnly("protocol.web.WebCalls");
+        .containsOnly("external.http.WebCalls");
     assertThat(
             using(
                 Pattern.compile("org\\.apache\\.pekko\\.http\\.javadsl\\.Http"),
@@ -384,8 +384,8 @@ final class RoomsTest {
             "daemon.peers.ManagerDiscovery",
             "daemon.peers.NodeGossip",
             "daemon.peers.WebSocketDuplex",
-            "daemon.rehearsal.LeaderWarmup",
-            "daemon.rehearsal.WarmupRunner",
+            "daemon.warmup.jit.LeaderWarmup",
+            "daemon.warmup.jit.WarmupRunner",
             "daemon.socket.LocalEngine",
             "daemon.swarm.AddressReport",
             "daemon.swarm.JoinNetworkCheck",

@@ -7,7 +7,7 @@ import io.skep.agent.task.AgentEvent;
 import io.skep.agent.task.TaskControllers;
 import io.skep.agent.task.TaskMessage.Signal;
 import io.skep.agent.task.TaskSteps;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentQuestion;

@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
-import io.skep.files.AgeStreams;
+import io.skep.external.files.AgeStreams;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.LogStart;
 import io.skep.journal.PayloadCipher;

@@ -8,7 +8,7 @@ import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ExportedEvent;
 import io.skep.audit.proof.ForgedException;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EmptiedPayload;
 import io.skep.journal.LogStart;

@@ -2,7 +2,7 @@ package io.skep.backup;
 
 import com.typesafe.config.Config;
 import io.skep.backup.JournalCopy.Copied;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.cassandra.CassandraKeyspace;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterCommand.StartBranch;
 import io.skep.entity.cluster.ClusterDecider;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.CassandraKeyspace;
 import io.skep.journal.cassandra.JournalRepair;

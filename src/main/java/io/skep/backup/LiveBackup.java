@@ -3,7 +3,7 @@ package io.skep.backup;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.typesafe.config.Config;
 import io.skep.audit.output.OutputStore;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.LogStart;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.copy.EventSource;

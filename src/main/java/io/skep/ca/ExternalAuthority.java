@@ -2,8 +2,8 @@ package io.skep.ca;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.external.http.WebCalls;
 import io.skep.model.json.PlainJson;
-import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

@@ -2,8 +2,8 @@ package io.skep.ca;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
 import io.skep.model.Sealed;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.skep.ca;
 
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.skep.ca;
 
-import io.skep.protocol.web.HostTrust;
+import io.skep.external.http.HostTrust;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

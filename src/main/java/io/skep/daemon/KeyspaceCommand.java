@@ -2,7 +2,7 @@ package io.skep.daemon;
 
 import io.skep.backup.KeyspaceRepair;
 import io.skep.cli.consent.Consent;
-import io.skep.files.AgeKeys;
+import io.skep.external.files.AgeKeys;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.JournalRepair.Findings;
 import io.skep.journal.copy.CopyFailedException;

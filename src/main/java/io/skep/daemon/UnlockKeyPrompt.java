@@ -1,6 +1,6 @@
 package io.skep.daemon;
 
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import io.skep.node.StartupException;
 import java.io.Console;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.skep.leader;
 
-import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.VolumeDriver;
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.entity.volume.Attachment;
 import io.skep.entity.volume.Grant;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeEvent;
 import io.skep.entity.volume.VolumeStep;
+import io.skep.external.csi.DriverException;
+import io.skep.external.csi.VolumeDriver;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.Decrypter;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;

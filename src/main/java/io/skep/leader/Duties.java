@@ -1,6 +1,5 @@
 package io.skep.leader;
 
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.output.LastOutput;
@@ -20,6 +19,8 @@ import io.skep.command.RateLimitedRefusalLog;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
+import io.skep.external.csi.VolumeDrivers;
+import io.skep.external.registry.LoginCheck;
 import io.skep.journal.SwarmJournal;
 import io.skep.leader.nodework.DataMoves;
 import io.skep.leader.nodework.ImagePrefetcher;
@@ -44,7 +45,6 @@ import io.skep.orchestrator.volume.VolumePlanner;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.TransferProgress;
-import io.skep.protocol.login.LoginCheck;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
 import io.skep.state.ViewListener;

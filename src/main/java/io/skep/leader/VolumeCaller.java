@@ -1,8 +1,8 @@
 package io.skep.leader;
 
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.entity.CommandResult;
 import io.skep.entity.volume.VolumeEvent;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.leader.term.Term;
 import io.skep.model.Cause;
 import io.skep.model.Meta;

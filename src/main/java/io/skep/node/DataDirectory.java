@@ -1,6 +1,6 @@
 package io.skep.node;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.SwarmJournal;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.skep.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
 import io.skep.journal.cassandra.CassandraConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

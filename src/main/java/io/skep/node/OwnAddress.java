@@ -2,7 +2,7 @@ package io.skep.node;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

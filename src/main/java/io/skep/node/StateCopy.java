@@ -1,6 +1,6 @@
 package io.skep.node;
 
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

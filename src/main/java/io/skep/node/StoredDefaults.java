@@ -1,6 +1,6 @@
 package io.skep.node;
 
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

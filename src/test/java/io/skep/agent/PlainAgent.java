@@ -1,6 +1,5 @@
 package io.skep.agent;
 
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.host.AgentSettings;
 import io.skep.agent.host.ContainerNetworks;
@@ -8,6 +7,7 @@ import io.skep.agent.transfer.NodeTransfers;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentMessage;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.audit.retention.RetentionSettings;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.node.JournalLocation;
 import io.skep.node.SwarmState;
 import io.skep.testbed.Ran;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.entity.service.Automatic.Kind;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.StoppedManager;
 import java.io.IOException;

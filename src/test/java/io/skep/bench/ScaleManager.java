@@ -11,7 +11,7 @@ import io.skep.cli.Main;
 import io.skep.daemon.Daemon;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.RawClient;
 import io.skep.daemon.settings.DaemonOptions;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.cassandra.TestKeyspace;
 import io.skep.testbed.Advice;
 import io.skep.testbed.FreePorts;

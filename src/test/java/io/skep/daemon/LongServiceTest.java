@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.Main;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.cassandra.TestKeyspace;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;

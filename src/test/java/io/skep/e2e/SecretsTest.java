@@ -3,7 +3,7 @@ package io.skep.e2e;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;

@@ -3,7 +3,7 @@ package io.skep.journal;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.raft.TestManagers;
 import io.skep.raft.GroupConfig.Start;
 import io.skep.raft.Managers.Manager;

@@ -4,7 +4,7 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.raft.RaftJournal;
 import io.skep.journal.raft.TestManagers;
 import io.skep.model.spec.node.Reachability;

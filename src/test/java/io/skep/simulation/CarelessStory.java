@@ -1,9 +1,9 @@
 package io.skep.simulation;
 
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.entity.move.MoveCommand;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.Feature;
 import io.skep.model.Release;
 import io.skep.model.ServiceId;

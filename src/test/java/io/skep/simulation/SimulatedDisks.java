@@ -2,10 +2,10 @@ package io.skep.simulation;
 
 import static io.skep.simulation.Laws.hold;
 
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerView;
 import io.skep.entity.move.MoveEvent;
 import io.skep.entity.task.TaskEvent;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.inventory.VolumeSurvey;

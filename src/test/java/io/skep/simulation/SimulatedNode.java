@@ -1,13 +1,13 @@
 package io.skep.simulation;
 
 import io.skep.agent.SteppedAgent;
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.data.VolumeDisk;
 import io.skep.agent.data.VolumeGate;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.Call;
 import io.skep.agent.memory.Fault;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeCondition;

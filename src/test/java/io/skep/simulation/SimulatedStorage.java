@@ -2,13 +2,13 @@ package io.skep.simulation;
 
 import static io.skep.simulation.Laws.hold;
 
-import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.VolumeDriver;
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerView;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.entity.volume.Attachment;
+import io.skep.external.csi.DriverException;
+import io.skep.external.csi.VolumeDriver;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.CsiInfo;

@@ -2,7 +2,7 @@ package io.skep.agent.container;
 
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.host.TmpfsDirectory;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.FileTarget;

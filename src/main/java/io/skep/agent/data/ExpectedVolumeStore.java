@@ -1,7 +1,7 @@
 package io.skep.agent.data;
 
 import io.skep.agent.engine.Engine;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.data.ExpectedVolume;
 import io.skep.model.data.VolumeFinding;
 import io.skep.model.json.StoredJson;

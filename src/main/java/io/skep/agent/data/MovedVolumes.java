@@ -2,7 +2,7 @@ package io.skep.agent.data;
 
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.json.StoredJson;
 import java.io.IOException;

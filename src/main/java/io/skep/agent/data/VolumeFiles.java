@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.VolumeStore;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.FoundVolume;
 import io.skep.model.json.StoredJson;

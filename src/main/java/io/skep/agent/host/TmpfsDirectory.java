@@ -2,7 +2,7 @@ package io.skep.agent.host;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

@@ -2,8 +2,8 @@ package io.skep.agent.image;
 
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
+import io.skep.external.registry.NodeLogins;
 import io.skep.model.image.PullFailure;
-import io.skep.protocol.login.NodeLogins;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.skep.agent.image;
 
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.image.LocalImage;
 import io.skep.model.image.PulledImage;
 import io.skep.model.json.StoredJson;

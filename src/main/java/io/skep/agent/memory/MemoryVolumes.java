@@ -3,7 +3,7 @@ package io.skep.agent.memory;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.VolumeStore;
 import io.skep.entity.volume.Volume;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.data.VolumeWriter;
 import io.skep.model.inventory.VolumeSurvey;
 import java.io.IOException;

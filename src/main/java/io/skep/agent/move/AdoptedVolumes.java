@@ -1,7 +1,7 @@
 package io.skep.agent.move;
 
 import io.skep.agent.data.VolumeFiles;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.data.ExpectedVolume;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.skep.agent.move.MoveLedger.Arrival;
 import io.skep.agent.move.MoveLedger.End;
 import io.skep.agent.move.MoveLedger.Outcome;
 import io.skep.agent.transfer.Link;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.protocol.AgentQuestion.AdoptVolumes;
 import io.skep.protocol.AgentQuestion.DiscardVolumes;
 import io.skep.protocol.VolumeCargo;

@@ -6,7 +6,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.VolumeStore;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.display.PlainText;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.LocalVolumes;

@@ -1,7 +1,7 @@
 package io.skep.agent.move;
 
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
 import io.skep.model.json.StoredJson;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.skep.agent.move;
 
 import io.skep.agent.copy.Trees;
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
 import io.skep.model.Immutable;
 import io.skep.model.json.StoredJson;
 import java.io.IOException;

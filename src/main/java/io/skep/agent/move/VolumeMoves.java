@@ -6,7 +6,7 @@ import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.Link;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.data.ExpectedVolume;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;

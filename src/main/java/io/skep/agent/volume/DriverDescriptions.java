@@ -1,8 +1,8 @@
 package io.skep.agent.volume;
 
-import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.VolumeDriver;
-import io.skep.agent.csi.VolumeDrivers;
+import io.skep.external.csi.DriverException;
+import io.skep.external.csi.VolumeDriver;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.spec.node.CsiInfo;
 import java.time.Duration;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.skep.agent.volume;
 
-import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.DriverPaths;
-import io.skep.agent.csi.VolumeDriver;
-import io.skep.agent.csi.VolumeDrivers;
-import io.skep.agent.csi.grpc.GrpcDriver;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EnginePlugin;
+import io.skep.external.csi.DriverException;
+import io.skep.external.csi.DriverPaths;
+import io.skep.external.csi.VolumeDriver;
+import io.skep.external.csi.VolumeDrivers;
+import io.skep.external.csi.grpc.GrpcDriver;
 import io.skep.model.spec.node.CsiInfo;
 import java.nio.file.Path;
 import java.util.List;

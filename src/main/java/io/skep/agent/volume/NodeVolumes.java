@@ -1,10 +1,10 @@
 package io.skep.agent.volume;
 
-import io.skep.agent.csi.DriverException;
-import io.skep.agent.csi.VolumeDriver;
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
+import io.skep.external.csi.DriverException;
+import io.skep.external.csi.VolumeDriver;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;

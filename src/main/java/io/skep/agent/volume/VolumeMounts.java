@@ -1,7 +1,7 @@
 package io.skep.agent.volume;
 
-import io.skep.agent.csi.VolumeDriver;
 import io.skep.agent.engine.ContainerRequest;
+import io.skep.external.csi.VolumeDriver;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.container.ContainerSpec;

@@ -5,7 +5,7 @@ import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiPeer;
 import io.skep.api.http.message.Headers;
 import io.skep.entity.access.Policy;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.EntityKind;
 import io.skep.model.Principal;
 import io.skep.state.LiveView;

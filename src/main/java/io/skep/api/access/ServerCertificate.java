@@ -10,7 +10,7 @@ import io.skep.ca.CertificateRequest;
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.Headers;
 import io.skep.api.http.message.RequestHead;
 import io.skep.api.http.message.ResponseHead;
-import io.skep.protocol.login.NodeLogins;
+import io.skep.external.registry.NodeLogins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.skep.api.service;
 
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.external.registry.Login;
+import io.skep.external.registry.LoginCheck;
+import io.skep.external.registry.LoginCheck.Verdict;
+import io.skep.external.registry.LoginChoice;
 import io.skep.model.Sealed;
 import io.skep.model.SecretBox;
-import io.skep.protocol.login.Login;
-import io.skep.protocol.login.LoginCheck;
-import io.skep.protocol.login.LoginCheck.Verdict;
-import io.skep.protocol.login.LoginChoice;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import com.nimbusds.jose.util.Resource;
 import com.nimbusds.jose.util.ResourceRetriever;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
-import io.skep.protocol.web.WebCalls;
+import io.skep.external.http.WebCalls;
 import java.io.IOException;
 import java.net.URL;
 import java.net.http.HttpClient;

@@ -41,7 +41,7 @@ import io.skep.api.access.Sessions;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

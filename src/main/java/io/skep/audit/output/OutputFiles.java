@@ -2,7 +2,7 @@ package io.skep.audit.output;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.skep.ca.SecretCipher;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
 import io.skep.model.json.StoredJson;

@@ -1,7 +1,7 @@
 package io.skep.audit.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import io.skep.model.json.PlainJson;
 import java.io.BufferedReader;
 import java.io.EOFException;

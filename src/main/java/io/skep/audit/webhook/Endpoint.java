@@ -1,7 +1,7 @@
 package io.skep.audit.webhook;
 
 import io.skep.audit.history.CloudEvents;
-import io.skep.protocol.web.WebCalls;
+import io.skep.external.http.WebCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

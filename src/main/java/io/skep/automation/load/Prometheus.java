@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.external.http.WebCalls;
 import io.skep.model.json.PlainJson;
-import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,6 +1,6 @@
 package io.skep.automation.registry;
 
-import io.skep.protocol.web.WebCalls;
+import io.skep.external.http.WebCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,7 +4,7 @@ import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.Piece;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
-import io.skep.files.AgeKeys;
+import io.skep.external.files.AgeKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;

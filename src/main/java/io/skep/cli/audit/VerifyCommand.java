@@ -13,7 +13,7 @@ import io.skep.audit.proof.VerifierKey;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.ProgressLine;
 import io.skep.cli.output.TimeText;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import io.skep.model.display.PlainText;
 import io.skep.model.json.PlainJson;
 import java.io.BufferedInputStream;

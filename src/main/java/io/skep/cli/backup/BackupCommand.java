@@ -10,7 +10,7 @@ import io.skep.cli.backup.BackupDestination.Saved;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.files.AgeKeys;
+import io.skep.external.files.AgeKeys;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.skep.cli.backup;
 
 import io.skep.cli.client.CommandFailed;
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

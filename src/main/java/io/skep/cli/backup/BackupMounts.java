@@ -1,9 +1,9 @@
 package io.skep.cli.backup;
 
 import io.skep.cli.client.CommandFailed;
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
-import io.skep.files.TextFile;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.skep.cli.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import io.skep.model.Sha256;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
 import io.skep.cli.tunnel.SshAddress;
 import io.skep.cli.tunnel.SshTunnel;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.net.InetAddress;

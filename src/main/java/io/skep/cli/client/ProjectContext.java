@@ -1,6 +1,6 @@
 package io.skep.cli.client;
 
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import io.skep.model.json.PlainJson;
 import io.skep.model.spec.validation.UnknownKey;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.skep.cli.client.ProjectContext;
 import io.skep.compose.FileFormat;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

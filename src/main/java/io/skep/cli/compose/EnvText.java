@@ -1,6 +1,6 @@
 package io.skep.cli.compose;
 
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

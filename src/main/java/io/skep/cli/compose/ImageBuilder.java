@@ -3,7 +3,7 @@ package io.skep.cli.compose;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.display.PlainText;
 import io.skep.model.image.BuildTag;
 import io.skep.model.spec.container.ImageName;

@@ -2,9 +2,9 @@ package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
+import io.skep.external.registry.DockerConfig;
 import io.skep.model.json.PlainJson;
-import io.skep.protocol.login.DockerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

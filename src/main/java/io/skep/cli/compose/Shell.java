@@ -2,7 +2,7 @@ package io.skep.cli.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skep.files.process.Subprocess;
+import io.skep.external.process.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.skep.cli.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skep.files.Directories;
-import io.skep.files.TextFile;
+import io.skep.external.files.Directories;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,6 +1,6 @@
 package io.skep.cli.compose;
 
-import io.skep.files.process.Subprocess;
+import io.skep.external.process.Subprocess;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

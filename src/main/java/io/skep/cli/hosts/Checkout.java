@@ -1,7 +1,7 @@
 package io.skep.cli.hosts;
 
 import io.skep.cli.client.CommandFailed;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.Release;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.deploy.DeployCommand;
 import io.skep.compose.FileFormat;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.display.PlainText;
 import io.skep.model.spec.ServiceSpec;
 import java.io.IOException;

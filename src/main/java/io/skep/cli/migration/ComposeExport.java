@@ -2,7 +2,7 @@ package io.skep.cli.migration;
 
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.migration.compose.ComposeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

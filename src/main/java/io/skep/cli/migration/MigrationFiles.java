@@ -1,8 +1,8 @@
 package io.skep.cli.migration;
 
 import io.skep.cli.client.CommandFailed;
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
+import io.skep.external.files.AtomicFile;
+import io.skep.external.files.Directories;
 import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;

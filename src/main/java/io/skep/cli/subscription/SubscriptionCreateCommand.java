@@ -9,7 +9,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.client.PastMoment;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;

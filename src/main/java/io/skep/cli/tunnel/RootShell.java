@@ -3,7 +3,7 @@ package io.skep.cli.tunnel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skep.cli.tunnel.SshProcesses.SshProcess;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

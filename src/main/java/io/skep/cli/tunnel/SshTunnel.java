@@ -1,7 +1,7 @@
 package io.skep.cli.tunnel;
 
 import io.skep.cli.tunnel.SshProcesses.SshProcess;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.SwarmHeader;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -21,7 +21,7 @@ import io.skep.api.network.NetworkRoutes;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.volume.VolumeRoutes;
 import io.skep.audit.history.EventHistory;
-import io.skep.daemon.rehearsal.FixedSwarm;
+import io.skep.daemon.warmup.jit.FixedSwarm;
 import io.skep.journal.EventLog;
 import io.skep.leader.LeaderCommands;
 import io.skep.model.IdSource;

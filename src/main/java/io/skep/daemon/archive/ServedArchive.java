@@ -13,7 +13,7 @@ import io.skep.backup.ArchivedLog;
 import io.skep.cli.client.ArchiveServer;
 import io.skep.cli.client.CommandFailed;
 import io.skep.daemon.settings.Settings;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.EventLog;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.JournalUnavailableException;

@@ -1,7 +1,7 @@
 package io.skep.daemon.manager;
 
 import io.skep.command.SwarmClock;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

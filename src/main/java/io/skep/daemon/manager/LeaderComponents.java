@@ -14,7 +14,7 @@ import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
 import io.skep.entity.CommandResult;
 import io.skep.entity.refusal.CommandRefused;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.SwarmJournal;
 import io.skep.leader.Agents;
 import io.skep.leader.Duties;

@@ -1,10 +1,10 @@
 package io.skep.daemon.settings;
 
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.volume.HostDrivers;
 import io.skep.agent.volume.VolumeSettings;
 import io.skep.api.http.ListenAddress;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.GenericResources;
 import io.skep.node.StartupException;

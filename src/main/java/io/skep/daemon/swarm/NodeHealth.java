@@ -1,6 +1,5 @@
 package io.skep.daemon.swarm;
 
-import io.skep.agent.csi.DriverPaths;
 import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.ca.Credentials;
@@ -9,6 +8,7 @@ import io.skep.daemon.peers.ManagerConnections;
 import io.skep.diagnosis.health.BackupWatch;
 import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.external.csi.DriverPaths;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.node.SwarmState;

@@ -3,7 +3,7 @@ package io.skep.daemon.swarm;
 import io.skep.api.gate.SwarmInit;
 import io.skep.audit.output.OutputFiles;
 import io.skep.daemon.manager.ManagerSystem;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.Meta;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;

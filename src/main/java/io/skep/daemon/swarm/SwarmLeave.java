@@ -2,7 +2,6 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
 import io.skep.agent.AgentParts;
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.network.NodeNetworks;
@@ -13,6 +12,7 @@ import io.skep.agent.volume.NodeVolumes;
 import io.skep.api.http.ApiException;
 import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.Settings;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.DataDirectory;
 import io.skep.node.JournalLocation;

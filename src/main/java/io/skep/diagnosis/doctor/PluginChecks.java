@@ -1,8 +1,8 @@
 package io.skep.diagnosis.doctor;
 
 import com.datastax.oss.driver.api.core.DriverException;
-import io.skep.agent.csi.DriverPaths;
 import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.external.csi.DriverPaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

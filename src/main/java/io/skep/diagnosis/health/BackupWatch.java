@@ -1,7 +1,7 @@
 package io.skep.diagnosis.health;
 
 import com.typesafe.config.Config;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.model.spec.node.NodeCondition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

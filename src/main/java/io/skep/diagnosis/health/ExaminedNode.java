@@ -1,7 +1,7 @@
 package io.skep.diagnosis.health;
 
-import io.skep.agent.csi.DriverPaths;
 import io.skep.ca.Credentials;
+import io.skep.external.csi.DriverPaths;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.node.SwarmState;

@@ -1,7 +1,7 @@
 package io.skep.diagnosis.https;
 
+import io.skep.external.http.HostTrust;
 import io.skep.model.display.PlainText;
-import io.skep.protocol.web.HostTrust;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,7 @@
 package io.skep.journal.cassandra;
 
 import com.datastax.oss.driver.api.core.DriverException;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;

@@ -1,7 +1,7 @@
 package io.skep.journal.cassandra;
 
 import com.typesafe.config.Config;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;

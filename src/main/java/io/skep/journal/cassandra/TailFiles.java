@@ -1,6 +1,6 @@
 package io.skep.journal.cassandra;
 
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

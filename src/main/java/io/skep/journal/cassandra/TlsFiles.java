@@ -1,8 +1,8 @@
 package io.skep.journal.cassandra;
 
 import com.typesafe.config.Config;
-import io.skep.files.TextFile;
-import io.skep.protocol.web.HostTrust;
+import io.skep.external.files.TextFile;
+import io.skep.external.http.HostTrust;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.skep.journal.raft;
 
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.journal.PayloadKey;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.skep.journal.raft;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

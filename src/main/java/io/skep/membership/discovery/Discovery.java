@@ -1,6 +1,6 @@
 package io.skep.membership.discovery;
 
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.skep.membership.discovery;
 
-import io.skep.protocol.web.WebCalls;
+import io.skep.external.http.WebCalls;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.URI;

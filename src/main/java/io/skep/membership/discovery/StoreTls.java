@@ -2,7 +2,7 @@ package io.skep.membership.discovery;
 
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
-import io.skep.files.TextFile;
+import io.skep.external.files.TextFile;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;

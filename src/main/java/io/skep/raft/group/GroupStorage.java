@@ -1,6 +1,6 @@
 package io.skep.raft.group;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.raft.GroupConfig;
 import io.skep.raft.ratis.ForcedConfiguration;
 import io.skep.raft.ratis.LogCorruptException;

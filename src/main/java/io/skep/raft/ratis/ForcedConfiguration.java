@@ -1,6 +1,6 @@
 package io.skep.raft.ratis;
 
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;

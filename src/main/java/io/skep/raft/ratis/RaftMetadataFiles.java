@@ -1,6 +1,6 @@
 package io.skep.raft.ratis;
 
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.StringReader;

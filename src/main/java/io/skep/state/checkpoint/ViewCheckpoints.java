@@ -1,7 +1,7 @@
 package io.skep.state.checkpoint;
 
 import com.typesafe.config.Config;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.PayloadCipher;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.ManualClock;
 import io.skep.agent.Tasks;
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.host.ContainerNetworks;
 import io.skep.agent.host.TmpfsDirectory;
@@ -13,6 +12,7 @@ import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.agent.store.StoredTask;
 import io.skep.agent.volume.NodeVolumes;
+import io.skep.external.csi.VolumeDrivers;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.template.TemplateException;

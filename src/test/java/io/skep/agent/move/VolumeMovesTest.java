@@ -12,7 +12,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.IdMap;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.inventory.Inventory;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.protocol.AgentAnswer;

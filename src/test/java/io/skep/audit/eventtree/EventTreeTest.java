@@ -13,7 +13,7 @@ import io.skep.audit.proof.ProofVerifier;
 import io.skep.audit.proof.SignedNote;
 import io.skep.audit.proof.SignerKey;
 import io.skep.audit.proof.TilePath;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.raft.TestJournal;
 import io.skep.testbed.Wait;
 import java.io.ByteArrayInputStream;

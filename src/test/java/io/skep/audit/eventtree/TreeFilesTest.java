@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.audit.proof.Hash;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.model.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;

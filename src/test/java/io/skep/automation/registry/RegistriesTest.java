@@ -9,7 +9,7 @@ import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.PemContext;
 import io.skep.ca.RootCa;
-import io.skep.protocol.login.NodeLogins;
+import io.skep.external.registry.NodeLogins;
 import io.skep.testbed.MockRegistry;
 import io.skep.testbed.MockRegistry.Reply;
 import io.skep.testbed.MockRegistry.Request;

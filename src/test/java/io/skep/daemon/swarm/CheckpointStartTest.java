@@ -4,7 +4,7 @@ import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.testbed.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.skep.diagnosis.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.csi.DriverPaths;
+import io.skep.external.csi.DriverPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.skep.membership.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.protocol.web.WebCalls;
+import io.skep.external.http.WebCalls;
 import io.skep.testbed.PrivateCa;
 import java.io.IOException;
 import java.net.http.HttpRequest;

@@ -3,7 +3,7 @@ package io.skep.state.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.audit.history.EventHistory;
-import io.skep.files.Directories;
+import io.skep.external.files.Directories;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EventLog;
 import io.skep.journal.PayloadCipher;

@@ -1,6 +1,6 @@
 package io.skep.agent.network.datapath;
 
-import io.skep.files.process.Subprocess;
+import io.skep.external.process.Subprocess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.network.datapath.Mesh.PublishedPort;
 import io.skep.agent.network.state.NetworkState;
-import io.skep.files.AtomicFile;
+import io.skep.external.files.AtomicFile;
 import io.skep.protocol.NetworkUpdate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,0 @@
-/** Calls CSI drivers over gRPC. No other package uses gRPC, so it is loaded only on demand. */
-@NullMarked
-package io.skep.agent.csi.grpc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Warms up the JVM with temporary swarms and nodes, so that failovers and joins are fast. */
-@NullMarked
-package io.skep.daemon.rehearsal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,58 @@
+package io.skep.external.registry;
+
+import io.skep.external.process.Subprocess;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Runs Docker's credential helpers for the daemon. Errors never quote what a helper prints, since
+ * that may be a secret, and they reach logs and the errors of tasks.
+ *
+ * @param environment all variables that a helper gets
+ * @param timeout after which a helper and its children are killed
+ */
+record HelperProcesses(Map<String, String> environment, Duration timeout)
+    implements DockerConfig.Helpers {
+  private static final int MAX_OUTPUT_BYTES = 64 * 1024;
+
+  @Override
+  public Optional<String> get(String program, String server) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(find(program).toString(), "get")
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    Subprocess.Result result;
+    try {
+      result = new Subprocess(program, timeout, MAX_OUTPUT_BYTES).run(builder, server);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for " + program);
+    }
+    if (result.status() != 0 && !result.stdoutText().contains(DockerConfig.NOT_FOUND)) {
+      throw new IOException(program + " failed with status " + result.status());
+    }
+    return result.status() == 0 ? Optional.of(result.stdoutText()) : Optional.empty();
+  }
+
+  private Path find(String program) throws IOException {
+    return Stream.of(environment.getOrDefault("PATH", "").split(":", -1))
+        .filter(folder -> folder.startsWith("/") && program.matches("[\\w.-]+"))
+        .map(folder -> Path.of(folder, program))
+        .filter(Files::isExecutable)
+        .findFirst()
+        .orElseThrow(() -> new IOException(program + " is not on the daemon's PATH"));
+  }
+
+  /** Omits the environment, which may hold secrets. */
+  @Override
+  public String toString() {
+    return "credential helpers";
+  }
+}

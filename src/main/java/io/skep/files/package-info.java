@@ -1,5 +1,0 @@
-/** File utilities: atomic replacement, directory operations, text decoding and age encryption. */
-@NullMarked
-package io.skep.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Registry logins: reads them from Docker's configuration, and chooses which one a node uses. */
-@NullMarked
-package io.skep.protocol.login;
-
-import org.jspecify.annotations.NullMarked;
