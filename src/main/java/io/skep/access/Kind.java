@@ -18,11 +18,11 @@ public enum Kind {
   ACCESS,
   /** A volume of the swarm, which a CSI driver provides. */
   CLUSTER_VOLUME,
-  /** Any container on the manager's own engine. */
+  /** Any container on the manager's own Docker Engine. */
   CONTAINER,
   IMAGE,
   VOLUME,
-  /** Everything else on the manager's engine and daemon. */
+  /** Everything else on the manager's Docker Engine and Skep daemon. */
   HOST;
 
   /** Whether such objects belong to the swarm, not to one host. */

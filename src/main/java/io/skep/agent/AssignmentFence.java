@@ -108,7 +108,6 @@ final class AssignmentFence {
     return releaseOrHold(assignments);
   }
 
-  /** Queues a network update until {@link #releaseNetworks}. */
   void receive(NetworkUpdate update) {
     pendingNetworks.add(update);
   }

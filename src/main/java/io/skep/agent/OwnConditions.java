@@ -87,7 +87,7 @@ final class OwnConditions {
     isPastEngineGrace = isEngineDown();
   }
 
-  /** Whether the engine has been unavailable for longer than its grace period. */
+  /** Whether the Docker Engine has been unavailable for longer than its grace period. */
   boolean isPastEngineGrace() {
     return isPastEngineGrace;
   }

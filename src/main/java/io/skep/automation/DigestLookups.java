@@ -51,11 +51,8 @@ final class DigestLookups {
   }
 
   /**
-   * The latest outcome of a lookup.
-   *
-   * @param number the sequence number of the request
-   * @param digest null if the lookup failed
-   * @param problem why the lookup failed, or a warning that it needed the engine; otherwise null
+   * The latest outcome of a lookup, with its request's sequence number. The digest is null after a
+   * failure; the problem is its reason, a warning that the engine was needed, or null.
    */
   record Result(
       Key key,
@@ -126,10 +123,8 @@ final class DigestLookups {
   }
 
   /**
-   * Starts the requests that backoff and throttling allow, least recently requested first.
-   *
-   * @param dueIntervals the due lookups, each with the shortest interval of the services that wait
-   *     for it
+   * Starts the requests that backoff and throttling allow, least recently requested first. Each due
+   * lookup comes with the shortest check interval of the services that wait for it.
    */
   List<Step<DigestRequest>> startRequests(Map<Key, Duration> dueIntervals, Duration time) {
     dueIntervals.keySet().forEach(key -> lookups.computeIfAbsent(key, Lookup::new));
@@ -190,7 +185,7 @@ final class DigestLookups {
         fail(lookup, reason, time);
         Duration wait =
             retryAfter.isPositive() ? Durations.min(retryAfter, MAX_RETRY_AFTER) : backOff(lookup);
-        // Add a tick, because part of the current one has already passed.
+        // Add a control loop tick, because part of the current one has already passed.
         Duration until = time.plus(wait).plus(ControlLoop.TICK);
         throttledUntil.merge(lookup.account, until, Durations::max);
       }

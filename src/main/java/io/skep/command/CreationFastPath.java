@@ -69,7 +69,7 @@ public final class CreationFastPath {
 
   private static CommandResult outcome(@Nullable Throwable failure) {
     return failure == null
-        ? new CommandResult.Done(true)
+        ? new CommandResult.Done(true) // true: the command has changed something
         : EntityRouter.resultOfFailedWrite(failure);
   }
 }

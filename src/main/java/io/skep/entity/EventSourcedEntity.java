@@ -25,15 +25,12 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor of one entity: passes commands to its {@link Decider}, stores the events, and replies.
+ * The actor of one entity, with commands {@code C}, events {@code E} and state {@code S}: passes
+ * commands to its {@link Decider}, stores the events, and replies.
  *
  * <p>There are no snapshots: an entity either replays its events or, if it may have many, starts
- * from a {@link KnownState}. A failed write stops the actor; the router that sent the pending
- * commands then replies to them.
- *
- * @param <C> commands
- * @param <E> events
- * @param <S> state
+ * from a {@link KnownState} from outside the journal. A failed write stops the actor; the router
+ * that sent the pending commands then replies to them.
  */
 public final class EventSourcedEntity<C, E, S>
     extends EventSourcedBehavior<EntityMessage<C>, Recorded<E>, S> {
@@ -97,10 +94,7 @@ public final class EventSourcedEntity<C, E, S>
     }
   }
 
-  /**
-   * Returns Pekko's state or, before this actor's first event, the initial state. Throws if reading
-   * the initial state has failed.
-   */
+  /** Returns Pekko's state, or the initial one before any event; throws if reading that failed. */
   private @Nullable S orInitialState(@Nullable S state) {
     return state != null || initialState == null ? state : initialState.join().orElse(null);
   }
@@ -111,10 +105,7 @@ public final class EventSourcedEntity<C, E, S>
     return null;
   }
 
-  /**
-   * Disables snapshots, because querying the always empty snapshot store would take a third of an
-   * entity's start time.
-   */
+  /** No snapshots: querying their empty store would take a third of an entity's start time. */
   @Override
   public String snapshotPluginId() {
     return "pekko.persistence.no-snapshot-store";

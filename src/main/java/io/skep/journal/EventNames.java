@@ -10,14 +10,13 @@ import java.util.TreeSet;
 
 /** The names of events, as they are stored. They never change. */
 public final class EventNames {
-  private static final String TERM_OPENED = "term-opened";
+  private static final String TERM_OPENED = "term-opened"; // a new leader has begun its Raft term
 
-  /** The name for an event whose payload retention has removed. Only displayed, never stored. */
+  /** The name of an event whose content history retention has deleted. Shown, but never stored. */
   private static final String EMPTIED = "content-removed";
 
   private EventNames() {}
 
-  /** Returns the name of an event, such as {@code service-created}. */
   public static String of(Object event) {
     return switch (event) {
       case TermOpened opened -> TERM_OPENED;

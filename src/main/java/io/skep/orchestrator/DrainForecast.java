@@ -32,17 +32,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The predicted effect of draining a node on each service that has a task there.
- *
- * @param services sorted by name, global services last. Each service is simulated on the state that
- *     the services before it have left.
+ * The predicted effect of draining a node on each service with a task there. Services are simulated
+ * by name, global ones last, each on the state that those before it have left.
  */
 public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
   /**
-   * Predicts a drain, or the rest of one in progress.
-   *
-   * @param deadline a valid value of the label {@link DrainDeadline#ONCE_LABEL}; null for the
-   *     node's own
+   * Predicts a drain, or the rest of one. A null deadline means the node's own; any other must be
+   * valid for the label {@link DrainDeadline#ONCE_LABEL}.
    */
   public static DrainForecast of(
       SwarmView view,
@@ -138,7 +134,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
                 action -> action.after().isPositive() && drain.isOverdue(now.plus(action.after())));
   }
 
-  /** Whether the service's data policy makes it wait for the node that has its local volumes. */
+  /** Whether the service must wait for the node that has its local volumes, however long. */
   public boolean staysWithData(ServiceId id) {
     return Objects.requireNonNull(services.get(id))
         .finalView()

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * the nodes have the image. Canaries need not wait, because they start beside the old tasks.
  */
 public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateStatus status) {
-  /** Returns the service's wait; empty unless an update is waiting for its image. */
+  /** Empty unless an update of the service is waiting for its image. */
   public static Optional<ImageWait> of(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
     UpdateStatus status = service == null ? null : service.updateStatus();

@@ -18,23 +18,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands to send now, and when to plan again if no event comes first.
- *
- * @param commands in the order in which they were planned; none depends on the outcome of another
- * @param wakeAt null if only an event can change the plan
+ * The commands to send now, in planning order; none depends on another's outcome. {@code wakeAt} is
+ * when to plan again if no event comes first; null if only an event can change the plan.
  */
 public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
-  /**
-   * The longest wait for {@code wakeAt} before planning again. Timers do not follow the wall clock,
-   * so this bounds how late a change of the clock is noticed.
-   */
+  /** The longest timer for {@code wakeAt}; bounds how late a wall-clock jump is noticed. */
   public static final Duration MAX_WAKE_DELAY = Duration.ofMinutes(1);
 
   public Plan {
     commands = List.copyOf(commands);
   }
 
-  /** Collects a plan. A {@code cause} is the index of the triggering event. Not thread-safe. */
+  /** Collects a plan. A {@code cause} is the log index of the triggering event. Not thread-safe. */
   static final class Builder {
     private final List<PlannedCommand> commands = new ArrayList<>();
     private final Set<TaskId> tasksWithStateChange = new HashSet<>();
@@ -51,7 +46,6 @@ public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
       return filledSlots.contains(slot);
     }
 
-    /** Records why a task stays on a draining node. */
     void recordDrainWait(TaskId task, DrainWait reason) {
       drainWaits.put(task, reason);
     }
@@ -67,7 +61,6 @@ public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
       }
     }
 
-    /** Sends any other command to a task. */
     void addTaskCommand(TaskId id, TaskCommand command, long cause) {
       commands.add(new PlannedCommand.ToTask(id, command, cause));
     }

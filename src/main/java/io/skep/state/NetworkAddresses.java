@@ -11,10 +11,9 @@ import java.util.function.Predicate;
 /**
  * The subnets of an overlay network, with their allocated addresses.
  *
- * @param subnets the IPv4 subnets
+ * @param subnets the IPv4 subnets; those of IPv6, each with a gateway, are in {@code ipv6}
  * @param vxlans the VXLAN network identifiers as the API shows them, one for each subnet
- * @param ipv6 the IPv6 subnets, each with a gateway
- * @param hostMtu see {@link io.skep.model.address.NetworkAllocation}
+ * @param hostMtu the smallest MTU of the hosts when the network was created; 0 if not recorded
  */
 public record NetworkAddresses(
     List<Subnet> subnets, List<Long> vxlans, List<IpamPool> ipv6, int hostMtu) {

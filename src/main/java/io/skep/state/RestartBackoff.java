@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lengthens the restart delay of a slot in a crash loop, unless its spec sets a delay. Stateless:
- * the view has the slot's restart times, and each task records its own delay.
+ * Lengthens the restart delay of a slot (a replica) in a crash loop, unless its spec sets a delay.
+ * Stateless: the swarm state has the slot's restart times, and each task records its own delay.
  */
 public final class RestartBackoff {
   /** How long a crash loop must last before the backoff starts. */
@@ -65,10 +65,7 @@ public final class RestartBackoff {
     return start(waiting.value(), isServiceUpdatedSince(view, waiting));
   }
 
-  /**
-   * Like {@link #earliestStart}, for messages: compares times, because callers lack the task's log
-   * index.
-   */
+  /** Like {@link #earliestStart}, for messages, whose callers lack the task's log index. */
   static @Nullable Instant expectedStart(SwarmView view, Task task) {
     return start(
         task,
@@ -96,6 +93,7 @@ public final class RestartBackoff {
         .map(delay -> "restarts are slowed to one in " + delay.toSeconds() + " s" + next);
   }
 
+  /** Compares log indexes: that of the service's last spec change with the task's creation. */
   private static boolean isServiceUpdatedSince(SwarmView view, Versioned<Task> task) {
     return view.service(task.value().serviceId())
         .filter(service -> service.desiredIndex() > task.createdIndex())

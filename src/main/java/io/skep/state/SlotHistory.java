@@ -18,9 +18,9 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The tasks of one service slot that are still in the view, oldest first; never empty. */
+/** A slot's (one replica's) tasks that are still in the swarm state, oldest first; never empty. */
 public record SlotHistory(Slot slot, List<Entry> tasks) {
-  /** A task, with the index of the event that created it. */
+  /** A task, with the log index of the event that created it. */
   public record Entry(TaskId id, Task task, long createdIndex) {}
 
   /** Groups a service's matching tasks by slot, sorted by slot. Skips tasks marked for removal. */
@@ -60,9 +60,9 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
   }
 
   /**
-   * Returns the times at which failed tasks were replaced, since the last successful periodic run.
-   * A restart in a matching revision also counts if its task is no longer in the view, because how
-   * that task ended is unknown.
+   * Returns the times at which failed tasks were replaced, since the last successful run of a
+   * periodic task. A restart in a matching spec revision also counts if the swarm state no longer
+   * has its task, because how that task ended is unknown.
    */
   public NavigableSet<Instant> restartTimes(
       SwarmView view, LongPredicate revisions, Predicate<Task> hasFailed) {

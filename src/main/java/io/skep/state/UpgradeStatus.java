@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The progress of a Skep upgrade across the nodes of the swarm.
- *
- * @param format the event format that the swarm currently writes
- * @param newest the newest event format that this release supports
+ * The progress of a Skep upgrade across the nodes. {@code format} is the version of the event
+ * format that the swarm writes, and {@code newest} the highest that this release supports.
  */
 public record UpgradeStatus(int format, int newest, List<NodeRelease> nodes) {
   /** The release that a node last reported, and the newest event format that it can read. */

@@ -18,17 +18,16 @@ import java.util.stream.Stream;
  * shared, so both the number of snapshots and the tasks in them are limited. The {@link
  * ViewArchive} on disk has more views, including those from before this process started.
  * Thread-safe.
+ *
+ * <p>The horizon is the log index before which history retention has removed events. A view for
+ * which it {@code isAhead} may lack objects, and is never stored.
  */
 final class ViewSnapshots {
   private record Snapshot(Instant time, SwarmView view) {}
 
-  /** How many views that were restored for queries are cached. */
   private static final int MAX_CACHED_VIEWS = 4;
 
-  /**
-   * A view is read from disk only if it is this many events newer than the best one in memory.
-   * Reading it takes about as long as replaying that many events.
-   */
+  /** Reading a view from disk takes about as long as replaying this many events. */
   private static final long DISK_READ_COST_EVENTS = 2_000;
 
   private final List<Snapshot> snapshots = new ArrayList<>();
@@ -90,7 +89,6 @@ final class ViewSnapshots {
     return snapshots.get(position).view().index();
   }
 
-  /** Caches a restored view, and evicts the oldest entry if the cache is full. */
   synchronized void cache(SwarmView view) {
     if (view.horizon().isAhead()) {
       return;

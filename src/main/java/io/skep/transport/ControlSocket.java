@@ -68,11 +68,7 @@ final class ControlSocket implements MessageChannel {
     return new ControlSocket(tcp, tls, peer -> true);
   }
 
-  /**
-   * Does the client's handshake, and offers a channel.
-   *
-   * @param allowed tested with the server's identity at each message
-   */
+  /** Does the client's handshake. {@code allowed} tests the server's identity at each message. */
   static ControlSocket connect(Socket tcp, SSLContext context, Predicate<Identity> allowed)
       throws IOException {
     String host = tcp.getInetAddress().getHostAddress();

@@ -10,6 +10,5 @@ public sealed interface LeaderInfo {
   /** Another manager is the leader; this is the address of its control port. */
   record At(InetSocketAddress address) implements LeaderInfo {}
 
-  /** The leader is not known. */
   record Unknown() implements LeaderInfo {}
 }

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the peak CPU and memory reservations of each node for a what-if report. */
+/** Collects each node's peak CPU and memory reservations in a simulated ("what-if") replay. */
 final class PeakReservations implements RunStatistics.TaskListener {
   record Reserved(long nanoCpus, long memoryBytes) {
     static final Reserved NONE = new Reserved(0, 0);
@@ -46,7 +46,6 @@ final class PeakReservations implements RunStatistics.TaskListener {
     }
   }
 
-  /** Returns the node whose resources the task occupies; null if there is none. */
   private static @Nullable NodeId node(@Nullable Task task) {
     return task != null
             && task.state().compareTo(TaskState.ASSIGNED) >= 0

@@ -17,12 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A recorded event that a what-if replay takes as given, because it came from outside the swarm's
- * own logic: from a user, a node or automation.
- *
- * @param automation the kind of automatic update; null for the events of users and nodes
+ * own logic: from a user or a node ({@code automation} is null), or from automation.
  */
 record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automation) {
-  /** Identifies automatic updates by their issuer, for logs before format 3, which have no mark. */
+  /** Identifies automatic updates in old logs, which lack {@link ServiceUpdated#automatic}. */
   private static final Map<Principal, Automatic.Kind> KIND_BY_PRINCIPAL =
       Map.of(
           Principal.system("cron"), Automatic.Kind.RUN,
@@ -36,8 +34,10 @@ record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automation) {
     }
     boolean isExternal =
         switch (event.kind()) {
+          // MOVE and DATA are the moves of local volumes, and the findings and decisions about
+          // them.
           case SWARM, NODE, SECRET, CONFIG, NETWORK, MOVE, DATA -> true;
-          // Skip attachments, because the replay has its own tasks and attaches volumes for them.
+          // Skip attach and detach events, because the replay attaches volumes for its own tasks.
           case VOLUME ->
               event.recorded().event() instanceof VolumeEvent.VolumeCreated
                   || event.recorded().event() instanceof VolumeEvent.VolumeProvisioned

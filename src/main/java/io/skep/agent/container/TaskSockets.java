@@ -39,10 +39,8 @@ public final class TaskSockets {
   }
 
   /**
-   * Opens the task's socket if it needs one, and returns the mounts for its container.
-   *
-   * @param spec the task's spec with its templates expanded
-   * @throws EngineException if the task cannot have the socket that it asks for
+   * Opens the task's socket if it needs one, and returns its container's mounts, or throws {@link
+   * EngineException}. The templates in the spec must be expanded.
    */
   List<Mount> mounts(AssignedTask task, ContainerSpec spec) {
     List<Mount> specMounts = Objects.requireNonNullElse(spec.mounts(), List.of());
@@ -103,12 +101,11 @@ public final class TaskSockets {
     tmpfs.retainOnly(tasks.stream().map(task -> task.id().value()).collect(Collectors.toSet()));
   }
 
-  /** Closes and deletes the task's socket, if it has one. */
   void delete(AssignedTask task) {
     delete(task.id().value());
   }
 
-  /** Links the directory that a reused container mounts, its original task's, to this task's. */
+  /** Links the original task's directory, which a reused container mounts, to this task's. */
   void linkForReuse(AssignedTask task, String originalTaskId) {
     delete(originalTaskId);
     tmpfs.link(originalTaskId, task.id().value());

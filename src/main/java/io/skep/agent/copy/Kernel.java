@@ -133,7 +133,6 @@ final class Kernel implements AutoCloseable {
     return memory.address() + offset;
   }
 
-  /** Returns a copy of the first bytes of the buffer. */
   byte[] copyBuffer(long length) {
     byte[] copy = new byte[(int) length];
     bytes.get(0, copy);
@@ -144,7 +143,6 @@ final class Kernel implements AutoCloseable {
     return call(call, a, b, c, 0, 0);
   }
 
-  /** Makes a system call, and throws if it fails. */
   long call(Call call, long a, long b, long c, long d, long e) throws FileException {
     return checked(call, tryCall(call, a, b, c, d, e));
   }

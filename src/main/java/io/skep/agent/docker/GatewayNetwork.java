@@ -22,7 +22,7 @@ final class GatewayNetwork {
   /** The prefix of container interface names in this network, where it is not {@code eth}. */
   static final String INTERFACE_PREFIX = "ethgw";
 
-  /** Used to keep {@code eth0} for the overlay on engines that cannot name single interfaces. */
+  /** Used to keep {@code eth0} for the overlay before Docker 28, which can name interfaces. */
   private static final String INTERFACE_PREFIX_OPTION = "com.docker.network.container_iface_prefix";
 
   private static final List<String> COPIED_FIELDS =
@@ -86,7 +86,7 @@ final class GatewayNetwork {
   private void replace(JsonNode removed) {
     ObjectNode original = removed.<ObjectNode>deepCopy().retain(COPIED_FIELDS);
     ObjectNode copy = withRequiredSettings(original.deepCopy());
-    if (EngineNetworks.swarmId(removed).isEmpty()) {
+    if (EngineNetworks.swarmId(removed).isEmpty()) { // this node did not create it
       copy.withObjectProperty("Labels").put(TaskLabels.NETWORK_ORIGINAL, original.toString());
     }
     try {
@@ -107,10 +107,7 @@ final class GatewayNetwork {
     return body;
   }
 
-  /**
-   * Removes the network that this node created, unless a container needs it, and restores the
-   * original that it replaced, if any. Returns whether this node's network is gone.
-   */
+  /** Removes this node's unused network and restores any original; returns whether it is gone. */
   boolean removeIfUnused(JsonNode network) {
     String original = network.path("Labels").path(TaskLabels.NETWORK_ORIGINAL).asText();
     try {

@@ -30,10 +30,8 @@ public final class ContainerSockets {
   private ContainerSockets() {}
 
   /**
-   * Opens a socket, or a file in {@code /proc/sys/net}, in the network namespace of a process.
-   *
-   * @param opener must not start or wake other threads: a new one would stay in the namespace
-   * @throws IOException also if the process has ended
+   * Opens a socket, or a file in {@code /proc/sys/net}, in the network namespace of a live process.
+   * The opener must not start or wake other threads: a new one would stay in the namespace.
    */
   public static <T> T open(long pid, Callable<T> opener) throws IOException {
     try {

@@ -49,7 +49,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** This node leads, and this is its dispatcher. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
 
-  public record Follow() implements Message {}
+  public record Follow() implements Message {} // this node does not lead
 
   /** The managers as stored on this node, or as known from Raft. */
   public record ManagersKnown(Frame.Managers managers) implements Message {}
@@ -57,10 +57,10 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** More manager addresses to try, because the known ones do not respond. */
   public record Discovered(List<String> addresses) implements Message {}
 
-  /** Sends the leader this node's view of its gossip peers; dropped without a session. */
+  /** Sends the leader this node's report on its gossip peers; dropped without a session. */
   public record Report(Frame.Neighbours neighbours) implements Message {}
 
-  /** How long to wait for better information when a manager names a doubtful leader. */
+  /** How long to wait for better news if the named leader was unreachable or has an old term. */
   private static final Duration DOUBTFUL_LEADER_DELAY = Duration.ofSeconds(1);
 
   /** How long to stay connected to a manager that neither leads nor knows the leader. */
@@ -112,13 +112,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   /**
-   * Creates the link, which is idle until it learns the managers' addresses or that this node
-   * leads.
-   *
-   * @param self this node's own control address, host:port, which it never connects to; empty if it
-   *     has none
-   * @param logs reads the logs of this node's tasks
-   * @param random the source of jitter for retries
+   * Creates the link, which is idle until it learns of managers or that this node leads. It never
+   * connects to {@code self}, this node's control address (host:port, or empty).
    */
   public static Behavior<Message> create(
       ActorRef<AgentMessage> agent,
@@ -153,6 +148,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(
             LinkUpdate.TunnelRequested.class, it -> handle(() -> listener.tunnel(it.tunnel())))
         .onMessage(Discovered.class, it -> handle(() -> known.setDiscovered(it.addresses())))
+        // a cell is a gossip group
         .onMessage(LinkUpdate.CellReceived.class, it -> handle(() -> listener.cell(it.cell())))
         .onMessage(LinkUpdate.StandbyRequested.class, it -> handle(this::onStandbyRequested))
         .onMessage(LinkUpdate.StandbyManagersReceived.class, it -> onStandbyManagers(it.managers()))
@@ -255,7 +251,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   private Behavior<Message> onClocks(ClocksReceived message) {
     if (message.session().equals(session)) {
-      listener.clocks(message.clocks().apart());
+      listener.clocks(message.clocks().apart()); // the nodes with skewed clocks
     }
     return this;
   }

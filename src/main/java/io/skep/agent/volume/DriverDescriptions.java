@@ -52,7 +52,6 @@ final class DriverDescriptions {
     }
   }
 
-  /** Returns the errors of the drivers whose last query failed. */
   List<String> errors() {
     return List.copyOf(new TreeMap<>(errors).values());
   }

@@ -45,7 +45,7 @@ public final class AccessLog {
       "a valid token or client certificate is needed; see 'skep access --help'";
   private static final int MAX_TEXT_LENGTH = 300;
 
-  /** The message to the leader: one of a denial, a container access or an approval request. */
+  /** The message to the leader: a refusal, a container access, or a request for approval. */
   private record Note(
       String request,
       @Nullable String refusal,
@@ -111,15 +111,12 @@ public final class AccessLog {
   }
 
   /**
-   * Records an exec, attach, copy or kill, and throws if that fails, so that no access goes
-   * unlogged.
+   * Records an exec, attach, copy or kill, and throws if that fails, so no access goes unlogged.
    *
-   * <p>An admin of the container's host is never blocked, because they can use the engine directly
-   * and may need access while the swarm is broken. The node's own request log records their access.
-   * While an unfinished upgrade holds that log back, a reachable leader is tried for one second.
-   *
-   * @param localNode this node
-   * @param isHostAdmin whether the client is an admin of the container's host
+   * <p>An admin of the container's host is never blocked, because they can use Docker Engine
+   * directly and may need access while the swarm is broken. The node's own request log records
+   * their access. While an unfinished upgrade holds that log back, a reachable leader is tried for
+   * one second.
    */
   void recordContainerAccess(
       IncomingRequest request,
@@ -233,6 +230,7 @@ public final class AccessLog {
         .thenApply(done -> ApiResponse.empty(204));
   }
 
+  /** Returns the ID to store the event under: one per task for some actions, else a new one. */
   private static String entityOf(ActiveSwarm swarm, ContainerEntered entered) {
     return RecordIntake.sharedEntity(
             entered.action(), Objects.requireNonNullElse(entered.task(), ""))

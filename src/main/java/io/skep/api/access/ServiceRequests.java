@@ -96,6 +96,7 @@ final class ServiceRequests {
         .withApprovalKey(approvalKey(write.requestedSpec(), old));
   }
 
+  /** Unknown JSON fields need the privileged right, once the swarm has adopted that default. */
   private static List<Action> forUnknownFields(
       RequestContext context, ApiRequest request, ServiceWrite write) {
     return context.view().has(Default.UNKNOWN_FIELDS)

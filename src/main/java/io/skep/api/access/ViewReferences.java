@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the networks, secrets, configs and volumes that a spec refers to, as the handlers do,
- * and remembers their names for denial messages.
+ * Resolves the networks, secrets, configs and volumes that a spec refers to, in a view (a snapshot
+ * of the swarm state) and as the handlers do. Remembers their names for denial messages.
  *
  * @param used collects the name of each resolved object, by the action needed to use it
  */
@@ -71,6 +71,7 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, ObjectName> use
     return found;
   }
 
+  /** Returns the anonymous volumes it would inherit from services the client may not change. */
   @Override
   public List<String> foreignVolumes(ServiceSpec spec) {
     return new LocalData(view)

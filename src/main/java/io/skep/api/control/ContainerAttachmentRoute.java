@@ -41,10 +41,9 @@ public final class ContainerAttachmentRoute {
   public static final String OBSERVE_PATH = "/control/v1/observe";
 
   /**
-   * A request to connect a container.
+   * A request to connect a container to a network, given by name or ID.
    *
    * @param container its ID, or a key that its node assigned before the container had an ID
-   * @param network the name or ID
    * @param address the IP address that the user requested; null for any
    */
   public record Attach(

@@ -53,6 +53,7 @@ public final class RecordsRoute {
         .thenCompose(
             sent ->
                 intake
+                    // false: the sender is not the leader itself
                     .accept(node, false, sent.records())
                     .thenApply(done -> ControlJson.ok(new Written(sent.records().size()))))
         .exceptionallyCompose(

@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks the open client requests of a manager. They may wait for another manager, for the view or
- * for an actor. When this node stops or is demoted, some of them would never complete, so {@link
- * #close} fails them all.
+ * Tracks the open client requests of a manager. They may wait for another manager, for an actor, or
+ * for the view (this manager's copy of the swarm state) to catch up. When this node stops or is
+ * demoted, some of them would never complete, so {@link #close} fails them all.
  */
 final class InFlightRequests implements AutoCloseable {
   static final String CLOSED_MESSAGE =

@@ -4,11 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to change this node's addresses, or to give it new addresses of managers.
- *
- * @param address an IP address or an interface to advertise; null to keep the current one
- * @param dataPath likewise, for container traffic
- * @param managers control addresses, {@code host[:port]} each
+ * A request to change this node's addresses, or to give it new {@code host[:port]} of managers. The
+ * address to advertise and that for container traffic are each an IP address or an interface, or
+ * null to keep the current one.
  */
 public record NodeMove(@Nullable String address, @Nullable String dataPath, List<String> managers) {
   public NodeMove {

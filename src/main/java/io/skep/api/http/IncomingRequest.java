@@ -25,10 +25,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request whose head has arrived, together with the decisions of the {@link RequestFilter}
- * (authentication and authorization) about it. Not thread-safe.
- */
+/** A request whose head has arrived, with the access decisions about it. Not thread-safe. */
 public final class IncomingRequest {
   private final ApiPeer peer;
   private final MessageInput input;
@@ -52,10 +49,8 @@ public final class IncomingRequest {
   @FunctionalInterface
   public interface OutcomeListener {
     /**
-     * Called once, on any thread.
-     *
-     * @param status 0 if there was no response
-     * @param body empty if it is streamed or proxied from an engine
+     * Called once, on any thread, with status 0 if there was no response. The body is empty if it
+     * is streamed or proxied from a Docker Engine.
      */
     void ended(int status, ByteString body);
   }
@@ -104,7 +99,6 @@ public final class IncomingRequest {
     return body;
   }
 
-  /** Parses the body as JSON; throws {@link ApiException} if it is not JSON. */
   public JsonNode json() throws IOException {
     return JsonBody.read(body());
   }
@@ -131,7 +125,7 @@ public final class IncomingRequest {
     body = Json.line(other);
   }
 
-  /** Sets the authenticated client, and drops its credentials so that no engine sees them. */
+  /** Sets the authenticated client, and drops its credentials so no Docker Engine sees them. */
   public void actAs(Principal client) {
     principal = client;
     head = head.withHeaders(head.headers().without("authorization"::equals));
@@ -148,10 +142,7 @@ public final class IncomingRequest {
     head = head.withTarget(target.toString());
   }
 
-  /**
-   * Returns the path as the client sent it, before {@link #replacePathSegment} replaced names with
-   * ids.
-   */
+  /** Returns the path as the client sent it, before any {@link #replacePathSegment}. */
   public String sentPath() {
     return sentPath == null ? target.path() : sentPath;
   }
@@ -171,7 +162,7 @@ public final class IncomingRequest {
             .collect(Collectors.joining("&")));
   }
 
-  /** Strips any approval headers that the client sent, and sets this one unless it is null. */
+  /** Replaces the client's headers about a second user's approval with this one, if not null. */
   public void setApproval(@Nullable ApprovalHeader approval) {
     if (approval != null
         || head.headers().value(ApprovalHeader.NAME).isPresent()
@@ -191,7 +182,7 @@ public final class IncomingRequest {
     head = head.withHeaders(head.headers().without(name::equalsIgnoreCase).with(name, value));
   }
 
-  /** Routes the request to another engine instead of this host's. */
+  /** Proxies the request to another Docker Engine instead of this host's. */
   public void sendTo(PassThrough other) {
     engine = other;
   }
@@ -210,7 +201,7 @@ public final class IncomingRequest {
     attachment = forHandler;
   }
 
-  /** Cuts off a long response within seconds once the condition is false. */
+  /** Adds an authorization check; a long response is cut off within seconds once it fails. */
   public void continueWhile(BooleanSupplier condition) {
     conditions.add(condition);
   }

@@ -96,6 +96,7 @@ public record MoveRoutes(Gate gate) {
   private ObjectNode json(SwarmView view, MoveId id) {
     MoveSteps steps = new MoveSteps(view, id, view.shared().moves().get(id).orElseThrow());
     TransferProgress progress = gate.manager().progress();
+    // A move transfers its volumes in parts, one at a time; this is the key of the current part.
     String transferKey = VolumeCargo.destination(steps.partName());
     ObjectNode json =
         MoveJson.move(

@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, shows, updates and removes nodes. */
+/** Lists, shows, updates and removes nodes. A view is a snapshot of the swarm's state. */
 public final class NodeRoutes {
   private static final Set<String> FILTERS =
       Set.of("id", "name", "label", "node.label", "role", "membership");
@@ -73,6 +73,7 @@ public final class NodeRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
+    // 500 is the status that Docker returns for malformed node filters.
     FilterSet filters = new FilterSet(request.filters(500));
     SwarmView view = source.get();
     filters.requireKnown(FILTERS);

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Expands the OpenAPI schema {@code Event}, which the YAML defines with only the fields common to
- * all events, into a {@code stringEnum} with one schema per event type.
+ * all events, into a {@code oneOf} with one schema per event type.
  */
 final class EventSchemas {
   private EventSchemas() {}

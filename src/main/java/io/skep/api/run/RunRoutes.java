@@ -74,7 +74,6 @@ public final class RunRoutes {
         CompletableFuture.supplyAsync(() -> handler.apply(request), Thread::startVirtualThread);
   }
 
-  /** Parses the body of a run request; throws {@link ApiException} 400 if it is invalid. */
   public static RunRequest parseRequest(JsonNode body) {
     RunRequest request = DockerMapper.read(body, RunRequest.class);
     Optional<String> fault =
@@ -92,6 +91,7 @@ public final class RunRoutes {
 
   private ApiResponse run(ApiRequest request) {
     RunRequest runRequest = parseRequest(request.json());
+    // The service revision that the client was authorized for; 0 for any.
     long revision = BoundedNumber.of(request.query(), "version", 0, Long.MAX_VALUE).orElse(0);
     ApiException.await(gate.upToDate(request));
     ActiveSwarm swarm = gate.manager();
@@ -99,6 +99,7 @@ public final class RunRoutes {
     if (!swarm.view().current().allows(Feature.ONE_OFF_TASKS)) {
       throw new ApiException(409, Feature.ONE_OFF_TASKS.refusal().message());
     }
+    // restores() is set only if the command restores a slot's volumes from a backup.
     if (runRequest.restores() != null && !swarm.view().current().allows(Feature.VOLUME_BACKUPS)) {
       throw new ApiException(409, Feature.VOLUME_BACKUPS.refusal().message());
     }

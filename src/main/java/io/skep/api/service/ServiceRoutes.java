@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Lists, shows and removes services. */
+/** Lists, shows and removes services. A view is a snapshot of the swarm's state. */
 public final class ServiceRoutes {
   private static final Set<String> FILTERS = Set.of("id", "name", "label", "mode", "runtime");
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Reads the archive of old events: a directory of pieces, which are encrypted files that each hold
  * a range of the event log.
  *
- * @param keys secret age keys; each piece must open with one of them
+ * @param keys secret keys of the encryption tool "age"; each piece must open with one of them
  * @param pieces all pieces in the directory, including those that a leader wrote but never used
  */
 public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
@@ -104,7 +104,6 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     return next > last ? Optional.empty() : Optional.of(next + " to " + last);
   }
 
-  /** Returns the oldest piece in the chain whose file is empty. */
   public Optional<Piece> firstEmpty() {
     return chain().stream()
         .filter(piece -> directory.resolve(piece.name()).toFile().length() == 0)
@@ -124,11 +123,7 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     T read(InputStream export) throws IOException, ForgedException;
   }
 
-  /**
-   * Decrypts and reads a piece.
-   *
-   * @throws ForgedException if the piece is missing, cannot be decrypted or was altered
-   */
+  /** Decrypts and reads a piece; throws if it is missing, cannot be decrypted or was altered. */
   public <T> T read(Piece piece, Reader<T> reader) throws ForgedException {
     return read(directory.resolve(piece.name()), keys, piece, reader);
   }

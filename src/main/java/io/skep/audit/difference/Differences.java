@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Compares specs entry by entry: variables and labels by name, mounts by target, and so on. */
 public record Differences(UnaryOperator<String> networkNameById, Masking masking) {
-  /** Returns an instance that looks up network names in these views, in order. */
+  /** Returns an instance that looks up network names in these swarm states, in order. */
   public static Differences of(Masking masking, SwarmView... views) {
     return new Differences(
         id ->

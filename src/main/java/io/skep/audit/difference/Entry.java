@@ -9,14 +9,12 @@ import java.util.function.UnaryOperator;
 /**
  * An entry of a list in a spec, such as a mount or a port, prepared for comparison.
  *
- * @param title its display name
  * @param identities keys for matching it with an entry of the other spec, the most reliable first
- * @param otherFields the JSON fields that are not part of the title
+ * @param otherFields the JSON fields that are not part of its displayed title
  */
 record Entry(String title, List<String> identities, JsonNode otherFields) {
   static final int MAX_IDENTITIES = 2;
 
-  /** Parses an entry of the list in the given JSON field. */
   static Entry of(String listField, JsonNode entry, UnaryOperator<String> networkNameById) {
     if (!entry.isObject()) {
       String text = entry.isArray() ? String.join("=", Fields.words(entry)) : entry.asText();

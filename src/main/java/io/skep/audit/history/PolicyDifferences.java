@@ -10,7 +10,7 @@ import io.skep.entity.access.Policy;
 import io.skep.model.display.Masking;
 import java.util.List;
 
-/** Compares the roles, role grants and protection rules of two access policies, rule by rule. */
+/** Compares two access policies rule by rule: roles, grants, and what needs an approval. */
 final class PolicyDifferences {
   private PolicyDifferences() {}
 

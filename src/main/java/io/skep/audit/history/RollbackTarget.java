@@ -18,6 +18,7 @@ public final class RollbackTarget {
    */
   public static Optional<Revision> of(StoredEvents log, SwarmView view, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
+    // Jobs, and updates whose canary tasks still await promotion, get no suggestion.
     if (service.spec().runsToCompletion() || service.awaitsPromotion()) {
       return Optional.empty();
     }

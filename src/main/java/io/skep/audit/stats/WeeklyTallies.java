@@ -18,7 +18,7 @@ final class WeeklyTallies {
   private final List<Period> gaps;
   private final Map<String, Map<Long, WeekTally>> tallies = new TreeMap<>();
 
-  /** Creates empty sums. Time outside the period or inside one of the gaps is ignored. */
+  /** Ignores time outside the period, and in the gaps, which the event log does not cover. */
   WeeklyTallies(Period period, List<Period> gaps) {
     this.gaps = gaps;
     this.start = period.start().toEpochMilli();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** A group of the audit trail's Cassandra tables that share one progress row. */
 final class TrailTables {
-  /** The events per partition of {@code audit_log}, which keeps it below 100,000 values. */
+  /** Events per partition of {@code audit_log}; keeps a partition below 100,000 values. */
   static final long EVENTS_PER_PARTITION = 5_000;
 
   private static final String PROGRESS_KEY = "swarm";
@@ -72,7 +72,7 @@ final class TrailTables {
                     .setLong("part", row.index() / EVENTS_PER_PARTITION)));
   }
 
-  /** The tables partitioned by object, by principal and month, and by day. */
+  /** The tables with unbounded partitions: by object, by principal and month, and by day. */
   static TrailTables wide(CqlSession session, String keyspace) {
     return new TrailTables(
         session,
@@ -101,7 +101,6 @@ final class TrailTables {
             .formatted(table, String.join(", ", columns), String.join(", :", columns)));
   }
 
-  /** Returns how far the trail was written; empty if nothing was. */
   Optional<Progress> readProgress() {
     Row row =
         session

@@ -9,10 +9,8 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 
 /**
- * The resource usage of one container, as {@code docker stats} shows it.
- *
- * @param cpu in percent of a core
- * @param memory in MiB, without the inactive page cache
+ * A container's usage as {@code docker stats} shows it: CPU in percent of a core, and memory in
+ * MiB, without the inactive page cache.
  */
 record TaskUsage(double cpu, double memory) {
   private static final String TOTAL_USAGE = "/cpu_usage/total_usage";

@@ -16,9 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs Docker Compose, as a CLI plugin or standalone, to parse files into a JSON model.
- *
- * @param legacy whether it is version 1, which Debian 12 ships
+ * Runs Docker Compose, as a CLI plugin or standalone, to parse files into a JSON model. It is
+ * {@code legacy} if it is version 1, which Debian 12 ships.
  */
 record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
   private static final Pattern SERVICE_KEY = Pattern.compile("x-skep(?!-format|-context)");

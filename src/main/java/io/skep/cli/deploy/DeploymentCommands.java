@@ -117,7 +117,7 @@ public final class DeploymentCommands {
           boolean noRollback) {
     try (ApiClient client = api.connect()) {
       String id = idOrStack;
-      if (consent.needsPreview(ScriptBehavior.ACTS)) {
+      if (consent.needsPreview(ScriptBehavior.ACTS)) { // ACTS: a script is not prompted
         JsonNode found = client.get(path(idOrStack));
         id = found.path("id").asText(); // A newer deployment may start during the prompt.
         table(List.of(found)).print(consent.previewWriter());

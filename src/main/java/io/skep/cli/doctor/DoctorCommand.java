@@ -57,7 +57,7 @@ public final class DoctorCommand implements Callable<Integer> {
           "daemon",
           "error",
           e.getMessage()
-              + switch (e.status()) {
+              + switch (e.status()) { // the HTTP status; 0 without a response
                 case 0 ->
                     " See \"systemctl status skep\" and \"skep config check\"; users need the group skep.";
                 case 403 -> ". For your own services, use \"skep health --services\".";
@@ -83,6 +83,7 @@ public final class DoctorCommand implements Callable<Integer> {
         addCheck(report, "network", "ok", "containers on all nodes reach each other");
       }
       found
+          // Networks that work, but whose gateway is on the host itself, as in Skep 0.2.0.
           .path("oldLayout")
           .forEach(each -> addCheck(report, "layout", "warning", describe(each)));
     } catch (CommandFailed e) {

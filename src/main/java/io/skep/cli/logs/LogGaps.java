@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Warns while logs are followed about the parts that cannot be read, because a service's log stream
- * reports no error for an unreachable node and resumes when the node is back. Not thread-safe.
+ * While logs are followed, warns about parts that cannot be read, because a service's log stream
+ * reports no error for an unreachable node and resumes when it is back. Not thread-safe.
  */
 final class LogGaps {
   private final ApiClient client;
@@ -31,7 +31,7 @@ final class LogGaps {
         .formatted(service, reason.replaceFirst("^rpc error: .*? for the following reasons: ", ""));
   }
 
-  /** Prints the gaps that are new since the last call. */
+  /** Prints the warnings that are new since the last call. */
   void report() {
     Set<String> current = new HashSet<>();
     for (Match service : services) {

@@ -21,7 +21,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate join}: migrates this host to Skep after the manager that made the plan. */
+/**
+ * {@code skep migrate join}: moves this host from Docker Swarm to Skep, after the manager that made
+ * the migration plan has moved. A {@link HostRecord} stores the progress, so it can resume.
+ */
 @Command(
     name = "join",
     description =

@@ -26,6 +26,7 @@ public final class TaskLines {
                 lines.isEmpty() ? ": none, " + task.path("note").asText("it wrote nothing") : ":"));
     OutputExcerpt excerpt = OutputExcerpt.of(lines, maxLines);
     excerpt.error().ifPresent(line -> quote(out, indent, line));
+    // "cut": earlier lines were not stored
     if (lines.size() > maxLines || task.path("cut").asBoolean()) {
       out.println(indent + "  ...");
     }

@@ -34,7 +34,7 @@ public final class PsCommand implements Runnable {
   @Override
   public void run() {
     try (ApiClient api = options.connect()) {
-      JsonNode rows = api.get("/skep/v1/overview").path("rows");
+      JsonNode rows = api.get("/skep/v1/overview").path("rows"); // both tasks and nodes
       ArrayNode tasks = PlainJson.MAPPER.createArrayNode();
       rows.valueStream()
           .filter(

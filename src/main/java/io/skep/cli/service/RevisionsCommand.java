@@ -77,7 +77,7 @@ public final class RevisionsCommand implements Callable<Integer> {
     }
   }
 
-  /** Whether to merge consecutive runs or scalings; by default not in JSON. */
+  /** Whether to merge consecutive scheduled runs or scalings; by default not in JSON. */
   private boolean shouldFold() {
     return fold == null ? !apiClientOptions.json : fold;
   }
@@ -101,6 +101,7 @@ public final class RevisionsCommand implements Callable<Integer> {
       err.println("There are earlier revisions; list them with --before " + next + " or --all.");
       err.flush();
     } else if (rows.isEmpty() || !rows.getFirst()[0].matches("1(-.*)?")) {
+      // The list does not begin at revision 1, perhaps because older events were archived.
       ArchiveEnd.of(pages.apiClient())
           .ifPresent(end -> end.warnIncomplete(spec.commandLine().getErr()));
     }
@@ -123,6 +124,7 @@ public final class RevisionsCommand implements Callable<Integer> {
     };
   }
 
+  /** Returns the ROLLOUT column. A revision has "sameAs" if it restores that earlier revision. */
   private static String rolloutOutcome(JsonNode revision) {
     JsonNode mode = revision.at("/spec/Mode");
     if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {

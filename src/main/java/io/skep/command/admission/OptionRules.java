@@ -18,9 +18,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that each {@link ContainerOption} in effect is valid, and was set with the rights that it
- * needs. Earlier releases let anybody store the option labels, so an upgrade to the storage format
- * that honours them is refused while any service has one.
+ * Ensures that each {@link ContainerOption} (a container setting given as a label) in effect is
+ * valid, and was set with the rights that it needs. Earlier releases let anybody store these
+ * labels, so the upgrade to the storage format that honours them is refused while any service has
+ * one.
  */
 final class OptionRules {
   private OptionRules() {}
@@ -52,7 +53,6 @@ final class OptionRules {
         .map(Rejection.class::cast);
   }
 
-  /** Refuses networks and ports for a container that is isolated or shares another's network. */
   private static Optional<SpecFault> checkNoOtherNetwork(
       Map<ContainerOption, String> options, ServiceSpec spec) {
     return Optional.ofNullable(options.get(ContainerOption.NETWORK))
@@ -103,6 +103,7 @@ final class OptionRules {
             .map(each -> each.getValue().value().name())
             .sorted()
             .collect(Collectors.joining(", "));
+    // SpecFault's first argument, byManager, adds the gRPC code to the API's message.
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(

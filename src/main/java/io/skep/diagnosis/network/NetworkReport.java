@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  *
  * @param nodes how many nodes it covers
  * @param unchecked the parts that could not be checked, and so may not work
- * @param oldLayout networks that work, but still have their gateway on a host, as in Skep 0.2.0
+ * @param oldLayout networks that work, but whose gateway is on the host itself, as in Skep 0.2.0
  */
 public record NetworkReport(
     int nodes,

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class LostPayloads {
   private LostPayloads() {}
 
-  /** A task's reference to a secret or config. */
   private record Reference(
       String kind, @Nullable String id, String name, @Nullable FileTarget file) {}
 

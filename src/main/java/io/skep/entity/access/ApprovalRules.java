@@ -25,6 +25,7 @@ final class ApprovalRules {
     if (state.approval(requested.id(), requested.time()).filter(Approval::isOpen).isPresent()) {
       return Decision.noChange();
     }
+    // asked() is the event that opened the approval; its subject is the requesting client.
     long pending =
         state.approvals().values().stream()
             .filter(
@@ -86,6 +87,7 @@ final class ApprovalRules {
                 : refuse(Code.PERMISSION_DENIED, "request " + used.id() + " is not approved"));
   }
 
+  /** Makes an approval valid again after the attempt that used it was refused by the engine. */
   static Decision<AccessEvent> reopen(Policy state, ApprovalReturned returned) {
     return isUsedBy(state, returned.id(), returned.attempt())
         ? Decision.accept(returned)

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 
 /** Creates a keyspace and its tables, with the script that operators can also run by hand. */
 final class Schema {
-  /** The resource with the tables of the journal. */
   static final String JOURNAL = "/io/skep/journal/cassandra/schema.cql";
 
   private Schema() {}

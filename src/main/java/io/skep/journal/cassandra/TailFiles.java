@@ -10,13 +10,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The directory of a {@link LocalTail}, the on-disk copy of the newest log rows. Each file of rows
- * is named by its first index; the file {@code seen} identifies the last event if all are deleted.
+ * The directory of a {@link LocalTail}, the on-disk copy of the newest log rows. Files are named by
+ * their first index; {@code seen} has the last index and term, in case all rows are deleted.
  */
 record TailFiles(Path directory) {
   private static final String ROWS_SUFFIX = ".rows";
 
-  /** The files within the directory of a manager's journal. */
   static TailFiles inJournal(Path journal) {
     return new TailFiles(journal.resolve("cassandra-tail"));
   }
@@ -34,7 +33,7 @@ record TailFiles(Path directory) {
     }
   }
 
-  /** The newest event that the manager has seen. */
+  /** The position of the newest committed event that this manager has seen. */
   LogRowPosition lastSeen() throws IOException {
     var recorded = readSeenFile();
     for (var file : rowFiles().reversed()) {
@@ -57,7 +56,6 @@ record TailFiles(Path directory) {
     return new LogRowPosition(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
   }
 
-  /** Records the newest event durably. */
   void writeSeenFile(LogRowPosition seen) throws IOException {
     var text = seen.index() + " " + seen.term() + "\n";
     AtomicFile.replace(

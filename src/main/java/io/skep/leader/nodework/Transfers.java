@@ -40,10 +40,8 @@ public record Transfers(NodeJob job, NodeClient nodes) {
   }
 
   /**
-   * The result of a transfer.
+   * The bytes that the sender has written, and the transfer's error; empty on success.
    *
-   * @param sent how many bytes the sender has written
-   * @param error empty on success
    * @param failedOn the node that failed to read or write the data; null if the connection failed
    *     or a node was silent or busy, so that a retry may succeed
    */
@@ -177,7 +175,7 @@ public record Transfers(NodeJob job, NodeClient nodes) {
     }
 
     boolean isAtFault() {
-      return hasFailed() && !state.passing();
+      return hasFailed() && !state.passing(); // "passing": transient, not caused by data or disk
     }
 
     String errorMessage() {

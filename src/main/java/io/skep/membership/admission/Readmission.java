@@ -19,11 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Readmission {
   private Readmission() {}
 
-  /**
-   * Returns the node that signed the request.
-   *
-   * @throws ControlException if the node's certificate is not from this swarm
-   */
+  /** Returns the node that signed the request; throws if its certificate is from another swarm. */
   public static NodeId verifiedNode(Cluster cluster, RejoinRequest request) {
     try {
       Identity proven =
@@ -45,13 +41,7 @@ public final class Readmission {
             + "): give the token and a manager of the node's own swarm");
   }
 
-  /**
-   * Throws a {@link ControlException} unless the node may rejoin.
-   *
-   * @param node the node in the leader's state; null if it is not there
-   * @param role the role for its new certificate
-   * @param granted the role that the token is for
-   */
+  /** Throws unless the node may rejoin in this role; {@code node} is null if it was removed. */
   public static void requireMayRejoin(
       NodeId id, @Nullable Node node, NodeRole role, NodeRole granted) {
     if (node == null) {

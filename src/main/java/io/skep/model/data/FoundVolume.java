@@ -8,7 +8,7 @@ package io.skep.model.data;
  * @param sameDirectory whether the data directory is still the one that was given that ID
  * @param filledWhileIdle whether it was seen with files while no container ran, and no task has run
  *     since
- * @param diskId the ID of the engine's volumes directory, a prefix of all marker IDs assigned there
+ * @param diskId the ID of Docker's volumes directory, a prefix of all marker IDs assigned there
  */
 public record FoundVolume(
     boolean exists,
@@ -18,7 +18,6 @@ public record FoundVolume(
     boolean filledWhileIdle,
     String diskId) {
 
-  /** Returns the result for a volume without a marker ID. */
   public static FoundVolume unmarked(boolean exists, CopyState files, String diskId) {
     return new FoundVolume(exists, files, "", false, false, diskId);
   }

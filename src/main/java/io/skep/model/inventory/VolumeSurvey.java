@@ -14,9 +14,8 @@ import java.util.Optional;
  */
 public record VolumeSurvey(List<Volume> volumes, long freeBytes, long freeFiles, String obstacle) {
   /**
-   * One requested volume, which may not exist.
+   * One requested volume. If it does not exist, it counts as empty.
    *
-   * @param empty whether it has no files; true if it does not exist
    * @param bytes its size on disk; 0 if not measured
    * @param files the number of its inodes; 0 if not measured
    * @param obstacle why it cannot be moved or replaced; empty if it can
@@ -36,10 +35,8 @@ public record VolumeSurvey(List<Volume> volumes, long freeBytes, long freeFiles,
   }
 
   /**
-   * A container that mounts a volume.
-   *
-   * @param task the ID of its task; empty for a standalone container
-   * @param running also true if it is paused or restarting
+   * A container that mounts a volume. Its task ID is empty if it is standalone, and it also counts
+   * as running while it is paused or restarting.
    */
   public record User(String container, String task, boolean running, boolean writable) {}
 

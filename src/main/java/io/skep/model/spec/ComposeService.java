@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ComposeService {
   public static final String LABEL = "io.skep.compose.service";
 
-  /** The service label whose value is {@code compose} if the stack's files are read as Compose. */
+  /** The service label that is {@code compose} if the stack came from Compose, not stack files. */
   public static final String FORMAT_LABEL = "io.skep.format";
 
   /** The service label with the {@code container_name} of a Compose file. */
@@ -28,10 +28,9 @@ public final class ComposeService {
   /** The container label with the result of {@link #containerName}. */
   public static final String NAME_LABEL = "io.skep.compose.name";
 
-  /** The service label that names the release whose rules converted the Compose file. */
+  /** The service label that names the Skep release whose rules converted the Compose file. */
   public static final String RULES_LABEL = "io.skep.compose.rules";
 
-  /** The maximum length of a service or network name. */
   public static final int MAX_NAME_LENGTH = 63;
 
   private static final int DIGEST_BYTES = 3;
@@ -65,10 +64,7 @@ public final class ComposeService {
         .map(stack -> labelled.isEmpty() ? service.substring(stack.length() + 1) : labelled);
   }
 
-  /**
-   * Returns the name that Compose gives the container of a slot: {@code container_name}, or else
-   * {@code STACK-KEY-SLOT}. Empty for a service outside of a stack.
-   */
+  /** Returns a slot's {@code container_name} or {@code STACK-KEY-SLOT}; empty without a stack. */
   public static Optional<String> containerName(
       String service, Map<String, String> labels, TaskSpec task, long slot) {
     long number = Math.max(slot, 1);

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * What terminated a container whose program did not exit on its own. The exit code cannot tell: 137
  * may come from the OOM killer, from {@code docker kill} or from the program.
  *
- * @param signal the number of the signal that was sent through the engine; null if none is known
+ * @param signal the signal number that was sent through the Docker Engine; null if none is known
  * @param memoryLimit the container's limit in bytes if it ran out of memory; null if it had none
- * @param at when the container exited, which may be long before its agent noticed; null if unknown
+ * @param at when the container exited, perhaps long before Skep's agent noticed; null if unknown
  */
 @DockerJson
 public record Ending(

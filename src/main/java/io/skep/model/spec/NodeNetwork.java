@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network that does not span the swarm: each node with a task in it creates its own.
+ * A swarm network that does not span nodes: each node with a task in it creates its own.
  *
  * @param id the id of the network in the swarm
  * @param aliases DNS names of the task's container in this network, on the same node

@@ -18,7 +18,6 @@ public final class VolumeSpecs {
 
   private VolumeSpecs() {}
 
-  /** Returns the first error in the spec of a new volume. */
   public static Optional<SpecFault> check(VolumeSpec spec) {
     ClusterVolumeSpec cluster = spec.clusterVolumeSpec();
     AccessMode mode = cluster.accessMode();

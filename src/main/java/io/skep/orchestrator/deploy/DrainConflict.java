@@ -15,7 +15,6 @@ import java.util.List;
  * services that would start without the data they have on the node.
  */
 public record DrainConflict(DeploymentId id, String stack, List<String> servicesLosingData) {
-  /** Returns a conflict for each deployment in progress. */
   public static List<DrainConflict> of(SwarmView view, NodeId node) {
     Deployments all = view.shared().deployments();
     return all.underWay().keySet().stream()

@@ -53,6 +53,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
   }
 
   private static Progress fromRecordedSteps(Deployment deployment, ServiceStep step) {
+    // The flag selects the steps of the rollback instead of those of the rollout.
     StepFinished rolledBack = deployment.finishedStep(step.name(), true).orElse(null);
     if (rolledBack != null) {
       String problem = rolledBack.problem();

@@ -20,16 +20,12 @@ import java.util.function.Predicate;
 /**
  * Finds reasons why local volumes cannot move to another node. The checks run when the move is
  * planned, and again before its tasks stop. A {@link VolumeSurvey} is a node's report on its
- * volumes, and a {@link Part} is a set of volumes that move together.
+ * volumes, a {@link Part} a set of volumes that move together, and a slot a service's replica.
  */
 final class MoveObstacles {
   private MoveObstacles() {}
 
-  /**
-   * Returns why the volumes cannot leave their node.
-   *
-   * @param movesAlong whether a task's slot moves with the volumes
-   */
+  /** Returns why the volumes cannot leave their node. Tasks that move along are no obstacle. */
   static Optional<String> ofSource(
       SwarmView view,
       NodeId node,
@@ -89,7 +85,7 @@ final class MoveObstacles {
                 data.currentUsers(record).stream()
                     .filter(
                         user ->
-                            user.slot() != SlotUse.GLOBAL
+                            user.slot() != SlotUse.GLOBAL // not a global service
                                 && (data.service(user.service()).isPresent()
                                     || data.users().mayBeRedeployed(record, user)))
                     .map(

@@ -59,15 +59,12 @@ final class MembershipChanger {
   }
 
   /**
-   * Carries out the change.
-   *
-   * @return false if a new manager does not respond: the caller should let other changes run before
-   *     it tries again
-   * @throws MembershipException if the change is refused or times out
+   * Carries out the change, or throws {@link MembershipException} on refusal or timeout. Returns
+   * false if a new manager does not respond: the caller should let other changes run, then retry.
    */
   boolean apply(MembershipChange change) throws InterruptedException {
     newMemberUnresponsive = false;
-    // The leader accepts no writes during a transfer, so a transfer that hangs must end soon.
+    // The leader accepts no writes during a leadership transfer, so one that hangs must end soon.
     var timeout = change instanceof MembershipChange.Transfer ? TRANSFER_TIMEOUT : CHANGE_TIMEOUT;
     while (!advance(change)) {
       if (System.nanoTime() - startNanos > timeout.toNanos()) {
@@ -172,7 +169,6 @@ final class MembershipChanger {
     return leaveViaLeader(group, current, next);
   }
 
-  /** Asks the leader to remove this member. */
   private boolean leaveViaLeader(
       ManagerGroup group, Collection<RaftPeer> current, Collection<RaftPeer> next)
       throws IOException {

@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Computes the iptables commands that let swarm traffic pass the host's and engine's firewall. */
+/** Computes the iptables commands that let swarm traffic pass the host's and Docker's firewall. */
 final class IptablesRules {
   private static final String APPEND_PREFIX = "-A DOCKER-USER ";
   private static final String ACCEPT_DNAT = " -m conntrack --ctstate DNAT -j ACCEPT";
 
-  /** The comment distinguishes these rules from a user's rules for a bridge of such a name. */
+  /** The iptables comment tells these rules from a user's rules for a bridge of the same name. */
   private static final String ACCEPT_OVERLAY = " -m comment --comment skep-overlay -j ACCEPT";
 
   private static final String TUNNEL_COMMENT = "--comment skep-tunnel";
@@ -22,7 +22,7 @@ final class IptablesRules {
 
   private IptablesRules() {}
 
-  /** Returns the commands for the mesh, overlay networks, DNS and the WireGuard tunnel. */
+  /** Returns the commands for the routing mesh, overlay networks, DNS and WireGuard tunnel. */
   static List<RepairCommand> repairCommands(
       RulesSnapshot actual, DesiredNetworks desired, int vxlanPort) {
     List<String> overlays =
@@ -33,6 +33,7 @@ final class IptablesRules {
     List<String> input = actual.chain(Section.FILTER, "INPUT");
     return Stream.of(
             dockerUserCommands(false, actual.chain(Section.FILTER, "DOCKER-USER"), overlays),
+            // FORWARD6 is the section of the snapshot that ip6tables has listed.
             dockerUserCommands(true, actual.chain(Section.FORWARD6, "DOCKER-USER"), overlays),
             tunnelCommands(input, !desired.tunnel().equals(Tunnel.NONE), vxlanPort),
             dnsCommands(input, desired.dnsAddresses()),
@@ -43,10 +44,8 @@ final class IptablesRules {
   }
 
   /**
-   * Returns the commands that put Skep's rules into DOCKER-USER, after the user's own rules.
-   *
-   * @param chain the chain's current lines; none if the engine does not manage the firewall
-   * @param overlays the bridges of this node's overlay networks
+   * Returns the commands that put Skep's rules for the mesh and these overlay bridges into
+   * DOCKER-USER, after the user's own. The chain is empty if Docker does not manage the firewall.
    */
   static List<RepairCommand> dockerUserCommands(
       boolean ipv6, List<String> chain, List<String> overlays) {
@@ -147,7 +146,6 @@ final class IptablesRules {
             : List.of());
   }
 
-  /** Returns the commands that accept DNS queries to these addresses of the host. */
   private static List<RepairCommand> dnsCommands(List<String> input, Collection<String> addresses) {
     List<String> rules = new ArrayList<>();
     for (String address : addresses) {
@@ -178,7 +176,6 @@ final class IptablesRules {
     return all;
   }
 
-  /** Returns a script that removes all of Skep's rules. */
   static String removalScript() {
     StringBuilder script =
         new StringBuilder(

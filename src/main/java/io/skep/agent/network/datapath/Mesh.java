@@ -64,17 +64,14 @@ public final class Mesh {
       return number == DNS_PORT && scope.contains(SYSTEMD_RESOLVED);
     }
 
-    /** Returns the same port on 127.0.0.1 only. */
     public PublishedPort atLocalhost() {
       return new PublishedPort(protocol, number, LOCALHOST);
     }
   }
 
   /**
-   * Prepares the computation.
-   *
-   * @param local the containers on this node, by task ID or else container ID
-   * @param isPortFree whether a port is not used by another program on this node
+   * Prepares the computation. {@code local} has this node's containers, by task ID or else
+   * container ID; {@code isPortFree} tells whether no other program on this node uses a port.
    */
   public Mesh(
       Endpoints endpoints,
@@ -179,9 +176,10 @@ public final class Mesh {
     }
     addVxlanFilter(table, layout.networks());
     table.chain("names");
+    // The chain "names" exempts DNS queries to a gateway from the published ports.
     for (OverlayNetwork network : layout.networks()) {
       String bridge = '"' + OverlayNames.bridge(network.vxlan()) + '"';
-      if (layout.gateways().networks().contains(network)) {
+      if (layout.gateways().networks().contains(network)) { // its gateway is not on the host
         table.element("overlays", bridge);
       } else {
         // Where the host has the gateway's address, containers may send DNS queries there.
@@ -191,6 +189,7 @@ public final class Mesh {
       }
     }
     table.chain("patience");
+    // Chain "patience" lengthens conntrack timeouts, and "transit" limits IPv6 forwarding.
     HalfClosedTimeout.rules().forEach(rule -> table.rule("patience", rule));
     table.chain("transit");
     MeshIpv6.transitRules(needsIpv6()).forEach(rule -> table.rule("transit", rule));
@@ -212,7 +211,10 @@ public final class Mesh {
     return new Ruleset(TABLE, built.declarations(), built.baseChains(), built.chains(), elements);
   }
 
-  /** Drops VXLAN packets that are not from a node, or are unencrypted in an encrypted network. */
+  /**
+   * Adds the chain "strangers", which drops VXLAN packets that are not from a node, or are
+   * unencrypted in an encrypted network.
+   */
   private void addVxlanFilter(Ruleset.Builder table, List<OverlayNetwork> overlays) {
     Map<Long, Boolean> encryption = new TreeMap<>(Map.of(MeshAddresses.VNI, encrypted));
     overlays.forEach(network -> encryption.put(network.vxlan(), network.isEncrypted()));

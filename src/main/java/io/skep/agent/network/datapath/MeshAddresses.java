@@ -28,7 +28,7 @@ public final class MeshAddresses {
   /** A connection that node N has forwarded gets this conntrack mark plus N. */
   static final int CONNECTION_MARK = 0x10000;
 
-  /** Its packets get this mark plus N. Avoids the bits 0xff0000, which Tailscale uses. */
+  /** Its packets get this firewall mark plus N. Avoids the bits 0xff0000, which Tailscale uses. */
   public static final int PACKET_MARK = 0x5300_0000;
 
   public static final Address BLOCK = Address.of("169.254.64.0/18");

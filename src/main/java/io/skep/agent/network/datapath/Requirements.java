@@ -46,7 +46,7 @@ public final class Requirements {
 
   private Requirements() {}
 
-  /** Describes what a node with this engine is missing; empty if it meets all requirements. */
+  /** Describes what a node with this Docker Engine lacks; empty if it meets all requirements. */
   public static Optional<String> missing(NetworkEngine engine) {
     try {
       return engine.isLocal()
@@ -58,7 +58,6 @@ public final class Requirements {
     }
   }
 
-  /** Describes what this host is missing; empty if it meets all requirements. */
   public static Optional<String> missing() throws InterruptedException {
     List<String> missing = new ArrayList<>();
     for (String tool : TOOLS) {

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the nftables "shortcuts" that forward overlay frames past the host's firewall.
  *
- * <p>The engine makes bridges pass the frames that arrive at their ports through iptables, which is
+ * <p>Docker makes bridges pass the frames that arrive at their ports through iptables, which is
  * slow. Frames sent through the bridge's own device skip that, so a rule on each port forwards
  * frames to that device, or straight to the port where their receiver was just seen. A port without
  * a rule, such as that of a new container, still works.
@@ -30,7 +30,7 @@ public final class Shortcuts {
   /** A port may vanish between listing the bridges and writing their rules. */
   private static final int MAX_ATTEMPTS = 3;
 
-  /** The chains last requested; null at first, as an earlier daemon may have left any. */
+  /** The chains last requested; null at first, when an earlier Skep process may have left any. */
   private @Nullable String requested;
 
   /** The chains that the kernel last accepted: only the guards if it rejected the others. */
@@ -48,10 +48,8 @@ public final class Shortcuts {
   }
 
   /**
-   * Writes the rules for the current ports, and returns whether somebody else had changed them.
-   *
-   * @param addresses the addresses of this node's containers, by network ID
-   * @param readKernel whether to check for changes by others
+   * Writes the rules for this node's container addresses, given by network ID. Returns whether
+   * somebody else had changed the rules, which is checked only if {@code detectChanges} is set.
    */
   public boolean reconcile(
       Gateways gateways, Map<String, Set<String>> addresses, boolean readKernel)
@@ -89,7 +87,7 @@ public final class Shortcuts {
   }
 
   private static Links host(Gateways gateways) throws IOException {
-    return gateways.networks().isEmpty() ? Links.NONE : Links.read(0);
+    return gateways.networks().isEmpty() ? Links.NONE : Links.read(0); // 0: the host's namespace
   }
 
   /** Atomically replaces the table, and returns the errors. */

@@ -42,7 +42,7 @@ final class TunnelReconciler {
     if (actual == null) {
       repairs.recordDifference(Tunnel.DEVICE + " is missing");
       if (!addToKernel(kernel)) {
-        // The fallback wireguard-go is a process, which must outlive the daemon.
+        // The fallback wireguard-go is a process, which must outlive the Skep daemon.
         var _ = Shell.run("setsid wireguard-go " + Tunnel.DEVICE + " >/dev/null 2>&1");
       }
       actual = Links.read(kernel).named(Tunnel.DEVICE).orElse(null);
@@ -67,11 +67,7 @@ final class TunnelReconciler {
     }
   }
 
-  /**
-   * Returns the {@code wg} commands that repair the key, the port and the peers.
-   *
-   * @param dump the lines of {@code wg show dump}: first the device, then its peers
-   */
+  /** Returns the commands that repair the key, port and peers shown by {@code wg show dump}. */
   static List<RepairCommand> repairCommands(
       List<String> dump, Tunnel desired, Tunnel before, TunnelKeys keys) {
     TunnelReconciler reconciler = new TunnelReconciler(desired, keys);
@@ -94,7 +90,7 @@ final class TunnelReconciler {
     Map<String, String> allowedIps = new HashMap<>();
     for (String line : dump) {
       String[] fields = line.split("\t", -1);
-      if (fields.length == 8) {
+      if (fields.length == 8) { // a peer: its public key is field 0, its allowed IPs field 3
         allowedIps.put(fields[0], fields[3]);
       }
     }
@@ -107,8 +103,7 @@ final class TunnelReconciler {
         .remotes()
         .forEach(
             (key, remote) -> {
-              // Compares endpoints with the last desired ones, as WireGuard changes them by
-              // roaming.
+              // Compares with the last desired endpoints, as WireGuard changes its own by roaming.
               if (!(remote.tunnelAddress() + "/32").equals(allowedIps.get(key))
                   || !remote.equals(before.remotes().get(key))) {
                 addCommand("does not know " + remote.tunnelAddress(), setPeerCommand(key, remote));

@@ -11,13 +11,13 @@ import java.util.Set;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 
-/** Resolves the DNS names that neither the swarm nor the engine knows, through upstream servers. */
+/** Resolves DNS names that neither the swarm nor Docker Engine knows, through upstream servers. */
 public final class ExternalNames {
   private ExternalNames() {}
 
   /** Whether a container is attached only to internal networks. */
   static boolean isInternalOnly(NetworkedContainer container, NameTable names) {
-    Set<String> others = new HashSet<>(container.all());
+    Set<String> others = new HashSet<>(container.all()); // its addresses in all networks
     others.removeAll(container.addresses().values());
     others.removeAll(container.addresses6().values());
     return others.isEmpty() && container.addresses().keySet().stream().allMatch(names::isInternal);
@@ -25,8 +25,9 @@ public final class ExternalNames {
 
   /**
    * Forwards a query to the host's name servers. A container with its own servers gets SERVFAIL, so
-   * that the engine tries those next, from inside the container. In networks created by release
-   * 0.2.0 the engine does not know those servers, so they are queried from here.
+   * that the engine tries those next, from inside the container. In networks created by Skep 0.2.0
+   * (whose resolver is {@code NAME_SERVER}) the engine does not know them, so they are queried
+   * here.
    */
   static byte[] answer(
       Message request, byte[] query, NetworkedContainer client, NameTable names, boolean overTcp) {

@@ -13,27 +13,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The network devices of a host, in order of creation.
- *
- * @param uplink the name of the device with the default route; empty if there is none
+ * A host's network devices, oldest first. {@code uplink} names the device with the default route,
+ * and is empty if there is none.
  */
 public record HostDevices(List<Device> all, String uplink) {
   /** A router may have a million routes, but a default route is listed early. */
   private static final int MAX_ROUTES = 20_000;
 
   /**
-   * A network device.
-   *
-   * @param connected whether it has a carrier; for a bridge, whether a container is attached
-   * @param addresses its addresses of global scope, in CIDR notation
+   * A network device, with its addresses of global scope in CIDR notation. It is connected if it
+   * has a carrier; a bridge has one if a container is attached.
    */
   public record Device(String name, boolean connected, List<String> addresses) {
-    /** Its first address of an IP version, with the prefix length. */
     Optional<String> cidr(boolean ipv6) {
       return addresses.stream().filter(each -> each.contains(":") == ipv6).findFirst();
     }
 
-    /** Its first address of an IP version, without the prefix length. */
     Optional<String> address(boolean ipv6) {
       return cidr(ipv6).map(HostDevices::withoutPrefix);
     }

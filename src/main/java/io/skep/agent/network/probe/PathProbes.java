@@ -61,7 +61,7 @@ final class PathProbes implements AutoCloseable {
   private final ProbeDevice device;
   private final ProbeSockets sockets;
 
-  /** Null if only packet sizes are probed. */
+  /** The probes of the WireGuard port; null if only packet sizes are probed. */
   private final @Nullable TunnelProbes tunnel;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -88,10 +88,8 @@ final class PathProbes implements AutoCloseable {
   }
 
   /**
-   * Creates the probe device and starts answering.
-   *
-   * @param source the source address of this host; empty for any
-   * @throws IllegalStateException with the error of the kernel's tools if that fails
+   * Creates the probe device and starts answering; an empty source address means any. Throws {@link
+   * IllegalStateException} with the error of the kernel's tools if that fails.
    */
   static PathProbes open(Peer self, Collection<Peer> others, String source, OpenPaths request)
       throws IOException, InterruptedException {
@@ -220,9 +218,8 @@ final class PathProbes implements AutoCloseable {
   }
 
   /**
-   * Sends a probe or an ack. Acks are always fragmented, so the return path does not matter.
-   *
-   * @param size the size of the probe to send or to acknowledge; 0 for a fragmented one
+   * Sends a probe or an ack of this size; size 0 stands for a fragmented probe. Acks are always
+   * fragmented, so the return path does not matter.
    */
   private void send(int node, int size, boolean isAck) throws IOException {
     boolean fragmented = isAck || size == 0;

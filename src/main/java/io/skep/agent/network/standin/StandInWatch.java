@@ -12,17 +12,18 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** While the daemon is down, detects ended tasks and removes them from the host's rules and DNS. */
+/**
+ * Runs in a process that stands in for the Skep daemon while that is down: detects ended tasks, and
+ * removes them from the host's nftables rules and DNS.
+ */
 public final class StandInWatch {
   private static final Logger LOG = LoggerFactory.getLogger(StandInWatch.class);
 
   private StandInWatch() {}
 
   /**
-   * Watches on a background thread until this process exits.
-   *
-   * @param dnsRules the rules that redirect each container's DNS queries, by PID
-   * @param updateDns receives the new endpoints whenever the detected failures change
+   * Watches on a background thread until this process exits. {@code dnsRules} redirect each
+   * container's DNS queries, by PID; {@code updateDns} is called when the failures change.
    */
   public static void start(
       WatchedTasks tasks, Map<Long, List<String>> dnsRules, Consumer<Endpoints> updateDns) {

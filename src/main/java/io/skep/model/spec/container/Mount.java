@@ -22,7 +22,6 @@ public record Mount(
     @Nullable ImageOptions imageOptions,
     @Nullable TmpfsOptions tmpfsOptions,
     @Nullable ClusterOptions clusterOptions) {
-  /** Returns a bind mount without options. */
   public static Mount bind(String source, String target, boolean readOnly) {
     return new Mount("bind", source, target, readOnly, null, null, null, null, null, null);
   }

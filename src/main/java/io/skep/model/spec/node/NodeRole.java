@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The role of a node. Its spec holds the desired role, and its certificate the current one. */
 public enum NodeRole implements ApiString {
-  /** Only runs tasks. */
   WORKER("worker"),
   /** Also has the swarm's log and keys, and votes in the Raft group. */
   MANAGER("manager");

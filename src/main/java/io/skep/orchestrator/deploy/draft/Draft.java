@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A deployment that has been planned but not started.
  *
- * @param view the swarm plus the networks, secrets, configs and volumes that the draft creates
+ * @param view the swarm's state plus the networks, secrets, configs and volumes the draft creates
  * @param compared the existing secrets and configs whose content was compared with the stack's
  * @param problems why the deployment cannot start; the changes then omit the affected objects
  * @param reading whether the files were read as Compose or stack files; null without files
@@ -85,10 +85,10 @@ public record Draft(
   public String fingerprint() {
     List<String> lines = new ArrayList<>(problems);
     changes.networks().forEach(each -> lines.add(each.toString()));
-    changes.payloads().forEach(each -> lines.add(each.toString()));
+    changes.payloads().forEach(each -> lines.add(each.toString())); // secrets and configs
     changes.volumes().forEach(each -> lines.add(each.spec().toString()));
     changes.removals().forEach(each -> lines.add(each.toString()));
-    changes.stops().forEach(each -> lines.add("stop " + each));
+    changes.stops().forEach(each -> lines.add("stop " + each)); // Compose containers
     changes.starts().forEach(each -> lines.add("start " + each));
     for (ServiceStep step : changes.services()) {
       lines.add(step.action() + " " + step.name() + " " + step.dependencies());

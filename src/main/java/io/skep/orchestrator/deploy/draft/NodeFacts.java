@@ -49,7 +49,6 @@ record NodeFacts(SwarmView view, Inventories inventories) {
         .toList();
   }
 
-  /** Returns a message that says why the nodes did not respond. */
   String noResponseMessage(List<NodeId> nodes) {
     return "%s could not be asked (%s)"
         .formatted(names(nodes), inventories.unresponsive().get(nodes.getFirst()));

@@ -192,7 +192,7 @@ public final class OperationDraft {
     if (operation == Operation.STOP) {
       return isFinished(id, service) ? Optional.empty() : Optional.of(StoppedLabel.stopped(spec));
     }
-    // A job, seed or migration runs again only if the user names it.
+    // A job or a run-once service, such as a database migration, reruns only if the user names it.
     boolean mayRun = named.contains(name) || !(spec.runsToCompletion() || isFinished(id, service));
     boolean isDue =
         operation == Operation.RESTART
@@ -207,7 +207,7 @@ public final class OperationDraft {
       return !Schedule.isRequested(service.spec()) && hasEnded(id);
     }
     return service.runsNoTasks()
-        ? service.hasUpdateMessage(UpdateStatus.HAD_COMPLETED)
+        ? service.hasUpdateMessage(UpdateStatus.HAD_COMPLETED) // set by a rollback
         : hasEnded(id)
             && lastTasks(id).stream().allMatch(task -> task.state() == TaskState.COMPLETE);
   }
