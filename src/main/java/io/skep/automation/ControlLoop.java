@@ -29,19 +29,14 @@ public interface ControlLoop<Q, A> {
   /** Whether a service with this spec has opted in to this loop. Thread-safe. */
   boolean appliesTo(ServiceSpec spec);
 
-  /**
-   * Advances the loop's time.
-   *
-   * @param elapsed the monotonic time since the last tick
-   * @param now the wall-clock time, which may jump
-   */
+  /** Advances time: {@code elapsed} is monotonic, whereas the wall-clock {@code now} may jump. */
   List<Step<Q>> tick(SwarmView view, Duration elapsed, Instant now);
 
   List<Step<Q>> onResponse(SwarmView view, Q request, A response);
 
   List<Step<Q>> onFailure(SwarmView view, Q request, String reason);
 
-  /** Handles the result of a {@link Step.Change}; the view already shows its effect. */
+  /** Handles the result of a {@link Step.Change}; the swarm state already shows its effect. */
   List<Step<Q>> onExecuted(SwarmView view, Step.Change<Q> change, CommandResult result);
 
   /** Whether the loop needs no ticks until a service opts in. */

@@ -11,9 +11,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses the node's current certificate at each handshake. The alias contains the revision with which
- * the handshake began, so that a renewal during the handshake cannot mix the old key with the new
- * certificate.
+ * Uses the node's current certificate at each handshake. The alias names the certificate's
+ * revision, so that a renewal during a handshake cannot mix the old key with the new certificate.
  */
 final class LiveKeyManager extends X509ExtendedKeyManager {
   private final Supplier<CredentialState> current;

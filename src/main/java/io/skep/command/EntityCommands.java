@@ -61,11 +61,11 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Sends commands to entities through the {@link EntityRouter} of this leader.
+ * Sends commands to entities through the {@link EntityRouter} of this leader. A result arrives once
+ * the <i>view</i> (this manager's copy of the swarm state) shows the command's events.
  *
  * <p>A command that depends on other objects, such as on a name or a port being free, goes through
- * {@link AdmissionControl}. The command holds its locks until its outcome is known, even if its
- * client has timed out.
+ * {@link AdmissionControl}, and holds its locks until its outcome is known, even after a timeout.
  */
 public final class EntityCommands implements Commands {
   /** The entity id of the cluster object, of which there is only one. */
@@ -110,10 +110,8 @@ public final class EntityCommands implements Commands {
    * next command from the view need this: after a timeout, a command could still be executed in
    * addition to the one that replaced it.
    *
-   * @param pendingResults the pending results, which are completed when the router stops
-   * @param quorum reports which managers respond
-   * @param maxWaiting how many commands may wait for one lock, such as for a port; further ones
-   *     fail as unavailable
+   * @param pendingResults completed when the router stops
+   * @param maxWaiting how many commands may wait for one lock; further ones fail as unavailable
    */
   public static EntityCommands withoutTimeout(
       ActorRef<EntityRouter.Message> router,

@@ -6,11 +6,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whether a file is read with Compose or stack semantics, and why. The request decides first, then
- * the file, then the deployed stack. A new stack is read as Compose if it takes over a running
- * Compose project, or is not evidently written for Swarm.
- *
- * @param reason a clause that follows "because", shown to the user
+ * Whether a file is read with Compose or stack semantics, and why (a clause to follow "because").
+ * The request decides first, then the file, then the deployed stack. A new stack is read as Compose
+ * if it takes over a running Compose project, or is not evidently written for Swarm.
  */
 record FormatChoice(FileFormat format, String reason) {
   static final String REQUEST_FIELD = "readAs";
@@ -18,11 +16,9 @@ record FormatChoice(FileFormat format, String reason) {
   private static final String AS_DEPLOYED = "the stack was deployed that way";
 
   /**
-   * Chooses the format for a deploy request.
+   * Chooses the format for a deploy request; {@code declared} is the one that the file names.
    *
-   * @param declared the format that the file itself names
-   * @param hasLegacyTraits whether a deployed service has a trait that only Skep 0.3.0's reading of
-   *     the file gives it
+   * @param hasLegacyTraits whether a deployed service shows that Skep 0.3.0's rules were applied
    */
   static FormatChoice of(
       JsonNode body,
@@ -59,8 +55,8 @@ record FormatChoice(FileFormat format, String reason) {
           ? new FormatChoice(FileFormat.COMPOSE, AS_DEPLOYED)
           : forNewStack(model, takesOver);
     }
-    // Skep 0.3.0 chose by the files and recorded no format, so last is empty. If no deployment is
-    // retained, last is null, and the services must confirm the guess.
+    // Skep 0.3.0 chose by the files and recorded no format, so lastFormat is empty. If no
+    // deployment is retained, it is null, and the services must confirm the guess.
     boolean isLegacy =
         last == null
             ? FormatDetection.needsCompose(model) && hasLegacyTraits.getAsBoolean()

@@ -63,7 +63,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leader's actor that sends each node its tasks, turns the nodes' reports into commands, and
- * records which nodes are ready. Its state is the sessions; all else comes from the view.
+ * records which nodes are ready. Its state is the sessions; all else comes from the view, this
+ * manager's copy of the swarm state. The backlog holds the events that it has yet to process.
  */
 public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -80,7 +81,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    */
   private static final Duration REPAIR_EVENT_INTERVAL = Duration.ofMinutes(5);
 
-  /** The batching delay for events, per step by which a large swarm slows its heartbeats. */
+  /** The batching delay for events is this times (factor by which heartbeats are slowed - 1). */
   private static final Duration BATCH_DELAY = Duration.ofMillis(30);
 
   enum Tick implements DispatcherMessage {
@@ -167,12 +168,10 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   /**
-   * Creates the dispatcher for one term of leadership. Nodes that were up get time to register
-   * before they count as down.
+   * Creates the dispatcher for one term of leadership, which is sent with every assignment. Nodes
+   * that were up get time to register before they count as down.
    *
-   * @param term is sent with every assignment
-   * @param decrypter decrypts the registry credentials of services, which only the node that pulls
-   *     the image gets
+   * @param decrypter decrypts registry credentials, which only the node that pulls the image gets
    */
   public static Behavior<DispatcherMessage> create(
       LiveView live,
@@ -340,8 +339,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   /**
-   * Checks which nodes are down. A host that answers a probe excuses its node only if the node has
-   * no session: with a session but no heartbeats, more than the daemon has failed.
+   * Checks which nodes are down. A node whose host answers a probe gets a grace period only if it
+   * has no session: with a session but no heartbeats, more than the Skep daemon has failed.
    */
   private Behavior<DispatcherMessage> checkNodes() {
     agentSessions.releaseDrained(view, monotonicNow());

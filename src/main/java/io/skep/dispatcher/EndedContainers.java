@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides the status of tasks whose containers have ended while their node's engine or daemon is
- * unavailable, so that the exit code is unknown. Such a task first gets the error {@link
+ * Decides the status of tasks whose containers have ended while their node's Docker Engine or Skep
+ * daemon is unavailable, so that the exit code is unknown. Such a task first gets the error {@link
  * TaskStatus#CONTAINER_ENDED}, which stops its connections. It fails only later, because its node
  * may still report the exit code. Times are nanoseconds of a monotonic clock. Not thread-safe.
  */
@@ -37,11 +37,7 @@ final class EndedContainers {
   /** When each task was first seen with the error. */
   private final Map<TaskId, Long> errorSeenAt = new HashMap<>();
 
-  /**
-   * Starts with the tasks that already have the error.
-   *
-   * @param longWait how long to wait for the exit code if the task may have completed its work
-   */
+  /** {@code longWait} is the wait for the exit code if the task may have completed its work. */
   EndedContainers(SwarmView view, Duration longWait, long now) {
     this.longWait = longWait;
     view.tasks().forEach((id, task) -> track(id, task.value(), now));

@@ -19,7 +19,7 @@ import org.apache.pekko.cluster.ClusterEvent.UnreachableMember;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.UniqueAddress;
 
-/** Subscribes to changes of the cluster's members, and passes on the complete state. */
+/** Subscribes to changes of the Pekko cluster's members, and passes on the complete state. */
 final class MembershipWatcher extends AbstractBehavior<Object> {
   @FunctionalInterface
   interface Listener {

@@ -22,10 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the host that has the data of each slot (replica) of a service that is imported from Docker
- * Swarm (the source). The operator's label decides, or else the slot's task history. Without
- * either, as for a service scaled to 0, the volumes are looked for on the nodes of the target.
- *
- * @param copy the service's spec for the target
+ * Swarm (the source) into Skep (the target). The operator's label decides, or else the slot's task
+ * history. Without either, as for a service scaled to 0, the target's nodes are searched.
  */
 record SlotHosts(
     Inventory source,
@@ -204,7 +202,7 @@ record SlotHosts(
   private Optional<List<String>> hostsWithData(
       long slot, FoundData found, Map<Long, String> assigned) {
     boolean complete =
-        found.silent().isEmpty()
+        found.silent().isEmpty() // silent(): the hosts that did not respond
             && source.nodesUp().stream().allMatch(node -> target.isHostUp(node.hostname()))
             && dataToLocate().allMatch(found.hosts()::containsKey);
     List<String> holders =

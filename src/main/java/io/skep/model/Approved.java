@@ -1,9 +1,4 @@
 package io.skep.model;
 
-/**
- * The approval by a second user under which a request runs (two-person rule).
- *
- * @param id the approval's ID
- * @param by the approver's identity
- */
+/** The approval under which a request runs (two-person rule): its ID, and who gave it. */
 public record Approved(String id, String by) {}

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metadata of every command and event: the time, who caused it, and why.
  *
- * @param approved a second user's approval; null if none was needed, and before storage format 3
+ * @param approved a second user's approval; null if none was needed, and before version 3 of the
+ *     swarm's event format
  * @param clockOffset the sum of all jumps of the leaders' wall clocks so far, in milliseconds, with
  *     backward jumps negative, so that time minus offset advances steadily. Null means 0 in an
  *     event; in a command, it means that the leader has not set the offset yet.
@@ -27,7 +28,6 @@ public record Meta(
     this(time, principal, cause, null);
   }
 
-  /** Returns the approver's identity; null if there is no approval. */
   public @Nullable String approver() {
     return approved == null ? null : approved.by();
   }

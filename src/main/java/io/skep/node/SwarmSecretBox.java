@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encrypts and decrypts secrets, configs and the secrets of webhooks. When the log says that one
- * was removed, every manager destroys its key.
+ * Encrypts ("seals") and decrypts secrets, configs and the secrets of webhooks. Each has its own
+ * key, which every manager destroys when the event log says that the object was removed.
  */
 public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSecretBox.class);

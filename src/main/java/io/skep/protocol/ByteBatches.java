@@ -65,7 +65,6 @@ public final class ByteBatches {
     offer();
   }
 
-  /** Runs an action when the stream has ended, for whatever reason. */
   public void whenEnded(Runnable action) {
     out.watchCompletion().whenComplete((_, _) -> action.run());
   }

@@ -15,8 +15,7 @@ import java.util.Map;
  * @param internal whether containers cannot reach the outside through this network
  * @param ingress whether this is the network of the routing mesh
  * @param options the driver options
- * @param hostMtu the smallest MTU of the hosts when the network was created; 0 if it was created by
- *     a swarm that did not record MTUs yet
+ * @param hostMtu the smallest MTU of the hosts when the network was created; 0 if not recorded
  */
 public record OverlayNetwork(
     String id,
@@ -32,7 +31,6 @@ public record OverlayNetwork(
     options = Immutable.sortedOrEmpty(options);
   }
 
-  /** Creates a network without a recorded host MTU. */
   public OverlayNetwork(
       String id,
       String name,
@@ -44,10 +42,7 @@ public record OverlayNetwork(
     this(id, name, vxlan, pools, internal, ingress, options, 0);
   }
 
-  /**
-   * Whether traffic between nodes is encrypted. The option needs no value. Docker ignores the
-   * value, but here {@code false} turns encryption off.
-   */
+  /** Whether traffic between nodes is encrypted. Unlike Docker, honors the value {@code false}. */
   @JsonIgnore
   public boolean isEncrypted() {
     String value = options.get("encrypted");

@@ -10,9 +10,7 @@ import java.util.UUID;
  * The configuration of a manager's Raft member.
  *
  * @param dir the directory of the Raft log; created if missing
- * @param group the id of the group; the same on all its members
  * @param self this manager's name within the group
- * @param start whether this manager creates or joins its group
  * @param listen where other managers reach this one; empty for a group of one, which opens no port
  * @param electionTimeout the minimum time without a message from the leader before an election, at
  *     least 10 ms; the maximum is twice that
@@ -69,11 +67,8 @@ public record GroupConfig(
   }
 
   /**
-   * The addresses of a manager's Raft server.
-   *
-   * @param bind the local address and port; the port is fixed, not 0
-   * @param advertise host and port as other managers reach it; may differ from {@code bind}
-   * @param security authenticates the other managers
+   * The Raft server's local address with a fixed port, the {@code host:port} at which other
+   * managers reach it, and the means to authenticate them.
    */
   public record Listen(InetSocketAddress bind, String advertise, TransportSecurity security) {
     public Listen {

@@ -35,8 +35,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a pending task returns to its <em>home</em> (the node that has its slot's local
  * volumes), waits for that node, or starts elsewhere without the data. The service's {@link
- * DataPolicy} says whether the task may leave: never, after a timeout, or freely.
+ * DataPolicy} says whether the task may leave: never, after a timeout, or freely. A <em>move</em>
+ * transfers volumes to another node, as {@code skep data move} does.
  *
+ * @param claims the resources that each task occupies; not active once it was told to stop
  * @param leaderSince when this leader began to schedule
  */
 record DataLocality(
@@ -259,7 +261,7 @@ record DataLocality(
                     home.node(),
                     home.hostname(),
                     why,
-                    home.earlier().contains(target.id())))
+                    home.earlier().contains(target.id()))) // earlier(): the previous homes
         .toList();
   }
 
@@ -311,7 +313,7 @@ record DataLocality(
 
   private Choice waitWithTimeout(
       Duration timeout, Task task, Pipeline pipeline, NodeInfo node, Home home, String why) {
-    // Read the time from the view, because only the view is corrected when the clock jumps.
+    // Read the time from the swarm state, because only that is corrected when the clock jumps.
     Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
     // Time spent ready but unhealthy does not count, so that a reboot does not cost the data.
     boolean isUnhealthy = !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node);

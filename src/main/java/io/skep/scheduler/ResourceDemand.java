@@ -8,7 +8,10 @@ import io.skep.model.spec.node.GenericResource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The resources and ports that each task of a group needs. */
+/**
+ * The resources and host ports that each task of a group (one service revision) needs. A {@link
+ * Claim} is that demand on one node; it is active until its task is told to stop.
+ */
 record ResourceDemand(ServiceId service, Reservation reservation, List<HostModePort> ports) {
   static ResourceDemand of(TaskGroup group) {
     return of(group.service(), group.spec(), group.endpoint());

@@ -16,9 +16,8 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Explains why a task has not started or not stopped yet. The reason is the error that its node or
- * the scheduler has reported, or else is derived from the view on each read, which needs neither an
- * event nor a reachable node.
+ * Explains why a task has not started or stopped yet: by the error from its node or the scheduler,
+ * or else from the swarm state on each read, which needs neither an event nor a reachable node.
  */
 public final class TaskWaits {
   /** Slightly longer than an agent waits before it reports its own, more precise reason. */
@@ -124,7 +123,7 @@ public final class TaskWaits {
   }
 
   private static Optional<NodeCondition> blockingCondition(Node node) {
-    return SickNodes.preventingStart(node, true)
+    return SickNodes.preventingStart(node, true) // true: as for a task that uses networks
         .findFirst()
         .or(() -> node.condition(NodeCondition.Type.LEADER_BEHIND));
   }

@@ -22,9 +22,8 @@ public record VolumeBackups(LocalData data) {
   public record Source(VolumeRecord volume, SlotUse user) {}
 
   /**
-   * Returns the volume that a task of a replicated backup job backs up. Job slot n prefers service
-   * slot n + 1, because jobs count from 0 and services from 1. So a job with as many replicas as
-   * the service covers all its data.
+   * Returns the volume that a backup task backs up. Job slot n prefers service slot n + 1, as jobs
+   * count from 0 and services from 1, so a job with as many replicas covers all the service's data.
    */
   public Optional<Source> sourceOf(Task task) {
     return BackupLabels.volumes(task.spec()).stream()
@@ -50,7 +49,7 @@ public record VolumeBackups(LocalData data) {
   /** Returns the task's spec for a node, with {@code SKEP_DATA_SINCE} set for a backup task. */
   public TaskSpec specOn(Task task, NodeId node) {
     if (!"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
-        || OneOff.isOneOff(task.serviceId())) {
+        || OneOff.isOneOff(task.serviceId())) { // a task of skep run
       return task.spec();
     }
     return dataSince(
@@ -78,7 +77,7 @@ public record VolumeBackups(LocalData data) {
   /** Whether a service needs the files in a volume, and no existing job has backed it up. */
   public boolean lacksBackup(VolumeRecord record) {
     LastBackup last = record.lastBackup();
-    return record.state() == CopyState.FILLED
+    return record.state() == CopyState.FILLED // has files
         && owners(record).findAny().isPresent()
         && (last == null || jobsFor(List.of(record.name())).isEmpty());
   }

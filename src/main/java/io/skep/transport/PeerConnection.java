@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** An open connection to the control port. It is closed when its node is removed. */
+/** A peer's connection to this node's control port. It is closed when the peer is removed. */
 final class PeerConnection {
 
   private final AtomicReference<@Nullable NodeId> node = new AtomicReference<>();
@@ -30,7 +30,6 @@ final class PeerConnection {
     return socket.remoteAddress();
   }
 
-  /** Tracks the open connections of each node. */
   static final class Registry {
     private final ConcurrentMap<NodeId, Set<PeerConnection>> byNode = new ConcurrentHashMap<>();
 

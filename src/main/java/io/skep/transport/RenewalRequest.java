@@ -1,8 +1,4 @@
 package io.skep.transport;
 
-/**
- * A node's request to certify a new key. The node is identified by its TLS certificate.
- *
- * @param request PEM of a certificate request
- */
+/** A node's CSR for a new key, as PEM. The node is identified by its TLS certificate. */
 public record RenewalRequest(String request) {}

@@ -20,7 +20,7 @@ public final class ProjectContainers {
   private final Engine engine;
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
 
-  /** The version of the last request that was applied, by container. */
+  /** By container, the version of the last applied request: the log index of its causing event. */
   private final Map<String, Long> appliedVersions = new LinkedHashMap<>();
 
   public ProjectContainers(Engine engine) {
@@ -37,6 +37,7 @@ public final class ProjectContainers {
         apply(request);
         recordApplied(request);
       }
+      // ContainerChanged carries an error, empty on success. Unable is for temporary causes.
       return request.awaitsHealth()
               && engine.inspect(request.container()).stream()
                   .anyMatch(

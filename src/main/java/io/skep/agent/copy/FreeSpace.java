@@ -3,8 +3,9 @@ package io.skep.agent.copy;
 import java.nio.ByteBuffer;
 
 /**
- * The free space that a copy may use on a file system. It excludes a reserve for the Docker Engine
- * and running containers: 2% of the bytes (4 MiB to 1 GiB) and 1% of the inodes (512 to 10,000).
+ * The space that a copy of a volume may use on a file system. It excludes a reserve for the Docker
+ * Engine and running containers: 2% of the bytes (4 MiB to 1 GiB) and 1% of the inodes (512 to
+ * 10,000).
  *
  * @param files the free inodes; {@code Long.MAX_VALUE} if the file system has no such limit
  */
@@ -23,8 +24,8 @@ public record FreeSpace(long bytes, long files) {
             : Math.max(0, statfs.getLong(48) - Math.clamp(inodes / 100, 512, 10_000)));
   }
 
-  /** Returns the {@code struct statfs} of the file system that contains the inode. */
   static ByteBuffer statfs(Inode inode) throws FileException {
+    // The last argument is unused; address() is that of buffer(), which receives the struct.
     inode.kernel().call(Kernel.Call.FSTATFS, inode.descriptor(), inode.kernel().address(), 0);
     return inode.kernel().buffer();
   }

@@ -6,11 +6,10 @@ import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Maps the user and group IDs of a copy's sender to those of its receiver, whose Docker Engine may
- * have another userns-remap. Each function returns -1 for an ID without a counterpart.
+ * Maps the user and group IDs of a volume copy's sender to those of its receiver, whose Docker
+ * Engine may have another userns-remap. Each function returns -1 for an ID without a counterpart.
  */
 public record IdMapping(LongUnaryOperator users, LongUnaryOperator groups) {
-  /** The identity mapping, for hosts whose containers use the same IDs. */
   public static final IdMapping IDENTITY = new IdMapping(id -> id, id -> id);
 
   private static final int ACL_USER = 2;
@@ -39,6 +38,7 @@ public record IdMapping(LongUnaryOperator users, LongUnaryOperator groups) {
   byte[] mapAttribute(String name, byte[] value) throws FileException {
     ByteBuffer fields = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
     if (name.startsWith(Attributes.ACL_PREFIX)) {
+      // A 4-byte version, then entries of a 2-byte tag, 2 bytes of permissions and a 4-byte ID.
       for (int offset = 4; offset + 8 <= value.length; offset += 8) {
         int tag = fields.getShort(offset);
         if (tag == ACL_USER || tag == ACL_GROUP) {

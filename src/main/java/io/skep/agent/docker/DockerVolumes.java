@@ -83,6 +83,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   public Map<String, List<VolumeSurvey.User>> users(List<String> names) {
     JsonNode containers = api.get("/containers/json", QueryString.of("all", 1));
     // /info is slow, as the engine runs programs for it; call it only if a bind mount may match.
+    // Otherwise "-" gives a prefix that no mount has.
     boolean mayBind =
         containers
             .valueStream()

@@ -5,10 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A container as it appears in the engine's list.
- *
- * @param image the image name, or the image ID if the name has since moved to another image
- * @param writableVolumes the names of the volumes that the container may write to
+ * A container in the Docker Engine's list. Its {@code image} is a name, or an ID if the name has
+ * since moved to another image.
  */
 public record ContainerSummary(
     String id,

@@ -5,18 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bridge network that implements an overlay network on this node's engine.
- *
- * @param name the network's name on the engine
- * @param onHost whether the gateway address is on the host, as Skep 0.2.0 created overlays
+ * The bridge network, named {@code name}, that implements an overlay network on this node's Docker
+ * Engine. With {@code onHost}, the gateway address is on the host, as Skep 0.2.0 created overlays.
  */
 public record EngineOverlay(OverlayNetwork network, String name, boolean onHost) {
   /**
-   * Returns the name servers for a new container in these overlays. The first is this node's DNS
-   * server. If all overlays are {@code onHost}, it is the only one, and forwards to the user's.
-   *
-   * @param overlays must not be empty
-   * @param hasOtherNetworks whether the container is also in other networks
+   * Returns the name servers for a new container in one or more overlays. The first is this node's
+   * DNS server. If all overlays are {@code onHost}, it is the only one, and forwards to the user's.
    */
   public static List<String> nameServers(
       List<EngineOverlay> overlays, boolean hasOtherNetworks, List<String> userServers) {

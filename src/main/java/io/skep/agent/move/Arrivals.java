@@ -57,7 +57,7 @@ final class Arrivals {
       throw new StepRefusedException("a later pass has taken its place");
     }
     for (String name : pass.volumes()) {
-      host.findMovable(name);
+      host.findMovable(name); // throws if the volume cannot be replaced
       if (state.complete() && Files.notExists(staging.copyDirectory(name))) {
         throw new StepRefusedException("the copies are getting their names already");
       }
@@ -67,7 +67,7 @@ final class Arrivals {
       state = new Staging.State(pass.version(), false, Map.of(), state.copied(), state.orphaned());
       staging.write(state);
     }
-    PassMessages.write(link, host.confinement());
+    PassMessages.write(link, host.confinement()); // userns-remap and SELinux
     PassMessages.Offer offer = PassMessages.read(link, PassMessages.Offer.class);
     Map<String, Map<String, String>> labels = offer.labels();
     requireSameVolumes(staging, state, offer);
@@ -89,7 +89,7 @@ final class Arrivals {
         throw PassMessages.withVolumeName(name, e);
       }
     }
-    PassMessages.read(link, Boolean.class);
+    PassMessages.read(link, Boolean.class); // the sender's checks have passed
     Map<String, String> copied = new TreeMap<>();
     labels.keySet().forEach(name -> copied.put(name, offer.ids().getOrDefault(name, "")));
     staging.write(
@@ -139,9 +139,8 @@ final class Arrivals {
   }
 
   /**
-   * Turns the staged copies into the real volumes. The caller must hold the lock for renames.
-   *
-   * @return for each volume that had files here, the backup volume that holds those files
+   * Turns the staged copies into the real volumes, and returns the backup's name for each volume
+   * that had files here. The caller must hold the lock for renames.
    */
   Map<String, String> adopt(HostVolumes host, AdoptVolumes order) throws IOException {
     Staging staging = new Staging(host, order.move());
@@ -187,6 +186,7 @@ final class Arrivals {
     }
     host.requireNoRunning(List.of(name), _ -> true);
     Trees.delete(staging.pool(name));
+    // Renames the existing volume to a backup.
     Optional<String> backup = host.setAside(name, "replaced", order.move());
     ledger.recordArrival(name, new Arrival(order.move(), order.version()));
     movedAway.forget(host.volumesRoot(), name);
@@ -201,11 +201,9 @@ final class Arrivals {
   }
 
   /**
-   * Undoes an aborted move by renaming the copies that it has adopted. They are not deleted,
-   * because somebody may have written to them; nor is a staged copy whose original may be gone. The
-   * caller must hold the lock for renames.
-   *
-   * @return the new name of each preserved copy, by volume
+   * Undoes an aborted move by renaming the copies that it has adopted, and returns their new names.
+   * They are not deleted, because somebody may have written to them; nor is a staged copy whose
+   * original may be gone ("orphaned"). The caller must hold the lock for renames.
    */
   Map<String, String> abandon(HostVolumes host, DiscardVolumes order) throws IOException {
     receivers.remove(order.move());

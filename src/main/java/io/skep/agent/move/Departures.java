@@ -24,8 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sending node's side of volume moves. Sends the files in passes (rounds of copying, like runs
- * of rsync), and renames the originals to backups once the move is done. Thread-safe; blocks.
+ * The sending node's side of moves of local volumes to another node. Sends the files in passes
+ * (rounds of copying, like runs of rsync), and renames the originals to backups once the move is
+ * done. A {@link VolumeCargo} describes one pass; its version is the log index of the event that
+ * ordered the pass. Thread-safe; blocks.
  */
 final class Departures {
   private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
@@ -65,6 +67,7 @@ final class Departures {
       if (!ids.equals(ids(host, cargo))) {
         throw new IOException("a volume was removed or made during the copy");
       }
+      // Tell the receiver that the checks have passed, and await its confirmation.
       PassMessages.write(link, true);
       PassMessages.read(link, Boolean.class);
       if (cargo.last()) {
@@ -143,12 +146,10 @@ final class Departures {
     return bytes;
   }
 
-  /**
-   * Renames the moved volumes to backups, and returns the new names by volume. The caller must hold
-   * the lock for renames.
-   */
+  /** Renames the moved volumes to backups; returns the new names. Needs the lock for renames. */
   Map<String, String> setAside(HostVolumes host, SetVolumesAside order) throws IOException {
     free(idleMoves.remove(order.move()));
+    // The result says how the move has ended on this node, if it has.
     Optional<MoveLedger.End> result = ledger.result(order.move());
     if (result.isPresent()) {
       if (result.get().outcome() == MoveLedger.Outcome.ADOPTED) {

@@ -14,7 +14,6 @@ public record NetlinkAttributes(ByteBuffer data) {
   private static final int NLA_HDRLEN = 4;
   private static final int NLA_ALIGNTO = 4;
 
-  /** Returns the attributes that follow a header of the given size in a message body. */
   public static NetlinkAttributes afterHeader(int headerBytes, ByteBuffer body) {
     return new NetlinkAttributes(
         body.slice(headerBytes, body.limit() - headerBytes).order(body.order()));

@@ -34,7 +34,7 @@ public final class HostRoutes {
   private final RouteDamper damper = new RouteDamper();
   private final long startNanos = System.nanoTime();
 
-  /** Returns the routes to report; the supplier fetches the engine's {@code GET /networks}. */
+  /** Returns the routes to report; the supplier fetches Docker's {@code GET /networks}. */
   public synchronized List<HostRoute> read(Supplier<JsonNode> networks) {
     // Query the engine last, so that it lists any bridge whose route has just appeared.
     List<HostRoute> current = new ArrayList<>(kernelRoutes());
@@ -53,6 +53,7 @@ public final class HostRoutes {
   private static List<HostRoute> kernelRoutes() {
     try {
       Map<Integer, String> devices = new HashMap<>();
+      // 0: this thread's network namespace
       Links.read(0).byName().forEach((name, link) -> devices.put(link.index(), name));
       return RouteTable.ofHost(Route.readUpTo(MAX_ROUTES), devices);
     } catch (IOException e) {

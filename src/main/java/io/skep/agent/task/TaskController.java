@@ -74,7 +74,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   /** The error of the last write to the store; empty if it succeeded. */
   private Optional<String> diskError = Optional.empty();
 
-  /** The managers have assigned the task since the daemon started. */
+  /** The managers have assigned the task since the Skep daemon started. */
   private boolean confirmed;
 
   /** A step or a write is in progress. */
@@ -116,15 +116,15 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     this.unsaved = origin != Origin.DISK;
     this.confirmed = origin != Origin.DISK;
     this.stateOnDisk = unsaved ? TaskState.NEW : record.state();
+    // earlierContainers() finds the running containers that assigned tasks must wait for.
     if (confirmed) {
       steps.earlierContainers().onAssigned(record.task());
     }
   }
 
+  /** Whether the task was assigned since the Skep daemon started, or stored by an earlier run. */
   enum Origin {
-    /** The managers have assigned the task since the daemon started. */
     MANAGERS,
-    /** An earlier run of the daemon stored the task. */
     DISK
   }
 
@@ -165,13 +165,14 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       steps.earlierContainers().onAssigned(record.task());
       record
           .lostReports(message.task())
+          // false: not transient, so it is not delayed
           .forEach(report -> agent.tell(new AgentEvent.TaskReported(report, false)));
     }
     if (SecretDriverStatus.failure(message.task()).isPresent()) {
       currentPull.cancel(false);
     }
-    // Retry a start that waited for secret drivers. If secret files are being restored, an INSPECT
-    // signal follows.
+    // Retry a start that waited for the values ("payloads") of secret drivers. If secret files are
+    // being restored, an INSPECT signal follows.
     needsInspect |=
         SecretDriverStatus.failure(message.task()).isPresent()
             || !message.task().dependencies().payloads().isEmpty();
@@ -198,7 +199,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       }
       case STARTED -> {
         // After docker restart, the task's successor waits for this container to stop.
-        Ending ending = record.status().ending();
+        Ending ending = record.status().ending(); // what terminated the container
         if (ending != null && ending.hasExternalCause()) {
           return onSignal(Signal.RUNNING);
         }

@@ -64,7 +64,6 @@ public final class EncryptedStreams {
     return writer;
   }
 
-  /** Returns the number of payload bytes sent so far. */
   long written() {
     return written.get();
   }
@@ -102,7 +101,7 @@ public final class EncryptedStreams {
     }
   }
 
-  /** Grows a buffer on demand, because most connections to an engine carry very little data. */
+  /** Grows a buffer on demand, because most connections to a Docker Engine carry little data. */
   private static byte[] ensureCapacity(byte[] buffer, int size) {
     return buffer.length >= size
         ? buffer

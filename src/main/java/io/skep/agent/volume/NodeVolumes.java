@@ -46,7 +46,7 @@ public final class NodeVolumes {
   private static final Duration PERMIT_DURATION = Duration.ofSeconds(10);
 
   private static final int MAX_TRACKED_VOLUMES = 10_000;
-  private static final AgentAnswer DONE = new AgentAnswer.VolumeWork("");
+  private static final AgentAnswer DONE = new AgentAnswer.VolumeWork(""); // no error
   private static final AgentAnswer OUTDATED = new AgentAnswer.Unable("the question is outdated");
 
   private final VolumeDrivers drivers;
@@ -59,7 +59,7 @@ public final class NodeVolumes {
   private final Map<TaskId, Set<VolumeId>> starting = new HashMap<>();
 
   private static final class VolumeState {
-    long version;
+    long version; // of the newest request; a request with a lower one is outdated
     boolean busy;
     @Nullable VolumeHandle handle;
     @Nullable Permit permit;
@@ -74,7 +74,7 @@ public final class NodeVolumes {
     this.descriptions = new DriverDescriptions(drivers);
   }
 
-  /** Adds the information from the CSI drivers to the engine's description of the node. */
+  /** Adds the information from the CSI drivers to Docker's description of the node. */
   public NodeDescription withDrivers(NodeDescription ofEngine) {
     return ofEngine.withDrivers(descriptions.read());
   }
@@ -84,7 +84,6 @@ public final class NodeVolumes {
     return descriptions.hasPendingDriver();
   }
 
-  /** Returns the errors of this node's drivers; empty if all respond. */
   public List<String> errors() {
     return descriptions.errors();
   }
@@ -163,8 +162,8 @@ public final class NodeVolumes {
   }
 
   /**
-   * Runs the work unless the request is outdated or the volume is busy. The consumer runs first,
-   * under the lock, even if the volume is busy.
+   * Runs the work unless the request is outdated or the volume is busy. {@code onAccepted} runs
+   * first, under the lock, even if the volume is busy.
    */
   private AgentAnswer runExclusively(
       VolumeHandle handle,
@@ -206,11 +205,7 @@ public final class NodeVolumes {
         .anyMatch(each -> isAffected.test(each.getKey()) && each.getValue().contains(volume));
   }
 
-  /**
-   * Returns the mounts of a task, and protects them from unmounting until {@link #endStart}.
-   *
-   * @return empty if the task has no valid permit for one of its volumes
-   */
+  /** Protects a task's mounts until {@link #endStart}; empty if it lacks a valid permit for one. */
   public synchronized Optional<Map<VolumeId, VolumeDriver.Mounted>> beginStart(AssignedTask task) {
     Map<VolumeId, VolumeDriver.Mounted> mounts = new HashMap<>();
     for (TaskVolume each : task.dependencies().volumes()) {

@@ -33,7 +33,6 @@ public record SwarmEvent(
     attributes = Map.copyOf(attributes);
   }
 
-  /** Returns a copy with only the {@code name} attribute. */
   SwarmEvent withoutChanges() {
     return new SwarmEvent(
         type, action, id, Map.of("name", attributes.getOrDefault("name", "")), time, source);
@@ -43,7 +42,6 @@ public record SwarmEvent(
     return TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
   }
 
-  /** The event as one line of JSON. */
   ByteString line() {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     event.put("Type", type).put("Action", action);

@@ -7,21 +7,16 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Attaches this node's standalone containers (those of no task) to swarm networks. The managers
- * allocate their addresses.
- */
+/** Attaches this node's standalone containers to swarm networks; managers allocate addresses. */
 public interface ContainerAttachments {
-  /** A container's address, and the engine network that the address belongs to. */
+  /** A container's address, and the Docker Engine's network that the address belongs to. */
   record Allocation(OverlayAttachment attachment, EngineOverlay overlay) {}
 
   /**
    * Allocates an address for a container, and makes sure that the engine has the network. Fails
-   * with {@link ApiException}: 404 for a network that the swarm does not have.
+   * with {@link ApiException}: 404 for a network (name or id) that the swarm does not have.
    *
-   * @param container its id, or the value of its label {@link
-   *     io.skep.agent.engine.TaskLabels#CONTAINER}
-   * @param network the name or id
+   * @param container its id, or its label {@link io.skep.agent.engine.TaskLabels#CONTAINER}
    * @param address the address that the user requested; null for any
    */
   CompletionStage<Allocation> attach(

@@ -18,7 +18,7 @@ public interface MetricsSource {
   /** The expiry times of this node's certificates, by purpose; empty outside a swarm. */
   Map<String, Instant> certificates();
 
-  /** How many network settings of this host were corrected since the start. */
+  /** How many network settings of this host were corrected since the Skep daemon started. */
   long networkRepairs();
 
   /** When the last backup through this daemon was saved; empty if none was. */
@@ -35,12 +35,10 @@ public interface MetricsSource {
    * Values that only managers have.
    *
    * @param lastIndex index of the last committed event
-   * @param leads whether this manager is the active leader
    * @param majority whether there is a leader with a majority, as far as this manager knows
    * @param clockSkew how far each node's clock is ahead of the leader's, by node name; empty if
    *     another manager leads
-   * @param replay the results of the background check that replaying the log yields the view
-   * @param outlook the size and growth of the log on disk
+   * @param replay the results of the background check that replaying the log yields the swarm state
    */
   record ManagerValues(
       SwarmView view,

@@ -5,14 +5,10 @@ import io.skep.api.http.message.RequestHead;
 import io.skep.api.http.message.ResponseHead;
 import java.io.IOException;
 
-/** Forwards requests that Skep does not handle itself to the local engine. */
+/** Forwards requests that Skep does not handle itself to the local Docker Engine. */
 public interface PassThrough {
 
-  /**
-   * Opens a connection for one request.
-   *
-   * @throws IOException if the engine cannot be reached
-   */
+  /** Opens a connection to the engine for one request. */
   Duplex open() throws IOException;
 
   /** The oldest API version that both the engine and Skep support; never blocks. */
@@ -25,7 +21,6 @@ public interface PassThrough {
    */
   RequestHead adaptRequest(RequestHead head, RequestTarget target);
 
-  /** Adapts the head of the engine's response for the client. */
   ResponseHead adaptResponse(ResponseHead head);
 
   ApiException unreachableError(Throwable cause);

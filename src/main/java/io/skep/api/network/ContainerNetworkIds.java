@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Replaces the engine's network ids with the swarm's in container descriptions. Clients such as
- * Docker Compose compare these ids with the network list, and would re-create a container whose ids
- * differ on every run. See {@link ContainerDescription} for what else is converted.
+ * Replaces the ids of backing networks (the Docker Engine's local stand-ins for swarm networks)
+ * with the swarm's ids in container descriptions. Docker Compose compares them with the network
+ * list, and would otherwise re-create containers on every run. See {@link ContainerDescription}.
  */
 public final class ContainerNetworkIds {
   private final LocalNetworks local;
@@ -33,7 +33,6 @@ public final class ContainerNetworkIds {
     this.lifecycle = lifecycle;
   }
 
-  /** Returns the handler that describes a single container. */
   public Handler inspection() {
     return translating(local::forward);
   }
@@ -52,6 +51,7 @@ public final class ContainerNetworkIds {
 
   /** Adds the engine's names of the matching swarm networks to the {@code network} filter. */
   private CompletionStage<ApiRequest> translateFilter(ApiRequest request) {
+    // No attachments means that this node is in no swarm.
     if (lifecycle.attachments().isEmpty() || !request.query().text("filters").contains("network")) {
       return CompletableFuture.completedFuture(request);
     }
@@ -61,7 +61,7 @@ public final class ContainerNetworkIds {
   }
 
   private static ApiRequest withEngineNames(ApiRequest request, List<Backing> backingNetworks) {
-    Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
+    Map<String, List<String>> filters = new TreeMap<>(request.filters(400)); // 400 if malformed
     List<String> requested = filters.getOrDefault("network", List.of());
     List<String> names =
         backingNetworks.stream()

@@ -15,9 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Improves the error message when a service uses a network that exists only on this host's engine.
- * This happens on the node that received the request, because the leader's engine may have other
- * networks.
+ * Improves the error message when a service uses a network that only this host's Docker Engine has.
+ * Runs on the node that received the request, as the leader's engine may have other networks.
  */
 public final class MissingNetworks {
   private static final Pattern NOT_FOUND = Pattern.compile("network (.+) not found");

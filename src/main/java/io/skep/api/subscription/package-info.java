@@ -1,4 +1,4 @@
-/** Routes for subscriptions to events. */
+/** The API routes for subscriptions to the swarm's events. */
 @NullMarked
 package io.skep.api.subscription;
 

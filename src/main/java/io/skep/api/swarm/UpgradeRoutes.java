@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /skep/v1/upgrade}: shows the versions of all nodes, finishes an upgrade (after which no
- * node can be downgraded), and switches the swarm to the default settings of a release.
+ * node can be downgraded), and switches the swarm to the default settings of a release. The number
+ * of a release's event format also identifies its defaults.
  */
 public final class UpgradeRoutes {
   private final Gate gate;
@@ -92,7 +93,7 @@ public final class UpgradeRoutes {
   private Status statusOf(ActiveSwarm swarm, ApiRequest request) {
     SwarmView view = swarm.view().current();
     DowngradeCheck downgrade =
-        view.allows(Feature.RETENTION)
+        view.allows(Feature.RETENTION) // The scan only concerns swarms of the first event format.
             ? DowngradeCheck.INITIAL
             : scanForDowngrade(swarm.history(), view.index(), request);
     return new Status(

@@ -1,4 +1,4 @@
-/** Tasks and logs: routes and JSON. */
+/** The routes of Docker's API for tasks and their logs, and the JSON of their responses. */
 @NullMarked
 package io.skep.api.task;
 

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 final class ConditionSummary {
   private ConditionSummary() {}
 
-  /** Returns a few words for each condition, or {@code healthy}. */
   static String summary(List<NodeCondition> conditions) {
     return conditions.isEmpty()
         ? "healthy"

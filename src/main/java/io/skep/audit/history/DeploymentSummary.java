@@ -70,6 +70,7 @@ public final class DeploymentSummary {
     };
   }
 
+  /** Describes a Compose container's step; {@code back} is true for a step of the rollback. */
   private static String containerStepOutcome(SwarmView after, String id, StepFinished step) {
     return after
         .shared()

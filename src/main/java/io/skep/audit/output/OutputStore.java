@@ -16,16 +16,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * This manager's replica of the last log lines of failed tasks. Only a summary per service is in
- * memory. Thread-safe; methods that access the disk block, and throw {@link UncheckedIOException}.
+ * This manager's replica of the last log lines of failed tasks: one {@link KeptOutput} file per
+ * service. Only a summary of each is in memory. Thread-safe; methods that access the disk block,
+ * and throw {@link UncheckedIOException}.
  */
 public final class OutputStore {
-  /**
-   * The in-memory summary of a service's file.
-   *
-   * @param created the log index of the event that created the service
-   * @param oldest the time of its oldest failure; empty if it has none
-   */
+  /** A service's creation (as a log index), its file's digest, and its oldest failure's time. */
   record Summary(long created, String digest, Optional<Instant> oldest) {}
 
   private final OutputFiles files;
@@ -104,6 +100,7 @@ public final class OutputStore {
       throw new UncheckedIOException(new IOException("this manager stops"));
     }
     Summary next = summary(output);
+    // removedUntil is a tombstone for deleted entries, so it is stored even if no entry is left.
     boolean isEmpty = output.entries().isEmpty() && output.removedUntil().equals(Instant.EPOCH);
     if (isEmpty
         || next.equals(summaries.get(output.service()))
@@ -119,8 +116,8 @@ public final class OutputStore {
   }
 
   /**
-   * Whether a service's output can be deleted. The view must have reached the service's creation,
-   * because a lagging view lacks new services too. Output that explains a failed deployment stays.
+   * Whether a service's output can be deleted. The local swarm state must include the service's
+   * creation, because a lagging one lacks new services too. A failed deployment's output stays.
    */
   private boolean isRemoved(ServiceId service, long created) {
     SwarmView current = view.get();

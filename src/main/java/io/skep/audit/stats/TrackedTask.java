@@ -13,10 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** The state of a task, as far as service statistics depend on it. */
 final class TrackedTask {
   /**
-   * Which of its service's counters include a task.
-   *
-   * @param finished it completed, and its restart policy expects that
-   * @param expected it counts as a desired task if the service is global
+   * Which of its service's counters include a task. It is {@code finished} if it has completed as
+   * its restart policy expects, and {@code expected} if a global service counts it as desired.
    */
   record Counts(boolean running, boolean finished, boolean expected) {
     static final Counts NONE = new Counts(false, false, false);
@@ -68,20 +66,17 @@ final class TrackedTask {
     outcome = TaskOutcome.of(status);
   }
 
-  /** Whether the task ended unplanned. Unlike service health, this ignores who is at fault. */
+  /** Whether the task ended unplanned, regardless of who is at fault. */
   boolean hasFailed() {
     return switch (outcome) {
       case CRASHED, REJECTED, INTERRUPTED, NODE_LOST -> true;
       case COMPLETED -> !mayFinish;
+      // WITHDRAWN: taken from an unhealthy node before it started
       case NOT_ENDED, EVICTED, WITHDRAWN, VOLUME_LOST, STOPPED -> false;
     };
   }
 
-  /**
-   * Computes how the task counts.
-   *
-   * @param trackedNode the task's node; null if it has none or the node was removed
-   */
+  /** Computes how the task counts. The node is null if the task has none or it was removed. */
   Counts computeCounts(@Nullable TrackedNode trackedNode) {
     boolean nodeUp = trackedNode != null && !trackedNode.isDown();
     boolean finished =

@@ -41,7 +41,7 @@ public final class References {
         : view.isGone(kind.persistenceId(id));
   }
 
-  /** Stores the specs that the objects referenced by the service had at that time. */
+  /** Stores the past specs of the networks, secrets and configs that the service references. */
   void remember(ServiceSpec service, Specs specsAtTheTime) {
     var _ =
         mapIds(
@@ -57,7 +57,6 @@ public final class References {
     return specs.get(id);
   }
 
-  /** Returns the remembered name of a network, or else its ID. */
   String name(String id) {
     return Specs.name(specs.get(id)).orElse(id);
   }

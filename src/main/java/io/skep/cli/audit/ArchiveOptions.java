@@ -91,7 +91,6 @@ final class ArchiveOptions {
     return isBefore(piece.last(), piece.time(), moment);
   }
 
-  /** Whether the event with this index and time is before the moment. */
   static boolean isBefore(long index, Instant time, String moment) {
     return eventIndex(moment)
         .map(other -> index < other)
@@ -105,7 +104,7 @@ final class ArchiveOptions {
         .map(Long::valueOf);
   }
 
-  /** Describes the events missing between index {@code last} and the next piece; empty if none. */
+  /** Describes the events missing between {@code lastIndex} and the next piece; empty if none. */
   static Optional<String> describeGap(long last, Piece next) {
     return Optional.of("no piece has the events " + (last + 1) + " to " + (next.first() - 1))
         .filter(_ -> last + 1 < next.first());

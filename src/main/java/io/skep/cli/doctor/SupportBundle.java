@@ -18,9 +18,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes a zip file that describes a swarm. Only the fields listed here are copied, because users
- * put passwords into variables, arguments, labels and driver options, and the engine repeats them
- * in its errors.
+ * Writes a zip file that describes a swarm. Copies only the listed fields, because users put
+ * passwords into variables, arguments, labels and driver options, which Docker's errors repeat.
  */
 final class SupportBundle {
   private static final Map<String, List<String>> FIELDS =

@@ -185,7 +185,7 @@ public final class SetupCommand implements Callable<Integer> {
     SetupPlan plan = SetupPlan.of(request.get(), inventory.swarm());
     List<String> refusals = new ArrayList<>(plan.refusals());
     request.get().newHosts(inventory.swarm()).stream()
-        .filter(host -> !host.has("skep") && plan.refusals().isEmpty())
+        .filter(host -> !host.has("skep") && plan.refusals().isEmpty()) // lacks Skep
         .forEach(host -> packages.whyUnavailable(host).ifPresent(refusals::add));
     ProxyStack.otherProxy(services)
         .filter(_ -> proxy != null)
@@ -221,7 +221,7 @@ public final class SetupCommand implements Callable<Integer> {
         if (proxy.deploy(text, List.of("--host", swarm.current().socket(), "--yes")) != 0) {
           throw new CommandFailed("the proxy could not be deployed");
         }
-        run.checkNetwork(swarm); // Check again: the proxy replicates certificates encrypted.
+        run.checkNetwork(swarm); // Again: the proxy has added an encrypted network.
       }
     } catch (CommandFailed failure) {
       throw new CommandFailed(

@@ -1,4 +1,4 @@
-/** Local sockets that proxy to a daemon, through {@code ssh} or by adding the user's token. */
+/** Local sockets that proxy to a Skep daemon, through {@code ssh} or by adding a user's token. */
 @NullMarked
 package io.skep.cli.tunnel;
 

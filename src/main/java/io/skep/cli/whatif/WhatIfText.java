@@ -8,7 +8,10 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 
-/** Prints the report of {@code skep what-if}, which compares a simulation with what happened. */
+/**
+ * Prints the report of {@code skep what-if}, which compares what happened (the JSON fields named
+ * {@code was}) with a simulation ({@code would}).
+ */
 final class WhatIfText {
   private static final int GIB_SHIFT = 30;
 

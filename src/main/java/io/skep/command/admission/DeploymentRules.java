@@ -20,7 +20,7 @@ public final class DeploymentRules {
     }
     String stack = start.started().spec().stack();
     return new AdmissionRule(
-        Map.of("the stack " + stack, id.value()),
+        Map.of("the stack " + stack, id.value()), // a lock that other deployment IDs wait for
         view ->
             view.shared().deployments().all().containsKey(id)
                 ? Optional.empty()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ensures that a domain in Traefik router labels is used by one stack only. Within a stack it may
- * move between services, in either order; converting the stack's files refuses duplicates.
+ * pass between services in any order of updates; duplicates are refused when the files are read.
  */
 final class DomainRules {
   private DomainRules() {}

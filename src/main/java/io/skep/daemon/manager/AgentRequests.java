@@ -34,6 +34,7 @@ record AgentRequests(LogBroker logs, NetworkCheck networkCheck) {
             ids,
             readers,
             LOG_START_TIMEOUT);
+    // Lets the leader's control loops send requests to agents over these sessions.
     leader.questions.complete(
         new SessionQuestions(context.state().nodeId(), context.agent(), sessions, node.actors()));
     return new AgentRequests(

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open API sockets of containers. Requests on such a socket run as a task, or as the client
- * that created the container. Thread-safe.
+ * The open Unix sockets through which containers use the API. Requests on such a socket run as a
+ * task, or as the client that created the container. Thread-safe.
  */
 final class ServedSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedSockets.class);
@@ -61,7 +61,7 @@ final class ServedSockets implements AutoCloseable {
     }
   }
 
-  /** Copies the engine socket's mode and owner, so that the same users have access. */
+  /** Copies the mode and owner of Docker's socket, so that the same users have access. */
   private static void copyAccess(Path from, Path to) {
     try {
       for (String attribute : List.of("posix:permissions", "unix:gid", "unix:uid")) {

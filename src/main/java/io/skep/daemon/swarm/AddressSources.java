@@ -7,15 +7,13 @@ import io.skep.node.AdvertiseAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Derives from an init or join request how each of the node's addresses was chosen. */
+/** Derives from an init or join request how each node address was chosen, such as by interface. */
 final class AddressSources {
   private AddressSources() {}
 
   /**
-   * Returns the source of each address.
-   *
-   * @param advertised the IP address in the request; null if it has none
-   * @param defaultAdvertise the daemon's {@code --swarm-default-advertise-addr}
+   * Returns the source of each address. {@code advertised} is the IP address in the request, if
+   * any; {@code defaultAdvertise} is the Skep daemon's {@code --swarm-default-advertise-addr}.
    */
   static Map<AddressUse, AddressSource> of(
       InterfaceNames names, @Nullable String advertised, @Nullable String defaultAdvertise)

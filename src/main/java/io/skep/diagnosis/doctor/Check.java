@@ -4,7 +4,6 @@ package io.skep.diagnosis.doctor;
  * The result of one check of {@code skep doctor}.
  *
  * @param check the check's name
- * @param status ok, warning or error
  * @param detail what was found and what to do
  */
 public record Check(String check, String status, String detail) {

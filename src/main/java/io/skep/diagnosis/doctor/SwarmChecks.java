@@ -25,14 +25,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The {@code skep doctor} checks of the whole swarm, from a manager's view. */
+/** The {@code skep doctor} checks of the whole swarm, from a manager's copy of its state. */
 final class SwarmChecks {
   /** How long a node that has joined or returned may take to appear in the gossip. */
   private static final Duration GOSSIP_GRACE_PERIOD = Duration.ofMinutes(2);
 
   private SwarmChecks() {}
 
-  /** Checks the quorum, gossip, versions, defaults and node conditions. */
   static List<Check> of(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
     return Stream.concat(
             Stream.of(
@@ -60,7 +59,7 @@ final class SwarmChecks {
                 String message =
                     "%s on %s: %s".formatted(each.summary(), names.apply(id), each.message());
                 checks.add(
-                    each.blocks(true)
+                    each.blocks(true) // true: as for a task that uses networks
                         ? Check.error("nodes", message)
                         : Check.warning("nodes", message));
               }
@@ -116,7 +115,7 @@ final class SwarmChecks {
                 + ", so their failures are noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
   }
 
-  /** Warns if the swarm still uses an old release's default that can lose data. */
+  /** Warns if the swarm keeps an old release's default of allowing two writers on a volume. */
   private static Optional<Check> defaults(SwarmView view) {
     return Optional.of(
             Check.warning(
@@ -137,6 +136,7 @@ final class SwarmChecks {
       return Check.warning(
           "versions", "Nodes run Skep " + versions + ": \"skep upgrade\" shows which to upgrade.");
     }
+    // The swarm writes its events in an older format until the upgrade is finished.
     return upgrade.format() < upgrade.newest()
         ? Check.warning(
             "versions",

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The health of the daemon's components, each either "ok" or an error message. */
+/** The health of the Skep daemon's components, each either "ok" or an error message. */
 public final class ComponentHealth {
   public static final String OK = "ok";
 
@@ -43,6 +43,7 @@ public final class ComponentHealth {
                   manager -> {
                     components.put("clock", clocks(swarmNode));
                     components.put("journal", journal(manager));
+                    // the signatures over the event log
                     components.put("proof", logSigning(manager));
                     components.put("managers", managers(manager.view(), now));
                     components.put("replay", manager.replayMismatch().orElse(OK));
@@ -50,6 +51,7 @@ public final class ComponentHealth {
                         .elections()
                         .problem(now)
                         .ifPresent(message -> components.put("elections", message));
+                    // Duties are the leader's background jobs.
                     DutyStatus.failureWarning(manager.duties())
                         .ifPresent(message -> components.put("duties", message));
                     ManagerProblems.ofLimits(manager.limits(), manager.view())

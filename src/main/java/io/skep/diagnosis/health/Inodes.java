@@ -12,11 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * The inode counts of a file system, from statvfs(3) because Java has no API for them.
- *
- * @param total 0 if there is no limit, as on Btrfs
- */
+/** Inode counts from statvfs(3), as Java has no API for them. A total of 0 means no limit. */
 record Inodes(long total, long free) {
   /** Room for {@code struct statvfs}, which is 14 longs on 64-bit Linux. */
   private static final int BUFFER_LONGS = 16;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The role-based access policy of the API; see {@code docs/access.md}. A subject is a client's
- * name.
+ * name. A rule is written as {@code verbs:kinds[:labels]}.
  *
  * @param ca the CA for API certificates; null while access control is off
  * @param roles the rules of each role that is not built in
@@ -35,7 +35,7 @@ public record Policy(
     Map<String, CredentialIssued> credentials,
     List<Rule> protection,
     Map<String, Approval> approvals) {
-  /** The id of the only entity. */
+  /** The entity ID under which the swarm's only policy is stored. */
   public static final String ID = "policy";
 
   /** The policy of a new swarm, with access control off. */
@@ -68,7 +68,6 @@ public record Policy(
     return Stream.of(texts).map(Rule::parse).toList();
   }
 
-  /** Returns the combined rights of these subjects. */
   public Rights rights(List<String> subjects) {
     return new Rights(
         subjects.stream()
@@ -92,11 +91,7 @@ public record Policy(
     return names;
   }
 
-  /**
-   * Returns the permissions needed to approve these actions; empty if none needs approval.
-   *
-   * @param labels the labels of every object in the swarm
-   */
+  /** Returns the permissions needed to approve these actions; see {@link #needsApproval}. */
   public List<Action> approvalsFor(
       List<Action> actions, Supplier<Stream<Map<String, String>>> labels) {
     return actions.stream()
@@ -107,10 +102,10 @@ public record Policy(
   }
 
   /**
-   * Whether the action needs approval. Policy changes need it as long as any action does, because
-   * an admin could otherwise create an approver of their own.
-   *
-   * @param labels the labels of every object in the swarm
+   * Whether the action needs approval; never while access control is off, nor for objects of one
+   * host. Policy changes need it as long as any action does, because an admin could otherwise
+   * create an approver of their own. {@code labels} supplies the labels of every object in the
+   * swarm.
    */
   public boolean needsApproval(Action action, Supplier<Stream<Map<String, String>>> labels) {
     if (ca == null || UNPROTECTED_VERBS.contains(action.verb()) || !action.kind().isShared()) {

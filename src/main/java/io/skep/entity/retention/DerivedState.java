@@ -47,15 +47,10 @@ public record DerivedState(
     volumes = Immutable.list(volumes);
   }
 
-  /** The local volumes of one slot of the service with this name. */
+  /** The nodes ("homes") that have the local volumes of one slot of the service with this name. */
   public record Homes(String service, long slot, SlotData data) {}
 
-  /**
-   * The restarts in one slot of a service.
-   *
-   * @param node for global services
-   * @param times in nanoseconds since 1970
-   */
+  /** The restarts in a slot (on a node, if the service is global), in nanoseconds since 1970. */
   public record Restarts(
       ServiceId service, long slot, @Nullable NodeId node, long revision, List<Long> times) {
     public Restarts {
@@ -63,12 +58,7 @@ public record DerivedState(
     }
   }
 
-  /**
-   * The addresses of an overlay network.
-   *
-   * @param ipv6 its IPv6 subnets
-   * @param hostMtu see {@link io.skep.model.address.NetworkAllocation}
-   */
+  /** The addresses of an overlay network, and the smallest MTU of the hosts at its creation. */
   public record Network(
       NetworkId id,
       List<Subnet> subnets,

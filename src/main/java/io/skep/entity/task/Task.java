@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a task; see {@link TaskEvent.TaskCreated} for most fields.
  *
+ * @param notBefore the earliest time at which a waiting task may start
  * @param addresses its addresses in overlay networks; null if it is in none
  * @param volumes the cluster volumes that it was assigned with
  * @param runningAt when the managers first learned that it runs, null if never
@@ -86,7 +87,7 @@ public record Task(
     return isWanted() && status.runsHealthily();
   }
 
-  /** Whether the scheduler found no node for it, even assuming that its predecessor stops. */
+  /** Whether the scheduler found no node for it, even if its slot's previous task stops. */
   public boolean lacksNode() {
     return isWanted()
         && state() == TaskState.PENDING
@@ -117,9 +118,9 @@ public record Task(
   }
 
   /**
-   * Whether its replacement counts as a restart attempt, and waits for the restart delay. Releases
-   * up to 0.3.0 counted an orphaned task and left its last status message in place, so such tasks
-   * in their logs still count.
+   * Whether its replacement counts as a restart attempt, and waits for the restart delay. A task on
+   * a lost node counts only in the event logs of releases up to 0.3.0, which did not set its status
+   * message to {@link TaskStatus#INTERRUPTED}.
    */
   public boolean countsAsAttempt() {
     return switch (outcome()) {
@@ -129,7 +130,7 @@ public record Task(
     };
   }
 
-  /** Whether a rolling update created the task: it has a start time but replaces no ended task. */
+  /** Whether a rolling update created it: it has {@code notBefore} but replaces no ended task. */
   public boolean isMadeByUpdate() {
     return replaces == null && notBefore != null;
   }
@@ -139,7 +140,7 @@ public record Task(
     return addresses == null || removed || state().isTerminal() ? List.of() : addresses;
   }
 
-  /** Whether its container is yet to be created; with cluster volumes that happens at start. */
+  /** Whether its container is yet to be created; with cluster volumes, that is done on start. */
   public boolean lacksContainer() {
     return TaskState.READY.isAfter(state())
         || (!volumes.isEmpty() && TaskState.RUNNING.isAfter(state()) && !status.hasContainerId());

@@ -71,7 +71,6 @@ public record Volume(
     return attachments.stream().filter(each -> each.node().equals(node)).findFirst();
   }
 
-  /** Returns the attachments through which nodes may have access to the data. */
   public List<Attachment> activeAttachments() {
     return attachments.stream().filter(Attachment::mayHaveAccess).toList();
   }
@@ -111,7 +110,7 @@ public record Volume(
         && CsiInfo.sameDriver(spec.driver(), other.spec.driver());
   }
 
-  /** Returns the attachment that prevents another task on this host from using the volume. */
+  /** Returns the attachment that keeps another task on this host from being granted the volume. */
   public Optional<Attachment> conflictingAttachment(Attachment.Host host, boolean writes) {
     return attachments.stream()
         .filter(

@@ -13,18 +13,10 @@ public sealed interface VolumeCommand {
   /** Creates the volume; the caller must have validated the spec. */
   record CreateVolume(VolumeSpec spec) implements VolumeCommand {}
 
-  /**
-   * Sets the availability.
-   *
-   * @param version the version that the client has read; the admission rules check it
-   */
+  /** Sets the availability; the admission rules check the version, which the client has read. */
   record UpdateVolume(String availability, long version) implements VolumeCommand {}
 
-  /**
-   * Removes the volume.
-   *
-   * @param force whether to remove it even while in use; its data is then retained
-   */
+  /** Removes the volume. With {@code force}, even while in use; its data is then retained. */
   record RemoveVolume(boolean force) implements VolumeCommand {}
 
   /** Lets a task use the volume, if its access mode allows that. */
@@ -33,22 +25,18 @@ public sealed interface VolumeCommand {
   /** Begins to unmount and detach the volume from a node. */
   record VacateVolume(NodeId node, long epoch) implements VolumeCommand {}
 
-  /** Detaches the volume from a node without waiting for the node to confirm the unmount. */
+  /** Detaches it without the node's confirmation of the unmount; the event gives the reason. */
   record ReleaseVolume(long epoch, VolumeEvent.VolumeReleased released) implements VolumeCommand {}
 
   /** Drops the record of a stale mount on a node that was removed. */
   record ForgetNode(NodeId node) implements VolumeCommand {}
 
-  /** Blocks all driver calls, after a restore. */
+  /** Blocks all calls of the CSI driver, after the swarm was restored from a backup. */
   record SuspendVolume() implements VolumeCommand {}
 
-  /** Unmounts and detaches the volume from nodes to which lost events may have attached it. */
+  /** Unmounts and detaches it from nodes where it may be attached if the log has lost events. */
   record DoubtVolume(List<Attachment.Host> suspects) implements VolumeCommand {}
 
-  /**
-   * Records the outcome of a driver call.
-   *
-   * @param epoch 0 for the creation and the deletion
-   */
+  /** Records the outcome of a driver call. The epoch is 0 for the creation and the deletion. */
   record RecordStep(long epoch, VolumeEvent outcome) implements VolumeCommand {}
 }

@@ -29,11 +29,7 @@ public final class AgeStreams {
     }
   }
 
-  /**
-   * Returns a stream that encrypts into a file, which is complete once the stream is closed.
-   *
-   * @param recipients public keys, {@code age1...}
-   */
+  /** Returns a stream that encrypts for the public keys. Closing it completes the file. */
   public static OutputStream encrypting(OutputStream file, List<String> recipients)
       throws IOException {
     try {
@@ -49,11 +45,7 @@ public final class AgeStreams {
     }
   }
 
-  /**
-   * Returns a stream that decrypts a file, and throws {@link PayloadException} at altered data.
-   *
-   * @param keys secret keys, of which one must belong to a recipient
-   */
+  /** Decrypts with any of the secret keys. Reading altered data throws {@link PayloadException}. */
   public static InputStream decrypting(ReadableByteChannel file, List<String> keys)
       throws IOException {
     try {

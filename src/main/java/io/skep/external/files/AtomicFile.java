@@ -35,7 +35,6 @@ import java.util.zip.CheckedInputStream;
  * <p>The directory must exist, so that a late write cannot re-create a removed directory.
  */
 public final class AtomicFile implements Closeable {
-  /** Mode 0600: only the owner can read the file. */
   public static final String PRIVATE = "rw-------";
 
   /** Mode 0644, less the umask: every user who can enter the directory can read the file. */
@@ -81,15 +80,14 @@ public final class AtomicFile implements Closeable {
     }
   }
 
-  /** Starts replacing a file of the daemon. A file must have only one writer at a time. */
+  /** Starts replacing a file of the Skep daemon. A file must have only one writer at a time. */
   public static AtomicFile open(Path file, String permissions) throws IOException {
     return new AtomicFile(file, temporaryOf(file), permissions, false);
   }
 
   /**
    * Starts replacing a private file that a CLI command writes. The temporary file has a random
-   * name, so that it cannot overwrite a user's file, and is deleted even if the command is
-   * interrupted.
+   * name, so as not to overwrite a user's file, and is deleted even if the command is interrupted.
    */
   public static AtomicFile openForUser(Path file) throws IOException {
     Path temporary = Directories.parent(file).resolve(".skep-" + UUID.randomUUID() + ".part");
@@ -97,10 +95,7 @@ public final class AtomicFile implements Closeable {
     return new AtomicFile(file, temporary, PRIVATE, true);
   }
 
-  /**
-   * Starts replacing a file that other hosts may write too. The temporary file has a random name
-   * that ends with {@code .new}.
-   */
+  /** Starts replacing a file that other hosts may write too, so the temporary name is random. */
   public static AtomicFile openShared(Path file, String permissions) throws IOException {
     Path uniqueName = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
     return new AtomicFile(file, temporaryOf(uniqueName), permissions, true);

@@ -23,9 +23,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads text however an editor or a shell has saved it: in UTF-8, UTF-16 or UTF-32, with or without
- * a byte order mark, and with the line ends of any system. The message of each {@link IOException}
- * names the file, is meant for users, and quotes nothing of the content.
+ * Reads text in UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and with any line ends.
+ * Each {@link IOException} has a message for users, with the file's name but no content.
  */
 public final class TextFile {
   private static final int MAX_SIZE_MIB = 16;
@@ -52,10 +51,8 @@ public final class TextFile {
   }
 
   /**
-   * Returns the text, with line ends converted to {@code }.
-   *
-   * @throws NotTextException if the encoding is invalid. Guessing a code page could corrupt a
-   *     password or a label
+   * Returns the text, with LF line ends. Throws {@link NotTextException} if the encoding is
+   * invalid, because guessing a code page could corrupt a password or a label.
    */
   public static String read(Path file) throws IOException {
     byte[] bytes = readBytes(file);
@@ -71,10 +68,7 @@ public final class TextFile {
     return decoded;
   }
 
-  /**
-   * Like {@link #read}, for files in which only ASCII has a meaning, such as keys and addresses.
-   * Their comments may be in any code page.
-   */
+  /** Like {@link #read}, for ASCII files such as keys, whose comments may be in any code page. */
   public static String readAscii(Path file) throws IOException {
     byte[] bytes = readBytes(file);
     return normalize(new String(bytes, detectCharset(bytes)));

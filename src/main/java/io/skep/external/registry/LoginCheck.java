@@ -3,7 +3,7 @@ package io.skep.external.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
-/** Asks registries whether they accept a login. */
+/** Asks image registries whether they accept a login (credentials). */
 @FunctionalInterface
 public interface LoginCheck {
   /** The check of a manager without a Docker Engine, which cannot reach registries. */

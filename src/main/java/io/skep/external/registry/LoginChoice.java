@@ -9,12 +9,10 @@ public final class LoginChoice {
   private LoginChoice() {}
 
   /**
-   * Returns the requested login, unless the registry refuses it and accepts a fallback. An empty
-   * requested login is returned only if all usable fallbacks are refused, because anonymous access
-   * may suffice for this image but not for the next. All logins are values of {@code
-   * X-Registry-Auth}.
-   *
-   * @param fallbacks the fallback logins, in order of preference
+   * Returns the requested login, unless the registry refuses it and accepts one of the fallbacks,
+   * which are in order of preference. An empty requested login is returned only if all usable
+   * fallbacks are refused, because anonymous access may suffice for this image but not for the
+   * next. All logins are values of {@code X-Registry-Auth}.
    */
   public static String choose(
       String image, String requested, List<String> fallbacks, Function<String, Verdict> check) {

@@ -16,9 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes events to the tables of pekko-persistence-cassandra, in the plugin's format. Unlike the
- * plugin, it writes the events of several entities with one request, and writing the same events
- * again has no effect.
+ * Writes events to the tables of pekko-persistence-cassandra, in the plugin's format, as "sealed"
+ * (encrypted) blobs. Unlike the plugin, it batches several entities' events, and is idempotent.
  */
 final class EntityRowWriter {
   private static final SealedSerializer SERIALIZER = new SealedSerializer();
@@ -40,9 +39,7 @@ final class EntityRowWriter {
   private final PreparedStatement insertEvent;
   private final PreparedStatement insertEntity;
 
-  /**
-   * @param partitionSize the plugin's {@code target-partition-size}
-   */
+  /** {@code partitionSize} is the plugin's {@code target-partition-size}. */
   EntityRowWriter(CqlSession session, String keyspace, long partitionSize) {
     this.session = session;
     this.partitionSize = partitionSize;

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 record KeyspaceScans(CqlSession session, String keyspace) {
   private static final int PAGE_SIZE = 200;
 
-  /** The page size for events if the keyspace has any {@link LargeRows}. */
+  /** The page size for events if negative buckets of the log hold hints of {@link LargeRows}. */
   private static final int SMALL_PAGE_SIZE = 16;
 
-  /** The first index of the log's last partition, even if partitions before it are missing. */
+  /** The first index of the log's last partition (bucket), even if earlier ones are missing. */
   long lastBucketStart() {
     long last = 0;
     for (var row : scan("SELECT DISTINCT bucket FROM %s.skep_log")) {
@@ -40,7 +40,7 @@ record KeyspaceScans(CqlSession session, String keyspace) {
     }
   }
 
-  /** Passes the consumer each recorded term's first event, rebuilt from the table of terms. */
+  /** Passes the consumer each Raft term's first event, rebuilt from the table of terms. */
   void forEachTermRow(Consumer<LogRow> consumer) {
     for (var row : scan("SELECT term, first_index, node, opened_at FROM %s.skep_terms")) {
       var node = row.getString("node");

@@ -25,6 +25,8 @@ final class LossReports {
     var table = keyspace + ".skep_log";
     var where = " WHERE bucket = " + BUCKET;
     this.session = session;
+    // Reuses the log's columns: log_index and sequence_nr hold the last and first lost position,
+    // and writer holds the reporter.
     this.insert =
         session.prepare(
             "INSERT INTO "

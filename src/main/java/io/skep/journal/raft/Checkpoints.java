@@ -63,7 +63,6 @@ final class Checkpoints implements StateMachineStorage {
     this.onCreated = onCreated;
   }
 
-  /** Sets the state machine's directory and finds the newest checkpoint in it. */
   synchronized void load(Path stateMachineDir) throws IOException {
     directory = stateMachineDir;
     newest = listCheckpoints(stateMachineDir).stream().findFirst().orElse(null);

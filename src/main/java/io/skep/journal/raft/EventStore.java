@@ -52,7 +52,6 @@ final class EventStore implements AutoCloseable {
     this.files = files;
   }
 
-  /** Opens the store, or creates an empty one. */
   static EventStore open(Path directory) throws IOException {
     new StoreDirectory(directory).recover();
     Files.createDirectories(directory);
@@ -64,10 +63,7 @@ final class EventStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Closes and reopens the database, after an error from which RocksDB cannot recover. Unflushed
-   * data is lost, so the store returns to the state after an earlier entry.
-   */
+  /** Reopens the database after a fatal RocksDB error. Unflushed entries are lost. */
   void reopen() throws IOException {
     reopen(() -> {});
   }
@@ -241,6 +237,7 @@ final class EventStore implements AutoCloseable {
     var state = state();
     for (long first = 0; first <= state.lastEventIndex(); ) {
       long from = first;
+      // start(): the last event that has moved to an archive
       long until = Math.max(first, state.start().index()) + COMPACTION_BATCH_SIZE;
       withOpenFiles(() -> compactRange(files.events(), from, until));
       first = until;

@@ -38,8 +38,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes one move of local volumes from one node to others. {@link MoveSteps} decides each step;
- * this class sends it to the nodes and records the outcome. A move proceeds in parts: groups of
- * volumes that move together. Not thread-safe.
+ * this class sends it to the nodes and records the outcome. A move proceeds in <i>parts</i>: groups
+ * of volumes that move together. A part is copied in passes, like runs of rsync; then the target
+ * <i>adopts</i> the copies (gives them the volumes' names), and the source <i>sets aside</i> the
+ * originals (renames them to backups). Not thread-safe.
  */
 final class MoveWork {
   private static final Logger LOG = LoggerFactory.getLogger(MoveWork.class);
@@ -84,11 +86,11 @@ final class MoveWork {
     clearFailure();
   }
 
-  /** Tries to set aside a moved part's old copy; on success, returns the step that records it. */
+  /** Sets a moved part's originals aside early; on success, returns the step that records it. */
   private Optional<MoveStep> trySetAside(MoveSteps steps) {
     return steps
         .cleanupStep()
-        .filter(_ -> steps.move().phase() != MovePhase.TIDYING)
+        .filter(_ -> steps.move().phase() != MovePhase.TIDYING) // TIDYING has its own step for it
         .flatMap(
             step ->
                 Optional.ofNullable(
@@ -117,7 +119,7 @@ final class MoveWork {
     return job.isStopped() ? null : MoveSteps.of(job.view(), id).orElse(null);
   }
 
-  /** Performs the step and returns the next; null if the next must be derived from the view. */
+  /** Performs the step and returns the next; null if the swarm state must decide the next. */
   private @Nullable MoveStep perform(MoveSteps steps, MoveStep step) {
     int part = steps.move().part();
     List<String> volumes = steps.move().currentPart().volumes();
@@ -127,7 +129,7 @@ final class MoveWork {
         yield null;
       }
       case MoveStep.SendCommand(MoveCommand command) ->
-          awaitCommand(term.timed().move(id, command, meta()));
+          awaitCommand(term.timed().move(id, command, meta())); // timed(): commands with a timeout
       case MoveStep.Drain(NodeCommand.UpdateNode update) ->
           awaitCommand(term.timed().node(steps.move().spec().from().id(), update, meta()));
       case MoveStep.Copy(boolean finalPass) when finalPass -> copy(steps, true);

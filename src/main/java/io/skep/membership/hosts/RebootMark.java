@@ -9,10 +9,8 @@ import java.util.Optional;
 
 /**
  * The label on a node that {@code skep reboot} has not finished with. Because the swarm stores it,
- * an interrupted run can be resumed from any client, and reboots no host twice.
- *
- * @param bootId the host's boot ID when the run began
- * @param availability the availability to restore after the node's drain
+ * an interrupted run can be resumed from any client, and reboots no host twice. It holds the start
+ * of the run, the host's boot ID at that time, and the availability to restore after the drain.
  */
 public record RebootMark(Instant began, String bootId, String availability) {
   public static final String LABEL = Maintenance.REBOOT_LABEL;
@@ -48,7 +46,6 @@ public record RebootMark(Instant began, String bootId, String availability) {
     return now.isBefore(began.plus(MAX_RESUME_AGE));
   }
 
-  /** Returns the value of the label. */
   public String text() {
     return began.truncatedTo(ChronoUnit.SECONDS) + " " + bootId + " " + availability;
   }

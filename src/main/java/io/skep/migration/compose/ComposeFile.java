@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Exports services as a file for {@code docker stack deploy}. Other objects keep their names. */
+/**
+ * Exports services as a file for {@code docker stack deploy}. The networks, volumes, secrets and
+ * configs that they use keep their names.
+ */
 public final class ComposeFile implements ComposeService.Declarations {
   private final SwarmObjects swarm;
   private final String stack;
@@ -27,11 +30,8 @@ public final class ComposeFile implements ComposeService.Declarations {
   private final Set<String> notes = new TreeSet<>();
 
   /**
-   * Translates the services of a stack.
-   *
-   * @param stack empty for all services
-   * @param file the name under which the file will be saved, with one file for each config beside
-   *     it; null if it is only printed
+   * Translates the services of a stack, or all if {@code stack} is empty. {@code file} is the name
+   * under which the file will be saved, with the configs beside it; null if it is only printed.
    */
   public ComposeFile(SwarmObjects swarm, String stack, @Nullable String file) {
     this.swarm = swarm;

@@ -30,7 +30,6 @@ public final class BuildTag {
     return now.getEpochSecond() + "-" + HexFormat.of().toHexDigits(random.nextLong(), 12);
   }
 
-  /** Returns the temporary name for building the image. */
   public static String of(String image, String id) {
     String name = ImageName.familiar(image);
     return "%s:%s%s-%s"
@@ -50,7 +49,6 @@ public final class BuildTag {
     return matches(name) || name.startsWith(LEGACY_PREFIX);
   }
 
-  /** Whether this is a build tag of a command that started before the given time. */
   public static boolean isBefore(String name, Instant time) {
     Matcher parts = NAME.matcher(name);
     return parts.matches() && Long.parseLong(parts.group(1)) < time.getEpochSecond();

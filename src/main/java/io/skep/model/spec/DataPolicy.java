@@ -39,8 +39,9 @@ public sealed interface DataPolicy {
   }
 
   /**
-   * Returns the spec's policy. Without the label, that is {@link Never} if the service names its
-   * data's hosts, or comes from a Compose file, because Compose containers stay with their volumes.
+   * Returns the spec's policy. Without the label, that is {@link Never} if the service has the
+   * label {@link DataHosts#LABEL}, or is from a Compose file, whose containers stay with their
+   * volumes.
    */
   static DataPolicy of(ServiceSpec spec, DataPolicy swarmDefault) {
     return declared(spec).orElse(ComposeService.isOfComposeFile(spec) ? new Never() : swarmDefault);
@@ -116,7 +117,7 @@ public sealed interface DataPolicy {
         .findFirst();
   }
 
-  /** Returns the data labels. Container labels count too, so a misplaced one loses no data. */
+  /** Returns the data labels. Container labels count too, so that misplacing one loses no data. */
   private static Stream<Map.Entry<String, String>> labels(ServiceSpec spec) {
     return Stream.concat(
             Stream.ofNullable(spec.labels()),

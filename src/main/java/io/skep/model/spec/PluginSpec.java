@@ -4,7 +4,7 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import org.jspecify.annotations.Nullable;
 
-/** The spec of a task that installs an engine plugin. It is accepted and stored, but not run. */
+/** The spec of a task that installs a Docker plugin. It is accepted and stored, but not run. */
 @DockerJson
 public record PluginSpec(
     @Nullable String name, @Nullable String remote, @OmitZero boolean disabled) {}

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The service label that marks the slots whose tasks a rebalance moves to other nodes. Its value is
- * a spec revision and the slots, as in {@code 7:,1,4,}.
+ * The service label that marks the slots whose tasks {@code skep rebalance} moves to other nodes.
+ * Its value is a spec revision and the slots, as in {@code 7:,1,4,}.
  */
 public final class RebalanceLabel {
   public static final String LABEL = "io.skep.rebalance";

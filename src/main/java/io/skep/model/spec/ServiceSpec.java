@@ -68,7 +68,6 @@ public record ServiceSpec(
     return Optional.ofNullable(labels == null ? null : labels.get(key));
   }
 
-  /** Returns the image; empty if there is none. */
   public String image() {
     return taskTemplate == null ? "" : taskTemplate.image();
   }
@@ -95,18 +94,16 @@ public record ServiceSpec(
                 .orElse(1L));
   }
 
-  /** Returns this spec with another image; one without a container stays as it is. */
   public ServiceSpec withImage(String next) {
     return withContainer(container -> container.withImage(next));
   }
 
-  /** Replaces the IDs of secrets and configs; see {@link ContainerSpec#withPayloadIds}. */
+  /** Replaces the IDs of secrets and configs ("payloads"), given each one's ID and name. */
   public ServiceSpec withPayloadIds(
       BinaryOperator<String> mapSecret, BinaryOperator<String> mapConfig) {
     return withContainer(container -> container.withPayloadIds(mapSecret, mapConfig));
   }
 
-  /** Replaces the references to secrets and configs; see {@link ContainerSpec#withPayloads}. */
   public ServiceSpec withPayloads(
       UnaryOperator<SecretReference> mapSecret, UnaryOperator<ConfigReference> mapConfig) {
     return withContainer(container -> container.withPayloads(mapSecret, mapConfig));

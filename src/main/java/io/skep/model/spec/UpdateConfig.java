@@ -15,7 +15,6 @@ public record UpdateConfig(
     @OmitZero long monitor,
     double maxFailureRatio,
     @JsonInclude @Nullable String order) {
-  /** Swarm's monitoring time, if none is set. */
   public static final Duration DEFAULT_MONITOR = Duration.ofSeconds(5);
 
   /** Returns how long a new task must run to count as successful. */

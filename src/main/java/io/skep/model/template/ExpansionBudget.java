@@ -17,7 +17,7 @@ final class ExpansionBudget {
     this.maxCharacters = maxCharacters;
   }
 
-  /** The budget for all fields of a spec together; more text than Linux allows as environment. */
+  /** The budget for all fields of a spec together; more text than a Linux environment can hold. */
   static ExpansionBudget forSpec() {
     return new ExpansionBudget(20_000, 4 << 20);
   }
@@ -39,7 +39,6 @@ final class ExpansionBudget {
     }
   }
 
-  /** Charges for a text that is written or compared, and throws if the limit is exceeded. */
   void charge(String text) {
     characters += text.length();
     if (characters > maxCharacters) {

@@ -36,6 +36,7 @@ public record Interruption(String why, long cause) {
       return Optional.of(new Interruption("its node is down", node.index()));
     }
     return node.value().isDrained()
+        // desiredIndex() is the last change of the node's spec.
         ? Optional.of(new Interruption("its node was drained", node.desiredIndex()))
         : Optional.empty();
   }

@@ -18,9 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the addresses that this member uses for the others. Without this, Ratis would use the
- * first address that it has seen of each member until the process ends, even after the group has
- * committed a new one.
+ * Updates the addresses that this Raft member uses for the others. Ratis would otherwise use the
+ * first address that it saw of each until the process ends, even after a new one is committed.
  */
 public final class PeerAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAddresses.class);

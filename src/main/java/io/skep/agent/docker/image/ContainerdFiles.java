@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads an image directly from containerd's blobs, as {@code docker save} reads every layer. */
+/** Reads an image from containerd's blobs, because {@code docker save} would read every layer. */
 final class ContainerdFiles implements Source {
   private static final int MAX_INDEX_DEPTH = 3;
 
@@ -26,7 +26,7 @@ final class ContainerdFiles implements Source {
     this.layers = layers;
   }
 
-  /** Opens an inspected image. For a multi-platform image, opens the inspected platform. */
+  /** Opens an image, given the JSON of its inspection; of several platforms, the inspected one. */
   static ContainerdFiles open(Path blobs, JsonNode inspected) throws IOException {
     return find(blobs, inspected.path("Id").asText(), inspected, MAX_INDEX_DEPTH)
         .orElseThrow(() -> new IOException("containerd has no manifest of the image"));

@@ -25,7 +25,6 @@ final class VxlanReconciler {
     this.repairs = repairs;
   }
 
-  /** Makes the kernel's VXLAN devices match the desired ones. */
   void reconcile(List<VxlanDevice> desired, int vxlanPort) throws IOException {
     Links host = Links.read(kernel);
     Map<String, Link> existing = new TreeMap<>(host.byName());
@@ -82,10 +81,12 @@ final class VxlanReconciler {
 
   private void create(VxlanDevice device, int vxlanPort) throws IOException {
     boolean bridged = !device.master().isEmpty();
+    // The pid 0 means this network namespace.
     NewLink link = new NewLink(device.name(), device.mac(), device.deviceMtu(), 0);
     kernel.change(LinkChanges.addVxlan(link, device.vxlan(vxlanPort), bridged));
     int index = Links.index(kernel, device.name());
-    // Marks it first: the next step fails if the bridge is gone, and a retry must recognize it.
+    // Set Skep's alias first: the next step fails if the bridge is gone, and a retry must recognize
+    // the device.
     kernel.change(LinkChanges.setAlias(index, VxlanDevice.ALIAS));
     if (bridged) {
       kernel.change(LinkChanges.setMaster(index, Links.index(kernel, device.master())));

@@ -19,7 +19,7 @@ record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End ta
     OUTBOUND,
     /** From a container to an external host that can reply only to this host's address. */
     MASQUERADED,
-    /** From a client to a published port, and on to a task or another node. */
+    /** The routing mesh: from a client to a published port, and on to a task or another node. */
     MESH,
     /** From another node, which has accepted a client's connection, to a task. */
     MESH_ARRIVING,
@@ -46,7 +46,6 @@ record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End ta
     }
   }
 
-  /** Returns a probe without DNAT. */
   static FirewallProbe direct(TrafficKind kind, String protocol, End from, End to) {
     return new FirewallProbe(kind, protocol, from, to, to);
   }

@@ -24,7 +24,10 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/** The client and server sockets for one attempt at some firewall probes in a {@link ProbeHost}. */
+/**
+ * The client and server sockets for one attempt at some firewall probes. They are opened in the
+ * network namespaces of a {@link ProbeHost}, which simulates this host.
+ */
 final class ProbeConnections implements Closeable {
   private static final int BACKLOG = 1024;
   private static final int MAX_BIND_ATTEMPTS = 100;

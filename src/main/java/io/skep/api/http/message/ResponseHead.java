@@ -4,11 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * The head of a response: its status line and its headers.
- *
- * @param reason the reason phrase after the status, may be empty
- */
+/** The status line and headers of an HTTP response. The reason phrase may be empty. */
 public record ResponseHead(String protocol, int status, String reason, Headers headers) {
   private static final Pattern STATUS_LINE =
       Pattern.compile("(?s)HTTP/1\\.\\d [1-5]\\d\\d(?: .*)?");
@@ -31,7 +27,6 @@ public record ResponseHead(String protocol, int status, String reason, Headers h
     return status / 100 == 1 && status != 101;
   }
 
-  /** Whether the connection can be used for another request after this response. */
   public boolean keepsAlive() {
     return HeadLines.keepsAlive(protocol, headers);
   }

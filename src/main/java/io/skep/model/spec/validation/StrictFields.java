@@ -53,7 +53,6 @@ public final class StrictFields {
         "invalid %s %s (expected: %s)".formatted(field, SpecFaults.quoted(quote), expected));
   }
 
-  /** Returns a stored spec as the Docker API displays it. */
   public static ServiceSpec forDisplay(ServiceSpec stored) {
     return stored.withContainer(StrictFields::forDisplay);
   }

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Collects the refusals, warnings and harmless notes from the checks of a planned deployment.
- * Sanitizes each line, because names reported by nodes may contain any characters.
+ * Collects the refusals, warnings and harmless notes from the checks of a {@link Draft} (a planned
+ * deployment). Sanitizes each line, because names reported by nodes may contain any characters.
  */
 final class DraftFindings {
   final Set<String> problems = new LinkedHashSet<>();
@@ -30,7 +30,6 @@ final class DraftFindings {
     notes.add(line(subject, text));
   }
 
-  /** Refuses if the condition holds, and warns otherwise. */
   void refuseOrWarn(boolean condition, String subject, String text) {
     (condition ? problems : warnings).add(line(subject, text));
   }

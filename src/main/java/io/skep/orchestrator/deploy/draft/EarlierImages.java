@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks that some node still has each image that an undo restores, or that a file names by its
- * pinned ID. Such images are in no registry, and every node may have removed them.
+ * Checks, for a planned deployment (draft), that some node still has each image that an undo
+ * restores, or that a file pins by ID. Such images are in no registry, and may have been pruned.
  */
 public record EarlierImages(Draft draft) {
   private Stream<Map.Entry<String, PinnedImage>> imagesByService() {
@@ -36,7 +36,6 @@ public record EarlierImages(Draft draft) {
         .toList();
   }
 
-  /** Returns the nodes that could send the images. */
   public List<NodeId> nodes() {
     return draft.view().nodes().entrySet().stream()
         .filter(node -> !node.getValue().value().isDown())

@@ -59,6 +59,7 @@ record VolumeChecks(
       localVolumes(step.to()).stream()
           .filter(
               volume ->
+                  // A name with a {{.Service...}} template differs for each service.
                   !localVolumes(step.from()).contains(volume) && !volume.contains(".Service."))
           .forEach(volume -> checkInherited(volume, step));
     }
@@ -150,6 +151,7 @@ record VolumeChecks(
                             step.name().equals(name)
                                 && !name.equals(taker.name())
                                 && localVolumes(step.to()).contains(volume)))
+        // writer(): the log index at which the volume's last task was created
         .flatMap(name -> homes(name, volume).map(home -> Map.entry(home.writer(), name)))
         .max(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue)
