@@ -41,11 +41,7 @@ public record ScalingPlan(
   private static final int SAMPLE_SIZE = 10;
   private static final ScalingPlan NO_CHANGE = new ScalingPlan(null, null);
 
-  /**
-   * Returns the request for the next measurement.
-   *
-   * @param round counts the service's measurements, so that the sample rotates through its tasks
-   */
+  /** Returns the next request; the service's measurement {@code round} rotates the task sample. */
   static LoadRequest loadRequest(
       SwarmView view, ServiceId id, Autoscaling scaling, long number, long round) {
     List<TaskId> running =
@@ -116,7 +112,7 @@ public record ScalingPlan(
     return switch (metric) {
       case CPU -> load.cpu() * request.running();
       case MEMORY -> load.memory() * request.running();
-      case QUERY -> load.query();
+      case QUERY -> load.query(); // a PromQL query, whose value is already a total
     };
   }
 

@@ -6,31 +6,19 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates clients for the external CAs of a swarm. A manager authenticates with its own
- * certificate.
- */
+/** Creates clients for external CAs, which authenticate with this manager's certificate. */
 @FunctionalInterface
 public interface ExternalAuthorities {
-  /**
-   * Returns a client for the external CA at these URLs.
-   *
-   * @param urls tried in this order
-   * @param roots PEM: the server's certificate must be signed by one of them
-   */
+  /** Returns a client that tries the URLs in order, and trusts only these roots (PEM). */
   ExternalAuthority clientFor(List<String> urls, String roots);
 
-  /** Returns a factory whose clients authenticate with these credentials. */
   static ExternalAuthorities of(Credentials credentials) {
     return (urls, roots) -> ExternalAuthority.of(credentials, urls, roots);
   }
 
   /**
-   * Returns the URLs of the configured external CAs that sign with the given root.
-   *
-   * @param root PEM of the root to look for
-   * @param currentRoot PEM of the swarm's root, the default for external CAs that specify no
-   *     certificate
+   * Returns the URLs of the configured external CAs that sign with {@code root} (PEM). A CA that
+   * specifies no certificate signs with {@code currentRoot}, the swarm's root.
    */
   static List<String> urls(@Nullable CaConfig config, String root, String currentRoot) {
     if (config == null || config.externalCas() == null) {

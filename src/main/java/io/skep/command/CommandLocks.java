@@ -51,26 +51,18 @@ final class CommandLocks {
     }
   }
 
-  private final int maxWaiting;
-  private final Executor executor;
+  private final int maxWaiting; // per lock; further commands fail as unavailable
+  private final Executor executor; // runs the commands that had to wait
   private final Map<String, LockQueue> queues = new HashMap<>();
 
-  /**
-   * Creates the lock table.
-   *
-   * @param maxWaiting how many commands may wait for one lock; further ones fail as unavailable
-   * @param executor runs the commands that had to wait
-   */
   CommandLocks(int maxWaiting, Executor executor) {
     this.maxWaiting = maxWaiting;
     this.executor = executor;
   }
 
   /**
-   * Runs the command once it has its locks. The result never fails: a failure of the command
-   * becomes {@link CommandResult.Unavailable}.
-   *
-   * @param locks the names of the locks, each with its mode
+   * Runs the command once it has its locks, given as a map from name to mode. The result never
+   * fails: a failure of the command becomes {@link CommandResult.Unavailable}.
    */
   CompletableFuture<CommandResult> runLocked(
       Map<String, String> locks, Supplier<? extends CompletionStage<CommandResult>> command) {

@@ -15,8 +15,6 @@ import java.util.function.Supplier;
  *
  * <p>All futures share one timer. {@link CompletableFuture#completeOnTimeout} would start and
  * cancel one for each, and wake a thread both times.
- *
- * @param <T> the type of the results
  */
 final class ResultTimeouts<T> {
   private final long timeoutNanos;
@@ -76,10 +74,7 @@ final class ResultTimeouts<T> {
     return expired;
   }
 
-  /**
-   * Drops completed futures from the head only. That suffices because the queue is in arrival
-   * order, so few completed ones stay behind a pending one.
-   */
+  /** Checks only the head: the queue is in arrival order, so few completed futures stay behind. */
   private void dropCompleted() {
     while (!pending.isEmpty() && pending.element().future().isDone()) {
       pending.remove();

@@ -21,7 +21,7 @@ final class HostPinning {
   private static final String HOSTNAME_CONSTRAINT = "node.hostname==";
 
   private final Project project;
-  private final Value services;
+  private final Value services; // the "services" node of the Compose file
   private final Map<String, Set<String>> groups = new HashMap<>();
 
   HostPinning(Project project, Networks networks) {
@@ -87,7 +87,7 @@ final class HostPinning {
     return constraint.matches("\\s*node\\.(id|hostname)\\s*==.*");
   }
 
-  /** Picks the group's host: by label, else where it already is, because its data is there. */
+  /** Picks the host that a label names, else the group's current one, because its data is there. */
   private Optional<String> chooseHost(Set<String> group) {
     SwarmFacts swarm = project.deployed().swarm();
     List<String> names = group.stream().map(project::serviceName).toList();

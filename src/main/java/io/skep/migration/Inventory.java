@@ -55,7 +55,7 @@ public record Inventory(
    *
    * @param ports including automatically assigned port numbers
    * @param tasks newest first; empty in the target of an import
-   * @param rollout null in a file of release 0.4
+   * @param rollout null if Skep 0.4 saved the inventory
    */
   public record Service(
       String id,
@@ -67,7 +67,7 @@ public record Inventory(
       this(id, spec, ports, tasks, Rollout.SETTLED);
     }
 
-    /** Whether the service was imported with a slot whose data host is still unknown. */
+    /** Whether the service was imported without knowing which host has a slot's volumes. */
     public boolean hasUnknownDataHost() {
       return DataHosts.of(spec).containsValue(SlotHosts.UNKNOWN);
     }
@@ -122,7 +122,7 @@ public record Inventory(
       boolean wanted,
       boolean started,
       @Nullable Boolean retired) {
-    /** A file of release 0.4 does not say whether a task is retired. */
+    /** An inventory that Skep 0.4 saved does not say whether a task is retired. */
     public Task {
       retired = Objects.requireNonNullElse(retired, !wanted);
     }
@@ -144,7 +144,7 @@ public record Inventory(
    *
    * @param manager the address of its control port; empty on a worker
    * @param system the operating system
-   * @param facts the attributes that constraints can refer to; null in a file of release 0.4
+   * @param facts the attributes that constraints can refer to; null if Skep 0.4 saved the inventory
    */
   public record Node(
       String id,

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param used the index of the last event at which the slot is known to have had a task
  */
 public record SlotData(List<Home> homes, @Nullable Move move, long used) {
-  /** The value for a slot that has written nothing. */
   public static final SlotData NONE = new SlotData(List.of(), null, 0);
 
   public SlotData {
@@ -50,7 +49,6 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       movedFrom = movedFrom == null ? List.of() : List.copyOf(movedFrom);
     }
 
-    /** Creates the first home of a volume. */
     public Home(
         String source, String volume, NodeId node, String hostname, String address, long writer) {
       this(source, volume, node, hostname, address, writer, false, List.of(), List.of());
@@ -110,7 +108,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   }
 
   /**
-   * The slot's assignment to a node without its data, or with an older copy, at event index.
+   * The assignment of the slot to a node that lacks its data or has an older copy.
    *
    * @param undo the previous homes, as long as the update that moved the slot can still roll back
    */

@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * Listens to the swarm's events, and reports the keys of the objects that a {@link Planner} must
- * plan again. Reports nothing for a batch that affects none.
- */
+/** Reports the keys, if any, of the objects that a {@link Planner} must replan after events. */
 public final class AffectedKeysListener<K> implements ViewListener {
   private final Planner<K> planner;
   private final Consumer<Set<K>> report;
@@ -23,7 +20,7 @@ public final class AffectedKeysListener<K> implements ViewListener {
     this.report = report;
   }
 
-  /** Starts listening, and returns the view after which changes are reported. */
+  /** Starts listening, and returns the swarm's state after which changes are reported. */
   public synchronized SwarmView listenTo(LiveView live) {
     lastView = live.addListener(this);
     return lastView;

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Predicts the effect of a change to a service. Runs the real planner, scheduler and state machines
- * on a copy of the swarm's state, with simulated agents that react immediately and tasks that never
- * fail. Canaries are promoted and never rolled back. Nothing is persisted.
+ * on a copy of the swarm's state (the view), with simulated agents that react immediately and tasks
+ * that never fail. Canaries are promoted and never rolled back. Nothing is persisted.
  */
 public final class Forecast {
   /** The forecast ends as incomplete after this many rounds, plus some for each task. */
@@ -116,7 +116,6 @@ public final class Forecast {
   /**
    * The result of a forecast.
    *
-   * @param finalView the swarm's state after all actions
    * @param actions the actions, in order of time
    * @param duration the time from the change to the end
    * @param converged whether the service converged within the limits of a forecast
@@ -217,6 +216,7 @@ public final class Forecast {
   private void simulateManualPromotion() {
     CanaryProgress.of(swarm.view(), id)
         .filter(canaries -> canaries.isReady() && canaries.policy().promoteAfter() == null)
+        // The command names the canaries' revision.
         .map(canaries -> new ServiceCommand.PromoteCanaries(canaries.phase().since()))
         .ifPresent(
             promote -> execute(new PlannedCommand.ToService(id, promote, swarm.view().index())));

@@ -10,6 +10,5 @@ import java.util.function.BooleanSupplier;
  * @param shouldContinue checked before each round; if false, the forecast ends as incomplete
  */
 public record ForecastBudget(Limits limits, BooleanSupplier shouldContinue) {
-  /** The default limits, without a time limit. */
   public static final ForecastBudget UNTIMED = new ForecastBudget(Limits.DEFAULT, () -> true);
 }

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Sends the leader's requests to the agents of nodes. */
 public interface AgentQuestions {
-  /** For a manager without agents: no request is answered. */
   AgentQuestions NONE = (_, _, _) -> CompletableFuture.completedStage(Optional.empty());
 
   /** Returns the node's response; empty if none arrives within the timeout. Never fails. */

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Relates pending tasks to the earlier tasks of their slots, for one scheduling round. */
+/**
+ * Relates pending tasks to the earlier tasks of their slots (replicas), for one scheduling round. A
+ * claim is the resources that a task occupies on a node; a home is the node with a local volume.
+ */
 final class SlotPredecessors {
   private final SwarmView view;
   private final SlotIndex slots;
@@ -56,6 +59,7 @@ final class SlotPredecessors {
               .filter(other -> other.value().desired() != TaskState.REMOVE)
               .filter(other -> other.createdIndex() < entry.createdIndex())
               .filter(other -> !sickNodes.holdsDataOnBlockedNode(other.value(), service.spec()))
+              // not yet told to stop
               .anyMatch(other -> Claim.of(other.value()).filter(Claim::active).isPresent());
     }
     return !view.shared().homes().of(service.name()).isEmpty()
@@ -82,9 +86,8 @@ final class SlotPredecessors {
 
   /**
    * Returns the node with the container that the task would {@linkplain SlotContainers reuse}. The
-   * task stays there however often it crashes, but leaves a node that keeps rejecting it.
-   *
-   * @param hasFailures whether the service has failed repeatedly on a node
+   * task stays there however often it crashes, but leaves a node that keeps rejecting it. {@code
+   * hasFailures} tests whether the service has failed repeatedly on a node.
    */
   Optional<NodeId> containerNode(Task task, Predicate<NodeId> hasFailures) {
     boolean wasRejected =
@@ -98,7 +101,7 @@ final class SlotPredecessors {
         .filter(node -> !isRebalanced(task) && !(wasRejected && hasFailures.test(node)));
   }
 
-  /** Whether a rebalance has created the task. */
+  /** Whether a rebalance (an update that spreads tasks over the nodes) has created the task. */
   boolean isRebalanced(Task task) {
     return task.isMadeByUpdate()
         && view.service(task.serviceId())

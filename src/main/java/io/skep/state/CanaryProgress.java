@@ -44,7 +44,7 @@ public record CanaryProgress(
     List<Canary> tasks = new ArrayList<>();
     for (TaskId task : view.tasksOf(id)) {
       view.task(task)
-          .filter(entry -> entry.value().revision() >= phase.since())
+          .filter(entry -> entry.value().revision() >= phase.since()) // has the canaries' spec
           .filter(entry -> !entry.value().desired().isAfter(TaskState.RUNNING))
           .ifPresent(entry -> tasks.add(new Canary(task, entry, isHealthy(view, entry.value()))));
     }

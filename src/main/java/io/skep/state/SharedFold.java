@@ -28,7 +28,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
-/** Applies the events of secrets, configs, networks and subscriptions to the view. */
+/** Applies secret, config, network and subscription events to the view (the swarm's state). */
 final class SharedFold {
   private SharedFold() {}
 

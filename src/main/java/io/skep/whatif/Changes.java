@@ -151,6 +151,7 @@ public record Changes(
                   event.recorded().meta());
           case ServiceRemoved removed -> input;
           case ServiceUpdated updated ->
+              // a user's update, or a scheduled job's run
               input.automation() == null || input.automation() == Automatic.Kind.RUN ? null : input;
           case ServiceRolledBack back -> null;
           case ServiceEvent.CanariesPromoted promoted -> input;

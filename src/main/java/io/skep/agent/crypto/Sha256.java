@@ -63,7 +63,7 @@ public sealed interface Sha256 extends AutoCloseable {
     }
 
     private MemorySegment requireContext() {
-      check(context.address() == 0 ? 0 : 1);
+      check(context.address() == 0 ? 0 : 1); // OpenSSL returns 1 for success
       return context;
     }
 

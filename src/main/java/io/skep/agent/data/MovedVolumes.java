@@ -74,7 +74,6 @@ public final class MovedVolumes {
         inventory.files());
   }
 
-  /** Records that the volume has been moved to {@code host}. */
   public synchronized void recordMove(Path volumesDir, String volume, String host)
       throws IOException {
     Map<String, String> destinations = read(volumesDir);

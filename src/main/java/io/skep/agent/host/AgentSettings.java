@@ -39,7 +39,7 @@ public record AgentSettings(
    */
   public static final Duration ENGINE_HANG_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Uses a default delay with which the managers learn why a task waits within 30 seconds. */
+  /** Uses a {@code waitReportDelay} that tells the managers in 30 s why a task waits. */
   public AgentSettings(
       Duration heartbeatInterval,
       Duration resendInterval,

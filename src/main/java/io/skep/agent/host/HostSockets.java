@@ -28,10 +28,11 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean default
       List<Mount> specMounts, SocketLabels labels, Supplier<Path> taskSocket) {
     List<Mount> mounts = new ArrayList<>();
     for (Mount mount : specMounts) {
-      if (labels.engine()) {
+      if (labels.engine()) { // the label asks for the plain Docker Engine
         boolean needsRedirect = binds(mount, DEFAULT_SOCKET) && !binds(mount, engine);
         mounts.add(needsRedirect && engine != null ? mount.withSource(engine.toString()) : mount);
       } else if (("bind".equals(mount.type()) && isDockerSocket(mount.source()))
+          // a label limits the task's rights
           || (labels.role() != null && mountsApiSocket(mount))) {
         mounts.add(mount.withSource(taskSocket.get().toString()));
       } else {
@@ -46,7 +47,6 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean default
     return mounts;
   }
 
-  /** Whether the path is Docker's default socket path or that of the engine's socket. */
   public boolean isDockerSocket(@Nullable String path) {
     return same(path, DEFAULT_SOCKET.toString())
         || (engine != null && same(path, engine.toString()));

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that this node has set up for the swarm's networks: the kernel's settings, the sockets
  * of published ports, the name server, and the files for the {@link StandIn}, the process that
- * takes over while the daemon is down. Not thread-safe.
+ * takes over while the Skep daemon is down. The overlays' gateway addresses are in a namespace of
+ * their own, identified by a process ID (0 for none). Not thread-safe.
  */
 final class HostNetworks implements Closeable {
   private final String selfId;
@@ -57,7 +58,6 @@ final class HostNetworks implements Closeable {
   /** Whether the stand-in process of the previous daemon has been stopped. */
   private boolean standInStopped;
 
-  /** {@code onKernelChange} is called whenever the kernel's network settings have changed. */
   HostNetworks(String selfId, TunnelKeys keys, PublishedPorts ports, Runnable onKernelChange) {
     this.selfId = selfId;
     this.keys = keys;
@@ -151,7 +151,7 @@ final class HostNetworks implements Closeable {
     }
   }
 
-  /** Whether all changes of the kernel's settings are currently notified. */
+  /** Whether the monitor currently reports all changes of the kernel's settings. */
   boolean isMonitoring() {
     return monitor != null && monitor.seesAllChanges();
   }
@@ -168,6 +168,7 @@ final class HostNetworks implements Closeable {
     Links host = Links.read(0);
     if (last.networks().stream()
         .noneMatch(each -> host.named(OverlayNames.bridge(each.vxlan())).isPresent())) {
+      // removes the bridges' forwarding rules
       new Shortcuts().reconcile(Gateways.NONE, Map.of(), false);
       GatewayReconciler.removeAll(host);
       GatewayNamespace.destroy();
@@ -175,9 +176,8 @@ final class HostNetworks implements Closeable {
   }
 
   /**
-   * Removes everything when the node leaves the swarm. Call after {@link #close}.
-   *
-   * @param containers the node's containers; those that are not tasks keep running, and need DNS
+   * Removes everything when the node leaves the swarm; call after {@link #close}. Those of the
+   * node's containers that are not tasks keep running, and need DNS.
    */
   void leave(List<NetworkedContainer> containers) throws InterruptedException, IOException {
     standIn.disable();

@@ -31,12 +31,11 @@ final class WaitReporter {
   private final TimerScheduler<TaskMessage> timers;
   private final ActorRef<AgentMessage> agent;
   private final TaskStatuses statuses;
-  private final Duration initialDelay;
+  private final Duration initialDelay; // how long a wait lasts before its first report
   private TaskPlan step = new TaskPlan.Idle();
   private Optional<String> reason = Optional.empty();
   private int reportCount;
 
-  /** The {@code initialDelay} is how long a wait lasts before it is first reported. */
   WaitReporter(
       TimerScheduler<TaskMessage> timers,
       ActorRef<AgentMessage> agent,
@@ -98,6 +97,7 @@ final class WaitReporter {
     if (message.isEmpty()) {
       return record;
     }
+    // Keep the error's prefix, which marks a running task as unhealthy.
     boolean unhealthy =
         record.status().isUnhealthy()
             || (record.state() == TaskState.RUNNING && record.task().desired().isWanted());
@@ -106,7 +106,7 @@ final class WaitReporter {
     List<TaskReport> reports = record.newReports(List.of(statuses.waiting(record.status(), error)));
     for (TaskReport report : reports) {
       reportCount++;
-      agent.tell(new AgentEvent.TaskReported(report, false));
+      agent.tell(new AgentEvent.TaskReported(report, false)); // false: do not delay it
     }
     return record.withReports(reports);
   }

@@ -70,10 +70,8 @@ public final class BackupRoute {
   }
 
   /**
-   * Responds with a backup. Catching up with the leader is tried even if stale data is allowed,
-   * because it usually succeeds.
-   *
-   * @param catchUpFailure why catching up failed; null if it succeeded
+   * Responds with a backup; {@code catchUpFailure} is null if this manager caught up with the
+   * leader. That is tried even if stale data is allowed, because it usually succeeds.
    */
   private ApiResponse respond(ApiRequest request, @Nullable Throwable catchUpFailure) {
     List<RecipientStanzaWriter> recipients = recipients(request);
@@ -134,7 +132,7 @@ public final class BackupRoute {
   private ApiResponse tryBackup(ApiRequest request, List<RecipientStanzaWriter> recipients)
       throws IOException {
     request.requireConnected();
-    var _ = gate.manager();
+    var _ = gate.manager(); // throws if this node is not a manager
     LiveBackup.Result backupFile =
         backups.get().orElseThrow(gate::noManager).write(recipients, request::requireConnected);
     return ApiResponse.stream(

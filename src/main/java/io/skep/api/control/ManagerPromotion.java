@@ -48,7 +48,7 @@ public final class ManagerPromotion {
    */
   public record Ready(String raft, String control, int format) {}
 
-  /** The response to {@link Ready}. */
+  /** The response to {@link Ready}: the new manager is a member of the Raft group. */
   public record Taken(boolean member) {}
 
   private final LocalManager manager;

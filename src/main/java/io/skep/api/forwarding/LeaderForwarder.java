@@ -39,8 +39,8 @@ final class LeaderForwarder {
   private final LeaderRoute.Journal journal;
   private final LongSupplier deadline;
   private final LeaderWaitBudget leaderWait;
-  private final HeldRequests held;
-  private final ApprovalUses approvals;
+  private final HeldRequests held; // the requests that wait for a leader
+  private final ApprovalUses approvals; // lets a second user's approval be used only once
 
   /**
    * Creates a forwarder.
@@ -79,11 +79,7 @@ final class LeaderForwarder {
                     || journal.writeProblem().isPresent());
   }
 
-  /**
-   * Executes a request on the leader.
-   *
-   * @param localHandler handles the request if this manager is the leader
-   */
+  /** Executes a request on the leader; {@code localHandler} handles it if that is this manager. */
   CompletionStage<ApiResponse> lead(ApiRequest request, Handler localHandler) {
     Call call =
         new Call(
@@ -149,7 +145,6 @@ final class LeaderForwarder {
                 });
   }
 
-  /** Executes the request on this manager, which is the leader. */
   private CompletionStage<ApiResponse> executeLocally(Call call, @Nullable LostAttempt lost) {
     ApiRequest request = call.request();
     if (lost != null) {
@@ -167,7 +162,7 @@ final class LeaderForwarder {
 
   /**
    * Checks the response of a request that wrote nothing. A write proves leadership, since a
-   * majority has accepted it. A read or a refusal may be based on an outdated view, so it is only
+   * majority has accepted it. A read or a refusal may be based on outdated state, so it is only
    * valid if this manager is still the leader.
    */
   private CompletionStage<ApiResponse> confirmLeadership(
@@ -264,10 +259,7 @@ final class LeaderForwarder {
     return outcome;
   }
 
-  /**
-   * Stops waiting for a leader that hangs, once another manager leads or there has been no leader
-   * for too long.
-   */
+  /** Stops waiting for a hung leader once another one is elected, or none has been for too long. */
   private void watch(
       CompletableFuture<ForwardedRequest.Outcome> outcome,
       String contactedLeader,

@@ -14,10 +14,10 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Answers reads from this manager's view, after it includes all events that any manager
- * acknowledged before the read. To find the index to wait for, the leader confirms its leadership
- * with the other managers, and a follower asks the leader. If the view does not reach that index in
- * time, the leader answers the read. Without a leader the read fails.
+ * Answers reads from this manager's view (its copy of the swarm's state), once that includes all
+ * events that any manager acknowledged before the read. To find the index to wait for, the leader
+ * confirms its leadership with the other managers, and a follower asks the leader. If the view does
+ * not reach that index in time, the leader answers the read. Without a leader the read fails.
  */
 final class LinearizableReads {
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
@@ -26,18 +26,11 @@ final class LinearizableReads {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Supplier<CompletionStage<OptionalLong>> lengthIfLeading;
-  private final ReadIndexQuery readIndexQuery;
+  private final ReadIndexQuery readIndexQuery; // asks a remote leader for its last index
   private final ReadIndexWait readIndexWait;
   private final Function<ApiRequest, CompletionStage<ForwardedRequest.Outcome>> forward;
   private final WaitPolicy waitPolicy;
 
-  /**
-   * Creates the read path of a manager.
-   *
-   * @param lengthIfLeading see {@link io.skep.journal.SwarmJournal#lastIndexIfLeader()}
-   * @param readIndexQuery queries the leader if it is another manager
-   * @param forward forwards a request to the leader
-   */
   LinearizableReads(
       Supplier<CompletionStage<OptionalLong>> lengthIfLeading,
       ReadIndexQuery readIndexQuery,
@@ -71,10 +64,7 @@ final class LinearizableReads {
     NO_LEADER
   }
 
-  /**
-   * Answers a read locally or through the leader. Fails with an {@link ApiException} that has
-   * Docker Swarm's message if there is no leader.
-   */
+  /** Answers a read locally or through the leader; without one, fails with Swarm's message. */
   CompletionStage<ApiResponse> answer(ApiRequest request, Handler localHandler) {
     return ForwardedRequest.isForwarded(request)
         ? freshnessAsLeader()
@@ -112,10 +102,7 @@ final class LinearizableReads {
                         .thenCompose(again -> answer(request, localHandler, deadline)));
   }
 
-  /**
-   * Completes when the view includes all events acknowledged before this call. Fails with an {@link
-   * ApiException} if it lags behind or there is no leader.
-   */
+  /** Waits until the view has all acknowledged events; fails if it lags or nobody leads. */
   CompletionStage<Void> upToDate() {
     return upToDate(waitPolicy.deadline(), CATCH_UP_TIMEOUT.dividedBy(RETRY_DELAY));
   }

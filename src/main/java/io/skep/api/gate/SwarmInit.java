@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param autoLock whether managers are locked after a restart
  * @param addressPools CIDRs from which subnets of networks are allocated; null for Docker's default
  * @param subnetSize prefix length of these subnets
- * @param identity null for a new one
+ * @param identity the ID, root CA and join tokens that a migration has prepared; null for new ones
  */
 public record SwarmInit(
     String listenHost,

@@ -22,12 +22,10 @@ public record ApiPeer(
     @Nullable X509Certificate certificate,
     boolean container,
     String credential) {
-  /** Creates a peer that is not a container. */
   public ApiPeer(Principal principal, boolean local, @Nullable X509Certificate certificate) {
     this(principal, local, certificate, false, "");
   }
 
-  /** Returns the peer for a container's own API socket. */
   public static ApiPeer container(Principal principal, String credential) {
     return new ApiPeer(principal, true, null, true, credential);
   }

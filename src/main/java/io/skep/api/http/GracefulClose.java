@@ -24,11 +24,7 @@ final class GracefulClose {
 
   private GracefulClose() {}
 
-  /**
-   * Shuts down the output, waits for the client, and closes the connection.
-   *
-   * @param readerDone completes when the thread that reads from the client has ended
-   */
+  /** Closes the connection when the reading thread has ended, or after a timeout. */
   static void close(Duplex client, CompletableFuture<Void> readerDone) {
     try {
       client.shutdownOutput();

@@ -120,6 +120,7 @@ final class IdempotentRequest {
 
   private CompletionStage<?> begin() {
     BeginRequest begin =
+        // The digest is stored encrypted.
         new BeginRequest(swarm.secrets().seal(digest), request.receivedAt().minus(keyRetention));
     return swarm
         .commands()
@@ -131,9 +132,7 @@ final class IdempotentRequest {
             });
   }
 
-  /**
-   * Handles a request that began but has no recorded response, by searching the log for effects.
-   */
+  /** Handles a request that began but has no recorded response, by looking for its events. */
   private CompletionStage<ApiResponse> recover(Handler handler) {
     return CompletableFuture.supplyAsync(this::responseFromLog, DISK_EXECUTOR)
         .thenCompose(
@@ -180,9 +179,7 @@ final class IdempotentRequest {
     throw new CompletionException(cause);
   }
 
-  /**
-   * The response that matches the effects of the request since it began; empty if there are none.
-   */
+  /** Derives a response from the events that the request has caused; empty if there are none. */
   private Optional<ApiResponse> responseFromLog() {
     long beginIndex =
         events().stream()

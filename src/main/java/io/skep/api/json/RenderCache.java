@@ -9,13 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the JSON and the sorted order of all objects of one kind.
+ * Caches the JSON and the sorted order of all objects of one kind, whose ids are of type K.
  *
- * <p>Entries of the view are immutable, so the JSON of an entry is valid as long as the view has
- * the same instance. Lists are sorted by id, as in Swarm's store.
- *
- * @param <K> ids
- * @param <T> objects
+ * <p>Entries of the view (the swarm's state) are immutable, so the JSON of an entry is valid as
+ * long as the view has the same instance. Lists are sorted by id, as in Swarm's store.
  */
 public final class RenderCache<K extends Comparable<K>, T> {
 
@@ -62,7 +59,6 @@ public final class RenderCache<K extends Comparable<K>, T> {
     return bytes;
   }
 
-  /** Returns the objects, sorted by id. */
   public List<Map.Entry<K, Versioned<T>>> inOrder(Map<K, Versioned<T>> objects) {
     Sorted<K, T> cached = sorted;
     if (cached != null && isSame(cached.source(), objects)) {

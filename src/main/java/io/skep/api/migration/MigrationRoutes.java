@@ -43,6 +43,7 @@ public record MigrationRoutes(Gate gate) {
 
   public void addTo(Router.Builder routes) {
     routes
+        // answered by this manager
         .post("/skep/v1/migration/find-data", gate.localRead(this::find))
         .post("/skep/v1/migration/finish", gate.onLeader(this::finish));
   }

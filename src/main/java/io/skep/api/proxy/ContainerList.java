@@ -50,7 +50,7 @@ final class ContainerList implements Handler {
 
   /** The filter's value; empty if it is missing or malformed, which the engine will reject. */
   private static Optional<Boolean> isTaskFilter(ApiRequest request) {
-    List<String> values = request.filters(400).getOrDefault(FILTER, List.of());
+    List<String> values = request.filters(400).getOrDefault(FILTER, List.of()); // 400 if malformed
     return values.size() == 1 && List.of("true", "false").contains(values.getFirst())
         ? Optional.of(values.getFirst().equals("true"))
         : Optional.empty();

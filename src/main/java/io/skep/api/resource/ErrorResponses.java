@@ -45,7 +45,6 @@ public final class ErrorResponses {
     }
   }
 
-  /** Throws {@link ApiException} if a rejection is present. */
   public static void require(Optional<? extends Rejection> rejection) {
     rejection.ifPresent(
         found -> {
@@ -55,6 +54,7 @@ public final class ErrorResponses {
 
   /** The error response that Swarm's managers, or the engine in front of them, would send. */
   public static ApiException of(Rejection rejection) {
+    // false if the engine would refuse the spec itself
     boolean byManager = !(rejection instanceof SpecFault fault) || fault.byManager();
     boolean withoutGrpcPrefix = !byManager || rejection.code() == Rejection.Code.UNAVAILABLE;
     return new ApiException(

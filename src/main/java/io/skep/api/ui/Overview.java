@@ -43,9 +43,8 @@ import org.jspecify.annotations.Nullable;
  * ID. Unchanged rows are reused from the previous overview, so each row is encoded once for all
  * browsers.
  *
- * @param number one more than the previous overview's, even if the view is the same
+ * @param number one more than the previous overview's, even if the view (swarm state) is the same
  * @param changed the IDs of the rows that differ from the previous overview
- * @param serviceEntries the services with their health, by ID
  */
 record Overview(
     SwarmView view,
@@ -75,12 +74,7 @@ record Overview(
     }
   }
 
-  /**
-   * A service with its health verdict.
-   *
-   * @param faults problems with its data, which change without an event of the service or tasks
-   * @param failedDeployment the service's failed deployment, if any
-   */
+  /** A service with its health. Its volumes' faults change without a service or task event. */
   record ServiceEntry(
       Fingerprint fingerprint,
       List<DataFault> faults,
@@ -133,7 +127,7 @@ record Overview(
               }
             });
     current.tasksByService().keySet().stream()
-        .filter(OneOff::isOneOff)
+        .filter(OneOff::isOneOff) // the tasks of "skep run", which belong to no real service
         .flatMap(id -> current.tasksOf(id).stream())
         .forEach(id -> putOneOff(next, current, id));
     return new Overview(current, number + 1, next, changedIds(rows, next), services);
@@ -224,9 +218,8 @@ record Overview(
   }
 
   /**
-   * Returns the changes since an earlier overview as JSON, in which removed rows are null.
-   *
-   * @param now the manager's time; null to omit it
+   * Returns the changes since an earlier overview as JSON, in which removed rows are null, and
+   * "whole" means that all rows are included. {@code now} is the manager's time; null to omit it.
    */
   String changesSince(Overview previous, Rights rights, @Nullable Instant now) {
     ObjectNode stacks = stacks(rights);

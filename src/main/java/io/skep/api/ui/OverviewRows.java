@@ -82,7 +82,7 @@ final class OverviewRows {
   static ObjectNode canaries(CanaryProgress progress) {
     ObjectNode json =
         Json.object()
-            .put("revision", progress.phase().since())
+            .put("revision", progress.phase().since()) // of the canaries
             .put("stableRevision", progress.phase().stable())
             .put("wanted", progress.desiredCount())
             .put("healthy", progress.healthyCount())
@@ -103,7 +103,7 @@ final class OverviewRows {
         .orElse("");
   }
 
-  /** Returns the name that all tasks of a slot have. */
+  /** Returns the name that all tasks of a slot (a replica, or a global service's node) have. */
   static String slotName(String service, long slot, String host) {
     return service + "." + (slot > 0 ? Long.toString(slot) : host);
   }

@@ -44,7 +44,6 @@ public record CloudEvents(String source, List<Branch> branches) {
         .findFirst();
   }
 
-  /** Wraps an event, with its {@link EventJson} form as the data. */
   public ObjectNode wrap(LoggedEvent event) {
     return wrap(event, EventJson.of(event));
   }

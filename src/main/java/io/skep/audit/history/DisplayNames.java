@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Formats object names for users. An object that is not in the view is shown by its short id. */
+/** Formats object names for users; an object missing from the swarm's state gets its short id. */
 public record DisplayNames(SwarmView view) {
   static final int SHORT_ID_LENGTH = 7;
 
@@ -52,7 +52,6 @@ public record DisplayNames(SwarmView view) {
     return view.nodes().values().stream().map(each -> hostname(each.value()));
   }
 
-  /** Returns the hostname of a node; empty if it is not known. */
   public static String hostname(@Nullable Node node) {
     NodeDescription description = node == null ? null : node.description();
     String hostname = description == null ? null : description.hostname();
@@ -74,12 +73,11 @@ public record DisplayNames(SwarmView view) {
     return view.service(id).map(each -> each.value().name()).orElse(shortId(id.value()));
   }
 
-  /** Returns a name such as {@code web.1 (jf7pk0q)}. A global service has the node for the slot. */
+  /** Returns a name such as {@code web.1 (jf7pk0q)}; for a global service, node replaces slot. */
   public String task(TaskId id, Task task) {
     return slot(task) + " (" + shortId(id.value()) + ")";
   }
 
-  /** Returns the name without the id: {@code web.1}. */
   String slot(Task task) {
     NodeId node = task.nodeId();
     String suffix = task.slot() > 0 || node == null ? Long.toString(task.slot()) : node(node);

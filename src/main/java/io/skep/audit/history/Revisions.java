@@ -19,10 +19,7 @@ import java.util.stream.Gatherer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reconstructs all revisions of a service from its events, even for a removed service. Docker Swarm
- * keeps only the last two.
- */
+/** Rebuilds all revisions of a service, even a removed one, from its events. Swarm keeps two. */
 public final class Revisions {
   /** A canary rollout is tracked through at most this many later revisions. */
   private static final int MAX_ROLLOUT_SPAN = 100;
@@ -47,20 +44,16 @@ public final class Revisions {
   }
 
   /**
-   * Returns the revisions, oldest first. Each is emitted as soon as the next rollout starts, so
-   * that the specs are never all in memory.
-   *
-   * @param history all events of one service, in order
+   * Returns the revisions from all events of one service, oldest first. Each is emitted as soon as
+   * the next rollout starts, so that the specs are never all in memory.
    */
   public static Stream<Revision> of(Stream<LoggedEvent> history) {
     return from(1, () -> 1, history);
   }
 
   /**
-   * Like {@link #of}, for a history that starts with the event of revision {@code first}.
-   *
-   * @param lastTargetChange finds the last earlier revision that changed the rollback target; 0 if
-   *     it is archived
+   * Like {@link #of}, for a history that starts with the event of revision {@code first}. The
+   * supplier finds the last earlier revision that changed the rollback target; 0 if archived.
    */
   static Stream<Revision> from(
       long first, LongSupplier lastTargetChange, Stream<LoggedEvent> history) {
@@ -98,6 +91,7 @@ public final class Revisions {
   }
 
   private void amend(Object event) {
+    // A NOTE only records new credentials or declared replicas, and creates no revision.
     if (event instanceof ServiceUpdated update && update.minor() == ServiceUpdated.Minor.NOTE) {
       if (!pending.isEmpty()) {
         Revision last = pending.removeLast();
@@ -158,10 +152,7 @@ public final class Revisions {
       @Nullable Sealed registryAuth,
       @Nullable UpdateStatus status) {}
 
-  /**
-   * Returns the revision that a rollback restored: the one it names, or else that of the previous
-   * spec. Null if that revision is archived.
-   */
+  /** Returns the revision that a rollback restored; null if that revision is archived. */
   private @Nullable Long rollbackTarget(ServiceRolledBack rollback) {
     Long named = rollback.toRevision();
     if (named != null) {

@@ -51,7 +51,6 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
    * The results since this manager started.
    *
    * @param compared how many of the checks included a comparison with the leader
-   * @param events the number of replayed events
    * @param taken the duration of all checks, without pauses
    * @param difference describes the first difference found; empty if there was none
    */

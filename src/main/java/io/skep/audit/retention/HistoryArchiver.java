@@ -51,9 +51,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves the oldest events to the archive, one piece (a file with a range of events) at a time.
- * Writes the piece and reads it back, records the swarm's state at its last event, and only then
- * removes the events from the log. After a crash in between, the next leader rewrites the piece or
- * finishes the removal. Blocks, and is used by one thread of the leader.
+ * Writes the piece and reads it back, records the swarm's state (its view) at its last event, and
+ * only then removes the events from the log. After a crash in between, the next leader rewrites the
+ * piece or finishes the removal. A view's horizon says up to where history has been archived or
+ * erased. Blocks, and is used by one thread of the leader.
  */
 public final class HistoryArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryArchiver.class);
@@ -142,9 +143,8 @@ public final class HistoryArchiver {
   }
 
   /**
-   * Archives the next piece if one is due, and returns whether it did.
-   *
-   * @throws IOException if this manager cannot use the archive, even if no piece is due
+   * Archives the next piece if one is due, and returns whether it did. Throws if this manager
+   * cannot use the archive, even if no piece is due.
    */
   public boolean archiveNextPiece(ArchiveWriter archive) throws IOException {
     SwarmView current = view.current();
@@ -255,6 +255,7 @@ public final class HistoryArchiver {
       throws IOException {
     SwarmView pastView =
         view.at(last, after -> throttle.runThenPause(() -> history.after(after, PAGE_SIZE)));
+    // isAhead: the view was computed from incomplete events.
     if (pastView.index() != last || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + last + " is not known yet");
     }

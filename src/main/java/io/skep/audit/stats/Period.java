@@ -35,7 +35,7 @@ public record Period(Instant start, Instant end) {
     return new Period(startOfWeek(since), end.isAfter(now) ? now : end);
   }
 
-  /** Returns the part after the horizon, where the history is complete; may be empty. */
+  /** Returns the part for which history retention has left all events; may be empty. */
   public Period after(Horizon horizon) {
     Instant completeFrom = horizon.time().isAfter(end) ? end : horizon.time();
     return completeFrom.isAfter(start) ? new Period(completeFrom, end) : this;
@@ -60,7 +60,7 @@ public record Period(Instant start, Instant end) {
       LiveView view,
       Optional<String> service,
       Predicate<ServiceSpec> visible) {
-    long last = view.current().index();
+    long last = view.current().index(); // the index of the newest event
     long first =
         Math.max(
             view.current().horizon().index(),

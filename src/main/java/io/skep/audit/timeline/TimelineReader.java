@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 /**
  * Reads a timeline from the event log, newest page first, as one client may see it.
  *
- * @param views returns the view after the event at an index, given an earlier view
+ * @param views returns the view (the swarm's state) after an event index, given an earlier view
  * @param visibility filters and redacts events for the client
  * @param floor the index of the last event to skip, because history is incomplete up to there
  */
@@ -55,9 +55,8 @@ public record TimelineReader(
       int routine) {}
 
   /**
-   * The entries after the event at index {@code after}, newest first.
-   *
-   * @param routine how many routine events were skipped after the newest entry
+   * The entries after an event index, newest first; {@code routine} counts the routine events that
+   * were skipped after the newest entry.
    */
   public record Page(long after, List<Entry> entries, int routine) {}
 

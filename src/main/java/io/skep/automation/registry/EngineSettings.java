@@ -53,7 +53,6 @@ record EngineSettings(
     return array.valueStream().map(JsonNode::asText);
   }
 
-  /** Parses a URL; empty if it has no valid host. */
   static Optional<URI> url(String text) {
     try {
       return Optional.of(new URI(text)).filter(uri -> uri.getHost() != null);

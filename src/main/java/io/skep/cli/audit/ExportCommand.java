@@ -86,6 +86,7 @@ public final class ExportCommand implements Callable<Integer> {
               + " [--allow-stale])");
     }
     try {
+      // detects a backup disk that is no longer mounted
       BackupMounts mounts = BackupMounts.ofUser();
       Path directory = Directories.parent(file.toAbsolutePath());
       mounts.requireMounted(directory);
@@ -134,7 +135,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  /** Retries an export that is cut off, as happens when its events move to the archive. */
+  /** Retries an export that is cut off, as when history retention archives its events meanwhile. */
   private Verified saveWithRetries(Path target) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -157,6 +158,7 @@ public final class ExportCommand implements Callable<Integer> {
           ExportVerifier.verify(
               in, List.of(), null, (events, all) -> progress.showEvents("saved", events, all));
       in.transferTo(OutputStream.nullOutputStream());
+      // Events may lack their content only if a history retention event accounts for that.
       verified.unsignedGaps().requireRecorded();
       output.commit();
       return verified;

@@ -93,7 +93,7 @@ public final class BackupCommand implements Callable<Integer> {
       recipients.add(pair.getPublic().toString());
       result.put("recipient", recipients.getFirst()).put("key", pair.getPrivate().toString());
     }
-    BackupMounts mounts = BackupMounts.ofUser();
+    BackupMounts mounts = BackupMounts.ofUser(); // detects a backup disk that is no longer mounted
     try (ApiClient api = options.stream();
         Response response =
             api.send(

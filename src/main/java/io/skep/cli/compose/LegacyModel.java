@@ -100,7 +100,7 @@ final class LegacyModel {
         .put("source", parts[0])
         .put("target", parts[1]);
     if (text.startsWith("/")) {
-      mount.putObject("bind"); // In later versions, this means that a missing path is created.
+      mount.putObject("bind"); // Later Compose versions then create a missing path.
     }
     for (String option : (parts.length > 2 ? parts[2] : "rw").split(",", -1)) {
       switch (option) {

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** This host during a migration from Docker Swarm to Skep, with the steps that all hosts share. */
+/**
+ * This host during a migration from Docker Swarm to Skep, with the steps that all hosts share. Its
+ * {@link HostRecord} stores the progress, so that an interrupted command can resume.
+ */
 record MigratingHost(
     ApiClient engine,
     EngineMembership docker,
@@ -94,7 +97,7 @@ record MigratingHost(
     if (directory.node().isManager()) {
       ControlPort.parse(directory.addresses().path("ListenAddr").asText()).requireFreeRaftPort();
     }
-    directory.backUp();
+    directory.backUp(); // a trial, which makes a copy of hard links
     directory.deleteLinks();
   }
 

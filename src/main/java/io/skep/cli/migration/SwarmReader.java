@@ -112,9 +112,9 @@ final class SwarmReader {
         new TreeMap<>());
   }
 
-  /** Reads the hosts of Skep's tasks and volumes, for the return to Docker Swarm. */
+  /** Reads the hosts of Skep's tasks and volumes, for migrating back to Docker Swarm. */
   static ReturnHosts.SkepState dataLocations(ApiClient skep) {
-    // Read first, so that no volume move can finish unnoticed in between.
+    // Read first, so that no transfer of volumes between nodes can finish unnoticed in between.
     Set<String> movingSlots = movingSlots(skep);
     List<ListedVolume> volumes =
         skep.get("/skep/v1/data")

@@ -167,7 +167,6 @@ public final class SubscriptionCommand {
     return PATH + "/" + UrlText.encode(name);
   }
 
-  /** Sends a request without a body, and prints the name of the subscription. */
   private static int send(
       CommandSpec spec,
       ApiClientOptions apiClientOptions,

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** Finds and connects to the daemon on one host, by {@code docker system dial-stdio} over SSH. */
+/** Finds and connects to Skep on one host, by {@code docker system dial-stdio} over SSH. */
 final class SshRoute {
   private static final int MAX_HEAD_LENGTH = 8192;
 
@@ -21,13 +21,10 @@ final class SshRoute {
   private boolean wasFound;
 
   /**
-   * A daemon that has responded to a ping.
-   *
-   * @param login the ssh process that found it, which keeps the connection open while it runs
-   * @param head the status line and headers of the response
+   * A daemon that has responded to a ping with this status line and headers ({@code head}). The ssh
+   * process that found it ({@code login}) keeps the connection open while it runs.
    */
   record FoundDaemon(SshProcess login, String head) {
-    /** Returns the value of a header; empty if there is none. */
     String header(String name) {
       return head.lines()
           .filter(line -> line.regionMatches(true, 0, name + ":", 0, name.length() + 1))
@@ -38,10 +35,8 @@ final class SshRoute {
   }
 
   /**
-   * Does not log in yet.
-   *
-   * @param skepSocket the socket to try if the user's {@code docker} on that host does not reach
-   *     Skep; empty to accept a Docker Engine
+   * Does not log in yet. {@code skepSocket} is the socket to try if the user's {@code docker} on
+   * that host does not reach Skep; empty to accept a Docker Engine.
    */
   SshRoute(SshAddress address, String skepSocket, SshProcesses ssh) {
     this.configured = address;

@@ -14,7 +14,7 @@ public final class DataRules {
 
   /** Requires that the storage format has volume records, and that the record is unchanged. */
   public static AdmissionRule of(DataEvent event) {
-    Map<String, String> locks =
+    Map<String, String> locks = // lock name to mode; different modes exclude each other
         event instanceof DataEvent.OfVolume it
             ? Map.of(
                 "local volume " + it.target().host().id() + "/" + it.target().volume(),

@@ -25,7 +25,6 @@ public record Finding(String text, String fallback) {
     return !fallback.isEmpty();
   }
 
-  /** The text that a running daemon logs, including what it does instead. */
   public String textWithFallback() {
     return isError() ? text + "; " + fallback : text;
   }

@@ -26,11 +26,7 @@ final class ContainerMounts {
   private final long pid;
   private final String mountInfo;
 
-  /**
-   * Reads the mounts of a container through its init process.
-   *
-   * @throws IOException if this host has no such process in that container
-   */
+  /** Reads a container's mounts through its init process; throws if it has no such process. */
   ContainerMounts(String containerId, long pid) throws IOException {
     this.pid = pid;
     this.mountInfo =
@@ -49,11 +45,7 @@ final class ContainerMounts {
         .count();
   }
 
-  /**
-   * Mounts a file of the host in place of what is mounted at the target.
-   *
-   * @return false if the target is a directory, on which no file can be mounted
-   */
+  /** Replaces the target's mount with a host file; returns false if the target is a directory. */
   boolean replace(Path source, String target, boolean readOnly)
       throws IOException, InterruptedException {
     FutureTask<Boolean> work =

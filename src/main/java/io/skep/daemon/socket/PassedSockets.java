@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the API sockets that are passed to plain containers (those that are not tasks). All
- * containers of one creator share a socket, which stays open while one of them exists. After a
- * daemon restart, the containers' labels identify the creator. Thread-safe.
+ * Serves the API sockets that are mounted into plain containers (those that are not tasks). All
+ * containers of one creator (the owner) share a socket, which stays open while one of them exists.
+ * After a restart of the Skep daemon, the containers' labels identify the owner. Thread-safe.
  */
 final class PassedSockets {
   private static final Logger LOG = LoggerFactory.getLogger(PassedSockets.class);
@@ -90,7 +90,7 @@ final class PassedSockets {
     }
   }
 
-  /** Reopens, in the background, the sockets that were passed before the daemon restarted. */
+  /** After a restart, reopens the sockets and mounts them again, in the background. */
   void resume(Remounts remounts) {
     engine.submit(
         () -> {
@@ -121,6 +121,7 @@ final class PassedSockets {
   private synchronized boolean markIdle() {
     idle.clear();
     for (SocketOwner owner : opened.keySet()) {
+      // A running task also has its own socket, besides this one.
       boolean isRunningTask = owner.client().isTask() && served.pathsOf(owner.client()).size() > 1;
       if (!isRunningTask && !creating.contains(owner)) {
         idle.add(owner);

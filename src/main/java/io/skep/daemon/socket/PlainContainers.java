@@ -26,7 +26,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Rewrites requests for plain containers (those that are not tasks) that mount Docker's socket.
- * They get a socket of the swarm's API instead, with the rights of the container's creator.
+ * They get a socket of the swarm's API instead (a "passed" socket), with their creator's rights.
  */
 record PlainContainers(
     Supplier<HostSockets> host, ServedSockets served, PassedSockets passed, IntSupplier defaults) {
@@ -47,6 +47,7 @@ record PlainContainers(
     if (SocketSources.of(container).stream().noneMatch(isSocket)) {
       return next.handle(request);
     }
+    // Replace sockets only by label, for a task, or once the swarm has made this the default.
     if (!container.path("Labels").has(SocketLabels.SOCKET)
         && !Default.PLAIN_SOCKETS.isIn(defaults.getAsInt())
         && !request.principal().isTask()) {

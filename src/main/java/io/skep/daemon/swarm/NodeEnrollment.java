@@ -83,7 +83,6 @@ final class NodeEnrollment {
     }
   }
 
-  /** The advertised address, without a port. */
   String address() {
     return advertise.host();
   }
@@ -121,7 +120,7 @@ final class NodeEnrollment {
         new ClusterId(joinedNode.response().cluster()),
         new NodeId(joinedNode.response().node()),
         NodeRole.of(joinedNode.response().role()),
-        false,
+        false, // not a member of the Raft group
         advertise.host(),
         listen.toString(),
         advertise.port(),

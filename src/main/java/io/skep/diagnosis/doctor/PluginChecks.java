@@ -30,7 +30,7 @@ final class PluginChecks {
               .formatted(plugin.name(), plugin.socket()));
     }
     Path mounts = propagatedMount(plugin.hostPublishDir());
-    // Only the engine resolves this path, so a containerized daemon need not see it.
+    // Only the Docker Engine resolves this path, so a containerized Skep need not see it.
     if (!Files.isDirectory(mounts.resolve("../..").normalize())) {
       return Check.ok(NAME, plugin.name() + "; the engine's data root is not visible from here");
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Picks the command to suggest for a problem of a host. */
 public final class HostRemedies {
-  /** Allowlist, because a message may come from another node or name a last resort. */
+  /** An allowlist, because a message may come from another node or quote a last-resort command. */
   private static final List<String> HOST_COMMANDS =
       List.of(
           "systemctl start docker",
@@ -41,7 +41,7 @@ public final class HostRemedies {
         .orElse("skep doctor  # on " + host);
   }
 
-  /** Moves the journal last if it only waits for a quorum, so that the cause comes first. */
+  /** Orders health messages by component. The journal is last if it only awaits a quorum. */
   public static Map<String, String> causesFirst(Map<String, String> components) {
     SequencedMap<String, String> ordered = new LinkedHashMap<>(components);
     String journal = components.getOrDefault("journal", "");
@@ -59,7 +59,7 @@ public final class HostRemedies {
               ? "systemctl restart docker  # on this node"
               : "systemctl start docker  # on this node";
       case "leader" -> "systemctl start skep  # on each manager that is down";
-      case "duties" -> "journalctl -u skep  # on this node";
+      case "duties" -> "journalctl -u skep  # on this node"; // the leader's control loops
       default -> of(message, "this node");
     };
   }

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * <p>Written by one thread, read by any. A row is committed if no later leader can ignore it. This
  * is the case if a newer leader has already taken over the log including this row, or if the table
- * of terms, read after the row, still has the row's term as the newest.
+ * of terms, read after the row, still has the row's term as the newest. A leader first opens its
+ * term, and records where the term starts once its takeover is complete.
  */
 final class CommitTracker {
   private final EntityRanges ranges = new EntityRanges();
@@ -86,7 +87,6 @@ final class CommitTracker {
     termHistory = termHistory.with(term, lastIndex() + 1);
   }
 
-  /** Records that these rows are committed. */
   synchronized List<LogRow> advance(List<LogRow> rows) {
     if (!rows.isEmpty()) {
       rows.forEach(ranges::add);

@@ -20,15 +20,12 @@ import java.util.function.Predicate;
 final class EntityTable {
   private final CqlSession session;
   private final LargeRows largeRows;
-  private final long partitionSize;
+  private final long partitionSize; // the plugin's target-partition-size
   private final PreparedStatement selectEvents;
   private final PreparedStatement selectDeletedTo;
   private final PreparedStatement markDeleted;
   private final PreparedStatement deleteRows;
 
-  /**
-   * @param partitionSize the plugin's {@code target-partition-size}
-   */
   EntityTable(CqlSession session, String keyspace, long partitionSize, LargeRows largeRows) {
     this.session = session;
     this.largeRows = largeRows;
@@ -54,7 +51,7 @@ final class EntityTable {
                 + " AND sequence_nr >= 0 AND sequence_nr <= ?");
   }
 
-  /** An event as stored by the plugin. */
+  /** An event as stored by the plugin: encrypted, with its log index and leader term. */
   record EntityRow(
       long sequenceNr, long writtenAt, String writer, String adapterManifest, SealedEvent event) {
 
@@ -72,9 +69,7 @@ final class EntityTable {
     }
   }
 
-  /**
-   * The sequence number up to which events are deleted, so that recovery ignores them; 0 for none.
-   */
+  /** The last deleted sequence number, up to which recovery skips events; 0 for none. */
   long deletedTo(String persistenceId) {
     var row = session.execute(selectDeletedTo.bind(persistenceId)).one();
     return row == null ? 0 : row.getLong("deleted_to");
@@ -129,11 +124,8 @@ final class EntityTable {
   }
 
   /**
-   * Passes the valid events to a consumer, in order and without duplicates; both bounds are
-   * inclusive.
-   *
-   * @param isValid whether the event with this term and index is valid
-   * @param consumer the consumer; returns whether it wants more events
+   * Passes the valid events to a consumer, in order and without duplicates, until it returns false.
+   * Both bounds are inclusive; {@code isValid} tests an event's term and index.
    */
   void read(
       String persistenceId,
@@ -164,10 +156,7 @@ final class EntityTable {
     }
   }
 
-  /**
-   * The partition number, calculated like in the plugin. A write of several events may be stored in
-   * the next partition.
-   */
+  /** The partition number, as in the plugin. A write of several events may be in the next one. */
   private long partition(long sequenceNr) {
     return Math.max(0, (sequenceNr - 1) / partitionSize);
   }

@@ -75,7 +75,6 @@ final class PendingWrites {
     return Stream.concat(retries.stream(), queue.stream());
   }
 
-  /** Removes and returns all writes. */
   List<PendingWrite> drain() {
     var all = new ArrayList<>(retries);
     all.addAll(queue);

@@ -5,9 +5,8 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /**
- * The states of a task, in order; the observed state only moves forward.
- *
- * <p>These are the states of SwarmKit. {@link #REMOVE} is only used as a desired state.
+ * The states of a task, as in SwarmKit and in order; the observed state only moves forward. {@link
+ * #REMOVE} is only used as a desired state.
  */
 public enum TaskState {
   NEW,
@@ -47,7 +46,6 @@ public enum TaskState {
     return valueOf(text.toUpperCase(Locale.ROOT));
   }
 
-  /** Returns the lower-case name that the API uses. */
   @Override
   @JsonValue
   public String toString() {

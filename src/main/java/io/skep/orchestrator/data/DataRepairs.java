@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the operator's commands for a service that has lost the data of local volumes: start with
- * empty volumes, accept the loss, or revert to an older copy. A copy is one volume on one node; a
- * slot's current copy is the one that it is meant to mount.
+ * empty volumes, accept the loss, or revert to an older copy. A copy is one volume on one node, and
+ * its users are the slots (replicas) that have mounted it. A slot's current copy is the one that it
+ * is meant to mount, on its home node. A move transfers volumes to another node.
  */
 public record DataRepairs(LocalData data, Service service) {
   /**
@@ -93,6 +94,7 @@ public record DataRepairs(LocalData data, Service service) {
     List<String> effects = new ArrayList<>();
     for (VolumeRecord record : currentCopies(slot)) {
       if (record.state().isLost()) {
+        // Allows an empty volume in its place; true means that an operator decided this.
         events.add(new DataEvent.VolumeGivenUp(DataEvent.Target.of(record, record.host()), true));
         effects.add(
             "%s starts with an empty volume %s on %s%s. The one with its data %s."
@@ -130,7 +132,7 @@ public record DataRepairs(LocalData data, Service service) {
           && tasks.stream()
               .noneMatch(other -> other.slot() == task.slot() && other.nodeId() != null)
           && Moves.destination(data.view(), task).isEmpty()) {
-        events.add(new DataEvent.SlotReleased(service.name(), task.slot()));
+        events.add(new DataEvent.SlotReleased(service.name(), task.slot())); // may start elsewhere
         effects.add(
             "%s starts on any node that suits it, without its data on %s. Those stay there as an old copy."
                 .formatted(task.slotName(), home.hostname()));
@@ -225,7 +227,6 @@ public record DataRepairs(LocalData data, Service service) {
             .toList());
   }
 
-  /** Plans to revert the slot to the given copies on the node. */
   Plan revertToCopy(long slot, NodeId node, List<VolumeRecord> copies) {
     if (data.view().node(node).isEmpty()) {
       return Plan.refused(
@@ -241,6 +242,7 @@ public record DataRepairs(LocalData data, Service service) {
             ? current.stream().filter(it -> !data.currentNode(it.host()).equals(node)).toList()
             : copies)
         .forEach(copy -> latest.putIfAbsent(copy.mountedName(), copy));
+    // The volumes that the slots revert to, each with the name of its old copy.
     List<DataEvent.Returned> volumes = new ArrayList<>();
     latest.forEach(
         (name, copy) ->

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The leader's planner for stack deployments in progress; {@link RolloutPlan} has the rules. */
+/** Plans the next commands of each stack deployment in progress, by {@link RolloutPlan}'s rules. */
 public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> {
   @Override
   public String name() {

@@ -34,7 +34,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Derives a service's {@link Readiness} from its tasks, after a deployment has changed it. */
+/**
+ * Derives a service's {@link Readiness} from its tasks, after a stack deployment has changed it. A
+ * slot is one replica, with its successive tasks. A task serves if it runs and is healthy, and is
+ * runnable if it should run and has not ended.
+ */
 final class ServiceWatch {
   private static final int MAX_RESTARTS = 3;
   private static final Duration HEALTH_RECOVERY_TIMEOUT = Duration.ofSeconds(30);
@@ -46,7 +50,7 @@ final class ServiceWatch {
   private final Deployments.Applied change;
   private final Instant now;
   private final Limits limits;
-  private final boolean allowsPending;
+  private final boolean allowsPending; // whether tasks may stay without a node
   private final List<SlotHistory> slots;
 
   /** The service must exist. {@code change} is the deployment's change to it. */
@@ -274,7 +278,7 @@ final class ServiceWatch {
     if (since == null) {
       return Instant.MAX;
     }
-    // The update has already monitored such a task.
+    // An update monitors the tasks that it creates.
     boolean isOfUpdate = task.isMadeByUpdate() && service.hasSettled();
     if (!isSinceChange(task)) {
       return task.replaces() == null
@@ -386,7 +390,6 @@ final class ServiceWatch {
             .isPresent();
   }
 
-  /** Returns the current task of each slot. */
   private Stream<Task> newestTasks() {
     return slots.stream().map(slot -> slot.current().task());
   }

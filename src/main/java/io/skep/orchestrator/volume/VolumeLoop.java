@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A call on the leader starts only after leadership is confirmed, and is aborted {@link #LEASE}
  * after that check began. So all calls of earlier leaders are over one lease into this term. Until
- * then, nothing that they knew is detached or deleted, because their attach could land afterwards.
+ * then, no volume or attachment from before this term is deleted or detached, because an earlier
+ * leader's attach could complete afterwards. An epoch is the serial number of an attachment.
  */
 public final class VolumeLoop {
   /** The timeout of a call on the leader; the same as in Swarm. */
@@ -43,7 +44,7 @@ public final class VolumeLoop {
 
   private record CallTarget(VolumeId volume, @Nullable NodeId node) {
     static CallTarget of(VolumeCall call) {
-      return new CallTarget(call.volume(), call.asked());
+      return new CallTarget(call.volume(), call.asked()); // asked: the driver's node
     }
   }
 
@@ -106,9 +107,7 @@ public final class VolumeLoop {
     backoffs.put(call, new Backoff(now.plus(wait), failures));
   }
 
-  /**
-   * Returns when the next delayed call becomes due, so that {@link #startDueCalls} must run again.
-   */
+  /** Returns when the next delayed call is due, so that {@link #startDueCalls} must run again. */
   public Optional<Duration> nextDue() {
     return nextDue;
   }

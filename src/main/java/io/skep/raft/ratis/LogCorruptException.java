@@ -19,7 +19,6 @@ public final class LogCorruptException extends RuntimeException {
     return file;
   }
 
-  /** The offset of the damaged record in bytes. */
   public long offset() {
     return offset;
   }

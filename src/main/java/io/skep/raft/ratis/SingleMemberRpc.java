@@ -23,14 +23,11 @@ import org.apache.ratis.server.ServerFactory;
 
 /**
  * The transport for a group with a single member. It opens no port, so only this process can submit
- * entries.
- *
- * <p>Ratis creates this class by its name, so the constructor must be public.
+ * entries. Ratis creates this class by its name, so the constructor must be public.
  */
 public final class SingleMemberRpc implements RpcType {
   public static final RpcType TYPE = new SingleMemberRpc();
 
-  /** Called by Ratis. */
   public SingleMemberRpc() {}
 
   @Override

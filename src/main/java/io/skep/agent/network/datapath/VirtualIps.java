@@ -23,14 +23,12 @@ public final class VirtualIps {
   /** The source address of the DNS queries that Skep's resolver forwards to the engine's. */
   public static final String FORWARD_SOURCE = "127.0.0.12";
 
-  /**
-   * Hides ICMP errors while Skep's resolver is down, so that DNS clients retry rather than fail.
-   */
+  /** Hides ICMP errors while Skep's resolver is down, so that DNS clients retry and don't fail. */
   private static final String DROP_UNREACHABLE_RULE =
       "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
           .formatted(ENGINE_RESOLVER, FORWARD_SOURCE);
 
-  /** The table in each container, and in the {@link GatewayNamespace}. */
+  /** The table in each container, and in the namespace of the overlay networks' gateways. */
   public static final String TABLE = "inet skep";
 
   /**
@@ -42,10 +40,7 @@ public final class VirtualIps {
   /** The chosen task's number is put in the conntrack mark, from a base that others hardly use. */
   private static final int FIRST_TASK_MARK = 0x5300_0000;
 
-  /**
-   * There is one chain per number of tasks. They are created in blocks, so that most changes need
-   * only {@link ElementChanges}.
-   */
+  /** Each task count has a chain. They come in blocks, so most changes only touch map elements. */
   private static final int CHAINS_PER_BLOCK = 16;
 
   private static final String SETS_AND_MAPS =
@@ -60,7 +55,8 @@ public final class VirtualIps {
 
   /**
    * Only a TCP SYN is translated, so a connection that began through the gateway stays there. A
-   * virtual IP that is left untranslated belongs to a service without a ready task.
+   * virtual IP that is left untranslated belongs to a service without a ready task (set {@code
+   * idle}).
    *
    * <p>Hooks jump to {@code translate} twice, because during an update of the maps a packet can
    * draw the number of a task that is gone by the next rule.
@@ -144,7 +140,8 @@ public final class VirtualIps {
 
   /**
    * Returns the gateways' table, which serves new containers until they have their own. The client
-   * keeps its address; {@link Shortcuts} recognize replies by port, and return them to the gateway.
+   * keeps its address; the bridges' rules ({@link Shortcuts}) recognize replies by port, and return
+   * them to the gateway.
    */
   Ruleset gatewayTable(Gateways gateways) {
     List<String> sameBridgeRules =

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the commands that let blocked probes pass a firewall, in that firewall's own syntax. */
+/** Writes a firewall's own commands that let blocked probes (test connections) pass. */
 final class FirewallCommands {
   private final HostDevices host;
 
@@ -21,7 +21,6 @@ final class FirewallCommands {
     this.host = host;
   }
 
-  /** Returns the commands to suggest to the operator. */
   List<String> suggested(Firewall firewall, Collection<FirewallProbe> probes) {
     return switch (firewall.kind()) {
       case NFTABLES, IPTABLES -> lowLevel(firewall, probes);
@@ -80,7 +79,7 @@ final class FirewallCommands {
       case OVERLAY ->
           host.overlayBridges().stream().flatMap(bridge -> trust(overlayWildcard(bridge)));
       case OUTBOUND, MASQUERADED -> trust(probe.from().device());
-      case FROM_TUNNEL -> trust(Tunnel.DEVICE);
+      case FROM_TUNNEL -> trust(Tunnel.DEVICE); // the WireGuard device of encrypted networks
       case UNDERLAY ->
           runtimeAndPermanent(
               zoneOption(firewall, probe.from().device())
@@ -89,12 +88,13 @@ final class FirewallCommands {
                           probe.from().isIpv6() ? "ipv6" : "ipv4",
                           probe.from().address(),
                           probe.to().port()));
-      // No zone blocks these, only a policy or setting of the operator's, so no command is known.
+      // No zone blocks routing mesh or outgoing tunnel traffic, only a policy or setting of the
+      // operator's, so no command is known.
       case MESH, MESH_ARRIVING, INTO_TUNNEL -> Stream.empty();
     };
   }
 
-  /** A wildcard that keeps the first digit, as {@code ov+} would also match {@code ovs} devices. */
+  /** Keeps "ov" and the first digit, as {@code ov+} would also match {@code ovs} devices. */
   private static String overlayWildcard(Device bridge) {
     return bridge.name().replaceFirst("^(ov[0-9]).*", "$1+");
   }

@@ -49,6 +49,7 @@ final class FirewallSources {
   }
 
   private static Optional<String> sampleAddress(String block) {
+    // In a larger range, skip the network and gateway addresses.
     int offset = AT_MOST_TWO_ADDRESSES.matcher(block).matches() ? 0 : 2;
     return canonicalAddress(HostDevices.withoutPrefix(block))
         .map(InetAddress::ofLiteral)

@@ -23,7 +23,7 @@ import java.util.Set;
  * @param certain false if the result may depend on firewall marks, which only real packets get
  */
 record PolicyRoutes(List<String> problems, boolean certain) {
-  /** Checks the IPv4 probes that go from an internet client to a task on this host. */
+  /** Checks the IPv4 probes (test connections) from the internet to a published port of a task. */
   static PolicyRoutes check(List<FirewallProbe> probes) throws IOException {
     try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
       List<RoutingRule> foreign =
@@ -46,7 +46,7 @@ record PolicyRoutes(List<String> problems, boolean certain) {
   private static Optional<String> problem(Netlink kernel, Links host, FirewallProbe probe)
       throws IOException {
     End client = probe.from();
-    End task = probe.target();
+    End task = probe.target(); // the destination after DNAT
     Route hostRoute = route(kernel, host, probe.to(), client).orElse(null);
     if (hostRoute == null || hostRoute.device() != index(host, client)) {
       return Optional.empty(); // The host itself cannot reply there, as with a full-tunnel VPN.

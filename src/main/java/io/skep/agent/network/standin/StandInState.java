@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The state that a daemon saves for {@link StandInWatch}, which maintains the rules while the
- * daemon is down. Separate from {@link NameRecords}, which older releases must be able to read.
+ * The state that the Skep daemon saves for its stand-in, a process that keeps the host's packet
+ * rules and DNS current while the daemon is down (see {@link StandInWatch}). Separate from {@link
+ * NameRecords}, which older releases must be able to read.
  *
  * @param self the ID of this node
  * @param swarm the network state that the leader has sent to this node
@@ -47,7 +48,7 @@ public record StandInState(
         self,
         new NetworkUpdate(
             state.version(),
-            true,
+            true, // complete
             false,
             state.port(),
             List.copyOf(state.nodes().values()),
@@ -63,7 +64,6 @@ public record StandInState(
     return port.number() + "/" + port.protocol() + " " + port.scope().blocks();
   }
 
-  /** Whether a port is not used by another program on this node. */
   boolean canUsePort(PublishedPort port) {
     return !takenPorts.contains(portKey(port));
   }

@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Building blocks for spec validation, where a check returns its error or an empty result. */
+/**
+ * Building blocks for spec validation, where a check returns its error or an empty result. As in
+ * Docker Swarm, the engine reports a "malformed" spec, and the managers an "invalid" one.
+ */
 public final class SpecFaults {
   private SpecFaults() {}
 

@@ -67,7 +67,6 @@ public record NodeDescription(
         : Optional.ofNullable(labels.get(NETWORKS_MISSING_LABEL));
   }
 
-  /** Creates a description without routes, CSI drivers or MTU. */
   public NodeDescription(
       @Nullable String hostname,
       @Nullable Platform platform,
@@ -91,7 +90,6 @@ public record NodeDescription(
         null);
   }
 
-  /** Creates a description that also has no data path address, tunnel key or release. */
   public NodeDescription(
       @Nullable String hostname,
       @Nullable Platform platform,

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks a planned deployment against the volumes, paths, ports and containers on the nodes.
- * Queries only what the changes mount and publish, which their author is allowed to use.
+ * Checks a draft (a planned deployment) against the volumes, paths, ports and containers on the
+ * nodes. Queries only what the changes mount and publish, which their author is allowed to use.
  *
  * @param origin where the client read the stack's files
- * @param takesOver whether the containers of the Compose project are to be stopped
+ * @param takesOver whether the stack replaces a Compose project, whose containers are then stopped
  */
 public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, Set<Hidden> hidden) {
   /** What the deployment's author may not see or use, beyond what the stack itself names. */
@@ -32,7 +32,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
   /** Returns the query for the nodes, which is empty if the draft is already refused. */
   public InventoryQuery query() {
     if (draft.spec().undoes() != null) {
-      return UndoneTakeOver.query(draft);
+      return UndoneTakeOver.query(draft); // it reverts an earlier deployment
     }
     List<ServiceStep> steps = draft.problems().isEmpty() ? changedSteps() : List.of();
     List<Storage> storage =
@@ -150,7 +150,6 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     return origin.directory().startsWith("/") && path.startsWith(origin.directory() + "/");
   }
 
-  /** Returns the steps that create or update a service. */
   List<ServiceStep> changedSteps() {
     return draft.changes().services().stream().filter(step -> step.to() != null).toList();
   }
