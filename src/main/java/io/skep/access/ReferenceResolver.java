@@ -8,8 +8,8 @@ import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 
 /**
- * Resolves the objects that a service spec refers to. The methods for a single object throw unless
- * exactly one matches.
+ * Resolves the objects that a service spec refers to, for access checks. The methods for a single
+ * object throw unless exactly one matches. {@link PayloadSpec} describes a secret or config.
  */
 public interface ReferenceResolver {
   NetworkSpec network(String target);

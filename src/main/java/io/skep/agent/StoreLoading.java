@@ -12,7 +12,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.StashBuffer;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/** The agent actor's initial behavior, which stashes all messages until its local store is read. */
+/**
+ * The node agent's initial actor behavior: stashes all messages until its stored tasks are read.
+ */
 final class StoreLoading {
   private static final int STASH_CAPACITY = 10_000;
 

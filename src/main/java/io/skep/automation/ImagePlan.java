@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class ImagePlan {
   private ImagePlan() {}
 
-  /** Returns the short name with its tag; empty if the image has only a digest or an image ID. */
+  /** Returns the short name with its tag; empty if the image is given by digest or ID only. */
   public static Optional<String> tag(ServiceSpec spec) {
     String[] parts = spec.image().split("@", 2);
     return Optional.of(parts[0])
@@ -39,7 +39,7 @@ public final class ImagePlan {
         && service.automation().rolledBackDigests().contains(digest);
   }
 
-  /** Returns the update to a digest; empty if the service has it, or was rolled back from it. */
+  /** Returns the service update to a digest; empty if it has it, or was rolled back from it. */
   public static Optional<Step.Change<DigestRequest>> of(
       SwarmView view, ServiceId id, Service service, String digest) {
     return tag(service.spec())

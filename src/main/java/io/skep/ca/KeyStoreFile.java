@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
  * All secrets that a node keeps on disk, in one file with mode 0600: the node's own key and, on
  * managers, the keys of the {@link SecretCipher} and of the journal. With autolock the file is
  * encrypted with the swarm's {@link UnlockKey}, and a manager that restarts waits until an operator
- * provides it.
- *
- * <p>It is a single file so that locking, unlocking and renewing are atomic, even if the machine
- * crashes.
+ * provides it. A single file makes locking, unlocking and renewing atomic, even in a crash.
  */
 public final class KeyStoreFile {
   /** The entry with the node's key, certificate and trusted roots. */
@@ -51,7 +48,7 @@ public final class KeyStoreFile {
     this.unlockKey = unlockKey;
   }
 
-  /** The file's JSON: the entries in plain text or, if locked, encrypted; never both. */
+  /** The file's JSON: the entries in plain text (open) or encrypted (sealed); never both. */
   private record Form(@Nullable Map<String, byte[]> open, @Nullable Sealed sealed) {}
 
   public static boolean exists(Path folder) {
@@ -63,11 +60,7 @@ public final class KeyStoreFile {
     return exists(folder) && readFile(folder.resolve(FILE_NAME)).sealed() != null;
   }
 
-  /**
-   * Opens the key store in this directory. If there is none, it is created with its first entry.
-   *
-   * @throws PkiException if it is locked
-   */
+  /** Opens the key store in this directory, or an empty one; throws if it is locked. */
   public static KeyStoreFile open(Path folder) {
     Path file = folder.resolve(FILE_NAME);
     if (!Files.exists(file)) {
@@ -81,9 +74,8 @@ public final class KeyStoreFile {
   }
 
   /**
-   * Opens the key store with an unlock key. The key is ignored if the key store is not locked.
-   *
-   * @throws PkiException with Docker's message if the key is wrong; the API answers 401
+   * Opens the key store, ignoring the key if it is not locked. A wrong key throws {@link
+   * PkiException} with Docker's message, which the API answers with 401.
    */
   public static KeyStoreFile unlock(Path folder, UnlockKey key) {
     Path file = folder.resolve(FILE_NAME);
@@ -113,7 +105,6 @@ public final class KeyStoreFile {
     }
   }
 
-  /** Returns a copy of this entry. */
   public synchronized Optional<byte[]> read(String name) {
     return Optional.ofNullable(entries.get(name)).map(byte[]::clone);
   }

@@ -35,7 +35,7 @@ public final class PayloadKeys {
   private final Path file;
   private final SecretCipher secretCipher;
   private final SecureRandom random;
-  private final KeyTree tree;
+  private final KeyTree tree; // derives each object's key
 
   /** Held to change or save the tree. Readers lock {@code this}, so they never wait for I/O. */
   private final Object writeLock = new Object();
@@ -50,12 +50,7 @@ public final class PayloadKeys {
     this.tree = tree;
   }
 
-  /**
-   * Opens the key file, or creates it with mode 0600.
-   *
-   * @throws IOException if the file cannot be read or created
-   * @throws IllegalStateException if it was encrypted by another cipher
-   */
+  /** Opens the key file, or creates it; throws if it was encrypted by another cipher. */
   public static PayloadKeys open(Path file, SecretCipher secretCipher) throws IOException {
     SecureRandom random = new SecureRandom();
     if (Files.notExists(file)) {
@@ -69,26 +64,19 @@ public final class PayloadKeys {
     return new PayloadKeys(file, secretCipher, random, KeyTree.of(bytes));
   }
 
-  /** Installs the keys that another manager has {@link #export}; call this before {@link #open}. */
+  /** Installs the result of another manager's {@link #export}; call this before {@link #open}. */
   public static void install(Path file, SecretCipher secretCipher, String exported)
       throws IOException {
     KeyTree tree = KeyTree.of(Base64.getDecoder().decode(exported));
     new PayloadKeys(file, secretCipher, new SecureRandom(), tree).save();
   }
 
-  /**
-   * All keys that are not destroyed, as base64. Only to be sent to new managers, over mutual TLS.
-   */
+  /** All keys that are not destroyed, as base64. Send only to new managers, over mutual TLS. */
   public synchronized String export() {
     return Base64.getEncoder().encodeToString(tree.toBytes());
   }
 
-  /**
-   * Encrypts a payload.
-   *
-   * @param objectId the kind and id of the object that the payload belongs to
-   * @throws IllegalStateException if the object's key was destroyed: ids are never reused
-   */
+  /** Encrypts the payload of an object (kind and id); throws if its key was destroyed. */
   public SealedBytes seal(String objectId, byte[] payload) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
@@ -100,9 +88,8 @@ public final class PayloadKeys {
   }
 
   /**
-   * Decrypts a payload; empty if its key was destroyed.
-   *
-   * @throws IllegalStateException if the payload belongs to another object or was modified
+   * Decrypts a payload; empty if its key was destroyed. Throws {@link IllegalStateException} if the
+   * payload belongs to another object or was modified.
    */
   public Optional<byte[]> open(String objectId, SealedBytes sealed) {
     ByteBuffer in = ByteBuffer.wrap(sealed.bytes());
@@ -118,11 +105,8 @@ public final class PayloadKeys {
   }
 
   /**
-   * Destroys the keys of these objects in memory and in the file. Keys that are already destroyed
-   * are ignored.
-   *
-   * @throws IOException if the file could not be written and still has the keys; they are gone from
-   *     memory even then
+   * Destroys the keys of these objects, unless they are gone already. They leave memory even if
+   * this throws because the file could not be written.
    */
   public void destroy(Collection<String> objectIds) throws IOException {
     destroyInMemory(objectIds);

@@ -9,18 +9,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Supplies the initial states of entities from the view. The view is built by the entities' own
- * deciders, so it has the same states that replaying their events would yield.
+ * Supplies the initial states of event-sourced entities from the view, this manager's in-memory
+ * copy of the swarm state. The view applies events with the entities' own code, so it has the
+ * states that a replay would yield.
  *
- * @param commitIndex the index of the last committed event
  * @param hasArchivedEvents tests by persistence id whether some events of an entity have been
  *     archived
  */
 public record ViewStates(
     LiveView view, LongSupplier commitIndex, Predicate<String> hasArchivedEvents) {
   /**
-   * Returns the source of an entity's state; empty if the entity must replay its events, which a
-   * new or removed one does because it is not in the view, unless its events are archived.
+   * Returns the source of an entity's state; empty if the entity must replay its events, because it
+   * is not in the view (it is new or removed) and none of its events are archived.
    */
   <S> Optional<KnownState<S>> of(String persistenceId, Function<SwarmView, Optional<S>> lookup) {
     if (lookup.apply(view.current()).isEmpty() && !hasArchivedEvents.test(persistenceId)) {

@@ -65,7 +65,7 @@ final class Services {
     service.get("label_file").skip();
     if (project.serviceName(service.key()).length()
         < project.withStackPrefix(service.key()).length()) {
-      service.report(KnownDifference.LONG_NAME);
+      service.report(KnownDifference.LONG_NAME); // the name had to be shortened
     }
     Value deploy = service.get("deploy");
     Map<String, String> labels = project.labels(deploy);
@@ -73,14 +73,14 @@ final class Services {
     if (project.format() == FileFormat.COMPOSE) {
       labels.put(FileFormat.LABEL, FileFormat.COMPOSE.id());
     }
-    if (project.usesV05Rules()) {
+    if (project.usesV05Rules()) { // the conversion rules of Skep 0.5.0 and later
       labels.put(ComposeService.RULES_LABEL, Rules.LABEL_VALUE);
       Optional.ofNullable(service.get("container_name").textOrNull())
           .ifPresent(name -> labels.put(ComposeService.CONTAINER_NAME_LABEL, name));
     }
     List<PortConfig> published =
         networks.publishesPorts(service) ? ports.read(service, labels) : List.of();
-    Options options = new Options();
+    Options options = new Options(); // keys that a Swarm spec has no field for
     List<NetworkAttachment> attachments =
         https.read(service, labels, networks.attachments(service, options));
     ResourceRequirements resources = Scheduling.resources(project, service, options);
@@ -108,7 +108,7 @@ final class Services {
             deploy.get("endpoint_mode").oneOf("vip", "dnsrr"), Omitted.ifEmpty(published)));
   }
 
-  /** Returns the image name. With --build, x-skep-images names the node that has the build. */
+  /** Returns the image name. After --build, x-skep-images names the node that built it. */
   private String image(Value service) {
     Value build = service.get("build");
     build.skip();

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Probes hosts, to distinguish a failed host from one where only the daemon has failed. */
+/** Probes hosts, to tell a failed host from one where only the Skep daemon has failed. */
 public interface HostProbe {
   /** Starts to probe the given nodes at their IP addresses, and no others; does not block. */
   void probe(Map<NodeId, String> hosts);
@@ -14,10 +14,8 @@ public interface HostProbe {
   boolean hasAnswered(NodeId node);
 
   /**
-   * Returns the probed nodes whose daemon is gone: the probe timed out or was refused.
-   *
-   * @param hasSession nodes for which a refusal does not count, because their gossip port may
-   *     differ
+   * Returns the probed nodes whose Skep daemon is gone: the probe timed out or was refused. A
+   * refusal does not count for a node with an agent session, as it may use another port.
    */
   default Set<NodeId> nodesWithoutDaemon(Predicate<NodeId> hasSession) {
     return Set.of();

@@ -20,11 +20,14 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a task's secrets that come from a driver plugin, and builds the driver requests. */
+/**
+ * Finds a task's secrets that come from a driver plugin, and builds the driver requests. Their
+ * numbers for modes and protocols are the values of SwarmKit's enums.
+ */
 final class SecretRequests {
   private SecretRequests() {}
 
-  /** A secret with a driver; {@code object} is its kind and ID, as {@code secret|ID}. */
+  /** A secret with a driver. Its persistence ID has the form {@code secret|ID}. */
   record DriverSecret(String object, PayloadSpec spec) {
     String driver() {
       return Objects.requireNonNullElse(name(spec.driver()), "");
@@ -67,10 +70,9 @@ final class SecretRequests {
 
   /**
    * Returns the request for a secret. A new version that {@code skep deploy} created uses the name
-   * of the original secret, and a one-off task uses the service that it was run from, because the
-   * secret provider knows only those names.
-   *
-   * @param storedTask the task as it is stored, because the assignment may omit ports
+   * of the original secret, and a {@code skep run} task uses the service that it was run from,
+   * because the provider knows only those names. The stored task has ports that the assignment may
+   * omit.
    */
   static SecretRequest of(DriverSecret secret, AssignedTask task, Task storedTask) {
     ContainerSpec container = Objects.requireNonNull(task.spec().containerSpec());

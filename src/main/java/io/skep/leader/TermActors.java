@@ -43,20 +43,16 @@ public final class TermActors {
       Function<Term, List<Duty<?>>> duties) {}
 
   /**
-   * The settings of the leader.
-   *
-   * @param entityIdle how long an entity stays in memory without commands
-   * @param maximumWaiting how many commands may wait for one entity or lock
+   * The settings of the leader: how long an entity stays in memory without commands, and how many
+   * commands may wait for one entity or lock.
    */
   public record Settings(
       Duration entityIdle, int maximumWaiting, Duration commandTimeout, Limits limits) {}
 
   /**
-   * Creates the behavior for one term. It stops if the entities stop, because no duty works without
-   * them.
-   *
-   * @param leaderCommands is pointed at the entities of this term
-   * @param dutiesListener receives the running duties when they start, and null when they stop
+   * Creates the behavior for one term; it stops if the entities stop, as no duty works without
+   * them. Points {@code leaderCommands} at this term's entities, and passes the listener the
+   * running duties when they start, and null when they stop.
    */
   public static Behavior<Void> create(
       Dependencies dependencies,
@@ -81,7 +77,7 @@ public final class TermActors {
                   dependencies.settings().limits());
           RunningDuties duties =
               RunningDuties.start(context, dependencies.duties().apply(term), term.clock());
-          leaderCommands.setTarget(term.timed());
+          leaderCommands.setTarget(term.timed()); // commands with a timeout
           duties.open();
           dutiesListener.accept(duties);
           return Behaviors.receive(Void.class)

@@ -3,9 +3,8 @@ package io.skep.migration;
 import java.util.List;
 
 /**
- * The current copy of a local volume, as {@code GET /skep/v1/data} lists it.
- *
- * @param problem what is wrong, such as a task that started after the data was lost; or empty
+ * The copy of a local volume that its service uses, as {@code GET /skep/v1/data} lists it. The
+ * problem says what is wrong, such as a task that started after the data was lost; or is empty.
  */
 public record ListedVolume(
     String name,
@@ -17,13 +16,12 @@ public record ListedVolume(
   /** The node that has a copy; its name is the host name. */
   public record Node(String name) {}
 
-  /** A slot that mounts the volume. */
+  /** A slot (replica of a service) that mounts the volume. */
   public record User(String service, long slot) {}
 
   /**
-   * An earlier copy of the volume.
-   *
-   * @param left whether the slot restarted without this data, and no operator has accepted the loss
+   * An earlier copy of the volume. {@code left} is true if the slot restarted without this data,
+   * and no operator has accepted the loss.
    */
   public record OldCopy(Node node, boolean left) {}
 

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * The order of the steps of {@code skep migrate} on one host. So that an interrupted command can
- * resume, each step is repeatable, and {@code RECORD_} steps store the host's {@link Stage}.
+ * The order of the steps of {@code skep migrate}, which moves a host from Docker Swarm ("DOCKER")
+ * to Skep. To allow resuming, each step is repeatable, and {@code RECORD_} steps store the {@link
+ * Stage}.
  */
 public final class MigrationSteps {
   private MigrationSteps() {}
@@ -41,12 +42,14 @@ public final class MigrationSteps {
 
   /** The steps of {@code skep migrate back}, which returns the host to Docker Swarm. */
   public enum Back {
+
+    /** Restores the availability that Docker Swarm's nodes had before they were paused. */
     ACTIVATE_DOCKER,
     /** Fails if a file is missing that a later step needs. */
     CHECK_FILES,
-    /** Saves the host on which each slot now has its data, which only Skep knows. */
+    /** Saves the host on which each service replica has its volumes, which only Skep knows. */
     SAVE_DATA_HOSTS,
-    AWAIT_TURN,
+    AWAIT_TURN, // the first manager must leave before the others
     RECORD_RETURNING,
     LEAVE_SKEP,
     RESUME_DOCKER,
@@ -91,10 +94,9 @@ public final class MigrationSteps {
   }
 
   /**
-   * Returns a host's remaining steps for the return to Docker Swarm.
-   *
-   * @param isFirstManager whether this is the manager that ran {@code skep migrate start}
-   * @param isInSkep whether its daemon is in a swarm; called only in stages where it can be
+   * Returns a host's remaining steps for the return to Docker Swarm. The first manager is the one
+   * that ran {@code skep migrate start}. {@code isInSkep} is called only in stages where it can
+   * hold.
    */
   public static List<Back> back(Stage stage, boolean isFirstManager, BooleanSupplier isInSkep) {
     return switch (stage) {

@@ -5,7 +5,10 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Set;
 
-/** Plans the commands that bring one object at a time, identified by K, to its desired state. */
+/**
+ * Plans the commands that bring one object at a time, identified by K, to its desired state. A
+ * {@link SwarmView} is an immutable snapshot of the swarm's state.
+ */
 public interface Planner<K> {
   /** Returns the name of this component, which is recorded as the issuer of its commands. */
   String name();

@@ -34,11 +34,8 @@ final class UpdateTimeout {
   }
 
   /**
-   * Whether a slot has exceeded its deadline. If not, schedules a new plan for that time.
-   *
-   * @param created the tasks that the update has created in the slot; the last one sets the
-   *     deadline
-   * @param upToDate the slot's up-to-date tasks, which count if the update has created none
+   * Like {@link #hasTimedOut} for a slot (replica). The last task that the update has created in it
+   * sets the deadline; if there is none, its first up-to-date task does.
    */
   boolean hasSlotTimedOut(List<SlotTask> created, List<SlotTask> upToDate) {
     Optional<Instant> start =

@@ -9,10 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies listeners of this node's leadership, in order and on a separate thread.
- *
- * <p>{@link #becomeLeader} and {@link #loseLeadership} are called by the state machine and never
- * block it.
+ * Notifies listeners of this node's leadership, in order and on a separate thread, so that the Raft
+ * state machine never blocks in {@link #becomeLeader} or {@link #loseLeadership}.
  */
 public final class LeadershipNotifier implements Leadership, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipNotifier.class);
@@ -74,7 +72,6 @@ public final class LeadershipNotifier implements Leadership, AutoCloseable {
         });
   }
 
-  /** Marks this node as no longer the leader. Has no effect if it was not. */
   public void loseLeadership() {
     var activeTerm = leaderTerm;
     if (activeTerm == 0) {

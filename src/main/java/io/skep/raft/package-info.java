@@ -1,8 +1,6 @@
 /**
- * The Raft group of the managers: leader election, membership and the replicated log.
- *
- * <p>This package does not depend on events or actors. Log entries are opaque bytes for a state
- * machine that the journal provides.
+ * The Raft group of the managers: leader election, membership and the replicated log. It does not
+ * depend on events or actors: log entries are opaque bytes for the journal's state machine.
  */
 @NullMarked
 package io.skep.raft;

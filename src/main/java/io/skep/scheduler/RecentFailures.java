@@ -16,7 +16,6 @@ final class RecentFailures {
   /** A node is avoided only after this many failures. */
   static final int MIN_FAILURES = 5;
 
-  /** How long a failure counts. */
   static final Duration WINDOW = Duration.ofMinutes(5);
 
   private record Key(NodeId node, TaskGroup.Key group) {}

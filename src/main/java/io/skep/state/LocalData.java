@@ -31,9 +31,11 @@ import org.pcollections.PMap;
 /**
  * Queries on the local volumes of services: where the data are, and which services need them.
  *
- * <p>A {@link VolumeRecord} describes one volume on one host, and its <i>users</i> are the service
- * slots that have mounted it. A slot's <i>home</i> is the node that should have its data. The
- * volume there is the slot's <i>current copy</i>; those on other nodes are <i>old copies</i>.
+ * <p>A {@link VolumeRecord} describes one volume on one host, and its <i>users</i> ({@link
+ * SlotUse}) are the service slots (replicas) that have mounted it. A slot's <i>home</i> is the node
+ * that should have its data. The volume there is the slot's <i>current copy</i>; those on other
+ * nodes are <i>old copies</i>. A home is <i>named</i> if a label declares it and no task has used
+ * it yet. A {@link DataPolicy} says when a slot may start without its data.
  */
 public record LocalData(SwarmView view) {
   /** The service ID of a user that was reconstructed from a home, which has only the name. */
@@ -47,7 +49,6 @@ public record LocalData(SwarmView view) {
     return new KeptVolumes(this);
   }
 
-  /** Returns all records, sorted by name and node. */
   public List<VolumeRecord> all() {
     return view.shared().localVolumes().all();
   }
@@ -57,7 +58,6 @@ public record LocalData(SwarmView view) {
     return view.shared().localVolumes().of(service);
   }
 
-  /** Returns the records of the volumes of this name on all nodes. */
   public List<VolumeRecord> named(String name) {
     return view.shared().localVolumes().named(name).values().stream()
         .sorted(Comparator.comparing(record -> record.host().id()))
@@ -166,7 +166,7 @@ public record LocalData(SwarmView view) {
 
   /** Whether the volume is this user's current copy. */
   public boolean isCurrent(VolumeRecord record, SlotUse user) {
-    return record.original().isEmpty()
+    return record.original().isEmpty() // not a backup that a move has renamed
         && (user.slot() == SlotUse.GLOBAL
             || home(user)
                 .filter(
@@ -205,7 +205,7 @@ public record LocalData(SwarmView view) {
                     .anyMatch(user -> user.service().equals(service) && filter.test(record, user)));
   }
 
-  /** Whether the user's service exists, still has the mount, and may not move freely without it. */
+  /** Whether the user's service exists, still has the mount, and may not leave the data. */
   public boolean needsData(SlotUse user) {
     return service(user.service())
         .map(Service::spec)
@@ -227,6 +227,7 @@ public record LocalData(SwarmView view) {
   public boolean hasUnresolvedLoss(VolumeRecord record, SlotUse user) {
     return switch (user.loss()) {
       case NONE, ACCEPTED -> false;
+      // the slot started on another node, without this volume
       case LEFT -> record.state().needsProtection() && needsData(user) && !isCurrent(record, user);
       case STARTED_EMPTY, REVERTED -> needsData(user);
     };

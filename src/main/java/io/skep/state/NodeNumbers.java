@@ -6,11 +6,9 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Assigns nodes small numbers, from 1 to {@link #MAX_NUMBER}, in the order in which they joined.
- * The routing mesh uses the numbers in addresses and packet marks. The rule must never change,
- * because each manager derives the numbers from the log.
- *
- * @param last the most recently assigned number; the search for a free one starts after it
+ * Assigns nodes small numbers, from 1 to {@link #MAX_NUMBER}, in the order in which they joined;
+ * the search for a free one starts after {@code last}. The routing mesh uses them in addresses and
+ * packet marks. The rule must never change, because each manager derives the numbers from the log.
  */
 public record NodeNumbers(PMap<NodeId, Integer> byNode, int last) {
   /** The highest number, and so the limit on the nodes in the routing mesh. */

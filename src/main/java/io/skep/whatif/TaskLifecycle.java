@@ -13,17 +13,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lifecycle of a recorded task, which a what-if replay imitates: how long each phase took, how
- * the task ended, and when the managers made their decisions on it. A phase occurs several times if
- * the node was disconnected in between. Mutable during the recording.
+ * The lifecycle of a task in a recorded period of the log, which a simulation (what-if replay)
+ * imitates: how long each phase took, how the task ended, and when the managers decided on it. A
+ * phase occurs several times if the node was disconnected in between. Mutable while recording.
  */
 final class TaskLifecycle {
   /**
-   * One occurrence of a phase.
-   *
-   * @param endedByReport whether a report from the node ended it, rather than a decision of the
-   *     managers, the loss of the node, or the end of the recording
-   * @param end the node's report if the task ended with this phase; otherwise null
+   * One occurrence of a phase. It is ended by a report from the node, or else by a decision of the
+   * managers, the node's loss or the recording's end. {@code end} is set if the task ended too.
    */
   record Span(Instant from, Instant until, boolean endedByReport, @Nullable TaskStatus end) {
     Duration length() {
@@ -42,7 +39,6 @@ final class TaskLifecycle {
   private @Nullable Instant scheduled;
   private long revision;
 
-  /** Records the time of the managers' decision on the task. */
   void recordDecision(TaskEvent event, Instant now) {
     switch (event) {
       case TaskEvent.TaskCreated first -> {

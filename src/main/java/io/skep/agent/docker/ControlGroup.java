@@ -11,10 +11,9 @@ import java.util.Optional;
 /** A container's cgroup directories, from which its CPU and memory usage are read. */
 record ControlGroup(Path cpu, Path memory, boolean cgroupV2) {
   /**
-   * Finds the cgroup of a container's process; empty if the process is not the container's, as when
-   * the engine and this daemon are in different PID namespaces.
-   *
-   * @param root the directory that contains {@code proc} and {@code sys}
+   * Finds the cgroup of a container's process, in {@code proc} and {@code sys} under the root.
+   * Empty if it is not the container's, as when Docker Engine and Skep are in different PID
+   * namespaces.
    */
   static Optional<ControlGroup> of(Path root, long pid, String container) throws IOException {
     Path mounts = root.resolve("sys/fs/cgroup");

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 
 /** Lists the files that containers have written outside their mounts ({@code docker diff}). */
 record OwnFilesReader(EngineApi api) {
-  /** A diff may scan a whole image, and the manager waits only 15 seconds for an inventory. */
+  /** A diff may scan a whole image, and the manager waits only 15 s for this node's reply. */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private static final int MAX_CONCURRENT_CALLS = 4;
 
-  /** Returns an entry for each container that has such files; the count is -1 if unknown. */
+  /** Returns each container's changed files, if it has any; their count is -1 if unknown. */
   List<OwnFiles> read(List<FoundContainer> containers) {
     ExecutorService threads =
         Executors.newFixedThreadPool(

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a container's privileges to the engine's {@code SecurityOpt} strings. */
+/** Converts a container's privileges to Docker Engine's {@code SecurityOpt} strings. */
 final class SecurityOptions {
   private SecurityOptions() {}
 

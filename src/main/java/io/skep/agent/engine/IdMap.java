@@ -19,9 +19,7 @@ public record IdMap(List<Range> ranges) {
 
   /**
    * Finds the engine's ranges in the lines of {@code /etc/subuid} or {@code /etc/subgid}. If they
-   * are missing, as in Skep's own container, assumes a single range starting at {@code root}.
-   *
-   * @param root the host ID of the containers' ID 0
+   * are missing, as in Skep's own container, assumes one range from {@code root}, the host ID of 0.
    */
   public static IdMap of(long root, List<String> lines) {
     Map<String, List<Range>> byOwner = new TreeMap<>();

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Tells which other nodes have a Skep daemon on this host. While it runs, each agent locks a file
+ * Tells which other nodes have a Skep daemon on this host. While it runs, each daemon locks a file
  * in a tmpfs directory that is named after its node.
  *
  * <p>A node whose daemon has ever run alongside this one counts as live until the host reboots, so
@@ -32,14 +32,13 @@ public final class HostDaemons {
 
   private final NodeId self;
   private final TmpfsDirectory memory;
-  private final BooleanSupplier otherHasNetworks;
 
   /**
-   * Creates the detector for the node {@code self}.
-   *
-   * @param otherHasNetworks whether another daemon manages the host's overlay networks, which is
-   *     the only sign of an older release that locks no file
+   * Whether another daemon manages the host's overlay networks, which is the only sign of an older
+   * release that locks no file.
    */
+  private final BooleanSupplier otherHasNetworks;
+
   public HostDaemons(NodeId self, TmpfsDirectory memory, BooleanSupplier otherHasNetworks) {
     this.self = self;
     this.memory = memory;

@@ -65,7 +65,7 @@ record CleanupRound(
     }
   }
 
-  /** Records new pinned (registry-less) images and current uses; returns the image IDs in use. */
+  /** Records new images that Skep copied here by ID ("pinned"); returns the image IDs in use. */
   private Set<String> updateLedger(Instant now) {
     Set<String> inUse = store.inUse();
     store.pinned().stream()

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The volumes of an in-memory engine. Their files are stored in a real directory. */
+/**
+ * The volumes of the in-memory fake of Docker Engine. Their files are stored in a real directory. A
+ * volume's users and writers are containers that mount it.
+ */
 final class MemoryVolumes implements VolumeStore {
   private final Path directory;
   private final InMemoryEngine engine;

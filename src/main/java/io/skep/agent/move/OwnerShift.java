@@ -6,8 +6,8 @@ import io.skep.agent.engine.IdMap;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Translates the UIDs and GIDs of moved files, so that containers see the same owners on both
- * nodes, whatever each engine's userns-remap is. An unmapped ID becomes -1.
+ * Translates the UIDs and GIDs of volume files that are copied to another node, so that containers
+ * see the same owners whatever each Docker Engine's userns-remap is. An unmapped ID becomes -1.
  */
 final class OwnerShift {
   private OwnerShift() {}

@@ -11,10 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Detects dead hosts: those that neither accept nor refuse a TCP connection to the gossip port.
- * Thread-safe.
- */
+/** Detects hosts that neither accept nor refuse a TCP connection. Thread-safe. */
 final class DeadHostDetector {
   private static final int GOSSIP_PORT = 7946;
 

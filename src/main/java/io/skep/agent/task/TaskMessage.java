@@ -6,7 +6,10 @@ import io.skep.protocol.TaskReport;
 import java.util.List;
 import java.util.Optional;
 
-/** Messages to the actor that controls a task, from the agent and from the task's own steps. */
+/**
+ * Messages to the actor that controls a task on a node: from the node's agent, and from the task's
+ * steps (background work such as pulling the image). A report is a status for the managers.
+ */
 public sealed interface TaskMessage {
   /** The task was assigned, or its desired state has changed. */
   record Assign(AssignedTask task) implements TaskMessage {}
@@ -17,6 +20,8 @@ public sealed interface TaskMessage {
   enum Signal implements TaskMessage {
     /** Inspect the container, because it may have changed. */
     INSPECT,
+
+    /** The task's container is running. */
     RUNNING,
     /** The container has just been started, perhaps by a user. */
     STARTED,
@@ -32,7 +37,7 @@ public sealed interface TaskMessage {
     REMOVED
   }
 
-  /** These reports are in the local store; {@code error} is set if they are only in memory yet. */
+  /** The reports are in the node's store; {@code error} is set if they are not on disk yet. */
   record Persisted(List<TaskReport> reports, Optional<String> error) implements TaskMessage {}
 
   /** The attempt to pull the image is over; {@code error} is set if it failed. */

@@ -39,13 +39,12 @@ public final class UsageSampler {
       UsageHistory.Key key, @Nullable String container, @Nullable Sample last) {}
 
   private final UsageSettings settings;
-  private final Function<String, Optional<ContainerUsage>> engine;
+  private final Function<String, Optional<ContainerUsage>> engine; // by container ID
   private final InstantSource clock;
   private final UsageHistory history;
   private final Map<TaskId, TrackedTask> tasks = new ConcurrentHashMap<>();
   private final AtomicBoolean sampling = new AtomicBoolean();
 
-  /** The function returns a container's usage from the engine, given the container's ID. */
   public UsageSampler(
       UsageSettings settings,
       Function<String, Optional<ContainerUsage>> engine,
@@ -60,7 +59,7 @@ public final class UsageSampler {
     return settings;
   }
 
-  /** Registers a task, which is sampled once it is {@link #onStatus} as running. */
+  /** Registers a task, which is sampled once {@link #onStatus} reports it as running. */
   public void onAssigned(AssignedTask task) {
     tasks.putIfAbsent(
         task.id(),

@@ -63,6 +63,7 @@ public final class AccessRoutes {
         writeHandler((request, response) -> PolicyRequests.grant(request.json())));
     routes.post(
         PATH + "/protection",
+        // what needs approval
         writeHandler((request, response) -> PolicyRequests.protection(request.json())));
     routes.post(PATH + "/credentials", writeHandler(this::issueCredential));
     routes.delete(
@@ -71,7 +72,7 @@ public final class AccessRoutes {
     new ApprovalRoutes(gate).addWriteRoutes(routes);
   }
 
-  /** Adds the leader's internal route, which only other managers can reach. */
+  /** Adds the route on which the leader receives the other managers' approval events. */
   public void addInternal(Router.Builder routes) {
     ApprovalLog.addTo(routes, gate);
   }
@@ -144,7 +145,7 @@ public final class AccessRoutes {
 
   private AccessEvent issueCredential(ApiRequest request, ObjectNode response) {
     JsonNode body = request.json();
-    AccessEnabled ca = policy().ca();
+    AccessEnabled ca = policy().ca(); // the CA for client certificates
     if (ca == null) {
       throw new ApiException(400, "access control is off: run 'skep access enable'");
     }
@@ -158,7 +159,7 @@ public final class AccessRoutes {
     String subject = body.path("subject").asText();
     Instant expiresAt = request.receivedAt().plusSeconds(seconds);
     response.put("id", id).put("expires", expiresAt.toString()).put("ca", ca.certificate());
-    if (!body.has("request")) {
+    if (!body.has("request")) { // no certificate signing request
       String token = Tokens.create();
       response.put("token", token);
       return new CredentialIssued(id, subject, "token", Tokens.fingerprint(token), expiresAt);

@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Has the leader store that an approval was requested, used, or restored after a failure. */
+/**
+ * Has the leader log an approval, a second person's consent to an API request: when it is
+ * requested, used, or "returned" (valid again, as Docker Engine refused the attempt).
+ */
 record ApprovalLog(Gate gate, AccessLog accessLog) {
   private static final String PATH = InternalRequest.PATH_PREFIX + "approval";
 

@@ -27,7 +27,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The routes that list, approve, reject and withdraw requests awaiting a second person. */
+/**
+ * The routes that list, approve, reject and withdraw API requests which need a second person's
+ * approval. {@code Approval.asked()} is the event that requested the approval.
+ */
 record ApprovalRoutes(Gate gate) {
   private static final String PATH = "/skep/v1/access/approvals";
 

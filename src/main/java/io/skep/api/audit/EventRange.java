@@ -16,15 +16,11 @@ import java.util.function.Predicate;
 
 /** The events that the parameters {@code since} and {@code until} select; both are inclusive. */
 record EventRange(Optional<When> since, Optional<When> until) implements Predicate<LoggedEvent> {
-  /** The clock skew between managers that is allowed for. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   /**
-   * Parses the parameters.
-   *
-   * @param lastIndex the index of the last event
-   * @throws ApiException 400 if a parameter is neither a time nor an index, or if {@code since} is
-   *     a future event and {@code follow} is not set
+   * Parses the parameters; throws a 400 if one is neither a time nor an event index, or if {@code
+   * since} is beyond the log and {@code follow} is not set.
    */
   static EventRange of(ApiRequest request, long lastIndex) {
     MomentText parser = new MomentText(request.receivedAt(), ZoneOffset.UTC);

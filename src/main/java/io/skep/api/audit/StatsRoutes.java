@@ -37,7 +37,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /skep/v1/stats}: availability, restarts and updates of services, by week. */
+/**
+ * {@code GET /skep/v1/stats}: availability, restarts and updates of services, by week. The
+ * "horizon" is the point from which the event history is complete; nothing earlier is counted.
+ */
 public final class StatsRoutes {
   /** Rounded out to whole weeks, this covers the current week and the three before it. */
   private static final Duration DEFAULT_PERIOD = Duration.ofDays(21);
@@ -61,9 +64,8 @@ public final class StatsRoutes {
           Thread.ofPlatform().daemon().name("stats").factory());
 
   private final Gate gate;
-  private final Supplier<Optional<Audit>> audit;
+  private final Supplier<Optional<Audit>> audit; // the event history; empty without a swarm
 
-  /** Creates the routes; {@code audit} supplies empty while there is no swarm. */
   public StatsRoutes(SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit) {
     this.gate = new Gate(lifecycle);
     this.audit = audit;
@@ -159,9 +161,9 @@ public final class StatsRoutes {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("service", week.service());
     json.put("week", week.monday().format(DateTimeFormatter.ISO_WEEK_DATE).substring(0, 8));
-    json.put("wantedSeconds", seconds(week.wanted()));
-    json.put("availableSeconds", seconds(week.available()));
-    json.put("completeSeconds", seconds(week.complete()));
+    json.put("wantedSeconds", seconds(week.wanted())); // at least one task should have run
+    json.put("availableSeconds", seconds(week.available())); // at least one task ran
+    json.put("completeSeconds", seconds(week.complete())); // all desired tasks ran
     if (week.wanted().isPositive()) {
       json.put("availability", seconds(week.available()) / seconds(week.wanted()));
       json.put("completeness", seconds(week.complete()) / seconds(week.wanted()));

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** Parses the options in the body of a deployment request. Invalid options throw status 400. */
 record DeployBody(JsonNode json) {
   static final Set<String> CANCEL_FIELDS = Set.of("message", "rollback");
+  // overlap: update services while their dependencies are still monitored. plan: the fingerprint of
+  // a previewed plan. takeOver: replace the containers of a Compose project.
   static final Set<String> UNDO_FIELDS =
       union(CANCEL_FIELDS, "commit", "timeout", "allowPending", "overlap", "plan");
   static final Set<String> OPERATION_FIELDS =
@@ -107,7 +109,7 @@ record DeployBody(JsonNode json) {
     return names.valueStream().map(JsonNode::asText).toList();
   }
 
-  /** Returns the client's Compose project. Its name defaults to the name in the Compose model. */
+  /** Returns the client's Compose project. "filled" lists its bind sources that are not empty. */
   ProjectOrigin origin() {
     DeployBody origin =
         new DeployBody(new DeployBody(json.path("compose")).object(ProjectOrigin.KEY));

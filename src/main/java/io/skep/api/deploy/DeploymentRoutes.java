@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Lists, shows and cancels deployments. */
+/** Lists, shows and cancels deployments (rollouts of a stack). */
 public final class DeploymentRoutes {
   private static final String PATH = "/skep/v1/deployments";
 

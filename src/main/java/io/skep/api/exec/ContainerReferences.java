@@ -23,8 +23,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites the aliases of task containers (see {@link ContainerNames}) in a request to this host's
- * engine, which knows only their IDs and full names. Methods block.
+ * Rewrites the aliases of task containers, such as {@code web.1}, in a request to this host's
+ * Docker Engine, which knows only their IDs and full names. Methods block.
  */
 public record ContainerReferences(ContainerNames names) {
   /** The limit on names resolved in one list, because each may cost a call to the engine. */

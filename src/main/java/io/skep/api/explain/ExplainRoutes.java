@@ -38,15 +38,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /skep/v1/tasks/{id}/explain}: why a task was placed on its node, or why it is not
- * placed.
- *
- * <p>For a placed task, the scheduler's decision is replayed from the journal, with the state at
- * that time. For a waiting task, the current state is used.
+ * placed. For a placed task, the scheduler's decision is replayed from the journal, with the state
+ * at that time; for a waiting task, the current state is used. A {@link Verdict} is the scheduler's
+ * evaluation of one node, and the "horizon" is where the complete history begins.
  */
 public final class ExplainRoutes {
   private final Gate gate;
-
-  /** Runs the work that reads from disk. */
   private final Executor diskExecutor;
 
   public ExplainRoutes(Gate gate, Executor diskExecutor) {
@@ -202,11 +199,11 @@ public final class ExplainRoutes {
     json.put("cause", event.recorded().meta().cause().toString());
     if (event.recorded().event() instanceof TaskAssigned assigned) {
       json.put("node", assigned.nodeId().value());
-      boolean exact = assigned.round() != null;
+      boolean exact = assigned.round() != null; // the replay needs the scheduling round
       json.put("exact", exact);
       if (assigned.round() != null) {
         json.put("seen", assigned.round().seen());
-        json.put("turn", assigned.round().turn());
+        json.put("turn", assigned.round().turn()); // its position in that round
       }
     }
     return json;

@@ -5,7 +5,7 @@ import io.skep.api.http.message.RequestHead;
 import io.skep.api.http.message.ResponseHead;
 import java.io.IOException;
 
-/** Refuses requests that match no route, on a port that has no engine behind it. */
+/** Answers 404 to requests without a route, on a port that forwards nothing to Docker Engine. */
 final class NotFoundHandler implements PassThrough {
   @Override
   public Duplex open() throws IOException {

@@ -6,10 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A path with named parts, such as {@code /services/{id}/update}.
- *
- * <p>{@code {name}} matches one non-empty segment. {@code {name*}} matches one or more segments
- * including the slashes between them, as in image names.
+ * A path with named parts, such as {@code /services/{id}/update}. {@code {name}} matches one
+ * non-empty segment; {@code {name*}} matches one or more with their slashes, as in image names.
  */
 public record RoutePattern(List<String> segments) {
 
@@ -20,7 +18,6 @@ public record RoutePattern(List<String> segments) {
     }
   }
 
-  /** Parses a path, which starts with a slash. */
   public static RoutePattern of(String path) {
     if (!path.startsWith("/")) {
       throw new IllegalArgumentException("path: " + path + " (expected: to start with /)");

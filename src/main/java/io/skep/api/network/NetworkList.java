@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Lists the networks of the swarm together with those of the local engine. */
+/**
+ * Lists the networks of the swarm together with those of the local Docker Engine. A "backing"
+ * network is the engine network that Skep creates on a node for a swarm network.
+ */
 final class NetworkList implements Handler {
   private final LocalNetworks local;
   private final SwarmLifecycle lifecycle;
@@ -43,7 +46,7 @@ final class NetworkList implements Handler {
                     : engineResponse);
   }
 
-  /** Lists the swarm's networks in a past view, without the engine's. */
+  /** Lists the swarm's networks as of a past moment, without the engine's. */
   CompletionStage<ApiResponse> listPast(ApiRequest request, Supplier<SwarmView> view) {
     NetworkFilter filter = new NetworkFilter(new FilterSet(request.filters(400)));
     ArrayNode all = JsonNodeFactory.instance.arrayNode();

@@ -1,4 +1,4 @@
-/** Networks of the swarm, combined with those of the local engine. */
+/** The API routes for networks: those of the swarm, and those of the local Docker Engine. */
 @NullMarked
 package io.skep.api.network;
 

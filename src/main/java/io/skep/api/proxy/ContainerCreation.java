@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Creates containers on several networks with engines that do not support this. Since API 1.44, the
- * request may name all networks, each with a MAC address. Older engines accept one network, with
+ * Creates containers on several networks with Docker Engines that do not support this. Since API
+ * 1.44, the request may name all networks, each with a MAC address. Older engines accept one, with
  * the MAC address in another field; the container is connected to the others afterwards.
  */
 final class ContainerCreation implements Handler {

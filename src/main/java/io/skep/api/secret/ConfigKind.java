@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The config-specific part of the routes for secrets and configs. */
+/** The config-specific part of the routes that secrets and configs ("payloads") share. */
 public final class ConfigKind implements PayloadKind<ConfigId> {
   @Override
   public EntityKind entityKind() {

@@ -35,7 +35,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shows and updates the swarm object. */
+/** The routes that show and update the swarm object. {@code Sealed} values are encrypted. */
 public final class SwarmRoutes {
   private final Gate gate;
   private final SecureRandom random = new SecureRandom();

@@ -22,10 +22,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Adds pieces (encrypted exports of a range of old events) to the archive directory. Never changes
- * or deletes an existing piece.
- *
- * @param recipients a file with the public keys for which pieces are encrypted
+ * Adds pieces (encrypted exports of a range of old events) to the archive directory, and never
+ * changes or deletes one. The file {@code recipients} has the age public keys to encrypt them for.
  */
 public record ArchiveWriter(Path directory, Path recipients) {
   private static final String MARKER_PREFIX = "skep-archive-";
@@ -35,9 +33,6 @@ public record ArchiveWriter(Path directory, Path recipients) {
    * Checks that the directory has this swarm's marker file, or creates the marker in an unused
    * directory. If the shared mount is missing on this manager, archiving thus fails instead of
    * scattering pieces across hosts.
-   *
-   * @param owner identifies the swarm
-   * @param hasPieces whether the swarm has already written pieces as that owner
    */
   public void claim(String owner, boolean hasPieces) throws IOException {
     if (!directory.isAbsolute() || !Files.isDirectory(directory)) {

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
  * Encodes an export of the event log: a gzip file of JSON lines that can be verified against the
  * log's Merkle tree. A tile is a group of 256 hashes, of events (level 0) or of tiles (level 1).
  *
- * <p>The first line has the signed checkpoint and the key. Then come the tiles of level 1 and the
- * last, partial tile of level 0, which together yield the root. The events follow in order, every
- * 256 preceded by their tile. Each hash is thus verified before it is needed, so that a reader can
- * name the event that is wrong.
+ * <p>The first line has the checkpoint (the tree's signed size and root) and the key. Then come the
+ * tiles of level 1 and the last, partial tile of level 0, which together yield the root. The events
+ * follow in order, every 256 preceded by their tile. Each hash is thus verified before it is
+ * needed, so that a reader can name the event that is wrong.
  *
  * <p>If older events are archived, the first line also has the subtree roots ("peaks") at the end
  * of the archive, and the tiles omit the earlier hashes. Before the tiles come the "kept" events,
  * which lie outside the exported range but are needed to interpret it, and their signature (the
  * "seal").
  *
- * <p>The tree proves an event with or without its content. Each tile's line, and the seal,
- * therefore also sign which of their events have no content (the "gaps"). An extension line of the
- * checkpoint announces this. Releases before 0.5.0 do not write these additions, and ignore them.
+ * <p>The tree verifies an event even if retention has erased its payload ("emptied"). So each tile
+ * line, and the seal, also has a signed list of its emptied events (the "gaps"), and the checkpoint
+ * announces this in an extra line. Releases before 0.5.0 neither write nor read these lists.
  */
 public final class ExportLines {
   static final String FORMAT = "skep-export/1";
@@ -42,10 +42,10 @@ public final class ExportLines {
 
   static final String EMPTIED_SUFFIX = ",\"emptied\":true}";
 
-  /** The first extension line of the checkpoint, in a file that signs its gaps. */
+  /** The checkpoint's first extra line: announces signed lists of the emptied events. */
   static final String SIGNS_GAPS = "skep-export\n";
 
-  /** Starts the extension line with the key that signed the previous archive file. */
+  /** Starts the checkpoint's extra line with the key that signed the previous archive file. */
   static final String SIGNER_PREFIX = "signer ";
 
   private ExportLines() {}
@@ -62,10 +62,8 @@ public final class ExportLines {
   }
 
   /**
-   * Returns a signed list of the events in a group that have no content; "" if there are none.
-   *
-   * @param group the path of a tile, or {@link #KEPT_GROUP}
-   * @param emptied the positions of those events in the group
+   * Returns the signed list of the emptied events, by their position in the group; "" if there are
+   * none. The group is the path of a tile, or {@link #KEPT_GROUP}.
    */
   public static String gaps(SignerKey key, Hash root, String group, BitSet emptied) {
     return emptied.isEmpty()
@@ -96,12 +94,11 @@ public final class ExportLines {
     return line(json.toString());
   }
 
-  /** The line of a kept event; see {@link #event}. */
   public static byte[] kept(byte[] leaf, byte @Nullable [] payload) {
     return event(KEPT_PREFIX, leaf, payload);
   }
 
-  /** The line that signs the Merkle root of the kept events, and their {@link #gaps}. */
+  /** The line with the signed Merkle root of the kept events, and their {@link #gaps}. */
   public static byte[] seal(SignerKey key, long archivedIndex, Hash root, String gaps) {
     return seal(key.signedNote(sealText(archivedIndex, root)), gaps);
   }

@@ -6,8 +6,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Checks that the events without content ("gaps") in a section of a log export match the section's
- * signed list. A section is a tile of 256 events, or the events from outside the exported range.
+ * Checks that the events without a payload ("emptied", or "gaps") in a group of a log export match
+ * the group's signed list. A group is 256 consecutive events, or those from outside the range.
  */
 final class GapGroup {
   private final String name;

@@ -7,11 +7,10 @@ import io.skep.audit.proof.TilePath;
  *
  * @param from the index of the last archived event
  * @param last the index of the last event in the log
- * @param overhead the overhead that each piece repeats: the number of retained events or of objects
- *     in the swarm, whichever is larger
- * @param firstRestorable the first index at which the state can still be restored, if content was
- *     removed
- * @param lastAllowed the index of the last event that no subscriber still needs
+ * @param overhead what each piece must repeat, as a count: the earlier events that are retained or
+ *     the objects in the swarm, whichever is larger
+ * @param firstRestorable the first index whose state can be restored despite erased payloads
+ * @param lastAllowed the index of the last event that no event subscriber still needs
  */
 record NextPiece(long from, long last, long overhead, long firstRestorable, long lastAllowed) {
   /** A piece of this many events takes a few seconds to read. */
@@ -28,12 +27,7 @@ record NextPiece(long from, long last, long overhead, long firstRestorable, long
     return bytes > limit ? alignEnd(Math.max(from + excess, minEnd())) : from;
   }
 
-  /**
-   * Returns the piece's last index under an age limit; {@link #from} if none is due.
-   *
-   * @param lastExpired the index of the last event that is too old
-   * @param overdue whether an event is far over the age limit
-   */
+  /** Returns the piece's last index under an age limit; {@link #from} if none is due. */
   long endByAge(long lastExpired, boolean overdue) {
     return overdue || lastExpired - from >= TARGET_EVENTS ? alignEnd(lastExpired) : from;
   }

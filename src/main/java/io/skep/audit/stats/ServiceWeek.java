@@ -6,11 +6,9 @@ import java.time.LocalDate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statistics of one service in one week. A service that was removed and created again under the
- * same name counts as the same.
+ * The statistics of one service in one week (UTC). A service that was removed and created again
+ * under the same name counts as the same.
  *
- * @param service the service's name
- * @param monday the first day of the week, in UTC
  * @param wanted how long at least one task should have run; zero for a job
  * @param available how much of that time at least one task ran
  * @param complete how much of that time all desired tasks ran

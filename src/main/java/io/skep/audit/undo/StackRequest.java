@@ -24,9 +24,8 @@ public record StackRequest(
     String name,
     boolean removes) {
   /**
-   * Returns an event's request; empty if {@code docker stack} does not cause such events.
-   *
-   * @param lastSpec returns the spec of the object that an event has removed
+   * Returns an event's request; empty if {@code docker stack} does not cause such events. {@code
+   * lastSpec} returns the spec of the object that an event has removed.
    */
   public static Optional<StackRequest> of(
       LoggedEvent event, Function<LoggedEvent, Optional<Record>> lastSpec) {

@@ -59,7 +59,6 @@ record Redirects(HttpClient http, boolean insecure) {
         && port(one) == port(other);
   }
 
-  /** Returns the URI's port, or the scheme's default port. */
   static int port(URI uri) {
     int defaultPort = "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80;
     return uri.getPort() < 0 ? defaultPort : uri.getPort();

@@ -36,7 +36,7 @@ public final class RootRotationRequest {
   private final String root;
   private final Context context;
 
-  /** The cipher functions, external CAs and randomness needed to create and check roots. */
+  /** What creating and checking roots needs. {@code Sealed} is an encrypted secret. */
   public record Context(
       Function<String, Sealed> seal,
       Function<Sealed, String> open,
@@ -125,7 +125,7 @@ public final class RootRotationRequest {
     }
   }
 
-  /** Returns the change that rotates to a new root, with new join tokens. */
+  /** Returns the change that rotates to a new root, with new worker and manager join tokens. */
   private RootChange rotateTo(TlsInfo info, String certificate, @Nullable String key) {
     return new RootChange.GoOver(
         new RootRotation(

@@ -14,12 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the daemon with the precedence of the {@code docker} command: an option, a variable with
- * an address, DOCKER_CONTEXT, the current context. A Compose project's context ranks just above the
- * current context.
- *
- * @param projectContext the context that the Compose files name; empty if they name none
- * @param allowFailover whether a context's other hosts may be tried if its first is unreachable
+ * Selects the Skep daemon with the precedence of the {@code docker} command: an option, a variable
+ * with an address, DOCKER_CONTEXT, the current context. The context that the Compose files name
+ * ({@code projectContext}; empty if none) ranks just above the current one. With {@code
+ * allowFailover}, a context's other hosts are tried if its first is unreachable.
  */
 record EndpointChoice(
     @Nullable String host,
@@ -71,10 +69,7 @@ record EndpointChoice(
     return explicitEndpoint().or(this::ofCurrentContext).orElseGet(this::defaultEndpoint);
   }
 
-  /**
-   * Returns the daemon for a command that also uses this host's files or engine. Ignores the
-   * current context, and refuses a remote host.
-   */
+  /** Like {@link #resolve}, but ignores the current context and refuses a remote host. */
   Endpoint resolveLocal() {
     Endpoint endpoint = explicitEndpoint().orElseGet(this::defaultEndpoint);
     if (!endpoint.isOnThisHost()) {
@@ -123,7 +118,7 @@ record EndpointChoice(
         .filter(endpoint -> !isLocalEngine(endpoint));
   }
 
-  /** False on a node whose swarm still has the defaults of 0.3.0: only --context counts there. */
+  /** False while the node's swarm keeps Skep 0.3.0's defaults, where only --context counts. */
   private static boolean followsContexts() {
     return !Files.exists(Path.of(Endpoint.DEFAULT_SOCKET).resolveSibling(Default.NO_CONTEXTS_FILE));
   }

@@ -42,6 +42,7 @@ public final class LogsCommand implements Callable<Integer> {
   /** When following, the old lines count as complete once none has arrived for this long. */
   private static final Duration BACKLOG_TIMEOUT = Duration.ofSeconds(1);
 
+  /** When following, how often to check for nodes whose logs cannot be read. */
   private static final Duration GAP_POLL_INTERVAL = Duration.ofSeconds(15);
 
   @Mixin private final ApiClientOptions api = new ApiClientOptions();

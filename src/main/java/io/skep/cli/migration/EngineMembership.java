@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes this host's engine out of Docker Swarm, and back in as the same node. Rejoining needs no
- * restart: the engine loads its restored state directory when asked to create or join a swarm.
+ * Takes this host's Docker Engine out of Docker Swarm, and back in as the same node. Rejoining
+ * needs no restart: the engine loads its restored state directory when asked to create or join a
+ * swarm. {@code progress.require} waits until its function lists nothing more to wait for.
  */
 record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress progress) {
   /** For tasks that Docker Swarm failed to stop. A worker cannot see their own grace period. */
@@ -72,10 +73,10 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   }
 
   /**
-   * Waits until this host may leave Skep to return to Docker Swarm. The manager that led the
-   * migration leaves first, because it may refuse the return, and because Skep would restart a
-   * departed host's tasks on empty volumes. A worker also waits for a Docker Swarm manager, because
-   * an unresponsive Skep may only be restarting.
+   * Waits until this host may leave Skep to return to Docker Swarm. The "first manager", which led
+   * the migration, leaves first: it may refuse the return, and Skep would restart a departed host's
+   * tasks on empty volumes. A worker also waits for a Docker Swarm manager, because an unresponsive
+   * Skep may only be restarting.
    */
   void awaitTurnToReturn(HostRecord host) throws IOException {
     List<String> managers = directory.managers();
@@ -168,7 +169,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
     ObjectNode request = directory.addresses();
     boolean isManager = directory.node().isManager();
     if (isManager) {
-      JsonNode spec = host.membership().at("/Cluster/Spec");
+      JsonNode spec = host.membership().at("/Cluster/Spec"); // the saved Swarm section of /info
       request.put("AdvertiseAddr", advertiseAddress(host, request));
       request.put("DataPathPort", host.membership().at("/Cluster/DataPathPort").asLong());
       // The engine stores this counter, and would rotate the root CA if it changed.

@@ -29,9 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the values of Docker Swarm's secrets, which its API does not return. A temporary service on
- * this manager mounts them, and they are read by {@code exec} so that they reach no log.
- *
- * @param node the ID of this manager
+ * this manager ({@code node} is its ID) mounts them, and they are read by {@code exec} so that they
+ * reach no log. The service runs the host's own programs, so it needs no registry.
  */
 record SecretReader(ApiClient engine, String node, Progress progress) {
   static final String SERVICE = "skep-secret-reader";
@@ -149,6 +148,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
       for (byte[] header = frames.readNBytes(FRAME_HEADER_BYTES);
           header.length == FRAME_HEADER_BYTES;
           header = frames.readNBytes(FRAME_HEADER_BYTES)) {
+        // the length is at offset 4
         value.write(frames.readNBytes(ByteBuffer.wrap(header).getInt(4)));
       }
     } catch (IOException e) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     })
 public final class MoveCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
-  @Mixin private final Consent consent = new Consent();
+  @Mixin private final Consent consent = new Consent(); // --dry-run, --yes and the prompt
 
   @Parameters(
       paramLabel = "ADDRESS",

@@ -17,11 +17,7 @@ public final class SettingsFile {
 
   private SettingsFile() {}
 
-  /**
-   * Returns the file's settings, with the current names of classes that have moved.
-   *
-   * @throws ConfigException with the file, and the line if there is one
-   */
+  /** Returns the file's settings, with the current names of classes that have moved. */
   public static Config parse(Path file) {
     if (Files.isRegularFile(file)) { // a pipe can be read only once
       requireText(file);

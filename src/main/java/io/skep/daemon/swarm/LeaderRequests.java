@@ -55,9 +55,8 @@ record LeaderRequests(ControlClient client) {
   }
 
   /**
-   * Sends the request to each manager in turn, and returns the first successful response.
-   *
-   * @throws ControlException if all fail, or one fails with an error that would apply to all
+   * Sends the request to each manager in turn, and returns the first successful response. Throws
+   * {@link ControlException} if all fail, or one fails with an error that would apply to all.
    */
   <T> T firstResponse(List<String> managers, ManagerRequest<T> request, Duration timeout)
       throws InterruptedException {

@@ -92,6 +92,7 @@ record NodeHealth(
 
   @Override
   public AgentAnswer examineHost() throws InterruptedException {
+    // no overlay address, and no nodes whose probes were lost
     return networks.answer(new AgentQuestion.ReadHost("", List.of()));
   }
 

@@ -15,11 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The training run for the daemon's start-up cache (a CDS archive). It runs a swarm for a short
- * time, so that the classes needed to start, join and take over leadership are in the cache.
- *
- * <p>Three managers run in one JVM, on loopback, with simulated containers. The host's containers
- * are not affected.
+ * The training run for the Skep daemon's start-up cache (a CDS archive). It briefly runs a swarm,
+ * so that the classes needed to start, join and take over leadership are in the cache. Three
+ * managers run in one JVM, on loopback, with simulated containers; the host's are not affected.
  */
 public final class StartupCacheTraining {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCacheTraining.class);

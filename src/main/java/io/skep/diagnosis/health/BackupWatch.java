@@ -37,7 +37,6 @@ public final class BackupWatch {
   /** The file's content: when the last backup was saved or, if none was, watching began. */
   private volatile String stateLine;
 
-  /** Loads the time of the last backup from the data directory. */
   public BackupWatch(Path dataDir, Path timer, Config settings, Instant now) {
     this.file = dataDir.resolve("last-backup");
     this.timer = timer;
@@ -52,7 +51,6 @@ public final class BackupWatch {
     }
   }
 
-  /** Creates a watch with the default path of the systemd timer. */
   public static BackupWatch ofHost(Path dataDir, Config settings, InstantSource clock) {
     return new BackupWatch(dataDir, TIMER_LINK, settings, clock.instant());
   }

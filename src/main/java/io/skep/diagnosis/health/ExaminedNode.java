@@ -22,7 +22,7 @@ public interface ExaminedNode {
   /** The nodes with wrong clocks, as reported by the leader. */
   List<Frame.Clock> wrongClocks();
 
-  /** The nodes known to have no gossip contact with the other nodes of their gossip group. */
+  /** The nodes known to be cut off from the gossip by which nodes detect failures. */
   Set<NodeId> withoutGossip(SwarmView view);
 
   /** What this host is missing for overlay networks; empty if nothing. */
@@ -31,7 +31,7 @@ public interface ExaminedNode {
   /** Why the last attempt to apply the swarm's network settings failed; empty if it did not. */
   Optional<String> networkFailure();
 
-  /** The conditions for paths to other nodes that lose packets. */
+  /** A condition for each network path to another node that loses packets. */
   List<NodeCondition> packetLoss();
 
   /** A message with a remedy if this host has lost its advertised address. */

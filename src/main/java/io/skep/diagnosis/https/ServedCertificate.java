@@ -8,10 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate that a TLS client gets from the swarm for a domain.
- *
- * @param issuer empty unless there is a certificate for the domain
- * @param summary the state in a sentence
+ * The certificate that a TLS client gets from the swarm for a domain. The issuer is empty if there
+ * is none; the summary gives the state in a sentence.
  */
 public record ServedCertificate(
     State state, String issuer, @Nullable Instant notAfter, String summary) {

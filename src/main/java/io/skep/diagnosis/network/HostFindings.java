@@ -19,7 +19,7 @@ public final class HostFindings {
 
   private HostFindings() {}
 
-  /** Returns the findings of the node with this display name and ID. */
+  /** Returns the findings in the reply of the node with this display name and ID. */
   public static NetworkReport of(String node, NodeId id, AgentAnswer answer) {
     if (!(answer instanceof HostReport report)) {
       String reason =
@@ -72,7 +72,7 @@ public final class HostFindings {
             : onNode(node, blocked.command()));
   }
 
-  /** Explains how to convert a network whose gateway is on the host, as in Skep 0.2.0. */
+  /** Explains how to convert a network with the old layout: its gateway is on the host. */
   private static NetworkFault oldLayout(String node, NodeId id, OldNetwork network) {
     StringBuilder problem = new StringBuilder("network " + network.name() + " has the old layout");
     List<String> steps = new ArrayList<>();
@@ -108,7 +108,6 @@ public final class HostFindings {
         .collect(Collectors.joining(" && "));
   }
 
-  /** Formats a remedy that is a shell command to run on a node. */
   static String onNode(String node, String command) {
     return "on " + node + ": " + command;
   }
@@ -117,7 +116,6 @@ public final class HostFindings {
     return SHELL_SAFE.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
   }
 
-  /** Lists the first names, and how many more there are. */
   static String abbreviate(List<String> names) {
     String first = names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
     return names.size() > MAX_NAMES

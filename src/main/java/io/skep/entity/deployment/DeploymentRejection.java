@@ -4,7 +4,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.Rejection;
 import io.skep.model.Rejection.Code;
 
-/** Why a command to a deployment is refused. */
+/** Why a command to a deployment (one rollout of a stack) is refused. */
 public sealed interface DeploymentRejection extends Rejection {
   /** A stack has one deployment at a time. */
   record StackBusy(String stack, DeploymentId other) implements DeploymentRejection {

@@ -1,4 +1,7 @@
-/** The network entity. Its subnets are allocated by the view, in the order of the log. */
+/**
+ * The event-sourced entity for networks. Subnets are not allocated here, but by the in-memory swarm
+ * state as it applies the events in log order.
+ */
 @NullMarked
 package io.skep.entity.network;
 

@@ -5,11 +5,8 @@ import io.skep.model.spec.PayloadSpec;
 import java.time.Instant;
 
 /**
- * The state of a secret or a config.
- *
- * @param sealed the payload, encrypted with a key of its own
- * @param revision counts the changes of its spec, from 1
- * @param removed whether it was removed, and the key destroyed
+ * The state of a secret or a config. {@code sealed} is its data, encrypted with a key of its own
+ * that is destroyed on removal. The revision counts the changes of its spec, from 1.
  */
 public record SealedPayload(
     PayloadSpec spec,
@@ -18,7 +15,6 @@ public record SealedPayload(
     Instant createdAt,
     Instant updatedAt,
     boolean removed) {
-  /** Returns the name; empty if the spec has none. */
   public String name() {
     String name = spec.name();
     return name == null ? "" : name;

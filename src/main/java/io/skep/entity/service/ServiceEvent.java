@@ -8,25 +8,17 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Events of a service. */
+/**
+ * The stored events of a service. The "storage format" is the version of the log's contents; fields
+ * that an older format or release did not write are null. {@code Sealed} values are encrypted.
+ */
 public sealed interface ServiceEvent {
-  /**
-   * The service's new addresses. Null if they are unchanged, and in events of early versions, for
-   * which the view derives them.
-   */
+  /** The service's new addresses; null if unchanged, or if an early release wrote the event. */
   default @Nullable ServiceAddresses addresses() {
     return null;
   }
 
-  /**
-   * The service was created, with revision 1.
-   *
-   * @param registryAuth the registry credentials for its image, null if none are needed
-   * @param declared the replicas that the user specified for an autoscaled service; null for other
-   *     services, and in events of earlier releases
-   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
-   *     else null
-   */
+  /** The service was created, with revision 1. See {@link ServiceUpdated} for the components. */
   record ServiceCreated(
       ServiceSpec spec,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Sealed registryAuth,
@@ -56,15 +48,12 @@ public sealed interface ServiceEvent {
    * The spec was replaced, and the update status is cleared. If {@link #replacesPreviousSpec}
    * holds, the old spec becomes the previous one, together with its credentials.
    *
-   * @param registryAuth the registry credentials for the new image, null if none are needed
    * @param automatic null for a user's update, and for all updates before storage format 3
    * @param declared the replicas that a user last specified for an autoscaled service; null for
    *     other services, for automatic updates, and in events of earlier releases
-   * @param minor set if a user's update of an automated service does not change the application;
-   *     null before format 3
-   * @param canaries null if the update does not involve canary tasks, and before format 3
-   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
-   *     else null
+   * @param minor set if a user's update of an automated service leaves the application unchanged
+   * @param canaries what happens to canary tasks; null if the update involves none
+   * @param rest the update status if the service must not run ({@link Service#runsNoTasks})
    */
   record ServiceUpdated(
       ServiceSpec spec,
@@ -80,10 +69,7 @@ public sealed interface ServiceEvent {
     public enum Minor {
       /** Scales, stops or starts the service, runs the job, or resumes a paused update. */
       OPERATION,
-      /**
-       * Only records new credentials or declared replicas. The revision, the update status and the
-       * time of the last update are unchanged.
-       */
+      /** Records only new credentials or declared replicas; keeps revision, status and time. */
       NOTE
     }
 
@@ -132,8 +118,6 @@ public sealed interface ServiceEvent {
    * The service was rolled back to an earlier spec.
    *
    * @param previousSpec the target of a further rollback; null if a failed update caused this one
-   * @param registryAuth the registry credentials of {@code spec}
-   * @param previousRegistryAuth the registry credentials of {@code previousSpec}
    * @param toRevision the revision that the user has requested, null for the previous one
    */
   record ServiceRolledBack(
@@ -173,7 +157,6 @@ public sealed interface ServiceEvent {
   /** The canaries were promoted, so the update replaces the old tasks. Since storage format 3. */
   record CanariesPromoted(UpdateStatus status) implements ServiceEvent {}
 
-  /** The update made progress, or ended. */
   record UpdateStatusChanged(UpdateStatus status) implements ServiceEvent {}
 
   /** The service was removed; its tasks are removed after it. */

@@ -11,10 +11,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Fills an empty keyspace with the events of another journal.
- *
- * <p>Until the copy is complete, the keyspace's current leader term stays 0, so managers reject it
- * as empty. The copy can be interrupted at any time and resumed.
+ * Fills an empty keyspace with the events of another journal. Until the copy is complete, the
+ * keyspace's current ("open") leader term stays 0, so managers reject it as empty. The copy can be
+ * interrupted and resumed. A {@link KeyCheck} shows which swarm's key the keyspace belongs to.
  */
 final class CassandraEventTarget implements EventTarget {
   /** A placeholder election for a keyspace that no manager has taken over yet. */
@@ -68,6 +67,7 @@ final class CassandraEventTarget implements EventTarget {
     return Math.max(0, tables.log().highestIndex(from) - RESUME_OVERLAP);
   }
 
+  /** Adds events. "Emptied" ones, which have lost their payload, go only to the log table. */
   @Override
   public void add(List<CopiedEvent> events) {
     for (var event : events) {
@@ -93,7 +93,7 @@ final class CassandraEventTarget implements EventTarget {
   }
 
   private void recordTermStart(CopiedEvent event) {
-    var opened = TermOpened.read(event.sealed());
+    var opened = TermOpened.read(event.sealed()); // this payload is not encrypted
     var at = Instant.ofEpochMilli(event.writtenAt());
     if (!tables.terms().recordStart(event.term(), event.index(), opened.node(), at, 0)) {
       throw new CopyFailedException("keyspace " + keyspace + " was taken by another process");

@@ -45,20 +45,16 @@ final class LargeRows {
   private final Set<Series> largeSeries = ConcurrentHashMap.newKeySet();
 
   /**
-   * A sequence of rows that is read in order.
-   *
-   * @param partition the partition that holds the hints for these rows
-   * @param positionColumn the column by which the rows are ordered
-   * @param contentColumn the column that may be large
+   * A sequence of rows that is read in the order of {@code positionColumn}. Its hints are in {@code
+   * partition}, and {@code contentColumn} is the column that may be large.
    */
   record Series(long partition, String positionColumn, String contentColumn) {
-    /** The partition of the log with this index. */
+    /** The rows of the log bucket that contains this index. */
     static Series ofLog(long index) {
       return new Series(
           FIRST_HINT_PARTITION - index / LogTable.BUCKET_SIZE, "log_index", "payload");
     }
 
-    /** The events of an entity. */
     static Series ofEntity(String persistenceId) {
       var hash = UUID.nameUUIDFromBytes(persistenceId.getBytes(StandardCharsets.UTF_8));
       return new Series(

@@ -34,15 +34,11 @@ final class DiskSpace {
     this.minFreeBytes = minFreeBytes;
   }
 
-  /** Whether there is enough space to continue writing. */
   boolean isEnough() {
     return hasFree(minFreeBytes);
   }
 
-  /**
-   * Whether there is enough space to resume writing. The threshold is higher than that of {@link
-   * #isEnough}, so that writes do not stop again immediately.
-   */
+  /** Needs more than {@link #isEnough}, so that writes do not stop again immediately. */
   boolean isEnoughToResume() {
     return hasFree(minFreeBytes + RESUME_BYTES);
   }

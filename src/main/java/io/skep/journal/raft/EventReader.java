@@ -9,7 +9,8 @@ import java.time.Instant;
 
 /**
  * Converts stored rows to events, decrypting and deserializing payloads only on demand. The payload
- * of {@link TermOpened}, the marker of a new Raft term, is not encrypted.
+ * of {@link TermOpened}, the marker of a new Raft term, is not encrypted. An "emptied" payload has
+ * been replaced by its digest.
  */
 final class EventReader {
   private final PayloadCipher cipher;

@@ -28,24 +28,17 @@ final class LeaderTerm implements AutoCloseable {
   private static final long OPEN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final String node;
-  private final UUID processId;
-  private final GroupCommit groupCommit;
-  private final Applier applier;
+  private final UUID processId; // identifies this process in log entries
+  private final GroupCommit groupCommit; // batches this node's writes
+  private final Applier applier; // applies committed entries to the store
   private final JournalThreads threads;
-  private final Supplier<@Nullable ManagerGroup> currentMember;
-  private final BooleanSupplier mayWrite;
+  private final Supplier<@Nullable ManagerGroup> currentMember; // null while stopped
+  private final BooleanSupplier mayWrite; // whether there is enough disk space
   private final LeadershipNotifier leadership = new LeadershipNotifier();
   private volatile CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private volatile long appliedTerm;
   private long lastAttemptNanos = System.nanoTime();
 
-  /**
-   * Creates the tracker, initially without leadership.
-   *
-   * @param processId identifies this process in log entries
-   * @param currentMember returns the local Raft member, or null while it is stopped
-   * @param mayWrite whether there is enough disk space; checked when a term has been opened
-   */
   LeaderTerm(
       String node,
       UUID processId,
@@ -102,7 +95,7 @@ final class LeaderTerm implements AutoCloseable {
     threads.runOnMain(this::endUnlessLeading);
   }
 
-  /** Gives up readiness, because the store may lack committed entries or must be reloaded. */
+  /** Stops acting as leader, because the store may lack committed entries or must be reloaded. */
   void markBehind() {
     if (caughtUp.isDone()) {
       caughtUp = new CompletableFuture<>();

@@ -17,15 +17,13 @@ import java.util.UUID;
 record LogEntry(long term, UUID processId, List<Operation> operations) {
   static final int VERSION = 1;
   private static final int WRITE_EVENTS = 1;
-  private static final int DELETE_EVENTS = 2;
+  private static final int DELETE_EVENTS = 2; // hides an entity's events from its recovery
   private static final int SAVE_SNAPSHOT = 3;
   private static final int DELETE_SNAPSHOTS = 4;
-  private static final int OPEN_TERM = 5;
-  private static final int SKIP_NUMBERS = 6;
-  private static final int EMPTY_EVENTS = 7;
-  private static final int REMOVE_EVENTS = 8;
-
-  /** The maximum size of the header, which precedes the operations. */
+  private static final int OPEN_TERM = 5; // starts a leader's term
+  private static final int SKIP_NUMBERS = 6; // of events that were rejected
+  private static final int EMPTY_EVENTS = 7; // replaces payloads with their digests
+  private static final int REMOVE_EVENTS = 8; // drops events from the start of the log
   static final int MAX_HEADER_BYTES = 40;
 
   static byte[] encode(long term, UUID processId, List<byte[]> operations) {

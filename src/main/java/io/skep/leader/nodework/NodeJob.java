@@ -14,21 +14,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * The context of one running job of a {@link NodeWork}. A job blocks only through this class, so
- * that a simulation can control its time. Thread-safe.
+ * The context of one long-running job that the leader directs on nodes, such as moving a volume. A
+ * job blocks only through this class, so that a simulation can control its time. Thread-safe.
  */
 public final class NodeJob {
   private final NodeWorkDriver.Context context;
-  private final Feature feature;
+  private final Feature feature; // what a node must support to receive the job's requests
   private final BooleanSupplier stopped;
   private volatile CompletableFuture<Boolean> change = new CompletableFuture<>();
 
-  /**
-   * Creates the context.
-   *
-   * @param feature the feature that a node must support to receive the job's requests
-   * @param stopped whether the control loop that owns the job has stopped
-   */
   public NodeJob(NodeWorkDriver.Context context, Feature feature, BooleanSupplier stopped) {
     this.context = context;
     this.feature = feature;

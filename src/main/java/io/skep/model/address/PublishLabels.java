@@ -33,12 +33,7 @@ public record PublishLabels(List<PortLimit> limits) {
   private static final Pattern PORT_SUFFIX =
       Pattern.compile("\\.([1-9][0-9]{0,4})(?:-([1-9][0-9]{0,4}))?(?:/(tcp|udp|sctp))?");
 
-  /**
-   * One parsed label.
-   *
-   * @param first the lowest published port; 0 in the label for all ports
-   * @param protocol empty for all protocols
-   */
+  /** A parsed label for the ports first to last. An empty protocol stands for all. */
   public record PortLimit(String key, int first, int last, String protocol, PublishScope scope) {
     boolean covers(PortConfig port) {
       return port.publishedPort() >= first
@@ -155,6 +150,7 @@ public record PublishLabels(List<PortLimit> limits) {
     if (blocks.stream().anyMatch(block -> block.matches("fe[89ab][0-9a-f]:.*"))) {
       return "no link-local IPv6 address";
     }
+    // 0 in the label for all ports
     if (limit.first() > 0 && ports.stream().noneMatch(limit::covers)) {
       return "a port that the service publishes; it is the published port, not the target";
     }

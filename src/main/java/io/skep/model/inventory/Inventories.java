@@ -9,14 +9,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The nodes' responses to one {@link InventoryQuery}. Each node is in one of the components.
- *
- * @param unresponsive why each unresponsive node did not respond, such as {@code it is down}
- * @param unsupported the nodes whose release is too old to support the query
+ * The nodes' reports of the volumes, paths, ports and containers that an {@link InventoryQuery}
+ * asks about. Each node has either answered, is unresponsive (with a reason such as "it is down"),
+ * or runs a release that is too old for the query ("unsupported").
  */
 public record Inventories(
     Map<NodeId, Inventory> found, Map<NodeId, String> unresponsive, Set<NodeId> unsupported) {
-  /** The result if there was nothing to query. */
   public static final Inventories NONE = new Inventories(Map.of(), Map.of(), Set.of());
 
   public Inventories {

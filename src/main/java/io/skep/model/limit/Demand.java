@@ -6,7 +6,7 @@ import java.util.Optional;
 public record Demand(long tasks, long memory, long subscriptions) {
   public static final Demand NONE = new Demand(0, 0, 0);
 
-  /** The memory of any object besides its spec: its entries in the swarm view, and its entity. */
+  /** The memory of any object besides its spec: its entries in the swarm state, and its actor. */
   private static final long OVERHEAD_BYTES = 2 << 10;
 
   /** A cap that exceeds all limits, but is low enough that sums do not overflow. */
@@ -37,7 +37,6 @@ public record Demand(long tasks, long memory, long subscriptions) {
         tasks - other.tasks, memory - other.memory, subscriptions - other.subscriptions);
   }
 
-  /** Returns the component-wise maximum. */
   public Demand max(Demand other) {
     return new Demand(
         Math.max(tasks, other.tasks),

@@ -191,7 +191,6 @@ final class Lexer {
     return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
-  /** Returns a syntax error for the line at the current position. */
   TemplateException syntaxError(String message) {
     return syntaxError(name, source, Math.min(position, source.length()), message);
   }

@@ -5,11 +5,7 @@ import io.skep.model.json.DockerJson;
 import java.util.Map;
 import java.util.Objects;
 
-/**
- * The spec of a cluster volume: the body of {@code POST /volumes/create}.
- *
- * @param driverOpts the parameters for the CSI driver
- */
+/** The spec of a cluster (CSI) volume: the body of {@code POST /volumes/create}. */
 @DockerJson
 public record VolumeSpec(
     String name,

@@ -18,8 +18,6 @@ public final class LivePasses {
    * Whether another pass would shorten the downtime: the last pass was large, but clearly smaller
    * than the one before. A large first pass is always followed by a second, because it does not
    * show how fast the data change.
-   *
-   * @param sent the bytes sent by each pass so far
    */
   public static boolean needsAnother(List<Long> sent) {
     int passes = sent.size();

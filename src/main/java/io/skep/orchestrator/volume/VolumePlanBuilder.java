@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the commands and the wake-up time of one plan for a volume. Not thread-safe. */
+/**
+ * Collects the commands for one cluster volume and its users (the tasks that mount it), and when to
+ * plan again. A {@code cause} is the log index of the event behind a command. Not thread-safe.
+ */
 final class VolumePlanBuilder {
   /** Long enough to schedule a replacement task, or to move a volume when nothing fails. */
   static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
@@ -38,7 +41,6 @@ final class VolumePlanBuilder {
     return new Plan(commands, wakeAt);
   }
 
-  /** Whether this plan already ends the task. */
   boolean endsTask(TaskId task) {
     return ended.contains(task);
   }

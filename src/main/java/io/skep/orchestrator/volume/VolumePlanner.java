@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Grants a cluster volume to the tasks that may start, and takes it from nodes that no longer need
- * it. It only issues commands; {@link VolumeCalls} derives the driver calls from their results.
+ * Grants a cluster (CSI) volume to the tasks that may start, and takes it from nodes that no longer
+ * need it. It only issues commands; {@link VolumeCalls} derives the driver calls from their
+ * results. A volume's "users" are the tasks that mount it.
  */
 public final class VolumePlanner implements Planner<VolumeId> {
 
@@ -35,11 +36,11 @@ public final class VolumePlanner implements Planner<VolumeId> {
     }
     TaskStatusPlan users = new TaskStatusPlan(context, builder);
     context.users().forEach(users::stopIfVolumeLost);
-    if (!context.volume().suspended()) {
+    if (!context.volume().suspended()) { // suspended: the swarm was restored
       context.volume().attachments().forEach(new AttachmentPlan(context, builder)::plan);
       new GrantPlan(context, builder).plan();
     }
-    context.users().forEach(users::reportWait);
+    context.users().forEach(users::reportWait); // in the status of waiting tasks
     return builder.build();
   }
 

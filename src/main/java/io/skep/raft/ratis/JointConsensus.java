@@ -17,10 +17,7 @@ import org.apache.ratis.util.ProtoUtils;
  * <p>Ratis then requires a majority of the old members and one of the new, but the member that
  * joins or leaves may refuse to vote. With a difference of one member, any majority of the old
  * overlaps any of the new. A majority of the others is therefore enough, as in Raft's single-server
- * change.
- *
- * @param oldMembers the old members; empty unless a change is in progress
- * @param newMembers the new members
+ * change. {@code oldMembers} is empty unless a change is in progress.
  */
 record JointConsensus(Set<RaftPeerId> oldMembers, Set<RaftPeerId> newMembers) {
   static JointConsensus of(RaftConfiguration members) {

@@ -31,7 +31,6 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
 
   /** Handles closed connections and probes. May be called on gRPC threads. */
   interface Handler {
-    /** Called when a connection from the leader was closed. */
     void onLeaderDisconnected();
 
     /** Returns the reply to a probe; null if the leader's state cannot be checked. */

@@ -34,7 +34,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
     /** Would be ready, but its node has stopped responding. */
     SILENT,
     UNREADY,
-    /** A virtual IP with a ready task. */
+    /** A service's virtual IP that has a ready task behind it. */
     SERVED
   }
 
@@ -59,7 +59,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
     }
   }
 
-  /** Returns the snapshot that follows this one. */
+  /** Returns the snapshot for the current endpoints and this node's containers. */
   public ConnectionTargets next(Endpoints endpoints, Collection<NetworkedContainer> containers) {
     NetworkState state = endpoints.state();
     Map<String, Map<String, Status>> next = new HashMap<>();
@@ -162,18 +162,17 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
   }
 
   /**
-   * Flushes the entries that have become stale, in the background except on the host.
-   *
-   * @param namespaces the overlay networks of each namespace, by a process in it
+   * Flushes the entries that have become stale: at once on the host, and in the background in
+   * containers. {@code namespaces} maps a PID in each network namespace to its overlay networks.
    */
   public void flushStale(
       ConnectionTargets before, Map<Long, Set<String>> namespaces, StaleConnections background) {
     BitSet opened = (BitSet) udpPorts.clone();
     opened.andNot(before.udpPorts);
     Map<InetAddress, FlushScope> onHost = staleSince(before, Set.of(NetworkEngine.MESH));
-    // Synchronous, because the engine reuses the address of a stopped container for the next.
+    // Synchronous, because Docker Engine reuses a stopped container's address for the next.
     if (!onHost.isEmpty() || !opened.isEmpty()) {
-      TrackedConnections.flush(
+      TrackedConnections.flush( // PID 0: the host's namespace
           0,
           each ->
               StaleConnections.isStale(each, onHost)

@@ -7,7 +7,9 @@ import java.util.stream.Collectors;
 
 /**
  * The fixed parts of the routing mesh's nftables table on the host: sets, maps and base chains.
- * Words in capitals are placeholders, which {@link #chains} fills in.
+ * Words in capitals are placeholders, which {@link #chains} fills in. A connection that another
+ * node has forwarded has a conntrack mark, and its packets a packet mark; both contain that node's
+ * number, and an XOR with SWITCH turns one mark into the other.
  */
 final class MeshBaseChains {
   static final String SETS_AND_MAPS =
@@ -83,7 +85,7 @@ final class MeshBaseChains {
 
   /**
    * The NAT chains. The bridges have the same subnets on all nodes, so connections from their
-   * containers are masqueraded. A late probe of a network check must not reach a service.
+   * containers are masqueraded. A late probe packet (from PROBER) must not reach a service.
    */
   private static final String NAT =
       """
@@ -121,7 +123,7 @@ final class MeshBaseChains {
 
   /**
    * The forward chains. They clamp the TCP MSS, because the bridges have an MTU of 1500 on every
-   * host. They also isolate IPv6 in the bridges, which the engine does not know of.
+   * host. They also isolate IPv6 in the bridges, which Docker Engine does not know of.
    */
   private static final String FORWARD =
       """
@@ -174,8 +176,8 @@ final class MeshBaseChains {
 
   /**
    * Returns the chains. They jump to the chains of {@link MeshDnatRules}, and to four that the
-   * caller must add: {@code strangers} (filters VXLAN senders), {@code hostDns} (exempts DNS),
-   * {@code transit} (limits IPv6 forwarding) and {@code patience} (sets conntrack timeouts).
+   * caller must add: {@code strangers} (filters VXLAN senders), {@code names} (exempts DNS), {@code
+   * transit} (limits IPv6 forwarding) and {@code patience} (sets conntrack timeouts).
    *
    * @param hostDns whether the name server listens on the host
    * @param tunnelAddress the source address of encrypted networks; empty if there are none
@@ -205,7 +207,6 @@ final class MeshBaseChains {
     return "0x" + Integer.toHexString(bits);
   }
 
-  /** Formats device names as the elements of an nftables set. */
   static String quoted(List<String> devices) {
     return devices.stream().collect(Collectors.joining("\", \"", "\"", "\""));
   }

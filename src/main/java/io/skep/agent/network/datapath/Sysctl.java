@@ -28,7 +28,7 @@ public record Sysctl(String file, String value) {
     return !current.isEmpty() && !current.equals(value);
   }
 
-  /** Whether it belongs to one of the mesh's bridges, which the engine creates. */
+  /** Whether it belongs to one of the mesh's bridges, which Docker Engine creates. */
   boolean isBridgeSysctl() {
     return MeshAddresses.BRIDGES.stream().anyMatch(bridge -> file.contains("/" + bridge + "/"));
   }

@@ -26,19 +26,19 @@ import org.xbill.DNS.Record;
  * networks, and hands other queries to {@link ExternalNames}.
  */
 public final class NameServer implements Closeable {
-  /** The records, and the containers whose networks are set up, by each of their addresses. */
+  /** The DNS records, and the containers whose networks are set up, by each of their addresses. */
   public record DnsData(NameTable names, Map<String, NetworkedContainer> clients) {
     public static DnsData of(
         Endpoints endpoints, List<OverlayNetwork> networks, List<NetworkedContainer> containers) {
       Map<String, NetworkedContainer> clients = new HashMap<>();
       for (NetworkedContainer container : containers) {
-        container.all().forEach(address -> clients.put(address, container));
+        container.all().forEach(address -> clients.put(address, container)); // all of its addresses
       }
       List<String> ids = networks.stream().map(OverlayNetwork::id).toList();
       return new DnsData(new NameTable(endpoints, ids), Map.copyOf(clients));
     }
 
-    /** Falls back to the managers' state for a container that the engine has not listed yet. */
+    /** Falls back to the managers' state for a container that Docker Engine has not listed yet. */
     Optional<NetworkedContainer> client(String address) {
       return Optional.ofNullable(clients.get(address)).or(() -> names.containerAt(address));
     }
@@ -56,11 +56,7 @@ public final class NameServer implements Closeable {
     this.unknownClientTimeout = unknownClientTimeout;
   }
 
-  /**
-   * Listens at exactly these addresses of the host.
-   *
-   * @throws IOException if another program has the port, or the host does not have an address
-   */
+  /** Listens at exactly these host addresses; throws if the port is taken or one is missing. */
   public void listen(Set<String> addresses) throws IOException {
     for (var all = ports.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<String, NameServerPorts> each = all.next();
@@ -76,7 +72,7 @@ public final class NameServer implements Closeable {
     }
   }
 
-  /** Listens at all overlay gateways, given the PID of the {@code GatewayNamespace}; 0 for none. */
+  /** Listens in the namespace with the overlays' gateways, given a PID in it; 0 for none. */
   public void listenAtGateways(long pid) throws IOException {
     if (pid == gatewayPid) {
       return;

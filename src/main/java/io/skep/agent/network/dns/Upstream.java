@@ -69,7 +69,6 @@ final class Upstream {
     return new byte[0];
   }
 
-  /** Queries a server through the socket, and closes the socket. */
   static byte[] queryUdp(
       DatagramSocket socket, InetSocketAddress server, byte[] query, int timeoutMillis)
       throws IOException {
@@ -79,6 +78,7 @@ final class Upstream {
       socket.send(new DatagramPacket(query, query.length));
       byte[] buffer = new byte[RECEIVE_BUFFER_BYTES];
       DatagramPacket answer = new DatagramPacket(buffer, buffer.length);
+      // Skips datagrams whose ID, the first two bytes, is not the query's.
       do {
         socket.receive(answer);
       } while (answer.getLength() < 2 || buffer[0] != query[0] || buffer[1] != query[1]);
@@ -86,7 +86,6 @@ final class Upstream {
     }
   }
 
-  /** Queries a server through the socket, and closes the socket. */
   static byte[] queryTcp(Socket socket, InetSocketAddress server, byte[] query, int timeoutMillis)
       throws IOException {
     try (socket) {

@@ -13,9 +13,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * A private network namespace for probes. Packets that arrive in it meet none of the host's
- * firewall rules, and reach only the sockets that were opened here. It ends with this process at
- * the latest.
+ * A private network namespace for the packets that test the network. They meet none of the host's
+ * firewall rules in it, and reach only the sockets opened here. It ends with this process.
  */
 final class ProbeNamespace implements AutoCloseable {
   private static final int CLONE_NEWNET = 0x40000000;
@@ -42,7 +41,6 @@ final class ProbeNamespace implements AutoCloseable {
 
   record Opened<T>(ProbeNamespace namespace, T sockets) {}
 
-  /** Creates a namespace and opens sockets in it. */
   static <T> Opened<T> open(Opener<T> opener) throws IOException {
     ProbeNamespace namespace = new ProbeNamespace();
     try {

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Probes the paths that real traffic takes: between containers in an overlay network, and from a
- * client through the routing mesh to a task. The sockets are opened in the network namespaces of
- * running containers, whose programs notice nothing.
+ * client through the routing mesh to a task. Each target ({@link TaskEnd}) is an echo socket in the
+ * network namespace of a running container, whose programs notice nothing.
  */
 final class TaskProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskProbes.class);
@@ -151,7 +151,7 @@ final class TaskProbes implements AutoCloseable {
     }
   }
 
-  /** Returns the port; empty at the limit, or if the container has ended or has its own stack. */
+  /** Returns the port; empty at the limit, or if the container has ended or takes no socket. */
   private OptionalInt listen(NetworkedContainer container, String protocol, String address) {
     if (endpoints.size() >= TaskEnd.MAX_PER_NODE) {
       return OptionalInt.empty();

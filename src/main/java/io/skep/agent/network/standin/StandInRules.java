@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Removes failed tasks and nodes from this host's published ports and virtual IPs while the daemon
- * is down. Changes only nftables tables, and only after a failure. Not thread-safe.
+ * Stands in for the Skep daemon while it is down: removes failed tasks and nodes from this host's
+ * published ports and virtual IPs. Changes only nftables, after a failure. Not thread-safe.
  */
 final class StandInRules {
   private final StandInState saved;
@@ -31,23 +31,14 @@ final class StandInRules {
   private final StaleConnections stale = new StaleConnections();
   private NetworkState applied;
 
-  /**
-   * Starts from the rules that the daemon left.
-   *
-   * @param state the state that those rules reflect
-   * @param dnsRules the rules that redirect each container's DNS queries, by PID
-   */
+  /** Takes the state of the daemon's last rules, and each container's DNS redirects by PID. */
   StandInRules(StandInState saved, NetworkState state, Map<Long, List<String>> dnsRules) {
     this.saved = saved;
     this.dnsRules = dnsRules;
     this.applied = state;
   }
 
-  /**
-   * Replaces the tables that differ in this state.
-   *
-   * @throws IOException with the error of {@code nft} if the host's table could not be written
-   */
+  /** Replaces the tables that differ in this state; throws if nft refuses the host's table. */
   void write(NetworkState state) throws IOException, InterruptedException {
     Peer self = state.nodes().get(saved.self());
     if (self == null || self.address().isEmpty()) {
@@ -66,7 +57,7 @@ final class StandInRules {
         continue;
       }
       String script = ref.loadCommand(each.getValue().replaceScript()) + "\n";
-      if (ref.pid() == 0) {
+      if (ref.pid() == 0) { // the host's table
         String errors = Shell.run(script).errors();
         if (!errors.isEmpty()) {
           throw new IOException(errors);

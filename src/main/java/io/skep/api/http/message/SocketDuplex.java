@@ -32,7 +32,6 @@ public final class SocketDuplex implements Duplex {
     return new SocketDuplex(channel);
   }
 
-  /** Connects to a unix socket or a TCP port. */
   public static SocketDuplex connect(SocketAddress address) throws IOException {
     SocketChannel channel =
         address instanceof UnixDomainSocketAddress

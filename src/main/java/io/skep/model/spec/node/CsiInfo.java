@@ -7,10 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a CSI (Container Storage Interface) driver reports about the node that it runs on.
- *
- * @param nodeId the driver's own ID for the host
- * @param maxVolumesPerNode 0 for no limit
+ * What a CSI (Container Storage Interface) driver reports about its node. {@code nodeId} is the
+ * driver's own ID for the host; a {@code maxVolumesPerNode} of 0 means no limit.
  */
 @DockerJson
 public record CsiInfo(

@@ -45,8 +45,8 @@ final class ServiceChecks {
         () -> checkUpdateConfig("update", spec.updateConfig()),
         () -> checkUpdateConfig("rollback", spec.rollbackConfig()),
         () -> UpdateDeadline.validate(spec),
-        () -> DataPolicy.validate(spec),
-        () -> DataHosts.validate(spec),
+        () -> DataPolicy.validate(spec), // when a task may leave its volumes' node
+        () -> DataHosts.validate(spec), // which hosts have existing volume data
         () -> SocketLabels.validate(spec),
         () -> checkEndpoint(spec.endpointSpec()),
         () -> PublishLabels.check(spec),

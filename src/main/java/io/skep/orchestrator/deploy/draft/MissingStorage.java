@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reports volumes and host paths that a service starts mounting, but that the nodes lack. */
+/**
+ * Checks a planned deployment for volumes and host paths ({@link Storage}) that a service starts
+ * mounting, but that the nodes lack. A node's inventory is its report of what it has.
+ */
 record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
   void check() {
     for (ServiceStep step : checks.changedSteps()) {
@@ -58,7 +61,7 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
     }
   }
 
-  /** Checks storage that every eligible node needs, because the service is not placed with it. */
+  /** Checks storage that every eligible node needs, as tasks do not follow it to its node. */
   private void checkOnAllNodes(
       ServiceStep step, Storage storage, Set<NodeId> eligible, Set<NodeId> nodesWith) {
     Set<NodeId> nodesWithout = new TreeSet<>(eligible);
@@ -98,6 +101,7 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
                                 || other.source().equals("/"))));
   }
 
+  /** Refuses an empty volume if Compose has the data in the volume {@code other}. */
   private void checkOtherProject(ServiceStep step, Storage storage, String other) {
     String project = checks.origin().name();
     List<NodeId> nodesWith =

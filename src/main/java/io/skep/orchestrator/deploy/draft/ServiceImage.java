@@ -36,20 +36,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The facts about one service's image on which {@link ImageChoice} decides, and the queries that
- * gather them. A "pin" names an image by its ID, so that nodes copy it without a registry.
+ * gather them. A "pin" names an image by its ID, so that nodes copy it without a registry. A
+ * "build" is an image that is on a node. A "verdict" is a registry's answer to whether an image can
+ * be pulled. The "hints" are what the deploying client reports about the images.
  */
 final class ServiceImage {
   private static final int MAX_LOOKUP_NODES = 4;
 
   final StackImages stack;
-  final ServiceSpec declared;
+  final ServiceSpec declared; // from the stack's files
   final @Nullable Service current;
   final String declaredName;
   final String name;
-  final ImageAccess access;
+  final ImageAccess access; // what the user's permissions allow
   final PullPolicy policy;
   final NodeFacts nodes;
-  final List<Task> tasks;
+  final List<Task> tasks; // those that are meant to run
   private @Nullable LocalBuilds builds;
 
   ServiceImage(StackImages stack, StackService service) {
@@ -133,6 +135,7 @@ final class ServiceImage {
         && current.spec().image().contains("@");
   }
 
+  /** Whether the service keeps its image while its tag is unchanged, as under Compose. */
   boolean keepsImage() {
     return stack.options().keptImages().keeps(policy);
   }
@@ -141,7 +144,7 @@ final class ServiceImage {
     return stack.options().keptImages().wantsLatest();
   }
 
-  /** Whether the registry is ignored. A built image stays so even if a registry has its name. */
+  /** Whether to ignore the registry. A built image stays in use even if a registry has its name. */
   boolean skipsRegistry() {
     return isBuilt()
         || policy == PullPolicy.NEVER
@@ -208,7 +211,7 @@ final class ServiceImage {
 
   /**
    * Returns a registry lookup for nodes to make, if one is needed. They may succeed where the
-   * client failed: with the stored login, their own, or a mirror.
+   * client failed: with the service's stored credentials, their own, or a mirror.
    */
   Optional<StackImages.Lookup> lookup() {
     boolean isDue =
@@ -236,7 +239,7 @@ final class ServiceImage {
         new StackImages.Lookup(service(), name, lookupNodes, login(), storedLogin().orElse(null)));
   }
 
-  /** Returns the service's stored login, if it is for this image's registry. */
+  /** Returns the service's stored, encrypted credentials, if they are for this registry. */
   Optional<Sealed> storedLogin() {
     return Optional.ofNullable(current)
         .filter(it -> ImageName.shareRegistry(it.spec().image(), name))
@@ -262,8 +265,8 @@ final class ServiceImage {
   /**
    * Whether an unpinned service stays unpinned. Pinning what its tasks already run would only
    * restart them, and an image that a manager pulled, or had before the tasks, is not a new
-   * release. Nodes of another platform keep their own images, as does the host of a service with
-   * data.
+   * release. Nodes of another platform keep their own images, as does a node whose Compose
+   * containers the service takes over.
    */
   boolean staysUnpinned(Build build) {
     if (pin().isPresent()) {

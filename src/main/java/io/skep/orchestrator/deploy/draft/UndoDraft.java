@@ -28,7 +28,8 @@ import java.util.function.Supplier;
 
 /**
  * Plans the deployment that undoes a finished one. Unrelated later changes are kept; a later change
- * to the same field is a conflict, which refuses the undo.
+ * to the same field is a conflict, which refuses the undo. A "draft" is a deployment that is
+ * planned but not started, and a "payload" is a secret or config.
  */
 public final class UndoDraft {
   private final SwarmView view;
@@ -43,7 +44,7 @@ public final class UndoDraft {
     this.successors = new Successors(view, context.history(), ids);
   }
 
-  /** Compares the inverse of the given changes with the swarm. */
+  /** Plans the inverse of the applied changes against the current swarm state. */
   public static Draft of(
       SwarmView view, DeploymentSpec spec, StackChanges applied, StackDraft.Context context) {
     UndoDraft undo = new UndoDraft(view, context);
@@ -168,7 +169,7 @@ public final class UndoDraft {
             merged.spec(),
             merged.registryAuth(),
             merged.revision(),
-            EndedServices.afterRevert(view, step, id));
+            EndedServices.afterRevert(view, step, id)); // whether it stays exited
     if (target.spec().equals(current.spec())) {
       return Optional.empty();
     }
