@@ -6,16 +6,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the event history that a client may see: events that it owns, such as its refused
- * requests, and events of objects that it had the right to read at the time.
- *
- * @param subject the client's identity
+ * The part of the event history that a client (the subject) may see: events that it owns, such as
+ * its refused requests, and events of objects that it had the right to read at the time.
  */
 public record HistoryVisibility(String subject, Rights rights) {
   /** The visibility of an administrator. */
   public static final HistoryVisibility ALL = new HistoryVisibility("", Rights.ALL);
 
-  /** The action that permits seeing all events. */
   public static final Action READ_ALL_HISTORY = new Action(Verb.READ, Kind.HISTORY);
 
   private static final List<Kind> OBJECT_KINDS =
@@ -31,7 +28,7 @@ public record HistoryVisibility(String subject, Rights rights) {
         .anyMatch(kind -> rights.allowsSome(new Action(Verb.READ, kind)));
   }
 
-  /** Whether an event or past state with this topic is visible. All such checks end up here. */
+  /** All checks end up here. A topic is an event's object kind, labels and owner. */
   public boolean canSee(Topic topic) {
     return subject.equals(topic.owner())
         || rights.allows(new Action(Verb.READ, topic.kind(), topic.labels()))

@@ -28,11 +28,6 @@ public final class SecretCipher {
     this.random = random;
   }
 
-  /**
-   * Creates a cipher with this key, which all managers of a swarm share.
-   *
-   * @throws IllegalArgumentException if it is not 32 bytes long
-   */
   public static SecretCipher of(byte[] key) {
     if (key.length != KEY_BYTES) {
       throw new IllegalArgumentException(
@@ -41,7 +36,6 @@ public final class SecretCipher {
     return new SecretCipher(key, new SecureRandom());
   }
 
-  /** Encrypts a text. */
   public Sealed seal(String plaintext) {
     try {
       Cipher cipher = withNewNonce();
@@ -77,11 +71,7 @@ public final class SecretCipher {
     return cipher;
   }
 
-  /**
-   * Decrypts what {@link #seal} encrypted.
-   *
-   * @throws IllegalStateException if it was encrypted with another key, or was modified
-   */
+  /** Decrypts; throws {@link IllegalStateException} for another key or a modified value. */
   public String open(Sealed sealed) {
     try {
       byte[] all = Base64.getDecoder().decode(sealed.base64());

@@ -1,6 +1,6 @@
 package io.skep.compose;
 
-/** Warns of Compose setups that work on a bridge, which includes the host, but not on overlays. */
+/** Warns of Compose setups that need the host to be on their network, as it is with a bridge. */
 final class HostWarnings {
   private HostWarnings() {}
 
@@ -15,7 +15,7 @@ final class HostWarnings {
     }
   }
 
-  /** Warns of a docker.sock mount: a proxy would dial overlay addresses, unreachable here. */
+  /** Warns of a docker.sock mount in host mode: a proxy there cannot reach overlay addresses. */
   static void checkHostNetwork(Value service) {
     if (service.get("volumes").items().stream()
         .anyMatch(mount -> mount.get("source").text().endsWith("/docker.sock"))) {

@@ -86,6 +86,7 @@ final class Ports {
       published.refuse("a port up to " + MAX_PORT + ", or a range such as 8000-8009");
       return List.of();
     }
+    // Since Skep 0.5, one port of a range is published, as in Compose.
     if (last > first && project.usesV05Rules()) {
       OptionalLong chosen = claims.choose(service, item, first, last);
       if (chosen.isEmpty()) {

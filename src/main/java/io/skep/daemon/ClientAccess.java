@@ -49,7 +49,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Wires up client access to the API: authentication, access control, the request log, the
- * dashboard, and proxying to the engines of other nodes.
+ * dashboard, and proxying to other nodes' engines. A {@link Gate} forwards requests to the leader.
  */
 final class ClientAccess {
   private final SwarmHost host;

@@ -24,14 +24,10 @@ final class Backlog implements ViewListener {
   private boolean hadNetworks = true;
   private boolean wakeUpSent;
 
-  /** Events, and the view after the last of them. */
+  /** Events, and the swarm's state after the last of them. */
   record Batch(SwarmView view, List<LoggedEvent> events) {}
 
-  /**
-   * Creates an empty backlog.
-   *
-   * @param wakeUp runs when there are events to take, and then not again until {@link #take}
-   */
+  /** {@code wakeUp} runs when there are events to take, and then not again until {@link #take}. */
   Backlog(Runnable wakeUp) {
     this.wakeUp = wakeUp;
   }

@@ -33,7 +33,7 @@ final class DrainingTasks {
   }
 
   private record Waiting(long version, Instant deadline, Queue<NodeId> senders) {
-    /** Whether all senders have applied the version; removes the senders that have. */
+    /** Whether all client nodes have applied the version; removes those that have. */
     boolean isConfirmed(Confirmations nodes) {
       while (!senders.isEmpty() && nodes.hasApplied(senders.element(), version)) {
         senders.remove();
@@ -47,15 +47,12 @@ final class DrainingTasks {
   /** How long to wait for nodes that do not confirm. */
   private final Duration timeout;
 
-  /** Waits at least for as long as an unresponsive node may stay in load balancers. */
+  /** {@code silenceTimeout} is how long an unresponsive node may stay in load balancers. */
   DrainingTasks(Duration silenceTimeout) {
     timeout = Collections.max(List.of(MIN_CONFIRMATION_TIMEOUT, silenceTimeout));
   }
 
-  /**
-   * Whether the task must drain first: it was taking connections and should now stop. Tasks of a
-   * removed service do not drain.
-   */
+  /** Whether the task was taking connections and should now stop, and its service still exists. */
   static boolean mustWait(SwarmView before, SwarmView after, TaskId id) {
     Task old = before.task(id).map(Versioned::value).orElse(null);
     Task now = after.task(id).map(Versioned::value).orElse(null);
@@ -67,7 +64,7 @@ final class DrainingTasks {
         && after.services().containsKey(now.serviceId());
   }
 
-  /** Holds the task until {@code senders}, its possible clients, apply this network version. */
+  /** Holds the task until the nodes of its possible clients have applied this network version. */
   void add(TaskId task, long version, Collection<NodeId> senders, Instant now) {
     waiting.put(task, new Waiting(version, now.plus(timeout), new ArrayDeque<>(senders)));
   }
@@ -105,6 +102,7 @@ final class DrainingTasks {
         .map(Versioned::value)
         .filter(Task::isServing)
         .flatMap(task -> Optional.ofNullable(task.nodeId()).flatMap(view::node).stream())
+        // silent: it has stopped responding
         .anyMatch(node -> !node.value().isDown() && !node.value().isSilent());
   }
 }

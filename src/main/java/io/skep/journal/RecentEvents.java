@@ -4,11 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A cache of the latest events, so that each event is decoded only once for all subscribers.
- *
- * <p>The size is limited; subscribers read older events from the store.
- */
+/** A bounded cache of the latest events, so that each is decoded only once for all subscribers. */
 public final class RecentEvents {
   private static final int MAX_EVENTS = 2_048;
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * The plan for migrating a whole Docker Swarm to Skep, computed before any task stops.
  *
- * @param steps the import steps as if all hosts had joined, without the steps for nodes
+ * @param steps the import steps as if all hosts had joined Skep, without the steps for nodes
  * @param refusals the problems that block the migration, each with its remedy
  */
 public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<String> refusals) {
@@ -213,7 +213,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
   }
 
   private static String raftPort(Inventory.Node manager) {
-    String port = manager.manager().replaceFirst(".*:", "");
+    String port = manager.manager().replaceFirst(".*:", ""); // manager() is host:port
     return Integer.toString(
         new NodePorts(port.matches("\\d{1,5}") ? Integer.parseInt(port) : 2377).raft());
   }

@@ -40,7 +40,7 @@ final class StartDependencies {
               + "|clickhouse|influxdb|cockroach|neo4j|etcd|zookeeper|kafka|rabbitmq|nats|minio)"
               + "(-(server|ha|galera|stack))?");
 
-  /** A service waits only for one of the same or a later kind. */
+  /** A service waits only for one of the same kind, or of a kind that is listed later. */
   private enum Kind {
     STATELESS,
     STATEFUL,
@@ -74,7 +74,6 @@ final class StartDependencies {
 
   private final SortedMap<String, List<String>> dependencies = new TreeMap<>();
 
-  /** The predicate says whether a service is going to run, so that others can wait for it. */
   StartDependencies(Inventory source, Predicate<Inventory.Service> willRun) {
     List<ServiceFacts> all =
         source.services().entrySet().stream()

@@ -13,9 +13,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Plans the import of cluster volumes from Docker Swarm. Neither swarm sees the other's
- * attachments, so a single-node volume is copied only after the old swarm has detached it. Its
- * services are copied first and wait, because Swarm may detach it only once they are removed.
+ * Plans the import of cluster volumes from the old Docker Swarm (source) into Skep (target).
+ * Neither sees the other's attachments, so a single-node volume is copied only after the old swarm
+ * has detached it. Its services are copied first and wait, as Swarm may detach it only once they
+ * are gone.
  *
  * @param detached the volumes that the user declares detached, whatever the old swarm reports
  * @param hasSecret whether the target has a secret, or gets it in this import
@@ -75,7 +76,7 @@ record VolumeCopies(
           .or(() -> missingSecret(old))
           .or(() -> inUseReason(old));
     }
-    if (!copy.storage().isEmpty()
+    if (!copy.storage().isEmpty() // storage() is the CSI driver's ID of the volume.
         && !old.storage().isEmpty()
         && !copy.storage().equals(old.storage())) {
       return Optional.of(
@@ -96,7 +97,7 @@ record VolumeCopies(
   private Optional<String> inUseReason(Inventory.Volume old) {
     String name = old.spec().name();
     if (old.spec().clusterVolumeSpec().accessMode() != null && !old.spec().mode().needsFencing()) {
-      return Optional.empty();
+      return Optional.empty(); // Several nodes may use it at once.
     }
     if (!isDrained(old) && isMounted(old)) {
       return Optional.of("the old swarm uses it: copy its services, then remove them there");

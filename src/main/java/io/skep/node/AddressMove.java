@@ -15,11 +15,7 @@ public record AddressMove(@Nullable NewAddress advertised, @Nullable NewAddress 
   /** An IP address, and whether it was given literally or as the name of an interface. */
   public record NewAddress(String address, AddressSource source) {}
 
-  /**
-   * Resolves IP addresses or names of interfaces.
-   *
-   * @throws AdvertiseAddress.InvalidAddressException if one is neither
-   */
+  /** Resolves IP addresses or names of interfaces; throws if one is neither. */
   public static AddressMove of(@Nullable String advertised, @Nullable String dataPath)
       throws AdvertiseAddress.InvalidAddressException {
     return new AddressMove(resolve("advertise", advertised), resolve("data path", dataPath));

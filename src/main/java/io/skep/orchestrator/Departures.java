@@ -22,8 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports what has become of each task that one service had on a drained node. Runs the service's
- * planner as a dry run to learn why tasks are still there.
+ * Reports what has become of each task that one service had on a drained node, according to the
+ * swarm's state ({@code view}). Runs the service's planner as a dry run to learn why tasks remain.
  */
 final class Departures {
   private final SwarmView view;
@@ -97,7 +97,7 @@ final class Departures {
     PhaseAndReason status;
     boolean staysUntilDeadline = false;
     if (task.task().isRunnable()) {
-      DrainWait waitReason =
+      DrainWait waitReason = // A one-off task is one that "skep run" has started.
           dryRun
               .drainWaitOf(task.id())
               .orElse(OneOff.isOneOff(id) ? DrainWait.ONE_OFF : DrainWait.REPLACEMENT);
@@ -176,6 +176,7 @@ final class Departures {
         .orElse("");
   }
 
+  /** Whether the slot has local volumes, and its policy is never to start without them. */
   private boolean staysWithData(SlotTask task) {
     return service != null
         && view.dataPolicy(service.spec(), node) instanceof DataPolicy.Never

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Updates the slots of a service to its current spec, a few at a time, by the rules of SwarmKit's
- * updater.
+ * updater. An {@link UpdateLoad} counts the slots that take up the update's parallelism.
  *
  * <p>Stateless: the progress of an update is derived from the tasks that it has created, and from
  * when they started and ended. So an update continues after a change of leader, and a new spec
@@ -90,10 +90,7 @@ final class RollingUpdate {
     plan(slots, refilled, UpdateLoad.NONE);
   }
 
-  /**
-   * Plans for some of the slots, given the load of the others; see {@link
-   * IncrementalUpdatePlanner}.
-   */
+  /** Plans for some of the slots, given the load of the others. */
   void plan(List<SlotTasks> slots, List<SlotTasks> refilled, UpdateLoad otherLoad) {
     if (isPaused()) {
       stopSurplus(slots);
@@ -135,7 +132,6 @@ final class RollingUpdate {
         : Optional.of(load(single).plus(new UpdateLoad(0, 0, 0, countAffected(single))));
   }
 
-  /** Stops surplus tasks in slots that get no new ones. */
   void stopSurplus(List<SlotTasks> slots) {
     slots.forEach(this::stopSurplusIn);
   }
@@ -169,10 +165,7 @@ final class RollingUpdate {
     return slot.desiredTasks().stream().filter(task -> !specDrift.isOutdated(task)).toList();
   }
 
-  /**
-   * Whether the update no longer waits for this slot, because its new task has not started in time.
-   * The old task stays until a new one runs.
-   */
+  /** Whether the slot's new task is too late to wait for. The old one stays until it runs. */
   private boolean hasTimedOut(SlotTasks slot) {
     List<SlotTask> upToDate = upToDateTasks(slot);
     return upToDate.stream().noneMatch(task -> task.task().state() == TaskState.RUNNING)
@@ -231,7 +224,7 @@ final class RollingUpdate {
     boolean keepsOld = next == null || isEarly || needsOld(slot, old, next);
     boolean keepsNext =
         next != null && !isEarly && !(isPaused() && old.isUnplaceable() && next.isUnplaceable());
-    long cause =
+    long cause = // the log index of the event that is recorded as the reason for stopping
         next != null && isStartFirst() && isRunning(next)
             ? next.entry().index()
             : service.desiredIndex();
@@ -280,6 +273,7 @@ final class RollingUpdate {
         .orElseThrow();
   }
 
+  /** Whether the slot runs with local volumes on a node too unhealthy to start its next task. */
   private boolean holdsDataOnBlockedNode(SlotTasks slot) {
     return slot.desiredTasks().stream()
         .anyMatch(
@@ -288,7 +282,6 @@ final class RollingUpdate {
                     && sickNodes.holdsDataOnBlockedNode(task.task(), service.service().spec()));
   }
 
-  /** Returns the up-to-date task that the slot keeps. */
   private Optional<SlotTask> bestUpToDateTask(SlotTasks slot) {
     return upToDateTasks(slot).stream()
         .max(

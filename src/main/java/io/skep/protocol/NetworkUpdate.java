@@ -36,7 +36,6 @@ public record NetworkUpdate(
     removed = List.copyOf(removed);
   }
 
-  /** Whether the update changes nothing. */
   @JsonIgnore
   public boolean isEmpty() {
     return !complete
@@ -162,7 +161,7 @@ public record NetworkUpdate(
       return container + " " + network;
     }
 
-    /** Returns a standalone container's ID on its node, or the key that stands for that ID. */
+    /** Returns a standalone container's ID, or the key that its node gave it before that. */
     public String container() {
       return id.substring(id.indexOf('.') + 1, Math.max(id.indexOf('.') + 1, id.indexOf(' ')));
     }

@@ -58,7 +58,7 @@ final class VolumeUses {
           view.shared().volumes().get(volume).stream()
               .flatMap(each -> each.attachments().stream())
               .flatMap(each -> each.grants().stream())
-              .forEach(grant -> tasks.add(grant.task()));
+              .forEach(grant -> tasks.add(grant.task())); // a grant: a task's right to use it
           return tasks.stream()
               .flatMap(id -> use(id, volume).stream())
               .collect(Collectors.toCollection(ArrayList::new));
@@ -85,7 +85,6 @@ final class VolumeUses {
                 .anyMatch(next -> !next.lacksNode()));
   }
 
-  /** Returns the volumes that are needed on a node. */
   Set<VolumeId> on(NodeId node) {
     return byNode.computeIfAbsent(
         node,

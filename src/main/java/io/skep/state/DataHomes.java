@@ -38,8 +38,11 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Tracks which node holds each local volume of each service slot. That node is the volume's
- * <i>home</i>, and a mount's <i>source</i> is the volume name as written in the spec.
+ * Tracks which node holds each local volume of each service slot; part of the swarm's state ({@link
+ * SwarmView}). That node is the volume's <i>home</i>, and a mount's <i>source</i> is the volume
+ * name as written in the spec. A home's {@code writer} is the log index at which the last task that
+ * used it was created. A slot's {@code move} is its last assignment away from its data; that move's
+ * {@code undo} lists the homes that a rollback restores.
  *
  * <p>Entries are keyed by service name and outlive the service, as its volumes do, so that a stack
  * that is deployed again finds its data.
@@ -70,8 +73,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
 
   /**
    * Returns the index of the event that switched the task's slot back to an older copy of its data,
-   * until a task has run with that copy. Only such an event's index is stored both in the slot's
-   * last move and as a home's {@code writer} (its last write).
+   * until a task has run with that copy. Only then are the move's index and a {@code writer} equal.
    */
   public Optional<Long> pendingReturnIndex(Task task) {
     SlotData data = of(task);
@@ -80,7 +82,6 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .filter(index -> data.homes().stream().anyMatch(home -> home.writer() == index));
   }
 
-  /** Updates the homes in the view after a task or service event. */
   static SwarmView afterEvent(SwarmView before, SwarmView after, LoggedEvent logged) {
     DataHomes homes = after.shared().homes();
     Optional<DataHomes> next =
@@ -103,6 +104,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
           case ServiceEvent.ServiceRolledBack back ->
               homes.updateAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
           case ServiceEvent.ServiceUpdated updated
+              // A NOTE changes only credentials or declared replicas.
               when updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE -> {
             Optional<DataHomes> settled =
                 homes.updateAllSlots(after, logged, SlotData::withMoveFinal);
@@ -133,8 +135,8 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /**
-   * Applies a change to all slots of the event's service. Also records which slots have tasks,
-   * because the event may scale the service down.
+   * Changes all slots of the event's service. Also marks those with tasks as used, because the
+   * event may scale the service down.
    */
   private Optional<DataHomes> updateAllSlots(
       SwarmView view, LoggedEvent serviceEvent, UnaryOperator<SlotData> change) {
@@ -255,7 +257,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .toList();
   }
 
-  /** Whether the task can set a home. Tasks of global services cannot, as they never move. */
+  /** Tasks of global services cannot set a home, as they never change nodes. */
   private static boolean canSetHome(SwarmView view, Task task) {
     if (OneOff.isOneOff(task.serviceId())
         && view.shared()
@@ -312,7 +314,6 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     }
   }
 
-  /** Returns a copy without the slot's homes for the matching sources. */
   DataHomes without(String service, long slot, Predicate<String> sources) {
     SlotData data = of(service).getOrDefault(slot, SlotData.NONE);
     List<SlotData.Home> remaining =

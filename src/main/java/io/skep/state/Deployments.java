@@ -22,7 +22,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The stack deployments that are in progress, and the most recent ones that have ended.
+ * The stack deployments that are in progress, and the most recent ones that have ended. Part of the
+ * swarm's state ({@link SwarmView}).
  *
  * @param underWay the changes that each deployment in progress has made to services. They are
  *     derived from the cause stored in each service event, so a failover cannot separate a change
@@ -49,7 +50,6 @@ public record Deployments(
     return Optional.ofNullable(all.get(id)).map(Versioned::value);
   }
 
-  /** Returns the stack's deployment in progress, if any. */
   public Optional<DeploymentId> underWay(String stack) {
     return underWay.keySet().stream()
         .filter(id -> get(id).orElseThrow().spec().stack().equals(stack))
@@ -101,8 +101,8 @@ public record Deployments(
   }
 
   /**
-   * Whether two deployments count against the same history limit. Stops and restarts are counted
-   * separately, so that they cannot evict the deployment that defines the stack's start order.
+   * Stops, starts and restarts ({@code operation}) count against a history limit of their own, so
+   * that they cannot evict the deployment that defines the stack's start order.
    */
   private static boolean shareHistoryLimit(DeploymentSpec one, DeploymentSpec other) {
     return one.stack().equals(other.stack())
@@ -118,7 +118,7 @@ public record Deployments(
     return new Deployments(all.minusAll(ids), underWay.minusAll(ids));
   }
 
-  /** Drops the ended deployments whose events history retention removes, up to this index. */
+  /** Drops the ended deployments last changed up to this log index, as their events are pruned. */
   Deployments withoutEndedUpTo(long horizonIndex) {
     return without(
         all.entrySet().stream()

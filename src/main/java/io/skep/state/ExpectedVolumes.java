@@ -31,13 +31,11 @@ import org.pcollections.HashTreePSet;
  * who may write to them.
  *
  * <p>A volume's <i>user</i> is a service slot that has mounted it. The slot's <i>current copy</i>
- * is the volume on the node where the slot belongs; those on other nodes are old copies.
+ * is the volume on the node where the slot belongs (its <i>home</i>); those on other nodes are old
+ * copies. A <i>move</i> transfers volumes to another node, and <i>claims</i> those it will change.
  */
 public record ExpectedVolumes(LocalData data) {
-  /**
-   * Returns the volumes that a task may mount on its node. Includes volumes that have no record
-   * yet, because the single-writer rule applies to them too.
-   */
+  /** Returns a task's volumes, even unrecorded ones, as those too must have a single writer. */
   public List<ExpectedVolume> of(Task task, NodeId node) {
     Stream<String> usedNames =
         data
@@ -83,11 +81,7 @@ public record ExpectedVolumes(LocalData data) {
                 OneOff.ownerName(task.serviceName()), Program.of(container)));
   }
 
-  /**
-   * Returns a node's recorded volumes, and those that volume moves are about to change on it.
-   *
-   * @param unrecorded the node's entry in {@link #unrecorded}
-   */
+  /** Returns a node's recorded volumes, those that moves claim, and the unrecorded ones. */
   public List<ExpectedVolume> forNode(
       NodeId node, List<VolumeRecord> records, List<ExpectedVolume> unrecorded) {
     Map<String, ExpectedVolume> all = new TreeMap<>();
@@ -122,7 +116,7 @@ public record ExpectedVolumes(LocalData data) {
   private ExpectedVolume of(VolumeRecord record, NodeId node) {
     List<ServiceSpec> neededBy = specs(data.usersInNeed(record));
     boolean claimed = isClaimed(node, record.name());
-    boolean neverMoves =
+    boolean neverMoves = // Never: the slot always waits for its node.
         neededBy.stream()
             .anyMatch(spec -> data.view().dataPolicy(spec) instanceof DataPolicy.Never);
     return new ExpectedVolume(
@@ -138,9 +132,8 @@ public record ExpectedVolumes(LocalData data) {
   }
 
   /**
-   * Returns the entry for a node that does not have the current copy of a volume, so that a script
-   * there does not mistake an empty volume of the same name for it. Returns empty if no service
-   * needs the copy.
+   * Returns the entry for a node without the current copy, so that a script there does not mistake
+   * an empty volume of the same name for it. Empty if no service needs the copy.
    */
   public Optional<ExpectedVolume> forOtherNode(VolumeRecord record) {
     List<ExpectedVolume.Service> services =
@@ -221,6 +214,10 @@ public record ExpectedVolumes(LocalData data) {
                 .isEmpty());
   }
 
+  /**
+   * Decides who may run the same program on a volume at once: anyone (OPEN), anyone but with a
+   * report (WATCHED), only tasks (TASKS), or only different slots of one stack (STACK).
+   */
   private ExpectedVolume.Sharing sharing(List<ServiceSpec> users) {
     if (users.stream().anyMatch(DataPolicy::allowsSharing)) {
       return ExpectedVolume.Sharing.OPEN;

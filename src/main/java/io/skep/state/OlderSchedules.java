@@ -9,9 +9,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks the ambiguous cron schedules that Skep 0.2.0 wrote, so that they keep the meaning that they
- * had in that release. An event does not name its release, but the view before it has the swarm's
- * format and the leader's release, whose events are never removed.
+ * Marks the ambiguous cron schedules that Skep 0.2.0 wrote, so that they keep that release's rule
+ * for combining day of month and day of week. An event does not name its release, but the swarm's
+ * state (the view) before it shows the swarm's features and the leader's release, whose events are
+ * never removed.
  */
 final class OlderSchedules {
   private OlderSchedules() {}

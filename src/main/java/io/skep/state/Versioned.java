@@ -20,7 +20,6 @@ public record Versioned<T>(
     long desiredIndex,
     long createdShift,
     long updatedShift) {
-  /** Creates an entry whose timestamps have not been shifted. */
   public Versioned(T value, long createdIndex, long index, long desiredIndex) {
     this(value, createdIndex, index, desiredIndex, 0, 0);
   }

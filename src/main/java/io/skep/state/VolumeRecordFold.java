@@ -39,14 +39,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one event to the records of local volumes, after the {@link DataHomes} were updated.
+ * Applies one event to the records of local volumes in the swarm's state ({@link SwarmView}), after
+ * the {@link DataHomes} were updated.
  *
  * <p>A record describes one volume on one host, and its <i>users</i> are the service slots that
  * have mounted it. A slot's <i>home</i> is the node that should have its data, and the volume there
- * is its <i>current copy</i>. A user's {@link Loss} says how the slot has lost data.
+ * is its <i>current copy</i>. A user's {@link Loss} says how the slot has lost data, such as {@code
+ * LEFT} by starting on another node. A <i>guest job</i>, such as a backup, mounts another service's
+ * volume. A <i>move</i> transfers volumes to another node.
  */
 final class VolumeRecordFold {
-  /** The limit on records whose services are removed, or are global and have lost the node. */
+  /** Limits the records of removed services, and those of global services on removed nodes. */
   private static final int MAX_UNUSED_RECORDS = 5_000;
 
   private final long index;
@@ -59,7 +62,6 @@ final class VolumeRecordFold {
     this.index = index;
   }
 
-  /** Returns the view with its volume records updated for an event of any kind. */
   static SwarmView afterEvent(SwarmView before, SwarmView after, LoggedEvent logged) {
     VolumeRecordFold fold =
         new VolumeRecordFold(after, logged.index(), logged.recorded().meta().time());
@@ -124,10 +126,7 @@ final class VolumeRecordFold {
     updateRecords(records -> records.without(record));
   }
 
-  /**
-   * Returns the volume's record for the host's current node ID, or a new record. Removes a record
-   * that is stored under an earlier ID of the host.
-   */
+  /** Finds or creates the record. Removes one stored under an earlier node ID of the host. */
   private VolumeRecord recordFor(DataHost host, String name) {
     Optional<VolumeRecord> found = data().find(host.id(), name);
     found.filter(it -> !it.host().id().equals(host.id())).ifPresent(this::remove);
@@ -260,6 +259,7 @@ final class VolumeRecordFold {
               .find(ofVolume.target().host().id(), ofVolume.target().volume())
               .filter(record -> record.version() == ofVolume.target().version())
               .ifPresent(record -> apply(ofVolume, record));
+      // The slot may start anywhere, without its data.
       case DataEvent.SlotReleased(String service, long slot) -> {
         updateHomes(homes -> homes.without(service, slot, _ -> true));
         acceptLoss(service, user -> user.slot() == slot);
@@ -294,6 +294,7 @@ final class VolumeRecordFold {
       }
       case DataEvent.VolumeLost lost ->
           put(record.with(oldContent.with(oldContent.id(), lost.state(), lost.movedTo())));
+      // Tasks may start with an empty volume.
       case DataEvent.VolumeGivenUp(var _, boolean byOperator) -> {
         Loss loss = byOperator ? Loss.NONE : Loss.STARTED_EMPTY;
         put(
@@ -305,7 +306,7 @@ final class VolumeRecordFold {
             .filter(user -> byOperator && user.slot() != SlotUse.GLOBAL)
             .forEach(user -> acceptLoss(user.service(), user::sameAs));
       }
-      case DataEvent.SecondWritersSeen seen ->
+      case DataEvent.SecondWritersSeen seen -> // Several containers run the same program on it.
           put(
               record.with(
                   new VolumeRecord.Content(
@@ -359,6 +360,7 @@ final class VolumeRecordFold {
     }
   }
 
+  /** Switches slots back to older copies of their volumes. */
   private void onSlotsReturned(DataEvent.SlotsReturned event) {
     LocalData dataBefore = data();
     event.replaced().forEach((name, copy) -> setAside(event.host(), name, copy));
@@ -406,7 +408,7 @@ final class VolumeRecordFold {
         view.withShared(view.index(), view.shared().withHomes(change.apply(view.shared().homes())));
   }
 
-  /** Removes a deleted job, such as a backup, from the users of other services' volumes. */
+  /** Removes a deleted guest job from the users of other services' volumes. */
   private void removeGuestJob(LocalData dataBefore, String service) {
     for (VolumeRecord record : data().of(service)) {
       List<SlotUse> others =

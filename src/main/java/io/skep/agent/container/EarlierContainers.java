@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
  * Finds running containers that a task must wait for (see {@link SingleWriterRule}), and stops the
  * containers that former nodes have left on this host. Thread-safe.
  *
- * <p>A former node has no daemon on this host, and is known to have belonged to this swarm: either
- * a restored backup lists it, or one of its containers has the ID of one of the swarm's services.
- * Matching names are no proof. Its containers are stopped but not removed, because their files may
- * be newer than the backup.
+ * <p>A former node has no Skep daemon on this host, and is known to have belonged to this swarm:
+ * either a restored backup lists it, or one of its containers has the ID of one of the swarm's
+ * services. Matching names are no proof. Its containers are stopped but not removed, because their
+ * files may be newer than the backup.
  */
 public final class EarlierContainers {
   private static final Logger LOG = LoggerFactory.getLogger(EarlierContainers.class);
@@ -69,7 +69,6 @@ public final class EarlierContainers {
     fromBackup = former;
   }
 
-  /** Records whether the managers want the task to run. */
   public void onAssigned(AssignedTask task) {
     if (!task.desired().isWanted()) {
       desiredTasks.remove(task.id().value());

@@ -34,7 +34,7 @@ record Entry(
    * The sender's inode when it was read, for detecting changes. Times are in nanoseconds.
    *
    * @param inode 0 if unknown
-   * @param ctime the ctime; 0 if a later change might leave the ctime unchanged
+   * @param ctime 0 if a later change might leave the ctime unchanged
    */
   record Stamp(long inode, long ctime, long mtime, long atime) {
     static final Stamp NONE = new Stamp(0, 0, 0, 0);
@@ -52,7 +52,6 @@ record Entry(
     }
   }
 
-  /** Whether the receiver keeps such a file in its pool. */
   static boolean belongsInPool(FileStatus status) {
     return status.links() > 1 || (status.isRegular() && status.size() >= MIN_POOLED_BYTES);
   }
@@ -65,7 +64,7 @@ record Entry(
     return type == FileStatus.S_IFDIR;
   }
 
-  /** Whether the entry was made from this inode, and the inode has at most been read since. */
+  /** Whether the entry was made from this inode, and nothing but its atime has changed since. */
   boolean hasContentOf(FileStatus current) {
     return stamp.ctime() != 0
         && stamp.inode() == current.inode()
@@ -80,7 +79,7 @@ record Entry(
   }
 
   void write(DataOutputStream out) throws IOException {
-    out.write(type >> 12);
+    out.write(type >> 12); // the S_IFMT bits
     Wire.writeText(out, name);
     out.writeLong(size);
     Wire.writeText(out, linkTarget);

@@ -16,7 +16,6 @@ record EngineApiVersion(int major, int minor) implements Comparable<EngineApiVer
   /** The first version that lets a client choose the network of a container's default route. */
   static final EngineApiVersion GATEWAY_PRIORITY = new EngineApiVersion(1, 48);
 
-  /** Returns the version to use with an engine that supports the given range of versions. */
   static EngineApiVersion negotiate(String engineMax, String engineMin) {
     EngineApiVersion engineVersion = parse(engineMax);
     EngineApiVersion common = engineVersion.compareTo(HIGHEST) < 0 ? engineVersion : HIGHEST;

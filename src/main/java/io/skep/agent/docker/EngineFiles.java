@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds a path by which this process can write to a directory of the engine. The daemon's systemd
- * unit mounts the directory read-only, and its container does not mount it at all. So the path goes
- * through {@code /proc/PID/root} of the process that listens on the engine's socket, which is the
- * engine or systemd.
+ * Finds a path by which this process can write to a directory of the Docker Engine. The Skep
+ * daemon's systemd unit mounts the directory read-only, and its container does not mount it at all.
+ * So the path goes through {@code /proc/PID/root} of the process that listens on the engine's
+ * socket, which is the engine or systemd.
  */
 final class EngineFiles {
   private static final int AF_UNIX = 1;
@@ -39,9 +39,7 @@ final class EngineFiles {
 
   /**
    * Returns the directory's path, free of symlinks, under the listener's root or else under this
-   * process's root.
-   *
-   * @param expectedFile the name of a file that must exist in the directory
+   * process's root. It must contain a file named {@code expectedFile}.
    */
   static Optional<Path> find(String socket, String directory, String expectedFile) {
     return Stream.of(Path.of("/proc/" + listenerPid(socket) + "/root"), Path.of("/"))

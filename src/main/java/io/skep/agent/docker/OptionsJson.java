@@ -87,7 +87,7 @@ final class OptionsJson {
                 .valueStream()
                 .anyMatch(host -> host.asText().startsWith(name + ":"));
     if (!name.isEmpty()
-        && !request.labels().containsKey(TaskLabels.OWN_ADDRESS)
+        && !request.labels().containsKey(TaskLabels.OWN_ADDRESS) // else DNS already does so
         && !alreadyMapped
         && !request.overlays().isEmpty()
         && !request.labels().containsKey(OneOff.LABEL)) {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A managed plugin that is installed on the engine.
+ * A managed plugin that is installed on the Docker Engine.
  *
  * @param name the name with its tag, such as {@code vault:latest}
  * @param types the interfaces that it implements, such as {@code docker.secretprovider/1.0}

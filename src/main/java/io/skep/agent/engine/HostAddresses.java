@@ -28,11 +28,7 @@ public final class HostAddresses {
     }
   }
 
-  /**
-   * Returns the {@code HostIp} values for a port in host mode; an empty string means all addresses.
-   *
-   * @throws EngineException if this host has no address in the scope's CIDR blocks
-   */
+  /** Returns a host-mode port's {@code HostIp} values; "" means all. Throws if there is none. */
   public static List<String> bindings(PublishScope scope) {
     if (scope.equals(PublishScope.ANY)) {
       return List.of("");

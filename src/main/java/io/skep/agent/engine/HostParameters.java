@@ -8,16 +8,13 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Saves the values that sysctls had before the swarm changed them, so that a node can restore them
- * when it leaves. Like the sysctls, the saved values survive a daemon restart but no reboot.
+ * Saves the values that sysctls had before Skep changed them, so that a node can restore them when
+ * it leaves the swarm. Like the sysctls, they survive a restart of Skep but no reboot.
  */
 public final class HostParameters {
   private HostParameters() {}
 
-  /**
-   * Returns the file of saved values, with one {@code PATH VALUE} line per sysctl. Each network
-   * namespace has its own file, because it has its own sysctls.
-   */
+  /** Returns the file of {@code PATH VALUE} lines. Like sysctls, it is per network namespace. */
   public static Path savedValuesFile() {
     try {
       Object namespace = Files.getAttribute(Path.of("/proc/thread-self/ns/net"), "unix:ino");
@@ -63,7 +60,6 @@ public final class HostParameters {
     saveOriginal(file, value(file));
   }
 
-  /** Saves the given value as a sysctl's original one, unless one is already saved. */
   static void saveOriginal(String file, String value) throws IOException {
     if (savedLines().stream().noneMatch(line -> line.startsWith(file + " "))) {
       String line = file + " " + value + "\n";

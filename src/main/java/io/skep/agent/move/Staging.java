@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The place where the receiving node keeps the copies of one move until they become real volumes.
- * The files arrive in passes (rounds of copying, like runs of rsync).
+ * The place where the receiving node keeps the copies of one move (a transfer of local volumes
+ * between nodes) until they become real volumes. The files arrive in passes, like runs of rsync.
  *
  * <p>The copies are in the directory of a volume {@code skep-incoming-MOVE}, next to its {@code
  * _data}. So they are on the file system of the volumes, no container can mount them, and a user
@@ -56,7 +56,6 @@ record Staging(HostVolumes host, String move) {
     return host.volumesRoot().resolve(volumeName()).resolve("staged");
   }
 
-  /** Creates the staging volume and directory if they are missing. */
   void create() throws IOException {
     host.create(
         volumeName(),
@@ -78,7 +77,7 @@ record Staging(HostVolumes host, String move) {
     return Files.exists(copyDirectory(volume)) && !Trees.isEmpty(copyDirectory(volume));
   }
 
-  /** The directory in which the tree receiver keeps extra hard links to files of a copy. */
+  /** Where the receiver keeps extra hard links to a copy's files, to reuse them after a rename. */
   Path pool(String volume) {
     return folder().resolve("pools").resolve(volume);
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 public record OutputExchange(ControlClient client) implements OtherManagers {
   private static final String PATH = "/control/v1/output";
 
-  private record Digests(Map<String, String> services) {}
+  private record Digests(Map<String, String> services) {} // a hash of the output, by service ID
 
   /** Returns the routes that serve this manager's store; the executor must allow blocking. */
   public static ControlRoutes routes(OutputStore store, Executor diskExecutor) {

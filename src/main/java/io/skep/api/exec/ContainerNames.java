@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Resolves container names in requests to this node's socket. Methods block.
+ * Resolves container names in requests to this node's API socket. Methods block. Only a manager has
+ * a view (the swarm's state); a worker asks its Docker Engine.
  *
  * <p>A task's container also answers to its slot's name, and to the name that Compose would give
  * it. A plain (non-task) container of this host with such a name takes precedence, unless it is
@@ -37,7 +38,6 @@ public final class ContainerNames {
     this.local = new LocalContainers(engines.local());
   }
 
-  /** Finds the task container with this name or ID, on any node. */
   public Optional<TaskContainer> task(SwarmView view, String nameOrId) {
     Optional<TaskContainer> named = TaskContainer.named(view, nameOrId, engines::isLocal);
     if (named.isPresent()) {

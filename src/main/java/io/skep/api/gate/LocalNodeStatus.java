@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of this daemon as a node of a swarm.
+ * The status of this Skep daemon as a node of a swarm.
  *
  * @param node the node's id; empty outside a swarm and while the swarm is locked
  * @param address the advertised address; empty outside a swarm
  * @param error what is wrong; empty if nothing is
- * @param managers the managers that this node knows
  */
 public record LocalNodeStatus(
     Optional<NodeId> node, String address, String error, List<Manager> managers) {
@@ -27,7 +26,6 @@ public record LocalNodeStatus(
 
   public static final String NOT_IN_SWARM_ERROR = Gate.NOT_IN_SWARM;
 
-  /** The status of a node in a swarm without an error and without known managers. */
   public static LocalNodeStatus of(NodeId node, String address) {
     return new LocalNodeStatus(Optional.of(node), address, "", List.of());
   }
@@ -36,11 +34,6 @@ public record LocalNodeStatus(
     managers = List.copyOf(managers);
   }
 
-  /**
-   * A manager of the swarm.
-   *
-   * @param node its id; empty if only its address is known
-   * @param address host and port of its control port
-   */
+  /** A manager's node ID (empty if unknown), and the host and port at which nodes connect to it. */
   public record Manager(String node, String address) {}
 }

@@ -30,19 +30,12 @@ final class ApiService {
     return handling.limits();
   }
 
-  /**
-   * Whether this service handles a request: it matches a route, or its API version is not
-   * supported.
-   */
+  /** Whether the request matches a route, or has an unsupported API version. */
   boolean serves(String method, RequestTarget target) {
     return handling.versionError(target).isPresent() || handling.match(method, target).isPresent();
   }
 
-  /**
-   * Reads the body of a request, and blocks until the handler has responded.
-   *
-   * @throws ApiException if the body is too large; the rest of it has not been read then
-   */
+  /** Reads the body and blocks for the response. Throws on an oversized body, leaving it unread. */
   ApiResponse handle(IncomingRequest request, ClientInput input) throws IOException {
     ByteString body = request.body();
     RequestHead head = request.head();

@@ -2,16 +2,11 @@ package io.skep.api.http;
 
 import java.io.IOException;
 
-/** Authorizes or modifies every request before a handler or the engine gets it. May block. */
+/** Authorizes or modifies every request before a handler or Docker Engine gets it. May block. */
 @FunctionalInterface
 public interface RequestFilter {
   RequestFilter NONE = request -> {};
 
-  /**
-   * Lets a request pass, possibly modified.
-   *
-   * @throws ApiException to refuse the request
-   * @throws IOException if the client has disconnected
-   */
+  /** Throws {@link ApiException} to refuse the request, IOException if the client is gone. */
   void apply(IncomingRequest request) throws IOException;
 }

@@ -42,11 +42,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The routes that plan and start a move of local volumes off a node; see {@link MovePlan}. They run
- * on the leader, because only the leader has sessions with the nodes' agents.
+ * The routes that plan and start a move, which transfers local volumes from one node to others; see
+ * {@link MovePlan}. They run on the leader, because only it has sessions with the nodes' agents.
  */
 public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
-  /** Long, because measuring a volume takes as long as {@code du}. */
+  /** Long, because a survey (a node's report on its volumes' sizes) takes as long as du. */
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(45);
 
   private record ComputedPlan(MoveSpec.Host from, List<MovePlan.Entry> entries) {}
@@ -64,7 +64,7 @@ public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
         new MoveRequest(
             request.query().text("slot"),
             request.query().text("to"),
-            request.query().flag("leavePaths"),
+            request.query().flag("leavePaths"), // whether bind mounts may stay behind
             null);
     String node = request.query().text("node");
     if (node.isEmpty() == moveRequest.slot().isEmpty()) {

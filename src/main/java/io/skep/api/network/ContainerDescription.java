@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Converts the engine's description of a container to what Docker Swarm would show: the ids and
- * names of swarm networks instead of their backing networks on the engine, no gateway network, and
- * the aliases and name servers that the user gave.
+ * Converts the Docker Engine's description of a container to what Docker Swarm would show: the ids
+ * and names of swarm networks instead of their backing networks (those that implement them on this
+ * engine), no gateway network, and the aliases and name servers that the user gave.
  */
 final class ContainerDescription {
   private ContainerDescription() {}
@@ -106,6 +106,7 @@ final class ContainerDescription {
     JsonNode labels =
         container.has("Config") ? container.at("/Config/Labels") : container.path("Labels");
     List<String> dns = container.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList();
+    // the name servers that Skep 0.2.0 gave to containers of internal networks
     Set<String> oldAddresses =
         backingNetworks.stream()
             .flatMap(each -> each.oldAddresses().stream())

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Rejects a network name as ambiguous if both the local engine and the swarm have it. */
+/** Rejects a network name as ambiguous if both the local Docker Engine and the swarm have it. */
 final class NetworkNameConflicts {
   private final LocalNetworks local;
 
@@ -19,10 +19,7 @@ final class NetworkNameConflicts {
     this.local = local;
   }
 
-  /**
-   * Calls {@code next} if the client gave the swarm network's {@code id}, or a name that the local
-   * engine does not have. Otherwise fails with status 400 and the given message.
-   */
+  /** Calls {@code next}, or fails with 400 if the client gave a name that the engine has too. */
   CompletionStage<ApiResponse> unlessAmbiguous(
       ApiRequest request, String id, String message, Supplier<CompletionStage<ApiResponse>> next) {
     String nameOrId = request.variable("id");

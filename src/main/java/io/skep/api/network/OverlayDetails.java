@@ -62,10 +62,7 @@ final class OverlayDetails {
     return peers;
   }
 
-  /**
-   * The services in the network, by name, with their ready tasks. As in Docker, standalone
-   * containers are listed as the tasks of a service without a name.
-   */
+  /** The services by name. As in Docker, standalone containers form a service without a name. */
   ObjectNode services() {
     ObjectNode services = Json.object();
     ArrayNode standalone = tasksOf("");

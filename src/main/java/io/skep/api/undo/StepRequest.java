@@ -9,7 +9,7 @@ import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 
-/** The Docker API request for one step of an undo plan. Without a body, it has a MissingNode. */
+/** The Docker API request for one step of an undo plan. An absent body is a MissingNode. */
 record StepRequest(String method, String path, JsonNode body) {
   static StepRequest of(Step step) {
     String collectionPath = "/" + step.kind() + "s";

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Docker's {@code /volumes} routes. A request goes to the cluster volumes or to the local engine,
- * as {@link VolumeScope} has decided beforehand.
+ * Docker's {@code /volumes} routes. {@link VolumeScope} has decided whether a request is for the
+ * local Docker Engine, or for the cluster volumes in the view (this manager's copy of the state).
  */
 public final class VolumeRoutes {
   private final LocalVolumeRequests local;
@@ -46,7 +46,7 @@ public final class VolumeRoutes {
     this.changes = new VolumeChanges(gate, idempotencyKeyTtl);
   }
 
-  /** Adds the routes. The operator decorates the handler that removes a local volume. */
+  /** {@code wrapLocalRemove} decorates the handler that removes a local volume. */
   public void addTo(Router.Builder routes, UnaryOperator<Handler> wrapLocalRemove) {
     routes
         .get("/volumes", byScope(this::list, local::forward))

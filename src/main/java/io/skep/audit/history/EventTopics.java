@@ -60,6 +60,7 @@ final class EventTopics {
 
   private Topic topicAt(LoggedEvent event, long index) {
     Object body = event.recorded().event();
+    // An emptied event's content was deleted by the history retention.
     if (body instanceof EmptiedEvent || namesOtherObjects(body)) {
       return Topic.RESTRICTED;
     }
@@ -72,8 +73,9 @@ final class EventTopics {
       case REFUSAL -> Topic.ownedBy(author);
       case ACCESS -> ofPolicy(body);
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
-      case TERM -> Topic.of(Kind.NODE, null);
+      case TERM -> Topic.of(Kind.NODE, null); // a new Raft leader
       case DEPLOYMENT -> ofDeployment(event);
+      // transfers of, and findings on, local volumes
       case MOVE, DATA -> Topic.of(Kind.SERVICE, null);
       case SUBSCRIPTION -> Topic.RESTRICTED;
     };
@@ -115,7 +117,7 @@ final class EventTopics {
 
   private Topic ofRequest(Object event, String author, long index) {
     return switch (event) {
-      case ContainerEntered it ->
+      case ContainerEntered it -> // an exec, attach, copy or kill
           it.service().isEmpty() ? Topic.ownedBy(author) : ofService(it.service(), index);
       case RequestServed it ->
           it.service().isEmpty() ? Topic.ownedBy(author) : ofService(it.service(), index);

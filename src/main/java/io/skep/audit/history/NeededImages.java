@@ -42,11 +42,7 @@ public final class NeededImages {
     this.events = events;
   }
 
-  /**
-   * Returns the needed images, as they are named in specs.
-   *
-   * @param keep how many distinct images to keep per service, including its current one
-   */
+  /** Returns the images as named in specs; {@code keep} per service, counting its current one. */
   public synchronized Set<String> find(SwarmView view, int keep) {
     cache.keySet().removeIf(key -> view.service(key.service()).isEmpty());
     Set<String> images = new HashSet<>();
@@ -97,6 +93,7 @@ public final class NeededImages {
     Consumer<String> add = image -> found.putIfAbsent(identity(image), image);
     long before = revision + 1;
     while (revisions.isPresent() && found.size() < key.keep() && before > cached.revision() + 1) {
+      // true: a series of scheduled runs or of scalings counts as one entry
       RevisionPage page = revisions.get().page(before, PAGE_SIZE, true);
       page.lines().map(line -> line.revision().spec().image()).toList().reversed().forEach(add);
       before = page.next().orElse(0);

@@ -18,12 +18,7 @@ public final class CompactRange {
 
   @FunctionalInterface
   public interface SubtreeListener {
-    /**
-     * Called for each appended leaf, and for each subtree that the leaf completes.
-     *
-     * @param height 0 for a leaf
-     * @param index of the subtree among those of its height, from 0
-     */
+    /** Called for each leaf (height 0) and subtree; the index is from 0 within its height. */
     void onComplete(int height, long index, Hash hash);
   }
 

@@ -26,7 +26,7 @@ record TrailRow(
     String type,
     String summary,
     String event) {
-  /** Matches the ID of the non-leader manager that a client was connected to. */
+  /** Matches the end of a client's principal: the ID of the manager that it was connected to. */
   private static final String MANAGER_SUFFIX = "@[0-9a-z]{25}$";
 
   /** Cassandra rejects a row of several megabytes, which would block the trail permanently. */
@@ -46,7 +46,7 @@ record TrailRow(
     }
   }
 
-  /** Creates the row of an event, given the view before the event. */
+  /** Creates the row of an event, given the swarm's state before the event. */
   static TrailRow of(SwarmView before, LoggedEvent logged, String request) {
     EventSummary summary = EventSummary.of(before, logged);
     return new TrailRow(

@@ -8,10 +8,8 @@ public interface RegistryEngine {
   byte[] info() throws IOException, InterruptedException;
 
   /**
-   * Has the engine fetch a manifest, which can count as a pull, and returns its digest.
-   *
-   * @param credentials as in the header {@code X-Registry-Auth}; empty if there are none
-   * @throws IOException with the engine's error message
+   * Has the engine fetch a manifest, which can count as a pull, and returns its digest. The
+   * credentials are as in {@code X-Registry-Auth}, or empty. Exceptions carry the engine's message.
    */
   String fetchDigest(String image, String credentials) throws IOException, InterruptedException;
 }

@@ -17,10 +17,8 @@ public final class AutoscalerActor {
   private AutoscalerActor() {}
 
   /**
-   * Returns the behavior, which takes no messages from other actors.
-   *
-   * @param interval the time between two measurements of a service
-   * @param problemListener receives all unresolved problems whenever they change; must not block
+   * Returns the behavior, which takes no messages from other actors. Measures each service once per
+   * interval. The listener gets all unresolved problems on each change, and must not block.
    */
   public static Behavior<LoopActor.Message> create(
       LiveView view,

@@ -16,7 +16,7 @@ final class DomainLines {
 
   private DomainLines() {}
 
-  /** Prints each domain with its certificate's status. Prints nothing under {@code skep at}. */
+  /** Prints each domain with its certificate's status, unless a past state is being shown. */
   static void print(PrintWriter out, ApiClient api, JsonNode explanation) {
     Matcher subject = SUBJECT.matcher(explanation.path("subject").asText());
     if (!subject.matches() || !System.getenv().getOrDefault(PastMoment.VARIABLE, "").isEmpty()) {
@@ -34,7 +34,7 @@ final class DomainLines {
           "  https://%s  %s%n",
           site.path("domain").asText(), site.at("/certificate/summary").asText());
     }
-    String proxy = response.path("proxy").asText();
+    String proxy = response.path("proxy").asText(); // the reverse proxy's service
     List<String> states = response.path("domains").findValuesAsText("state");
     if (proxy.isEmpty()) {
       return;

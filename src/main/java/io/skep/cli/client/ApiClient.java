@@ -33,10 +33,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An HTTP client for a daemon's API. Responses other than success are thrown as {@link
- * CommandFailed}.
- */
+/** An HTTP client for Skep's or Docker's API. Error responses throw {@link CommandFailed}. */
 public final class ApiClient implements AutoCloseable {
 
   private static final String STALE_HEADER = "X-Skep-Stale";
@@ -113,10 +110,7 @@ public final class ApiClient implements AutoCloseable {
     return read(path, JsonTrees::read);
   }
 
-  /**
-   * Sends a GET request and passes each element of the response's first array to the consumer,
-   * because the whole array may not fit in the heap.
-   */
+  /** Streams the elements of a GET response's first array, which may not fit in the heap. */
   public void forEach(String path, Consumer<JsonNode> consumer) {
     var _ =
         read(
@@ -165,7 +159,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Like {@link #get(String)}, but returns JSON that has this field whatever the status. */
+  /** Like {@link #get(String)}, but accepts an error response too if it has this field. */
   public JsonNode get(String path, String field) {
     try (Response response = execute(Request.builder().method(Request.Method.GET).path(path))) {
       byte[] body = response.getBody().readAllBytes();
@@ -183,8 +177,8 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /**
-   * Whether the swarm has adopted this changed default behavior. A daemon before 0.5.0 does not
-   * send the header, and has the defaults of its own release.
+   * Whether the swarm has adopted this changed default behavior. A Skep daemon before 0.5.0 does
+   * not send the header, and has the defaults of its own release.
    */
   public boolean hasDefault(Default changed) {
     try (Response response = open("/_ping")) {
@@ -203,7 +197,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Returns the storage format number of the release named in the Server header. */
+  /** Returns the storage format number, by which releases are compared, from the Server header. */
   private static int releaseFormat(Response response) {
     return Release.named(
             String.valueOf(response.getHeader("Server")).replaceFirst("^Skep/(\\S+).*", "$1"))
@@ -245,7 +239,6 @@ public final class ApiClient implements AutoCloseable {
     return call(Request.Method.POST, path, body.toString());
   }
 
-  /** Posts a binary body, and discards the response. */
   public void postBytes(String path, byte[] body) {
     Request.Builder request = Request.builder().method(Request.Method.POST).path(path);
     request.putHeader("Content-Type", "application/octet-stream").bodyBytes(body);

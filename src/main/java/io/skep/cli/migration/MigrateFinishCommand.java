@@ -21,7 +21,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate finish}: deletes Docker Swarm's saved state, making the migration final. */
+/**
+ * {@code skep migrate finish}: deletes Docker Swarm's saved state, making the migration final. A
+ * host has "moved" once it has left Docker Swarm and joined Skep.
+ */
 @Command(
     name = "finish",
     description =

@@ -27,6 +27,7 @@ final class DrainText {
       if (service.path("tasks").findValues("node").contains(plan.path("node"))) {
         out.println("tasks stay on the node until they end or can be replaced");
       } else if (service.path("moves").isEmpty()) {
+        // "moves" lists the planned task starts and stops.
         out.println("its tasks on the node are stopping");
       }
     }
@@ -53,7 +54,7 @@ final class DrainText {
     out.flush();
   }
 
-  /** Prints the drain plan without the services whose tasks a volume move relocates first. */
+  /** Prints the plan without the services whose volumes and tasks are moved off the node first. */
   void printPlanAfterMove(JsonNode plan, JsonNode move) {
     Set<String> moved =
         move.path("parts")

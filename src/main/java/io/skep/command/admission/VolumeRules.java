@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks the names and secrets of cluster volumes, and that forcing a volume off a node (a release)
- * cuts off no known task.
+ * Checks commands to cluster volumes against the swarm's state (the view): their names and secrets,
+ * and that forcing a volume off a node (a release) cuts off no known task.
  */
 public final class VolumeRules {
   private VolumeRules() {}
@@ -122,8 +122,8 @@ public final class VolumeRules {
   }
 
   /**
-   * Accepts any version since the last user change, because driver calls also raise the version and
-   * must not make an update fail.
+   * Accepts any version since the last user change ({@code desiredIndex}), because driver calls
+   * also raise the version and must not make an update fail.
    */
   private static Optional<Rejection> checkVersion(SwarmView view, VolumeId id, long version) {
     Versioned<Volume> entry = view.shared().volumes().all().get(id);
@@ -132,6 +132,7 @@ public final class VolumeRules {
         : Optional.empty();
   }
 
+  /** Refuses while the node is up and a task there holds a grant (the right to use the volume). */
   private static Optional<Rejection> checkRelease(SwarmView view, VolumeId id, NodeId node) {
     Volume volume = view.shared().volumes().get(id).orElse(null);
     Attachment attachment = volume == null ? null : volume.attachmentOn(node).orElse(null);

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the daemon's swarm membership.
+ * A snapshot of the Skep daemon's swarm membership.
  *
  * @param node the running node; null if there is none
  * @param locked the swarm this node is in, if its keys are locked
@@ -63,7 +63,7 @@ record DaemonState(
         : LocalNodeStatus.of(restarting.nodeId(), restarting.advertiseAddress());
   }
 
-  /** Returns the format number of the release whose defaults the swarm uses. */
+  /** Returns a number that identifies the Skep release whose default behaviors the swarm uses. */
   int defaults(Path swarmDir) {
     if (node != null) {
       return node.active().map(it -> it.view().current().defaults()).orElseGet(node::defaults);

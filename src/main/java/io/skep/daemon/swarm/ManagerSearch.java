@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 
 /**
  * Finds the other managers while this one has no leader, in case their addresses have changed. Each
- * request announces this manager's address, and the response lists the addresses announced by
- * others, so one manager that is known to all is enough.
+ * request ({@link Moved}) announces this manager's addresses. The response ({@link Found}) has the
+ * responder's Raft and control addresses, and those that others have announced to it. So it is
+ * enough that one manager is known to all.
  */
 final class ManagerSearch {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
@@ -61,8 +62,8 @@ final class ManagerSearch {
   }
 
   /**
-   * Picks one response for each other member. A response from the address known to the Raft group
-   * wins, because a second host with the same identity is a clone.
+   * Picks one response per other member. The address known to the Raft group wins, because a second
+   * host with the same identity is a clone.
    */
   static List<Found> choose(List<Managers.Manager> members, NodeId self, List<Found> responses) {
     return members.stream()

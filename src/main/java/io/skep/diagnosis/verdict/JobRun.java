@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a job, derived from the tasks that a view still has.
+ * One run of a job, derived from the tasks that the swarm's state (the view) still has.
  *
  * @param ended null while one of its tasks may still run
  * @param state running, completed, failed, or replaced if a newer run has stopped it

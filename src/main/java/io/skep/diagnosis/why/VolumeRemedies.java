@@ -7,7 +7,7 @@ import io.skep.model.VolumeId;
 import io.skep.orchestrator.volume.VolumeWaits;
 import java.util.List;
 
-/** Suggests commands for a cluster volume, but none that could give it two writers. */
+/** Suggests commands that fix a cluster volume, but none that could give it two writers. */
 final class VolumeRemedies {
   private VolumeRemedies() {}
 
@@ -28,7 +28,7 @@ final class VolumeRemedies {
     if (volume == null || VolumeWaits.problems(context.view(), id).isEmpty()) {
       return List.of();
     }
-    if (volume.suspended()) {
+    if (volume.suspended()) { // after the swarm was restored from a backup
       return List.of(
           "docker volume inspect "
               + ShellWords.quoted(volume.name())

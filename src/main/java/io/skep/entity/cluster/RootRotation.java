@@ -9,11 +9,10 @@ import org.jspecify.annotations.Nullable;
  * start; nodes trust the old root until all of them have such a certificate.
  *
  * @param tlsInfo the next root, with its subject and key as issuer
- * @param caKey the key of the next root; null if only an external CA has it
+ * @param caKey the encrypted key of the next root; null if only an external CA has it
  * @param crossSigned the next root signed by the old one, as PEM, for nodes that trust only the old
  *     one
- * @param workerToken the worker join token after the rotation, which contains the digest of the
- *     next root
+ * @param workerToken the join token after the rotation, which contains the next root's digest
  * @param managerToken the same for managers
  */
 public record RootRotation(

@@ -78,10 +78,7 @@ public record DeploymentSpec(
         newOverlap);
   }
 
-  /**
-   * Returns a copy for an operation, with rollback disabled, because a failed stop must not start
-   * services and a failed start must not stop them.
-   */
+  /** Disables rollback: a failed stop must not start services, nor a failed start stop them. */
   public DeploymentSpec withOperation(Operation newOperation) {
     return new DeploymentSpec(
         stack,

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state that schedules, autoscaling, image tracking and rebalancing keep for a service, so that
- * they never have to read its history.
+ * they never have to read its history. An update "changes the application" if it does more than
+ * scale, stop, start, run or rebalance the service.
  *
- * @param automatic set if automation created the current revision; else null
- * @param servedUntil all runs that were due up to this time have begun; null without a schedule
- * @param declaredReplicas the replicas that a user last requested, even if out of bounds; null if
- *     the user specified none, or without autoscaling
+ * @param automatic describes the automatic update that created the current revision; else null
+ * @param servedUntil all scheduled runs due up to this time have begun; null without a schedule
+ * @param declaredReplicas the replicas that a user last requested, even outside the autoscaling
+ *     bounds; null if the user specified none, or without autoscaling
  * @param rebalanced whether the service was rebalanced since its application last changed
  * @param rolledBackDigests the digests of the latest images that were rolled back, oldest first
  * @param olderSchedules the ambiguous cron expressions that Skep 0.2.0 stored. They keep their
@@ -145,10 +146,7 @@ public record AutomationState(
             startedRevision);
   }
 
-  /**
-   * Returns the next {@code servedUntil}. Each revision of a scheduled job is a run, which also
-   * covers all runs that were due by then.
-   */
+  /** Each revision of a scheduled job is a run, which also covers all runs due by then. */
   private @Nullable Instant nextServedUntil(ServiceSpec spec, Meta meta) {
     if (!Schedule.isRequested(spec)) {
       return null;
@@ -158,10 +156,7 @@ public record AutomationState(
         : later(servedUntil, meta.time());
   }
 
-  /**
-   * Returns the declared replicas after an update. Events of earlier releases do not record them,
-   * so for those events a replica count that a user changed counts as declared.
-   */
+  /** Old events lack {@code declared}; for them, a replica count that a user changed is used. */
   private @Nullable Long nextDeclaredReplicas(ServiceSpec before, ServiceUpdated event, Meta meta) {
     Replicated declared = event.declared();
     if (declared != null) {

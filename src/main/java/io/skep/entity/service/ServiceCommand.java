@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Commands to a service. The caller must have validated the specs. */
 public sealed interface ServiceCommand {
   /**
-   * Creates the service. The admission rules have checked that it does not conflict with other
-   * objects.
+   * Creates the service. The caller has checked that it does not conflict with other objects.
    *
-   * @param registryAuth the registry credentials for its image, null if none are needed
+   * @param registryAuth the encrypted registry credentials for its image, null if none are needed
    * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
    *     else null
    */
@@ -29,13 +28,13 @@ public sealed interface ServiceCommand {
   }
 
   /**
-   * Replaces the spec; for an automated service, with the result of {@link AutomatedSpecs#updated}.
+   * Replaces the spec. {@link AutomatedSpecs#updated} merges in what automation, such as
+   * autoscaling or a schedule, has set.
    *
    * @param spec may omit the number of replicas if it enables autoscaling
    * @param expectedRevision the {@link Service#revision} that the client has seen
    * @param registryAuth the new registry credentials; null removes the current ones
-   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
-   *     else null
+   * @param rest as in {@link CreateService}
    */
   record UpdateService(
       ServiceSpec spec,
@@ -88,11 +87,7 @@ public sealed interface ServiceCommand {
     }
   }
 
-  /**
-   * Rolls back to the previous spec at a user's request; the two specs are swapped.
-   *
-   * @param keepsLogin whether to keep the current registry credentials
-   */
+  /** A user's rollback: swaps the current and the previous spec. */
   record RollBackService(long expectedRevision, UpdateStatus status, boolean keepsLogin)
       implements ServiceCommand {
     public RollBackService(long expectedRevision, UpdateStatus status) {
@@ -101,10 +96,8 @@ public sealed interface ServiceCommand {
   }
 
   /**
-   * Rolls back to an earlier spec at a user's request; the current one becomes the previous one.
-   *
-   * @param revision the earlier revision that had {@code spec}
-   * @param registryAuth the registry credentials of that revision
+   * A user's rollback to an earlier revision, given with its spec and registry credentials. The
+   * current spec becomes the previous one.
    */
   record RevertService(
       ServiceSpec spec,
@@ -115,10 +108,8 @@ public sealed interface ServiceCommand {
       implements ServiceCommand {}
 
   /**
-   * Rolls back to the previous spec because the update to {@code revision} failed; clears the
-   * previous spec. For a rebalance, see {@link AutomatedSpecs#fallback}.
-   *
-   * @param keepsLogin whether to keep the current registry credentials
+   * The automatic rollback after the update to {@code revision} failed; clears the previous spec.
+   * For a rebalance, see {@link AutomatedSpecs#fallback}.
    */
   record FallBackService(long revision, UpdateStatus status, boolean keepsLogin)
       implements ServiceCommand {
@@ -128,7 +119,7 @@ public sealed interface ServiceCommand {
   }
 
   /**
-   * Promotes the canaries, unless an update after {@code revision} has replaced them.
+   * Lets a canary update proceed to all tasks, unless an update after {@code revision} replaced it.
    *
    * @param message the new message of the update status
    * @param needless whether the update replaces no task, so that no canary has to run
@@ -150,6 +141,6 @@ public sealed interface ServiceCommand {
   /** Executes another command, and gives the service these addresses. */
   record Addressed(ServiceCommand command, ServiceAddresses addresses) implements ServiceCommand {}
 
-  /** Executes another command, but writes only update events that storage formats 1 and 2 have. */
+  /** Executes another command, but writes only events that older Skep releases can read. */
   record Plain(ServiceCommand command) implements ServiceCommand {}
 }

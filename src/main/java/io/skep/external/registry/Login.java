@@ -28,7 +28,7 @@ public record Login(
   private static final Pattern DOCKER_HUB_HOST =
       Pattern.compile("(?:index\\.|registry-1\\.)?docker\\.io|(?:registry\\.)?hub\\.docker\\.com");
 
-  /** Parses {@code X-Registry-Auth}. As in Docker Engine, a malformed value means no login. */
+  /** Parses {@code X-Registry-Auth}. As in Docker Engine, a malformed value means none. */
   public static Login of(String header) {
     Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     try {
@@ -53,7 +53,7 @@ public record Login(
     return (username + password + identityToken + registryToken).isEmpty();
   }
 
-  /** Whether the login may be for the image's registry: it is empty, or names no other host. */
+  /** Whether these may be for the image's registry: they are empty, or name no other host. */
   public boolean isFor(String image) {
     String host = DockerConfig.host(server.toLowerCase(Locale.ROOT));
     return isEmpty()

@@ -26,7 +26,6 @@ final class EntityWrites {
     this.journal = journal;
   }
 
-  /** Returns the entity's latest write if that is still in flight, otherwise null. */
   @Nullable CompletableFuture<?> inFlight(String persistenceId) {
     return inFlight.get(persistenceId);
   }
@@ -40,8 +39,7 @@ final class EntityWrites {
 
   /**
    * Writes the first events of a new entity without starting its actor. Returns empty, and writes
-   * nothing, if the entity has events or an actor, or if the journal has not caught up. See {@link
-   * SwarmJournal#begin}.
+   * nothing, if the entity has events or an actor, or if the journal has not caught up.
    */
   Optional<CompletionStage<?>> writeFirstEvents(
       String persistenceId, List<?> events, BooleanSupplier hasNoActor) {

@@ -20,7 +20,7 @@ final class StoreKeys {
     return persistenceId.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The key of an event or snapshot. The id is length-prefixed, so entities never overlap. */
+  /** The key of an event or snapshot. The id is length-prefixed, so no id is another's prefix. */
   static byte[] sequenceKey(String persistenceId, long sequenceNr) {
     var name = entity(persistenceId);
     return new ByteWriter(name.length + 10).lengthPrefixed(name).fixedLong(sequenceNr).toBytes();

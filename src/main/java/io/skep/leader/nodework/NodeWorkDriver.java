@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the jobs of a {@link NodeWork} during one leader term: starts a thread for each pending job,
- * and wakes the job when events affect it. Thread-safe.
+ * Runs the jobs of a {@link NodeWork}, such as copying images or volumes between nodes, during one
+ * leader term. Starts a thread for each job that the swarm's state (the view) calls for, and wakes
+ * the job when events affect it. Thread-safe.
  */
 public final class NodeWorkDriver<K> implements ViewListener {
   /** Rescanning is needed because no event reports that an image was removed from a node. */
   private static final Duration RESCAN_INTERVAL = Duration.ofMinutes(10);
 
-  /** The dependencies that all jobs share. */
   public record Context(
       Term term, AgentQuestions agents, TransferProgress progress, Workers workers) {}
 

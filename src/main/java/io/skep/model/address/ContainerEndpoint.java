@@ -26,7 +26,6 @@ public record ContainerEndpoint(
     aliases = aliases == null ? List.of() : List.copyOf(aliases);
   }
 
-  /** Creates the endpoint of a container that its node has not reported yet. */
   public ContainerEndpoint(
       String container, NodeId node, String name, List<String> aliases, @Nullable String address) {
     this(container, node, name, aliases, address, null);

@@ -10,9 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The image and command of a container. Used to distinguish a second instance of a server on a
- * volume from a backup script or a sidecar.
- *
- * @param imageId empty if unknown
+ * volume from a backup script or a sidecar. The image ID is empty if unknown.
  */
 public record Program(String image, String imageId, List<String> entrypoint, List<String> command) {
   /** Programs whose options name what they run, as in {@code sh -c} or {@code java -jar}. */
@@ -39,8 +37,8 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
   }
 
   /**
-   * Merges in the image's default entrypoint and command, as the engine does. A command that starts
-   * with an option is appended to the default command, as most database images do.
+   * Merges in the image's default entrypoint and command, as Docker Engine does. A command that
+   * starts with an option is appended to the default command, as most database images do.
    */
   public Program withDefaults(Program imageDefaults) {
     List<String> effectiveEntrypoint = entrypoint.isEmpty() ? imageDefaults.entrypoint : entrypoint;

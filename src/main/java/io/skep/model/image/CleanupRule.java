@@ -9,9 +9,8 @@ import java.util.Set;
  * Chooses which images to remove from a full disk, least recently used first. Picks one at a time
  * instead of adding up sizes, because images share layers.
  *
- * @param highPercent a cleanup starts above this disk usage, in percent, or when a new image does
- *     not fit
- * @param lowPercent a cleanup ends below this disk usage, in percent
+ * @param highPercent a cleanup starts above this disk usage, or when a new image does not fit
+ * @param lowPercent a cleanup ends below this disk usage
  */
 public record CleanupRule(int highPercent, int lowPercent) {
   /** The maximum number of images per service that a node can be configured to keep. */
@@ -25,12 +24,7 @@ public record CleanupRule(int highPercent, int lowPercent) {
     REMOVABLE
   }
 
-  /**
-   * An image that the node has pulled, with its current state on the engine.
-   *
-   * @param hasChildren whether it is the parent of another image
-   * @param inUse whether any container, running or not, uses it
-   */
+  /** A pulled image. It is in use if any container, running or not, was created from it. */
   public record Candidate(PulledImage pull, LocalImage image, boolean hasChildren, boolean inUse) {
     /** Returns the verdict, given the IDs of the images that services need. */
     public Verdict verdict(Set<String> needed) {

@@ -5,12 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A block of IPv4 addresses.
- *
- * @param base the first address, as a number; the bits after the prefix are zero
- * @param bits the length of the prefix, 0 to 32
- */
+/** A block of IPv4 addresses: its first address as a number, and its prefix length (0 to 32). */
 public record Ipv4Block(long base, int bits) {
   private static final int WIDTH = 32;
   private static final Pattern CIDR = Pattern.compile("([0-9.]{7,15})/([0-9]{1,2})");
@@ -66,7 +61,6 @@ public record Ipv4Block(long base, int bits) {
     return bits == 0 ? 0 : 0xffff_ffffL << (WIDTH - bits) & 0xffff_ffffL;
   }
 
-  /** Returns the number of addresses. */
   public long size() {
     return 1L << (WIDTH - bits);
   }

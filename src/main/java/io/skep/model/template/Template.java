@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /**
  * Evaluates a subset of Go's template language: values, fields, pipelines, function calls, {@code
  * if}, {@code with} and {@code range}. An unknown field or key is an error. As in Go, "dot" is the
- * current value, which fields are looked up in.
+ * current value, which fields are looked up in. A budget limits an expansion's steps and size.
  */
 public final class Template {
   private static final String NAME = "expansion";
@@ -41,12 +41,7 @@ public final class Template {
     String call(List<String> arguments);
   }
 
-  /**
-   * Expands the template of a secret or config.
-   *
-   * @throws TemplateException if its syntax is wrong, if it refers to something unknown, or if it
-   *     exceeds its {@link ExpansionBudget}
-   */
+  /** Expands a secret or config; throws {@link TemplateException} if invalid or over its budget. */
   public static String expand(String source, Struct dot, Map<String, Function> functions) {
     return expand(source, dot, functions, ExpansionBudget.forSecretOrConfig());
   }

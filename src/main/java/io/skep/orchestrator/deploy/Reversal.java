@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reversal {
   private Reversal() {}
 
-  /**
-   * Returns the inverse of the changes that were applied. The failed service (null if none) reverts
-   * without waiting for others, because they may need it.
-   */
+  /** Inverts the applied changes. The failed service waits for no others, as they may need it. */
   public static StackChanges of(
       StackChanges changes, Predicate<ServiceStep> wasApplied, @Nullable ServiceId failedService) {
     List<ServiceStep> services = new ArrayList<>();
@@ -44,6 +41,7 @@ public final class Reversal {
           action == Action.KEEP
               ? new ServiceStep(step.id(), step.name(), action, null, null, dependencies, null)
               : new ServiceStep(
+                  // A removed service is re-created under its successor ID.
                   Objects.requireNonNullElse(step.successor(), step.id()),
                   step.name(),
                   action,
@@ -52,7 +50,7 @@ public final class Reversal {
                   dependencies,
                   null));
     }
-    List<PayloadStep> labelSteps =
+    List<PayloadStep> labelSteps = // Restores the labels of secrets and configs.
         changes.payloads().stream()
             .flatMap(
                 step ->
@@ -81,8 +79,8 @@ public final class Reversal {
   }
 
   /**
-   * Returns the services that depend on the step's service, directly or through a service that only
-   * restarts or through the failed one, which does not wait for its own dependents.
+   * Returns the services that depend on the step's service: directly, through a service that only
+   * restarts, or through the failed one (which does not wait for its own dependents).
    */
   private static Stream<ServiceStep> dependents(
       StackChanges changes, ServiceStep step, @Nullable ServiceId failedService) {
@@ -134,8 +132,8 @@ public final class Reversal {
   }
 
   /**
-   * Returns the version that a reverting step gives the service. Later changes are kept, including
-   * renewed credentials, but credentials are never sent to a registry other than their own.
+   * Returns the version that a reverting step gives the service. Changes made since the deployment
+   * are kept, including renewed credentials, but credentials never go to another registry.
    */
   public static Version target(ServiceStep step, Service current) {
     Version from = requireNonNull(step.from());

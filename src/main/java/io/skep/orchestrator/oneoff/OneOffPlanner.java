@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stops and removes the one-off tasks ({@code skep run}) of a service. It never creates or starts a
- * task, so no command runs twice.
+ * Stops and removes the one-off tasks ({@code skep run}) of a service, their owner, based on the
+ * swarm's state (the view). It never creates or starts a task, so no command runs twice.
  */
 public final class OneOffPlanner implements Planner<ServiceId> {
   /** How long the container of a finished detached command is kept, so its output can be read. */
@@ -134,6 +134,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
         || task.nodeId() == null;
   }
 
+  /** Returns the log index of the event because of which the task must stop, if any. */
   private static Optional<Long> causeOfStop(SwarmView view, Versioned<Task> entry) {
     Task task = entry.value();
     if (task.isRunnable()) {

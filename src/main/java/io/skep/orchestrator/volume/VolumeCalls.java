@@ -13,18 +13,23 @@ import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
 
-/** Derives from a cluster volume's state which calls to its driver are due. */
+/**
+ * Derives from a cluster volume's state which calls to its CSI driver are due. An attachment ties
+ * the volume to one node, and is numbered by its epoch. A grant is a task's right to use the
+ * volume.
+ */
 public final class VolumeCalls {
   private VolumeCalls() {}
 
   /** Returns the due calls: at most one per node, and one for the volume itself. */
   public static List<VolumeCall> due(SwarmView view, VolumeId id) {
     VolumeContext context = VolumeContext.of(view, id).orElse(null);
+    // Calls are suspended after a restore from a backup.
     if (context == null || context.volume().suspended()) {
       return List.of();
     }
     Volume volume = context.volume();
-    if (volume.info() == null) {
+    if (volume.info() == null) { // The driver has not created it yet.
       return List.of(new VolumeCall(id, VolumeStep.CREATE, null, null, 0, List.of()));
     }
     if (volume.stage() == Volume.Stage.DELETING && context.removedDuplicate(null).isEmpty()) {
@@ -40,7 +45,7 @@ public final class VolumeCalls {
           context.isLost(attachment.node())
               ? Optional.empty()
               : mountOrUnmount(context, attachment);
-      case UNMOUNTING, LEFT_OVER ->
+      case UNMOUNTING, LEFT_OVER -> // LEFT_OVER: detached, but with a stale mount
           context.isLost(attachment.node())
                   || attachment.grants().stream().allMatch(context::hasEnded)
               ? call(context, attachment, VolumeStep.UNMOUNT, List.of())
@@ -65,8 +70,8 @@ public final class VolumeCalls {
             .anyMatch(user -> user.isWaitingForVolumes() && areAllVolumesMounted(context, user))) {
       return call(context, attachment, VolumeStep.MOUNT, unstarted.stream().map(User::id).toList());
     }
-    // An ended task keeps its grant (its right to use the volume) until another task needs the
-    // volume, because the grant shows which task's replacement to wait for.
+    // An ended task keeps its grant until another task needs the volume, because the grant shows
+    // which task's replacement to wait for.
     List<TaskId> ended =
         attachment.grants().stream()
             .filter(grant -> context.hasEnded(grant) && !context.users().isEmpty())

@@ -33,7 +33,7 @@ public final class RaftMetadataFiles {
   private static final String TERM = "term";
   private static final String VOTE = "votedFor";
 
-  /** More terms than can have passed since the last copy, which is at most a second late. */
+  /** More terms than can have passed since the last copy, which lags by at most a second. */
   private static final long TERM_MARGIN = 1_000;
 
   private final Path directory;
@@ -44,7 +44,6 @@ public final class RaftMetadataFiles {
     this.directory = directory;
   }
 
-  /** The file with the member's term and vote. */
   public static Path metaFile(Path directory) {
     return directory.resolve(META);
   }
@@ -74,7 +73,6 @@ public final class RaftMetadataFiles {
    * in a higher term, in which it has not voted.
    *
    * @param newestTerm the latest term that this process has seen, -1 if it has just started
-   * @param self the member's id
    * @throws LogCorruptException if there is no copy
    */
   public void repair(long newestTerm, String self) throws IOException {

@@ -2,7 +2,6 @@ package io.skep.agent.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.ImageDirectory;
 import io.skep.agent.engine.ImageExchange;
@@ -50,7 +49,7 @@ public final class DockerExchange implements ImageExchange {
   private final Map<String, JsonNode> inspections = boundedCache();
   private volatile @Nullable Store store;
 
-  /** The engine's image store. The directory is empty if the daemon cannot see it. */
+  /** The engine's image store. The directory is empty if the Skep daemon cannot see it. */
   record Store(boolean containerd, Optional<Path> directory, Platform platform) {}
 
   public DockerExchange(ImageRoutes engine, boolean sameHost) {
@@ -185,14 +184,13 @@ public final class DockerExchange implements ImageExchange {
     return inspect(image.tag()).filter(found -> configDigest(found).equals(image.id()));
   }
 
-  /** Whether the engine has the image under its pinned tag. */
   public boolean hasPinnedTag(PinnedImage image) {
     return inspectPinned(image).isPresent();
   }
 
   /**
-   * Implements {@link Engine#runnableImage}. An image that has only pinned or build tags cannot be
-   * run by its ID, a digest or such a tag, because that would bypass the access check on its name.
+   * Returns the name by which to run an image. One with only pinned or build tags cannot be run by
+   * its ID, a digest or such a tag, because that would bypass the access check on its name.
    */
   public String runnable(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
@@ -224,12 +222,13 @@ public final class DockerExchange implements ImageExchange {
     return PinnedImage.isTag(tag) || BuildTag.matches(tag);
   }
 
-  /** Pins the image if the engine has it by name. The ID is not enough, as access goes by name. */
+  /** Adds the pinned tag if the image is here by name. An ID is not enough: access is by name. */
   @Override
   public boolean pin(PinnedImage image) {
     if (hasPinnedTag(image)) {
       return true;
     }
+    // 128 is Docker's limit for a tag; a long name is cut to fit it.
     boolean isShortened = image.tag().length() - image.repository().length() > 128;
     Predicate<JsonNode> hasSameId = found -> configDigest(found).equals(image.id());
     Optional<JsonNode> named =

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The network namespace that has this node's gateway address in each overlay network. A sleeping
- * process keeps it alive, so that it outlives the daemon; a bind mount would vanish with the
- * daemon's mount namespace.
+ * process (the holder) keeps it alive, so that it outlives the Skep daemon; a bind mount would
+ * vanish with the daemon's mount namespace.
  */
 public final class GatewayNamespace {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayNamespace.class);
@@ -29,7 +29,6 @@ public final class GatewayNamespace {
 
   private GatewayNamespace() {}
 
-  /** Returns the process that keeps the namespace alive, if there is one. */
   public static Optional<ProcessHandle> find() throws IOException {
     String marker = marker();
     Optional<ProcessHandle> found =

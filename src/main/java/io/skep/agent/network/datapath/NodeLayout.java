@@ -11,10 +11,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The overlay networks that exist on this node's engine and that the node can use.
+ * The overlay networks that exist on this node's Docker Engine and that the node can use.
  *
  * @param gateways the subset whose gateway is in the {@link GatewayNamespace}, not on the host
- * @param host the host's devices
+ * @param host the host's network devices
  */
 public record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) {
   public static final NodeLayout NONE = new NodeLayout(List.of(), Gateways.NONE, Links.NONE);
@@ -22,7 +22,7 @@ public record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links
   /** Inspects the host, and creates the {@link GatewayNamespace} if it is needed. */
   public static NodeLayout find(NetworkState state, Predicate<OverlayNetwork> usable)
       throws IOException, InterruptedException {
-    Links host = Links.read(0);
+    Links host = Links.read(0); // 0: in this thread's network namespace
     List<OverlayNetwork> networks =
         state.networks().values().stream()
             .filter(network -> host.named(OverlayNames.bridge(network.vxlan())).isPresent())

@@ -60,7 +60,6 @@ public record Ruleset(
     }
   }
 
-  /** Returns a copy with one more chain, and with other base chains. */
   Ruleset with(String chain, List<String> rules, String newBaseChains) {
     SortedMap<String, List<String>> all = new TreeMap<>(chains);
     all.put(chain, rules);

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A rule that accepts packets, printable for each kind of firewall. An empty string or 0 matches
+ * A rule that accepts packets, printable for each kind of firewall. Suggested to the operator when
+ * the host's firewall drops a {@link FirewallProbe} (a test packet). An empty string or 0 matches
  * any.
  *
  * @param hook such as {@code input} or {@code forward}
@@ -29,11 +30,7 @@ record AllowRule(
     ESTABLISHED
   }
 
-  /**
-   * Returns the rules that let a probe pass, including through bridges that are created later.
-   *
-   * @param stateful whether the firewall can match on conntrack state
-   */
+  /** Returns the rules that let a probe pass, even through bridges that are created later. */
   static List<AllowRule> of(FirewallProbe probe, boolean stateful) {
     End to = probe.target();
     return switch (probe.kind()) {
@@ -48,6 +45,7 @@ record AllowRule(
               .filter(rule -> stateful || rule.state() == State.ANY)
               .toList();
       case MESH, MESH_ARRIVING -> stateful ? dnatRules() : statelessPortRules(probe);
+      // The tunnel is the WireGuard device of encrypted networks.
       case FROM_TUNNEL -> List.of(udp("input", Tunnel.DEVICE, "", "", to.port()));
       case INTO_TUNNEL -> List.of(udp("output", "", Tunnel.DEVICE, "", to.port()));
       case UNDERLAY -> List.of(udp("input", "", "", probe.from().address(), to.port()));
@@ -75,7 +73,7 @@ record AllowRule(
         .toList();
   }
 
-  /** Needs no port for the mesh device, as Skep's own rules let nothing else through it. */
+  /** Needs no port for the routing mesh's device, as Skep's own rules let nothing else through. */
   private static List<AllowRule> statelessPortRules(FirewallProbe probe) {
     End to = probe.target();
     return List.of(

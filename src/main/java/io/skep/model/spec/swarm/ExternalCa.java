@@ -8,11 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An external CA that signs node certificates.
- *
- * @param caCert PEM of the root that it signs with; if missing, this is the root of the swarm
- */
+/** An external CA for node certificates. Its root is {@code caCert} (PEM), or else the swarm's. */
 @DockerJson
 public record ExternalCa(
     @JsonInclude @Nullable String protocol,

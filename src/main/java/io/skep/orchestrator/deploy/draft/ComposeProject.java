@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * All containers, on any node, that Docker Compose has created from a stack's files. Checks that
- * the stack does not run beside them or lose their data, and lists those to stop in a takeover.
+ * the stack does not run beside them or lose their data, and lists those to stop in a takeover
+ * ({@code --take-over}, in which the stack replaces them). The draft is the planned deployment.
  */
 record ComposeProject(
     NodeChecks checks, NodeFacts nodes, DraftFindings findings, List<NodeContainer> all) {
@@ -171,6 +172,7 @@ record ComposeProject(
           nodes.noResponseMessage(silent)
               + ", so containers that the project has there are not stopped");
     }
+    // hidden() is what the deploying user has no right to use.
     if (!withAnonymous().isEmpty() && checks.hidden().contains(Hidden.VOLUMES)) {
       findings.refuse(subject(), "taking over its anonymous volumes needs the right use:volume");
     }
@@ -200,10 +202,7 @@ record ComposeProject(
     }
   }
 
-  /**
-   * Warns if the old container's name will not resolve to the task, because Compose 1 joins names
-   * with underscores, or because the stack's name differs from the project's.
-   */
+  /** Warns if the old name will not resolve, as with Compose 1's underscores or a renamed stack. */
   private void checkName(ServiceStep step, FoundContainer old) {
     ServiceSpec spec = checks.spec(step);
     TaskSpec task = Objects.requireNonNull(spec.taskTemplate());
@@ -221,10 +220,7 @@ record ComposeProject(
                         .formatted(name)));
   }
 
-  /**
-   * Warns of files outside of volumes and bind mounts, which the stack does not get. The advice
-   * uses the container's ID, because its name will refer to the task.
-   */
+  /** Warns of files outside volumes. The advice uses the ID, as the name will mean the task. */
   private void checkOwnFiles(NodeContainer placed) {
     FoundContainer container = placed.container();
     Objects.requireNonNull(nodes.inventories().found().get(placed.node())).files().stream()

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /**
  * Pins each service that starts mounting a volume or host path to the node that has it, with the
  * {@link DataHosts} label. Under Compose all services see the same files, so services that share
- * storage get the same node. A service that is taken over stays on its Compose project's host,
- * which may have the only copy of its image.
+ * storage (a group) get the same node. A service that replaces a Compose project's containers (a
+ * takeover) stays on their host, which may have the only copy of its image.
  */
 record DataPlacement(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
@@ -271,14 +271,14 @@ record DataPlacement(
         && !isSpread(List.of(step));
   }
 
-  /** Returns the nodes to which the service is already tied by its slots' volumes or its label. */
+  /** Returns the nodes that have the service's volumes (its homes), or else those of its label. */
   private Set<NodeId> fixedNodes(ServiceStep step) {
     ServiceSpec spec = checks.spec(step);
     Set<NodeId> homes =
         nodes.view().shared().homes().of(step.name()).values().stream()
             .flatMap(
                 slot -> slot.homesOf(LocalVolumes.allDataSources(DeclaredSpec.task(spec))).stream())
-            .filter(home -> !home.isNamed())
+            .filter(home -> !home.isNamed()) // Skips homes that only a label declares.
             .map(SlotData.Home::node)
             .filter(nodes.eligible(spec)::contains)
             .collect(Collectors.toSet());
